@@ -10,9 +10,9 @@ const SOURCES = [
     /^(package|package-lock|tsconfig)\.json$/,
     /^(vitest\.config\.mts|\.mocharc\.cjs)$/,
 ];
-/** Without those that are also about the product. */
+/** Without those that are also about the product, as the quickstart's, which read README. */
 const TESTS = [
-    /^test\/unit\/(emulators|tools|bench)\//,
+    /^test\/unit\/(emulators|tools(?!\/quickstart)|bench)\//,
     /^test\/integration\/.*\/(emulator|emulator-python|kubernetes-plugin|vault-plugin)\.test\.ts$/,
     /^test\/integration\/.*\/(secrets-manager|systems-manager)\.test\.ts$/,
     /^test\/e2e\/shared\/(engine|engine-plain)\.test\.ts$/,

@@ -132,7 +132,9 @@ export function parts(
     most = Infinity,
 ): readonly (readonly [files: readonly string[], seconds: number])[] {
     const total = files.reduce((sum, file) => sum + secondsOf(file), 0);
-    const groups = Array.from({ length: Math.min(most, Math.ceil(total / PART)) }, () => ({
+    // Files can take no time at all, where their tests were skipped.
+    const count = Math.min(most, files.length, Math.max(1, Math.ceil(total / PART)));
+    const groups = Array.from({ length: count }, () => ({
         files: [] as string[],
         seconds: 0,
     }));

@@ -85,7 +85,7 @@ async function run(
                 failures: [`${name}: not run, because something it needs failed`],
             };
             counts = add(counts, result?.counts ?? notRun);
-            Object.assign(seconds, result?.seconds ?? { [name]: taken });
+            if (result !== undefined) Object.assign(seconds, result.seconds ?? { [name]: taken });
             const outcome = result === undefined ? "not run" : `${taken.toFixed(0)} s`;
             console.log(`== ${ended} of ${jobs.length}: ${name}, ${outcome}`);
         };

@@ -3,6 +3,7 @@ import { dueAfter } from "../../../../tools/check/changes";
 
 const PRODUCT = [
     "test/unit/provider/outscale/access.test.ts",
+    "test/unit/tools/quickstart/program.test.ts",
     "test/integration/outscale/emulator-cli.test.ts",
     "test/integration/cloudhsm/cloudhsm-cli.test.ts",
 ];

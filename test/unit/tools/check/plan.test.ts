@@ -48,6 +48,8 @@ test("unit tests are dealt out in parts of about the same time", () => {
         [["b", "c", "d"], 90],
     ]);
     expect(parts([], () => 1)).toEqual([]);
+    expect(parts(["a", "b"], () => 0)).toEqual([[["a", "b"], 0]]);
+    expect(parts(["a"], () => 200)).toEqual([[["a"], 200]]);
 });
 
 test("short integration tests share a process, and everything else has its own", () => {
