@@ -68,6 +68,14 @@ describe("the quickstart, kept", function () {
         await ended();
     });
 
+    it("prints the refusal that README shows, for the line that README adds", () => {
+        const readme = readFileSync(join(ROOT, "README.md"), "utf8");
+        const { 1: line, 2: refusal } = /`(rules: [^`]+)`.*\n\n```text\n([^]*?)```/.exec(readme) ?? [];
+        assert.ok(line !== undefined && refusal !== undefined, "README shows a line and its refusal");
+        assert.ok(printed.includes(line), printed);
+        assert.ok(printed.includes(refusal), printed);
+    });
+
     it("refuses to lock the operator out", async () => {
         const { 1: file = "" } = /Open (\S+\.ts)/.exec(printed) ?? [];
         const program = join(clone, file);

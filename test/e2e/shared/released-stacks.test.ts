@@ -1,4 +1,4 @@
-/** Stacks that releases made: today's code has nothing to change on them, and takes them down again. */
+/** Stacks that releases made: today's code changes nothing on their accounts, and takes them down again. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -40,9 +40,12 @@ function emulateRecorded(folder: string): void {
 }
 
 /**
- * The stacks of commit 38d4f59 that the first `up` changes: AccountMfa says whom it protects once, and not in each
- * resource. And where private keys stand since then: where they were made, and where they are needed to call.
+ * How many resources the first `up` updates in the state; all other stacks preview no change. Since commit 38d4f59,
+ * AccountMfa says whom it protects once, and not in each resource.
  */
+const UPDATES: Readonly<Record<string, number>> = { "readme of 38d4f59": 10, "session of 38d4f59": 14 };
+
+/** Where those stacks have private keys afterwards: where they were made, and where they are needed to call. */
 const KEYS: Readonly<Record<string, readonly string[]>> = {
     "readme of 38d4f59": [
         "account-authority-1",
@@ -104,9 +107,8 @@ describe("a stack of a release", function () {
                 const { stack } = deployment;
                 const all = await countIn(deployment);
                 const { changes, stdout } = await stack.preview({ diff: true });
-                const { update = 0 } = changes;
+                const update = UPDATES[title] ?? 0;
                 assert.deepEqual(changes, { same: all - update, ...(update > 0 ? { update } : {}) }, stdout);
-                assert.equal(update > 0, title in KEYS, stdout);
                 const refresh = await stack.refresh();
                 assert.deepEqual(refresh.changes, { same: all }, refresh.stdout);
                 await stack.destroy();
