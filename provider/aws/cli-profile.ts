@@ -121,7 +121,7 @@ async function valuesOf(inputs: CliProfileInputs): Promise<Values> {
             code: "InvalidInput",
             property: "command",
             problem: `The path ${JSON.stringify(unfit)} cannot be used in ~/.aws/config: some tools would misread it; nothing has been written.`,
-            remedy: 'Install the package globally (npm install --global pulumi-portcullis), and set `command` to ["portcullis"].',
+            remedy: 'Install the command globally, as docs/installing.md of pulumi-portcullis shows, and set `command` to ["portcullis"].',
         });
     }
     return {

@@ -1,6 +1,7 @@
 /** Runs a project folder as plain `pulumi up`, where a whole Pulumi installation is present. */
 import { copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { z } from "zod";
 import type { PulumiCli } from "./cli";
 import { setConfig, type StackConfig } from "./config";
 import { EngineError, type Operation } from "./engine-error";
@@ -25,6 +26,8 @@ export interface PlainOptions {
 export interface PlainProject {
     /** Rejects with `EngineError` where the command fails or does not end in time. */
     run(operation: "preview" | "up" | "refresh" | "destroy", ...args: string[]): Promise<Finished>;
+    /** The program's outputs, with secrets in clear text. */
+    outputs(): Promise<Readonly<Record<string, unknown>>>;
 }
 
 /** Why plain runs are not possible with this CLI; nothing where they are. Tests skip with it. */
@@ -73,6 +76,11 @@ export async function openPlain(options: PlainOptions): Promise<PlainProject> {
             const yes = operation === "preview" ? [] : ["--yes", "--skip-preview"];
             const common = ["--stack", options.stack, "--config-file", configFile, "--color", "never"];
             return run(operation, [operation, ...yes, ...common, ...args], options.folder);
+        },
+        async outputs() {
+            const args = ["stack", "output", "--json", "--show-secrets", "--stack", options.stack];
+            const { stdout } = await run("open", args, settings);
+            return z.record(z.string(), z.unknown()).parse(JSON.parse(stdout));
         },
     };
 }

@@ -34,7 +34,7 @@ describe("the workflow for pull requests", () => {
             ],
         );
         const installs = preview.steps.flatMap(({ run }) => (run?.startsWith("npm") === true ? run : []));
-        assert.deepEqual(installs, ["npm ci --ignore-scripts"]);
+        assert.deepEqual(installs, ["npm ci --ignore-scripts --allow-git=root"]);
     });
 
     it("hands each secret to the one step that needs it, in its environment", () => {

@@ -1,7 +1,7 @@
 /** The package installed as users install it, from a tarball and from Git, in a project of its own: README's program works. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
@@ -9,8 +9,10 @@ import { z } from "zod";
 import { startOutscaleEmulator } from "../../../emulators/outscale";
 import { createOutscaleApi } from "../../../provider/outscale/api/client";
 import { findPulumi } from "../../../tools/pulumi/cli";
+import { npmPackage } from "../../../tools/services/shared/npm-package";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
-import { bringUp, installIn } from "../../support/shared/installed-project";
+import { bringUp, installCommand, installIn } from "../../support/shared/installed-project";
+import { foundOrSkip } from "../../support/shared/skip";
 
 const certificates = z.record(
     z.string(),
@@ -20,6 +22,12 @@ const certificates = z.record(
 /** Packages and kilobytes that may come with this one, itself among them, besides what @pulumi/pulumi brings. */
 const MOST_PACKAGES = 30;
 const MOST_KILOBYTES = 20 * 1024;
+
+/** Package managers besides npm, in versions that run on Node 20. */
+const MANAGERS = {
+    pnpm: () => npmPackage("pnpm", "10.34.10"),
+    "yarn 1": () => npmPackage("yarn", "1.22.22"),
+};
 
 /** A machine for tests may have no name to commit by. */
 const NAMED = {
@@ -54,15 +62,22 @@ describe("the package, installed", function () {
         rmSync(root, { recursive: true, force: true });
     });
 
-    for (const [way, source] of [
-        ["a tarball", () => join(root, readdirSync(root).find((name) => name.endsWith(".tgz")) ?? "")],
-        ["Git", () => `git+file://${sources}`],
+    const tarball = () => join(root, readdirSync(root).find((name) => name.endsWith(".tgz")) ?? "");
+    const released = () => `git+file://${repository}#release`;
+
+    for (const [manager, from, source] of [
+        ["npm", "a tarball", tarball],
+        ["npm", "Git", () => `git+file://${sources}`],
+        ["pnpm", "Git", released],
+        ["yarn 1", "a tarball", tarball],
     ] as const) {
-        it(`brings README's program up from ${way}: a certificate opens the account, a key alone does not`, async function () {
+        it(`brings README's program up with ${manager} from ${from}: a certificate opens the account, a key alone does not`, async function () {
             this.timeout(OPENING);
             assert.ok(program !== undefined, "README has a program with AccountMfa");
-            const folder = join(root, way.replace(" ", "-"), "project");
-            installIn(folder, source(), program);
+            const tools = manager === "npm" ? undefined : foundOrSkip(this, await MANAGERS[manager]()).folder;
+            const folder = join(mkdtempSync(join(root, "user-")), "project");
+            installIn(folder, installCommand(manager, from, source()), tools);
+            writeFileSync(join(folder, "index.ts"), program);
             const bin = join(folder, "node_modules", ".bin");
             execFileSync(join(bin, "tsc"), [], { cwd: folder, stdio: "pipe" });
             assert.match(
@@ -76,7 +91,7 @@ describe("the package, installed", function () {
             });
             try {
                 const outputs = await bringUp(folder, await findPulumi(), configFor(emulator));
-                const [certificate] = Object.values(certificates.parse(outputs.certificates?.value));
+                const [certificate] = Object.values(certificates.parse(outputs.certificates));
                 assert.ok(certificate);
                 const { endpoint, accessKey, secretKey, region } = emulator;
                 const caPem = readFileSync(emulator.caFile, "utf8");
@@ -90,10 +105,11 @@ describe("the package, installed", function () {
     }
 
     it("is light", () => {
-        const modules = join(root, "a-tarball", "project", "node_modules");
-        const alone = join(root, "alone");
-        installIn(alone, "@pulumi/pulumi", "");
-        const [more, fewer] = [sizeOf(modules), sizeOf(join(alone, "node_modules"))];
+        const folder = join(root, "light");
+        installIn(folder, "npm install");
+        const fewer = sizeOf(join(folder, "node_modules"));
+        installIn(folder, installCommand("npm", "a tarball", tarball()));
+        const more = sizeOf(join(folder, "node_modules"));
         assert.ok(
             more.packages - fewer.packages <= MOST_PACKAGES,
             `${more.packages - fewer.packages} packages`,
@@ -104,11 +120,22 @@ describe("the package, installed", function () {
         );
     });
 
-    it("is there at once from the branch of releases", () => {
-        const folder = join(root, "release", "project");
-        installIn(folder, `git+file://${repository}#release`, "");
+    it("needs no install scripts if it is a release, as in the workflow for pull requests", () => {
+        const folder = join(root, "release");
+        const lock = `${installCommand("npm", "Git", released())} --package-lock-only`;
+        installIn(folder, `${lock} && npm ci --ignore-scripts --allow-git=root`);
         const bin = join(folder, "node_modules", ".bin", "portcullis");
         assert.match(execFileSync(bin, ["--version"], { encoding: "utf8" }), /^\d+\.\d+/);
+    });
+
+    it("says what to do if its build tools are missing, as in a global installation from Git", () => {
+        const { status, stderr } = spawnSync("node", ["tools/prepare.mjs"], {
+            cwd: sources,
+            env: { ...process.env, INIT_CWD: root },
+            encoding: "utf8",
+        });
+        assert.equal(status, 1);
+        assert.match(stderr, /Install a tarball instead/);
     });
 
     it("is released after the last one, also from a new clone", () => {

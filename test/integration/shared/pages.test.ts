@@ -17,6 +17,7 @@ const PAGE_COMMANDS = "test/integration/shared/page-commands.test.ts";
 const TESTED: readonly (readonly [command: string, test: string, text?: string])[] = [
     ["npm ci", ".ci/run", "npm ci"],
     ["npm install", "test/integration/shared/install.test.ts", "installIn("],
+    ["npm pack", "test/integration/shared/install.test.ts", '"pack"'],
     ["npm run quickstart", "test/e2e/outscale/quickstart.test.ts"],
     ["npm test", ".ci/run", "npm test"],
 

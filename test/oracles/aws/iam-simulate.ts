@@ -2,10 +2,8 @@
  * A simulator of IAM (`@cloud-copilot/iam-simulate`) that evaluates what moto does not: conditions, and policies of
  * buckets and keys. Its licence is the AGPL, so that it runs as a program of its own and is no dependency of this package.
  */
-import { join } from "node:path";
 import { runProgram } from "../../../tools/pulumi/processes";
-import { kept } from "../../../tools/services/shared/kept";
-import { registryEnvironment } from "../../../tools/services/shared/registry";
+import { npmPackage } from "../../../tools/services/shared/npm-package";
 
 const NAME = "@cloud-copilot/iam-simulate";
 const VERSION = "0.1.173";
@@ -32,16 +30,8 @@ export interface Attempt {
 export type Verdict = "Allowed" | "ExplicitlyDenied" | "ImplicitlyDenied" | `no such attempt: ${string}`;
 
 /** The simulator, from the registry where it is not there yet; or the reason why it is missing. */
-export async function findSimulator(): Promise<Simulator | { readonly missing: string }> {
-    const file = join("node_modules", NAME, "package.json");
-    const found = await kept(`iam-simulate-${VERSION}`, file, async (draft) => {
-        const args = ["install", "--silent", "--ignore-scripts", "--prefix", draft, `${NAME}@${VERSION}`];
-        const environment = registryEnvironment();
-        const { code, stderr } = await runProgram("npm", args, { cwd: draft, environment, limit: 180_000 });
-        if (code !== 0) throw new Error(stderr.trim() || "npm did not install it");
-    });
-    if ("why" in found) return { missing: `${NAME} ${VERSION} could not be installed (${found.why})` };
-    return { folder: join(found.path, "..", "..", "..", "..") };
+export function findSimulator(): Promise<Simulator | { readonly missing: string }> {
+    return npmPackage(NAME, VERSION);
 }
 
 const PROGRAM = `

@@ -1,10 +1,11 @@
-/** A project of somebody who uses this package: outside the checkout, made by Pulumi's template, with packages installed by npm. */
+/** A project of somebody who uses this package: outside the checkout, made by Pulumi's template, and installed as the manual says. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { z } from "zod";
 import type { PulumiCli } from "../../../tools/pulumi/cli";
 import { quote, writeProgram } from "../../../tools/pulumi/launchers";
+import { openPlain } from "../../../tools/pulumi/plain";
 import { NO_PLUGINS } from "../../../tools/pulumi/plugins";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { engineEnvironment, layOut } from "../../../tools/pulumi/workspace";
@@ -38,33 +39,63 @@ const { LocalWorkspace, PulumiCommand } = require("@pulumi/pulumi/automation");
 const locked = z.object({ packages: z.record(z.string(), z.object({ version: z.string().optional() })) });
 const outputs = z.record(z.string(), z.object({ value: z.unknown() }));
 
-export type Outputs = z.output<typeof outputs>;
+type Config = Readonly<Record<string, string | { readonly secret: string }>>;
+type Outputs = Readonly<Record<string, unknown>>;
 
-/** Makes a project in a new folder and installs the package from a source that npm knows: a file or a Git URL. */
-export function installIn(folder: string, source: string, program: string): void {
+/** The Git URL and the tarball, as the manual writes them. */
+const PLACEHOLDERS = { Git: "git+https://HOST/PATH.git", "a tarball": "./pulumi-portcullis-VERSION.tgz" };
+
+/** The command that the manual's table has for a package manager, with `source` for its placeholder. */
+export function installCommand(manager: string, from: keyof typeof PLACEHOLDERS, source: string): string {
+    const row = readFileSync("docs/installing.md", "utf8")
+        .split("\n")
+        .find((line) => line.startsWith(`| ${manager} `));
+    const command = row?.split("`").find((part) => part.includes(PLACEHOLDERS[from]));
+    if (command === undefined)
+        throw new Error(`docs/installing.md has no command for ${manager} and ${from}.`);
+    return command.replace(PLACEHOLDERS[from], source);
+}
+
+/** Makes a project in a new folder, and runs a command that installs. `tools` is the folder of its package manager. */
+export function installIn(folder: string, command: string, tools?: string): void {
+    const { packages } = locked.parse(JSON.parse(readFileSync("package-lock.json", "utf8")));
+    const dependencies = Object.fromEntries(
+        ["@pulumi/pulumi", "@types/node", "typescript"].map((name) => [
+            name,
+            packages[`node_modules/${name}`]?.version,
+        ]),
+    );
     mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, "package.json"), '{ "name": "gate", "version": "1.0.0", "private": true }');
+    const manifest = { name: "gate", version: "1.0.0", private: true, main: "index.ts", dependencies };
+    writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
     writeFileSync(join(folder, "Pulumi.yaml"), "name: gate\nruntime: nodejs\n");
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(TEMPLATE));
-    writeFileSync(join(folder, "index.ts"), program);
-    const { packages } = locked.parse(JSON.parse(readFileSync("package-lock.json", "utf8")));
-    const beside = ["@pulumi/pulumi", "@types/node", "typescript"].map(
-        (name) => `${name}@${packages[`node_modules/${name}`]?.version ?? "latest"}`,
-    );
-    execFileSync("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", source, ...beside], {
+    const path = [...(tools === undefined ? [] : [join(tools, "node_modules", ".bin")]), process.env.PATH];
+    execFileSync("sh", ["-c", command], {
         cwd: folder,
-        env: registryEnvironment(),
+        env: { ...registryEnvironment(), PATH: path.join(delimiter), npm_config_prefer_offline: "true" },
         stdio: "pipe",
     });
 }
 
-/** Brings the project's program up on the real engine, from its own folder with its own packages. */
-export async function bringUp(
-    folder: string,
-    cli: PulumiCli,
-    config: Readonly<Record<string, string | { readonly secret: string }>>,
-): Promise<Outputs> {
+/**
+ * Brings the project's program up on the real engine, from its own folder with its own packages: by plain `pulumi up`
+ * where the CLI has its language host.
+ */
+export async function bringUp(folder: string, cli: PulumiCli, config: Config): Promise<Outputs> {
     const engine = resolve(folder, "..", "engine");
+    if (!cli.languageHost) return bringUpInline(folder, engine, cli, config);
+    const project = await openPlain({ folder, stack: "dev", directory: engine, cli, config });
+    await project.run("up");
+    return project.outputs();
+}
+
+async function bringUpInline(
+    folder: string,
+    engine: string,
+    cli: PulumiCli,
+    config: Config,
+): Promise<Outputs> {
     const path = layOut(engine, folder, NO_PLUGINS);
     writeProgram(join(engine, "bin", "pulumi"), `#!/bin/sh\nexec ${quote(cli.command)} "$@"\n`);
     writeFileSync(join(folder, "up.js"), UP);
@@ -82,5 +113,6 @@ export async function bringUp(
         limit: 180_000,
     });
     if (end.code !== 0) throw new Error(`The program did not come up: ${end.stdout}${end.stderr}`);
-    return outputs.parse(JSON.parse(end.stdout));
+    const found = Object.entries(outputs.parse(JSON.parse(end.stdout)));
+    return Object.fromEntries(found.map(([name, { value }]) => [name, value]));
 }

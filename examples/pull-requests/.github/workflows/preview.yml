@@ -41,7 +41,13 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
-      - run: npm ci --ignore-scripts
+      - run: npm ci --ignore-scripts --allow-git=root
+      - name: Check that Portcullis is built
+        run: |
+          if [ ! -d node_modules/pulumi-portcullis/dist ]; then
+            echo "::error::pulumi-portcullis is not built, because this job runs no install scripts. Install a release or a tarball: see its docs/installing.md."
+            exit 1
+          fi
       # Installs the CLI and runs nothing: with a command it would comment on previews that succeed alone.
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
