@@ -15,7 +15,7 @@ import {
     type Deployment,
     type DeploymentOptions,
 } from "../../support/shared/deployment";
-import { RemoteComponent } from "../../support/languages/examples";
+import { RemoteComponent } from "../../support/shared/languages/examples";
 import { addHandMadeKeys, HAND_KEY, HAND_MADE_SECRETS } from "../../support/outscale/hand-made-keys";
 
 const BACKUP = "192.0.2.10/32";

@@ -9,9 +9,9 @@ import { findPulumi, findProgram } from "../../../tools/pulumi/cli";
 import { writeLaunchers } from "../../../tools/pulumi/launchers";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { configFor, openDeployment, OPENING, skipWherePlain } from "../../support/shared/deployment";
-import { writeExampleFiles } from "../../support/languages/example-files";
-import { recordedExamples } from "../../support/languages/recorded";
-import { declaredBy, EXAMPLES, RemoteComponent, type Example } from "../../support/languages/examples";
+import { writeExampleFiles } from "../../support/shared/languages/example-files";
+import { recordedExamples } from "../../support/shared/languages/recorded";
+import { declaredBy, EXAMPLES, RemoteComponent, type Example } from "../../support/shared/languages/examples";
 
 const ROOT = resolve(__dirname, "..", "..", "..");
 /** What a preview of each makes, the stack itself among it. */

@@ -8,7 +8,7 @@ import { describe, it } from "mocha";
 import { TYPES } from "../../../provider/shared/types";
 import { differencesOf } from "../../../tools/reference/inputs";
 import { referenceFiles } from "../../../tools/reference/main";
-import { writeExampleFiles } from "../../support/languages/example-files";
+import { writeExampleFiles } from "../../support/shared/languages/example-files";
 
 describe("the reference", function () {
     this.timeout(120_000);

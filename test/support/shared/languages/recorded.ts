@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Declared } from "./examples";
 
-const FOLDER = resolve(__dirname, "..", "..", "..", "examples", "reference");
+const FOLDER = resolve(__dirname, "..", "..", "..", "..", "examples", "reference");
 type Load = (request: string, ...others: unknown[]) => unknown;
 
 /** Runs each example in a folder that has the files which it reads. */

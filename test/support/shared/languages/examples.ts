@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { z } from "zod";
 
-const ROOT = resolve(__dirname, "..", "..", "..");
+const ROOT = resolve(__dirname, "..", "..", "..", "..");
 export const EXAMPLES = ["yaml", "python"].flatMap((language) =>
     ["account-mfa", "gateway-tls"].map((name) => ({
         language,
