@@ -23,8 +23,17 @@ const SUPPORT = ["test", "tools", "bench", "examples"];
 const PROGRAM = "^provider/([^/]+/program/|shared/dynamic\\.ts)";
 const PULUMI = "^node_modules/@pulumi/";
 /** Where the folders of the capabilities are. */
-const LAYER =
-    "^(?:provider|components|emulators|sdk/cli|test/(?:support|oracles|explore|integration|e2e)|tools/services)/";
+const PRODUCT = ["provider", "components", "emulators", "sdk", "sdk/cli"];
+const TEST_SUPPORT = ["test/support", "test/oracles", "tools/services"];
+const TESTS = ["explore", "integration", "e2e", ...PRODUCT.map((layer) => `unit/${layer}`)];
+const LAYER = `^(?:${[...PRODUCT, ...TEST_SUPPORT, ...TESTS.map((kind) => `test/${kind}`)].join("|")})/`;
+/** Shared test support that may use capabilities. */
+const ACROSS = [
+    "deployment.ts", // each stack of the tests has an emulated OUTSCALE account
+    "recorded-stack.ts", // and so has each recorded one
+    "contract.ts", // lists the flags of all commands
+    "languages/example-files.ts", // writes the files that all examples read
+].map((file) => `^test/support/shared/${file}$`);
 
 const below = Object.entries(ABOVE).map(([layer, above]) => ({
     name: `${layer}-uses-what-is-below`,
@@ -64,8 +73,8 @@ module.exports = {
         {
             name: "shared-knows-no-capability",
             severity: "error",
-            from: { path: "^(provider|components|emulators|sdk/cli)/shared/" },
-            to: { path: `${LAYER}(${CAPABILITIES.join("|")})/`, pathNot: "^provider/pki/" },
+            from: { path: `^(${[...PRODUCT, ...TEST_SUPPORT].join("|")})/shared/`, pathNot: ACROSS },
+            to: { path: `${LAYER}(${CAPABILITIES.join("|")})/`, pathNot: "^(provider|test/support)/pki/" },
         },
         {
             name: "resources-know-nothing-of-pulumi",

@@ -6,17 +6,7 @@ import { cliProfile, type CliProfileState } from "../../../../provider/aws/cli-p
 import type { CliProfileInputs } from "../../../../provider/aws/profile/inputs";
 import { lasting, ownProgram } from "../../../../provider/aws/profile/program";
 import { NOW } from "../../../support/shared/holders";
-import {
-    all,
-    context,
-    home,
-    isThere,
-    modeOf,
-    put,
-    refusal,
-    text,
-    withOwnHome,
-} from "../outscale/profile/folder";
+import { all, context, home, isThere, modeAt, put, refusal, textAt, withOwnHome } from "../shared/own-home";
 
 withOwnHome();
 
@@ -55,10 +45,10 @@ describe("the profile", () => {
         const { id, state } = await cliProfile.create(inputsOf({ region: "eu-west-3" }), context);
         expect([id, state.configFile]).toEqual(["~/.aws/config#deployer", "~/.aws/config"]);
         expect(state.credentialProcess).toBe(LINE.replace(" --role", " --region eu-west-3 --role"));
-        expect(text(CONFIG)).toBe(
+        expect(textAt(CONFIG)).toBe(
             `# Made by pulumi-portcullis, which removes it once it has no profile.\n\n[profile deployer]\ncredential_process = ${state.credentialProcess}\nregion = eu-west-3\n`,
         );
-        expect(modeOf(CONFIG)).toBe("600");
+        expect(modeAt(CONFIG)).toBe("600");
         expect(await read(state)).toEqual(state);
         expect(cliProfile.diff(state, inputsOf({ region: "eu-west-3" }), NOW).changed).toEqual([]);
         await destroy(state);
@@ -70,12 +60,12 @@ describe("the profile", () => {
         put(CONFIG, found);
         const states = await Promise.all(["a", "b", "c"].map((profile) => create({ profile })));
         expect(
-            text(CONFIG)
+            textAt(CONFIG)
                 .match(/^\[.*\]/gm)
                 ?.sort(),
         ).toEqual(["[default]", "[profile a]", "[profile b]", "[profile c]"]);
         for (const index of [1, 0, 2]) await destroy(states[index] as CliProfileState); // there are three
-        expect(text(CONFIG)).toBe(found);
+        expect(textAt(CONFIG)).toBe(found);
     });
 
     test("is in the file that tools read, and stays there when they are told of another", async () => {
@@ -84,7 +74,7 @@ describe("the profile", () => {
         expect(state.configFile).toBe(join(home, "elsewhere"));
         process.env.AWS_CONFIG_FILE = join(home, "third");
         const changed = await update(state, { duration: "2h" });
-        expect(text("elsewhere")).toContain(" --duration 2h ");
+        expect(textAt("elsewhere")).toContain(" --duration 2h ");
         await destroy(changed);
         expect(all()).toEqual([]);
         process.env.AWS_CONFIG_FILE = "config";
@@ -97,13 +87,13 @@ describe("the profile", () => {
         const error = await refusal(create());
         expect([error.code, error.property]).toEqual(["AmbiguousMatch", "profile"]);
         const state = await create({ adopt: true });
-        expect(text(CONFIG)).toBe(
+        expect(textAt(CONFIG)).toBe(
             `[profile deployer]\ncredential_process = ${LINE}\n\n[profile b]\nregion = r`,
         );
         // The run ended before its state was kept.
         expect(await create()).toEqual({ ...state, adopt: false });
         await destroy(state);
-        expect(text(CONFIG)).toBe(found);
+        expect(textAt(CONFIG)).toBe(found);
         expect(all()).toEqual([".aws", CONFIG]);
     });
 
@@ -129,7 +119,7 @@ describe("the profile", () => {
 describe("drift", () => {
     test("is seen, never shown, and put right", async () => {
         const state = await create();
-        put(CONFIG, text(CONFIG).replace("--role", "--user HIDDEN --role").concat("Region = HIDDEN\n"));
+        put(CONFIG, textAt(CONFIG).replace("--role", "--user HIDDEN --role").concat("Region = HIDDEN\n"));
         expect((await refusal(update(state))).problem).toMatch(/has changed since it was last read/);
         expect((await refusal(destroy(state))).problem).toMatch(/has changed since it was last read/);
         const seen = await read(state);
@@ -137,12 +127,12 @@ describe("drift", () => {
         expect(JSON.stringify(seen)).not.toContain("HIDDEN");
         expect(cliProfile.diff(seen ?? state, inputsOf(), NOW).changed).toEqual(["driftedKeys"]);
         expect(await update(seen ?? state)).toEqual(state);
-        expect(text(CONFIG)).toMatch(/--role \S+\n$/);
+        expect(textAt(CONFIG)).toMatch(/--role \S+\n$/);
     });
 
     test("is no comment, which goes with the profile", async () => {
         const state = await create();
-        put(CONFIG, text(CONFIG).replace("credential_process", "# mine\ncredential_process"));
+        put(CONFIG, textAt(CONFIG).replace("credential_process", "# mine\ncredential_process"));
         const seen = await read(state);
         expect(seen?.driftedKeys).toEqual([]);
         await destroy(seen ?? state);

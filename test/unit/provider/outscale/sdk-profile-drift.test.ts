@@ -4,22 +4,8 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { sdkProfile, type SdkProfileState } from "../../../../provider/outscale/sdk-profile";
 import { makeHolders, NOW, type Holders } from "../../../support/shared/holders";
-import {
-    all,
-    CONFIG,
-    create,
-    destroy,
-    home,
-    inputsOf,
-    parsed,
-    put,
-    read,
-    refusal,
-    SECRET,
-    text,
-    update,
-    withOwnHome,
-} from "./profile/folder";
+import { all, home, put, refusal, withOwnHome } from "../shared/own-home";
+import { CONFIG, create, destroy, inputsOf, parsed, read, SECRET, text, update } from "./profile/folder";
 
 withOwnHome();
 

@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, vi, test } from "vitest";
 import { sdkProfile } from "../../../../provider/outscale/sdk-profile";
 import { serve } from "../../../../provider/shared/serve";
-import { CONFIG, home, inputsOf, put, withOwnHome } from "./profile/folder";
+import { home, put, withOwnHome } from "../shared/own-home";
+import { CONFIG, inputsOf } from "./profile/folder";
 
 withOwnHome();
 

@@ -7,23 +7,18 @@ import { UNKNOWN } from "../../../../provider/shared/resource";
 import { TYPES } from "../../../../provider/shared/types";
 import { readFileSync } from "node:fs";
 import { makeHolders, NOW, type Holders } from "../../../support/shared/holders";
+import { all, home, isThere, put, refusal, withOwnHome } from "../shared/own-home";
 import {
-    all,
     CONFIG,
     create,
     destroy,
-    home,
     inputsOf,
-    isThere,
     modeOf,
     parsed,
-    put,
     read,
-    refusal,
     SECRET,
     text,
     update,
-    withOwnHome,
 } from "./profile/folder";
 
 withOwnHome();

@@ -15,21 +15,8 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { acquireLock } from "../../../../../provider/shared/files/lock";
 import { changeFile } from "../../../../../provider/shared/files/store";
-import {
-    all,
-    CONFIG,
-    context,
-    create,
-    destroy,
-    home,
-    isThere,
-    parsed,
-    put,
-    read,
-    refusal,
-    text,
-    withOwnHome,
-} from "../../outscale/profile/folder";
+import { all, context, home, isThere, put, refusal, withOwnHome } from "../own-home";
+import { CONFIG, create, destroy, parsed, read, text } from "../../outscale/profile/folder";
 
 withOwnHome();
 
