@@ -14,13 +14,20 @@ export function openAccount({ endpoint, caFile, accessKey, secretKey, region }: 
     return createOutscaleApi({ endpoint, caPem: readFileSync(caFile, "utf8"), accessKey, secretKey, region });
 }
 
-const operator = z.object({ operator: z.object({ certificatePem: z.string(), privateKeyPem: z.string() }) });
+const certificates = z
+    .record(z.string(), z.object({ certificatePem: z.string(), privateKeyPem: z.string().optional() }))
+    .default({});
 
-/** The operator's certificate, of the program's outputs. */
-export function certificateOf(
+/** The clients' certificates among the program's outputs, by name; only those whose keys are there too. */
+export function certificatesOf(
     outputs: Readonly<Record<string, { readonly value: unknown }>>,
-): ClientCertificate {
-    return operator.parse(outputs.certificates?.value).operator;
+): ReadonlyMap<string, ClientCertificate> {
+    return new Map(
+        Object.entries(certificates.parse(outputs.certificates?.value)).flatMap(
+            ([name, { certificatePem, privateKeyPem }]) =>
+                privateKeyPem === undefined ? [] : [[name, { certificatePem, privateKeyPem }] as const],
+        ),
+    );
 }
 
 /** Whether a call gets in; throws where it fails for another reason. */

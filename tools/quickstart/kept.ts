@@ -17,10 +17,12 @@ const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const COMMANDS: Readonly<Record<KeptCommand, (deployment: Deployment, progress: Progress) => Promise<void>>> =
     {
         preview: ({ stack }, progress) => run(progress, "pulumi preview", () => stack.preview()),
-        up: async ({ stack }, progress) => {
-            await run(progress, "pulumi up", () => stack.up({ outputs: false }));
-            noteDeployed();
-        },
+        up: ({ stack }, progress) =>
+            run(progress, "pulumi up", async () => {
+                const result = await stack.up({ outputs: false });
+                noteDeployed();
+                return result;
+            }),
         destroy: ({ stack }, progress) => run(progress, "pulumi destroy", () => stack.destroy()),
         recover: (deployment, progress) => recover(deployment, progress, print),
         account: async () => {

@@ -3,7 +3,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { createProgress, spell, type Progress } from "../progress";
 import type { EngineStack } from "../pulumi/engine";
-import { certificateOf, getsIn, openAccount, readRules } from "./account";
+import { certificatesOf, getsIn, openAccount, readRules } from "./account";
 import { begin } from "./begin";
 import { withDeployment } from "./deployment";
 import type { Connection } from "./emulator";
@@ -68,7 +68,9 @@ async function tell({ stack, connection, progress, sabotaged, print }: Parts): P
     progress.step("pulumi up");
     const { outputs } = await stack.up();
     progress.done("pulumi up");
-    const withCertificate = openAccount(connection).presenting(certificateOf(outputs));
+    const operator = certificatesOf(outputs).get("operator");
+    if (operator === undefined) throw new Error("The program has issued no certificate for the operator.");
+    const withCertificate = openAccount(connection).presenting(operator);
     const after = await readRules(withCertificate);
 
     print("\nWho got in before:");

@@ -1,7 +1,7 @@
 /** Loses every rule that admits a certificate, and gets back in from the backup address. */
 import type { OutscaleApi } from "../../provider/outscale/api/client";
 import type { Progress } from "../progress";
-import { certificateOf, getsIn, openAccount } from "./account";
+import { certificatesOf, getsIn, openAccount } from "./account";
 import { DEPLOYED_PROGRAM } from "./keep";
 import { runProgram } from "./program";
 import type { Deployment } from "./deployment";
@@ -15,16 +15,22 @@ export async function recover(
     print: (line: string) => void,
 ): Promise<void> {
     const { stack, connection } = deployment;
-    const certificate = certificateOf(await stack.outputs());
+    const certificates = [...certificatesOf(await stack.outputs()).values()];
+    if (certificates.length === 0)
+        throw new Error("The stack has no certificates in its outputs. First: npm run quickstart up");
     // Opened anew each time: a restarted account has another authority behind its TLS certificate.
     const keyAlone = (): OutscaleApi => openAccount(connection);
-    const operator = (): OutscaleApi => keyAlone().presenting(certificate);
+    const anyClient = async (): Promise<OutscaleApi | undefined> => {
+        for (const certificate of certificates) {
+            const client = keyAlone().presenting(certificate);
+            if (await getsIn(client)) return client;
+        }
+        return undefined;
+    };
 
     print("Somebody deletes the rules that admit certificates, by hand.");
-    await loseCertificateRules(operator);
-    if (await getsIn(operator()))
-        throw new Error("The operator still gets in: there is nothing to recover from.");
-    print("The operator, with key and certificate:   refused");
+    await loseCertificateRules(anyClient);
+    print("Each client, with key and certificate:    refused");
 
     progress.step(`moving to the backup address, ${BACKUP}`);
     await deployment.restart(BACKUP);
@@ -38,16 +44,20 @@ export async function recover(
     progress.done("pulumi up --refresh, with the last deployed program");
 
     await deployment.restart();
-    if (!(await getsIn(operator()))) throw new Error("The last deployed program refuses the operator.");
+    if ((await anyClient()) === undefined) {
+        throw new Error(
+            "The last deployed program admits no client. To start again: npm run quickstart -- --keep",
+        );
+    }
     print("Back at work, with key and certificate:   accepted");
 }
 
-/** Deletes rules that admit certificates, until the operator is out. */
-async function loseCertificateRules(operator: () => OutscaleApi): Promise<void> {
-    if (!(await getsIn(operator()))) return;
-    const { ApiAccessRules: rules } = await operator().call("ReadApiAccessRules", {});
-    for (const { ApiAccessRuleId, CaIds } of rules) {
-        if (CaIds.length > 0 && (await getsIn(operator())))
-            await operator().call("DeleteApiAccessRule", { ApiAccessRuleId });
+/** Deletes rules that admit certificates, until all clients are out. */
+async function loseCertificateRules(anyClient: () => Promise<OutscaleApi | undefined>): Promise<void> {
+    for (let client = await anyClient(); client !== undefined; client = await anyClient()) {
+        const { ApiAccessRules: rules } = await client.call("ReadApiAccessRules", {});
+        const rule = rules.find(({ CaIds }) => CaIds.length > 0);
+        if (rule === undefined) throw new Error("A key alone gets in: there is nothing to recover from.");
+        await client.call("DeleteApiAccessRule", { ApiAccessRuleId: rule.ApiAccessRuleId });
     }
 }

@@ -97,7 +97,8 @@ describe("the quickstart, kept", function () {
         assert.match(stdout, /pipeline +admitted/);
     });
 
-    it("gets back in from the backup address, even with the line still there", async () => {
+    it("gets back in from the backup address, even after an `up` that the line made fail", async () => {
+        assert.notEqual((await run("npm run quickstart up")).code, 0);
         const { code, stdout, stderr } = await run(command("recover"));
         assert.equal(code, 0, stdout + stderr);
         assert.match(stdout, /refused[^]*accepted[^]*accepted/);
