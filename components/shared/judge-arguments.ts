@@ -147,7 +147,8 @@ function judgeValue(value: unknown, described: DescribedArgument, path: string, 
     }
 }
 
-function wantedOf({ kind = "object", values }: Within, given: unknown): string {
+function wantedOf({ kind = "object", values, either = [] }: Within, given: unknown): string {
+    if (kind === "object" && either.length > 0) return `Give an object: ${kindsOf(either)}.`;
     if (kind === "boolean") return `Give true or false${withoutQuotes(given)}.`;
     if (values === undefined) return WANTED[kind];
     const all = values.map((each) => `"${each}"`);
@@ -188,8 +189,11 @@ function judgeKinds(
         begun.length === 1 ? Object.keys(only ?? {}).filter((name) => value[name] === undefined) : [];
     for (const name of missing) failures.push({ property: `${path}.${name}`, reason: "It is missing." });
     if (missing.length > 0) return;
-    const kinds = either.map((needs) => `{ ${Object.keys(needs).join(", ")} }`).join(" or ");
-    failures.push({ property: path, reason: `It is incomplete. ${remedy ?? `Give ${kinds}.`}` });
+    failures.push({ property: path, reason: `It is incomplete. ${remedy ?? `Give ${kindsOf(either)}.`}` });
+}
+
+function kindsOf(either: readonly Needs[]): string {
+    return either.map((needs) => `{ ${Object.keys(needs).join(", ")} }`).join(" or ");
 }
 
 /** Whether all that one kind of object needs is there. */

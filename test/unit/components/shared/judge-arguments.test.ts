@@ -66,7 +66,11 @@ describe("refuses", () => {
                 "protect[0]: It is incomplete. Give { client } or { name }.",
             ],
         ],
-        ["an entry of another shape", { clients: {}, protect: ["ada"] }, ["protect[0]: Give an object."]],
+        [
+            "an entry of another shape",
+            { clients: {}, protect: ["ada"] },
+            ["protect[0]: Give an object: { client } or { name }."],
+        ],
     ])("%s", (_title, args, reasons) => {
         expect(() => {
             judge(args);
