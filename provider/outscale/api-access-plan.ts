@@ -7,7 +7,7 @@ import { checkInputs } from "../shared/inputs";
 import { UNKNOWN, type CheckFailure, type PlannedInputs, type ResourceType } from "../shared/resource";
 import { declaredRule, type DeclaredRule } from "./declared-rule";
 import { PLAN } from "./sayings";
-import { asFailures, plannedRefusal, shutOut } from "./planned-access";
+import { asFailures, byAddressOnly, plannedRefusal, shutOut, type Probed } from "./planned-access";
 import { clientCertificate, shared, type SharedInputs } from "./schemas";
 import { holder, openings, openingsOf, whoGetsIn, type Openings } from "./who-gets-in";
 
@@ -63,7 +63,8 @@ export const apiAccessPlan: ResourceType<ApiAccessPlanInputs, ApiAccessPlanInput
         };
         const next = openingsOf(openers, before, now);
         const table = whoGetsIn(next, before, rules, listed(closes).map(String));
-        const notes = [table, unguarded(declares, last)].filter((text) => text !== undefined);
+        const confined = table === undefined ? undefined : byAddressOnly(probed(declares), now);
+        const notes = [table, confined, unguarded(declares, last)].filter((text) => text !== undefined);
         const note = notes.length === 0 ? undefined : notes.join("\n");
         return { inputs: { clientCertificates, ...next }, failures, declares, note };
     },
@@ -82,9 +83,12 @@ export const apiAccessPlan: ResourceType<ApiAccessPlanInputs, ApiAccessPlanInput
 /** Everybody protected has to get in, and so has the next deployment, with the first certificate that is presented. */
 function judged(planned: Given, now: Date): readonly CheckFailure[] {
     const refused = asFailures(plannedRefusal(planned, {}, now, "Nothing was changed."));
-    const [probe] = listed(planned.clientCertificates);
-    if (refused.length > 0 || typeof probe !== "object" || probe === null) return refused;
-    return shutOut({ rules: planned.rules, probe }, now);
+    return refused.length > 0 ? refused : shutOut(probed(planned), now);
+}
+
+function probed({ rules, clientCertificates }: Given): Probed {
+    const [probe] = listed(clientCertificates);
+    return { rules, probe: typeof probe === "object" && probe !== null ? probe : undefined };
 }
 
 /** The retirement of a rule that admits everybody is refused while nobody is sure to get in without it. */

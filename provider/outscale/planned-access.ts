@@ -61,15 +61,32 @@ export function plannedRefusal(
     return new LockoutError({ lockouts: [...refused, ...held], held, remaining: rules, assurance });
 }
 
-/** Where the planned rules admit that certificate from nowhere: nobody could ever deploy with it again. */
-export function shutOut(
-    { rules, probe }: PlannedInputs<Pick<PlannedAccess, "rules"> & { readonly probe?: object | undefined }>,
-    now: Date,
-): readonly CheckFailure[] {
+/** The planned rules, and the certificate that the next deployment presents. */
+export type Probed = PlannedInputs<Pick<PlannedAccess, "rules"> & { readonly probe?: object | undefined }>;
+
+/** The rules that may admit that certificate from somewhere; nothing where that is not known yet. */
+function admitting({ rules, probe }: Probed, now: Date): readonly AccessRule[] | undefined {
     const known = z.object({ certificatePem }).safeParse(probe);
-    if (rules === UNKNOWN || !known.success) return [];
+    if (rules === UNKNOWN || !known.success) return undefined;
     const identity = { name: "the certificate for the test call", ...known.data };
-    if (decideAccess(rules.map(plannedRule), identity, now).possible.length > 0) return [];
+    return rules.map(plannedRule).filter((rule) => decideAccess([rule], identity, now).possible.length > 0);
+}
+
+/** A note where only rules for addresses admit that certificate: later runs from elsewhere would fail. */
+export function byAddressOnly(probed: Probed, now: Date): string | undefined {
+    const isByAddress = ({ authorities, pending }: AccessRule): boolean =>
+        authorities.length === 0 && pending !== true;
+    if (admitting(probed, now)?.every(isByAddress) !== true) return undefined;
+    return [
+        "No rule admits the certificate that Pulumi deploys with, so later runs only",
+        "work from where an access key alone gets in. To avoid that, set `operator`",
+        "to a client that a rule admits.",
+    ].join("\n");
+}
+
+/** Where the planned rules admit that certificate from nowhere: nobody could ever deploy with it again. */
+export function shutOut(probed: Probed, now: Date): readonly CheckFailure[] {
+    if (admitting(probed, now)?.length !== 0) return [];
     return [
         {
             property: "probe",

@@ -186,7 +186,7 @@ function sharedArgs(
     holders: ReturnType<typeof clients>,
     authority: Authorities,
 ): Pick<SharedArgs, "clientCertificates"> & Required<Pick<SharedArgs, "protect">> {
-    const clientCertificates = operatorCredentials(args.operator, holders);
+    const clientCertificates = operatorCredentials(args, holders);
     return {
         protect: protectedIdentities(args.protect, holders, authority),
         ...(clientCertificates === undefined ? {} : { clientCertificates }),

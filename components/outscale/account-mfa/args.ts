@@ -206,7 +206,8 @@ export interface AccountMfaArgs {
     /**
      * The client whose certificate the provider presents once the rules reject calls without one, or a separate
      * certificate. The proof makes its test call with it. A client's private key must be available. Default: the first
-     * client whose private key is available. Without any, the provider only presents what is configured.
+     * client whose private key is available and that `rules` admit by name; names that are outputs count as admitted.
+     * Without any private key, the provider only presents what is configured.
      *
      * @eventual
      */

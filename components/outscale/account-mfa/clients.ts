@@ -129,14 +129,11 @@ export function protectedIdentities(
 
 /** The certificates on which the provider falls back, the present one first; none where no client has its key here. */
 export function operatorCredentials(
-    wanted: AccountMfaArgs["operator"],
+    { operator: wanted, rules }: AccountMfaArgs,
     all: readonly Client[],
 ): Client["credentials"] {
     if (typeof wanted === "object") return [wanted];
-    const client =
-        wanted === undefined
-            ? all.find(({ privateKeyPem }) => privateKeyPem !== undefined)
-            : named(wanted, all, "operator");
+    const client = wanted === undefined ? defaultOperator(all, rules) : named(wanted, all, "operator");
     if (client === undefined) return undefined;
     if (client.credentials !== undefined) return client.credentials;
     throw new PortcullisError({
@@ -145,6 +142,21 @@ export function operatorCredentials(
         problem: `The client "${client.name}" cannot be the operator: its private key is not available.`,
         remedy: "Use a client whose private key is available, or configure the certificate for the provider.",
     });
+}
+
+/** The first client whose key is here, passing over those that no rule names. A name that is an output may be any. */
+function defaultOperator(all: readonly Client[], rules: AccountMfaArgs["rules"]): Client | undefined {
+    const candidates = all.filter(({ privateKeyPem }) => privateKeyPem !== undefined);
+    if (rules === undefined) return candidates[0];
+    const mayBeAdmitted = ({ commonName }: Client): boolean =>
+        Object.values(rules).some(
+            ({ cns }) =>
+                typeof commonName !== "string" ||
+                !Array.isArray(cns) ||
+                cns.length === 0 ||
+                cns.some((cn) => typeof cn !== "string" || cn === commonName),
+        );
+    return candidates.find(mayBeAdmitted) ?? candidates[0];
 }
 
 /** A client whose private key is here. */

@@ -77,7 +77,7 @@ function unmatchedRules({ certificate, now }: Circumstances): string {
     return (
         `Check the client certificate presented (${subject}): an API access rule must name the authority that ` +
         `signed it and, if the rule lists any, its CN and this machine's address. The certificate must also ` +
-        `allow client authentication. ${SUPPORT}`
+        `allow client authentication. In AccountMfa, \`operator\` chooses another client's certificate. ${SUPPORT}`
     );
 }
 

@@ -16,6 +16,7 @@ import { failureOf } from "../../support/shared/secrets";
 
 const NAMED = { rules: { certificate: { cns: ["operator", "ci"] } } };
 const NARROWED = { rules: { certificate: { cns: ["operator"] } } };
+const OWN_CERTIFICATE = /No rule admits the certificate that Pulumi deploys with/;
 
 describe("the advice of a refusal", function () {
     this.timeout(180_000);
@@ -48,11 +49,12 @@ describe("the advice of a refusal", function () {
         assert.equal(message.split(" has a problem:").length, 2, "it is refused once");
     }
 
-    /** The preview and the deployment agree, and nothing is left to do. */
-    async function done(change: Partial<AccountMfaArgs>): Promise<void> {
+    /** The preview and the deployment agree, and nothing is left to do. Gives what the preview printed. */
+    async function done(change: Partial<AccountMfaArgs>): Promise<string> {
         const program = accountProgram(change);
-        await deployment.stack.preview({ program });
+        const { stdout } = await deployment.stack.preview({ program });
         await deployment.stack.up({ program });
+        return stdout;
     }
 
     it("to set `protect` without one of two", async () => {
@@ -65,9 +67,23 @@ describe("the advice of a refusal", function () {
         assert.deepEqual(Object.keys(changes), ["same"]);
     });
 
+    it("to set `protect` without the client that Pulumi deploys with: it goes on with another", async () => {
+        const rules = { certificate: { cns: ["ci"] } };
+        await refused({ rules }, "If you mean it:     leave operator out of `protect`");
+        const change = { rules, protect: [{ client: "ci" }] };
+        assert.doesNotMatch(await done(change), OWN_CERTIFICATE);
+        assert.deepEqual(admitted(), ["ci"]);
+        await deployment.stack.refresh();
+        await done(NAMED);
+        assert.deepEqual(admitted().sort(), ["ci", "operator"]);
+        await done(change);
+        await deployment.stack.destroy();
+        assert.equal(deployment.account.admits({ sourceAddress: OUTSIDE }), true);
+    });
+
     it("to set `protect` without anybody, with the rule removed in the same change", async () => {
         await refused({ rules: {} }, "If you mean it:     leave them out of `protect`");
-        await done({ rules: {}, protect: [] });
+        assert.match(await done({ rules: {}, protect: [] }), OWN_CERTIFICATE);
         assert.deepEqual(admitted(), []);
         assert.equal(deployment.account.admits({ sourceAddress: OFFICE }), true);
     });

@@ -205,6 +205,21 @@ describe("the operator", () => {
         ]);
         for (const { inputs } of presenting) expect(inputs.clientCertificates).toEqual(credentials);
     });
+
+    test.each<[string, Partial<AccountMfaArgs>, string]>([
+        ["the first client that a rule names", { rules: { a: { cns: ["bob"] } } }, "bob"],
+        ["the first, if any rule admits it", { rules: { a: { cns: ["bob"] }, b: {} } }, "alice"],
+        ["the first, if no rule admits any", { rules: {} }, "alice"],
+        [
+            "found by its common name",
+            { clients: { alice: {}, bob: { commonName: "Bob" } }, rules: { a: { cns: ["Bob"] } } },
+            "bob",
+        ],
+        ["the one that is asked for", { rules: { a: { cns: ["bob"] } }, operator: "alice" }, "alice"],
+    ])("is %s", async (_title, args, name) => {
+        const { clientCertificates } = inputsOf(await graph({ clients, ...args }), "account-plan");
+        expect(clientCertificates).toBe(`⟦account-client-${name}.credentials⟧`);
+    });
 });
 
 describe("default rules", () => {
