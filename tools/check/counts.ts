@@ -50,7 +50,6 @@ const vitestReport = z.object({
     numPassedTests: z.number(),
     numFailedTests: z.number(),
     numPendingTests: z.number(),
-    numFailedTestSuites: z.number(),
     success: z.boolean(),
     testResults: z.array(
         z.object({
@@ -67,18 +66,15 @@ const vitestReport = z.object({
 
 /** Reads vitest's report in JSON; a suite that could not even be loaded counts as a failure. */
 export function countsOfVitest(report: unknown): Counts {
-    const { numPassedTests, numFailedTests, numPendingTests, numFailedTestSuites, success, testResults } =
+    const { numPassedTests, numFailedTests, numPendingTests, success, testResults } =
         vitestReport.parse(report);
-    return {
-        passed: numPassedTests,
-        failed: Math.max(numFailedTests, numFailedTestSuites, success ? 0 : 1),
-        skipped: numPendingTests,
-        failures: testResults.flatMap(({ name, message, assertionResults }) => {
-            const failed = assertionResults.filter(({ status }) => status === "failed");
-            if (failed.length === 0) return message === "" ? [] : [failureOf(name, message)];
-            return failed.map((test) => failureOf(test.fullName, test.failureMessages.join("\n")));
-        }),
-    };
+    const failures = testResults.flatMap(({ name, message, assertionResults }) => {
+        const failed = assertionResults.filter(({ status }) => status === "failed");
+        if (failed.length === 0) return message === "" ? [] : [failureOf(name, message)];
+        return failed.map((test) => failureOf(test.fullName, test.failureMessages.join("\n")));
+    });
+    const failed = Math.max(numFailedTests, failures.length, success ? 0 : 1);
+    return { passed: numPassedTests, failed, skipped: numPendingTests, failures };
 }
 
 /** The seconds that each file took, by its path from `root`. */

@@ -41,7 +41,7 @@ test.each([
     ["a skipped test", { numPendingTests: 1, success: true }, { skipped: 1 }],
     [
         "failed tests",
-        { numFailedTests: 2, numFailedTestSuites: 1, testResults: [FAILED] },
+        { numFailedTests: 2, numFailedTestSuites: 3, testResults: [FAILED] },
         { failed: 2, failures: ["is wrong\n    expected 1\n    got 2"] },
     ],
     [
