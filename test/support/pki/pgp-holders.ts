@@ -20,7 +20,7 @@ export interface PgpHolders {
     readonly close: () => void;
 }
 
-/** So many holders, each with a key of its own, by gpg where it is installed: its usual keys are RSA, which takes a second each, and a process for each share. */
+/** So many holders, by gpg where it is installed. The first has an RSA key, as older gpg makes them; the others, Curve25519. */
 export async function makeGpgHolders(count: number): Promise<PgpHolders> {
     return spawnSync("gpg", ["--version"]).status === 0 ? byGpg(count) : await makePgpHolders(count);
 }
@@ -45,7 +45,7 @@ function byGpg(count: number): PgpHolders {
         ]);
     const holders = Array.from({ length: count }, (_none, index): PgpHolder => {
         const name = `holder-${index + 1}`;
-        make(name, "default", "default");
+        make(name, index === 0 ? "default" : "future-default", "default");
         const listed = gpg(["--list-keys", "--with-colons", `${name}@example.org`]);
         return {
             publicKey: gpg(["--export", "--armor", `${name}@example.org`]),
