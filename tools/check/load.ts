@@ -12,13 +12,13 @@ export interface Load {
 
 /** Timings within tests suffer where more than this wait for the same cores at once. */
 const MOST = 8;
-const IDLE_SHARE = 0.1;
+const IDLE_SHARE = 0.04;
 /** Over which the share is taken: as long as a test file takes to get going. */
 const SAMPLE_MS = 2_000;
 /** What the largest test needs. */
 const FREE_BYTES = 3 * 1024 ** 3;
 
-/** One job for each core as far as there is memory, and more of them while a good part of the processors stands idle. */
+/** One job for each core as far as there is memory, and more of them while the processors are partly idle. */
 export function whileIdle(
     cores = availableParallelism(),
     { now, load, free }: { now: () => number; load: () => Load; free: () => number } = {
