@@ -63,7 +63,7 @@ const TIMES: Readonly<Record<Step | Capability, string>> = {
 export const HELP = [
     "npm test                       the main job on the real engine, and the tests around it: 2 min",
     "npm test -- <capability> …     everything about a capability, or several",
-    "npm run check                  everything: 25 min",
+    "npm run check                  everything: half an hour",
     "npm run check -- <step> …      some steps, of all capabilities or only of those named with them:",
     "                               npm run check -- integration vault",
     "",

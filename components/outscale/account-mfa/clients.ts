@@ -144,7 +144,7 @@ export function operatorCredentials(
     });
 }
 
-/** The first client whose key is here, passing over those that no rule names. A name that is an output may be any. */
+/** The first client whose key is here, passing over those that no rule admits. A name that is an output may be any. */
 function defaultOperator(all: readonly Client[], rules: AccountMfaArgs["rules"]): Client | undefined {
     const candidates = all.filter(({ privateKeyPem }) => privateKeyPem !== undefined);
     if (rules === undefined) return candidates[0];
