@@ -119,25 +119,27 @@ describe("the node service and the TLS files", function () {
         const good = issue();
         const foreign = makeClusterTls(join(directory, "foreign"), agents.cluster.tls.serverName);
         const misnamed = issue(makeClusterTls(join(directory, "misnamed"), "other.cluster.test"));
+        // The service does not repeat itself, so each reason differs from the one before it.
         const wrong: readonly (readonly [secret: string, reason: RegExp])[] = [
             [JSON.stringify({ ...good, privateKey: issue().privateKey }), /SSLError: .*KEY_VALUES_MISMATCH/i],
             [
                 JSON.stringify({ ...issue(foreign), authorities: good.authorities }),
                 /SSLCertVerificationError: .*self.signed|SSLCertVerificationError: .*unable to get/i,
             ],
-            [JSON.stringify(misnamed), /SSLCertVerificationError: .*Hostname mismatch/],
             [
                 JSON.stringify({ certificate: good.certificate }),
                 /Failure: the secret is no JSON of the PEM texts/,
             ],
+            [JSON.stringify(misnamed), /SSLCertVerificationError: .*Hostname mismatch/],
             [good.privateKey, /Failure: the secret is no JSON of the PEM texts/],
         ];
         const before = filesIn(join(directory, "tls"));
         const serial = await serialAt(PORTS.api);
         for (const [secret, reason] of wrong) {
+            const logged = served.log().length;
             await agents.putSecret(secret);
             await until(`it says ${reason.source}: ${served.log()}`, 20_000, () =>
-                Promise.resolve(reason.test(lastLine(served.log()))),
+                reason.test(served.log().slice(logged)),
             );
             assert.deepEqual(filesIn(join(directory, "tls")), before);
         }
@@ -154,11 +156,10 @@ describe("the node service and the TLS files", function () {
     it("goes on in a new session where the metadata service has ended the last one", async () => {
         const asked = served.metadata.requests().length;
         served.metadata.endSessions();
-        await until("there is a session again", 5_000, () =>
-            Promise.resolve(served.metadata.requests().slice(asked).includes("PUT /latest/api/token 200")),
-        );
-        await until("it is used", 5_000, () =>
-            Promise.resolve(/ 200$/.test(served.metadata.requests().at(-1) ?? "")),
+        await until("it was refused, began a session and used it", 20_000, () =>
+            / 401\n[^]*^PUT \S+ 200\n[^]*^GET \S+ 200$/m.test(
+                served.metadata.requests().slice(asked).join("\n"),
+            ),
         );
         assert.deepEqual(
             served.metadata.requests().filter((line) => / (400|403|405)$/.test(line)),
@@ -232,8 +233,4 @@ function filesIn(folder: string): Readonly<Record<string, string>> {
             return [file, readFileSync(path, "utf8")] as const;
         }),
     );
-}
-
-function lastLine(text: string): string {
-    return text.trimEnd().split("\n").at(-1) ?? "";
 }
