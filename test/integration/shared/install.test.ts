@@ -65,21 +65,42 @@ describe("the package, installed", function () {
     const tarball = () => join(root, readdirSync(root).find((name) => name.endsWith(".tgz")) ?? "");
     const released = () => `git+file://${repository}#release`;
 
-    for (const [manager, from, source] of [
-        ["npm", "a tarball", tarball],
-        ["npm", "Git", () => `git+file://${sources}`],
-        ["pnpm", "Git", released],
-        ["yarn 1", "a tarball", tarball],
+    const projectOf = (manager: string, from: string) =>
+        join(root, `${manager} ${from}`.replaceAll(" ", "-"), "project");
+
+    // First, and in the project of the next test, which then has less to install.
+    it("is light", () => {
+        const folder = projectOf("npm", "a tarball");
+        installIn(folder, "npm install");
+        const fewer = sizeOf(join(folder, "node_modules"));
+        installIn(folder, installCommand("npm", "a tarball", tarball()));
+        const more = sizeOf(join(folder, "node_modules"));
+        assert.ok(
+            more.packages - fewer.packages <= MOST_PACKAGES,
+            `${more.packages - fewer.packages} packages`,
+        );
+        assert.ok(
+            more.kilobytes - fewer.kilobytes <= MOST_KILOBYTES,
+            `${more.kilobytes - fewer.kilobytes} KB`,
+        );
+    });
+
+    // pnpm hides what a package does not declare, and the plain Git URL builds anew: there, all declarations are checked.
+    for (const [manager, from, source, compiling] of [
+        ["npm", "a tarball", tarball, ["--skipLibCheck"]],
+        ["npm", "Git", () => `git+file://${sources}`, []],
+        ["pnpm", "Git", released, []],
+        ["yarn 1", "a tarball", tarball, ["--skipLibCheck"]],
     ] as const) {
         it(`brings README's program up with ${manager} from ${from}: a certificate opens the account, a key alone does not`, async function () {
             this.timeout(OPENING);
             assert.ok(program !== undefined, "README has a program with AccountMfa");
             const tools = manager === "npm" ? undefined : foundOrSkip(this, await MANAGERS[manager]()).folder;
-            const folder = join(mkdtempSync(join(root, "user-")), "project");
+            const folder = projectOf(manager, from);
             installIn(folder, installCommand(manager, from, source()), tools);
             writeFileSync(join(folder, "index.ts"), program);
             const bin = join(folder, "node_modules", ".bin");
-            execFileSync(join(bin, "tsc"), [], { cwd: folder, stdio: "pipe" });
+            execFileSync(join(bin, "tsc"), compiling, { cwd: folder, stdio: "pipe" });
             assert.match(
                 execFileSync(join(bin, "portcullis"), ["--version"], { encoding: "utf8" }),
                 /^\d+\.\d+/,
@@ -103,22 +124,6 @@ describe("the package, installed", function () {
             }
         });
     }
-
-    it("is light", () => {
-        const folder = join(root, "light");
-        installIn(folder, "npm install");
-        const fewer = sizeOf(join(folder, "node_modules"));
-        installIn(folder, installCommand("npm", "a tarball", tarball()));
-        const more = sizeOf(join(folder, "node_modules"));
-        assert.ok(
-            more.packages - fewer.packages <= MOST_PACKAGES,
-            `${more.packages - fewer.packages} packages`,
-        );
-        assert.ok(
-            more.kilobytes - fewer.kilobytes <= MOST_KILOBYTES,
-            `${more.kilobytes - fewer.kilobytes} KB`,
-        );
-    });
 
     it("needs no install scripts if it is a release, as in the workflow for pull requests", () => {
         const folder = join(root, "release");

@@ -73,7 +73,13 @@ export function installIn(folder: string, command: string, tools?: string): void
     const path = [...(tools === undefined ? [] : [join(tools, "node_modules", ".bin")]), process.env.PATH];
     execFileSync("sh", ["-c", command], {
         cwd: folder,
-        env: { ...registryEnvironment(), PATH: path.join(delimiter), npm_config_prefer_offline: "true" },
+        env: {
+            ...registryEnvironment(),
+            PATH: path.join(delimiter),
+            npm_config_prefer_offline: "true",
+            // pnpm would otherwise leave a store at the top of the project's file system.
+            ...(tools !== undefined && { npm_config_store_dir: join(tools, "store") }),
+        },
         stdio: "pipe",
     });
 }
