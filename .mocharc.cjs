@@ -8,7 +8,7 @@ const { NODE_EXTRA_CA_CERTS: authorities } = process.env;
 if (authorities !== undefined) process.env.PORTCULLIS_REGISTRY_CA = authorities;
 delete process.env.NODE_EXTRA_CA_CERTS;
 
-// Engines and servers in Go then take a sixth less of the processors, for a little more memory.
+// Programs in Go that inherit these take a sixth less of the processors, for a little more memory.
 process.env.GOGC ??= "1000";
 process.env.GOMEMLIMIT ??= "1GiB";
 

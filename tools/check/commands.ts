@@ -12,6 +12,10 @@ import {
     secondsOfMocha,
     type Counts,
 } from "./counts";
+import { temporaryFiles } from "./temporary";
+
+/** Decided once: all jobs share the compiled files that are kept there. */
+const TEMPORARY = temporaryFiles(process.env);
 
 export interface Result {
     readonly counts: Counts;
@@ -31,7 +35,7 @@ function execute(
     const output = openSync(log, "w");
     const child = spawn(command, args, {
         stdio: ["ignore", output, output],
-        env: { ...process.env, PATH: path, ...environment },
+        env: { ...process.env, ...TEMPORARY, PATH: path, ...environment },
     });
     closeSync(output);
     return new Promise((end, fail) => {
