@@ -12,7 +12,7 @@ export interface ServerOptions {
     readonly cwd?: string;
     /** As whom it runs, where that is not this process's own user: only root can tell. */
     readonly owner?: { readonly uid: number; readonly gid: number };
-    /** Whether it is ready; asked every 50 ms. A rejection counts as no. */
+    /** Whether it is ready; asked every 50 ms at first, then less often. A rejection counts as no. */
     readonly isReady: () => Promise<boolean>;
     /** Milliseconds that it may take to be ready; 60,000 unless given. */
     readonly limit?: number;
@@ -73,14 +73,15 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
 
 async function untilReady(server: RunningServer, { command, isReady, limit = 60_000 }: ServerOptions) {
     const end = Date.now() + limit;
-    for (;;) {
+    // Each question to a server with TLS costs both sides a handshake.
+    for (let pause = 50; ; pause = Math.min(pause * 1.1, 250)) {
         if (!server.isRunning()) throw new Error(`${command} ended by itself:\n${server.log()}`);
         if (await isReady().catch(() => false)) return;
         if (Date.now() > end) {
             await server.end("SIGKILL");
             throw new Error(`${command} was not ready after ${limit} ms:\n${server.log()}`);
         }
-        await new Promise((resolve) => setTimeout(resolve, 50));
+        await new Promise((resolve) => setTimeout(resolve, pause));
     }
 }
 

@@ -224,7 +224,8 @@ async function makeWorker(
             writeFileSync(log, "");
             server = await startServer({
                 command: sshd,
-                args: ["-D", "-f", config, "-E", log],
+                // With -r, sshd only forks for a connection and does not load itself again. Newer versions ignore it.
+                args: ["-D", "-r", "-f", config, "-E", log],
                 environment: { ...names, ...libraryPath },
                 ...(isRoot && { owner }),
                 isReady: () => Promise.resolve(readFileSync(log, "utf8").includes("Server listening on")),
