@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 import { isRunning } from "../../pulumi/processes";
+import { until } from "./until";
 
 export interface ServerOptions {
     readonly command: string;
@@ -72,17 +73,16 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
 }
 
 async function untilReady(server: RunningServer, { command, isReady, limit = 60_000 }: ServerOptions) {
-    const end = Date.now() + limit;
-    // Each question to a server with TLS costs both sides a handshake.
-    for (let pause = 50; ; pause = Math.min(pause * 1.1, 250)) {
-        if (!server.isRunning()) throw new Error(`${command} ended by itself:\n${server.log()}`);
-        if (await isReady().catch(() => false)) return;
-        if (Date.now() > end) {
-            await server.end("SIGKILL");
-            throw new Error(`${command} was not ready after ${limit} ms:\n${server.log()}`);
-        }
-        await new Promise((resolve) => setTimeout(resolve, pause));
-    }
+    const seen = { isReady: false };
+    await until("it is ready, or has ended", limit, async () => {
+        if (!server.isRunning()) return true;
+        seen.isReady = await isReady();
+        return seen.isReady;
+    }).catch(async () => {
+        await server.end("SIGKILL");
+        throw new Error(`${command} was not ready after ${limit} ms:\n${server.log()}`);
+    });
+    if (!seen.isReady) throw new Error(`${command} ended by itself:\n${server.log()}`);
 }
 
 /** Below those that the system gives to connections, which could take one before its server is there. */
