@@ -85,12 +85,11 @@ describe("the package, installed", function () {
         );
     });
 
-    // pnpm hides what a package does not declare, and the plain Git URL builds anew: there, all declarations are checked.
-    for (const [manager, from, source, compiling] of [
-        ["npm", "a tarball", tarball, ["--skipLibCheck"]],
-        ["npm", "Git", () => `git+file://${sources}`, []],
-        ["pnpm", "Git", released, []],
-        ["yarn 1", "a tarball", tarball, ["--skipLibCheck"]],
+    for (const [manager, from, source] of [
+        ["npm", "a tarball", tarball],
+        ["npm", "Git", () => `git+file://${sources}`],
+        ["pnpm", "Git", released],
+        ["yarn 1", "a tarball", tarball],
     ] as const) {
         it(`brings README's program up with ${manager} from ${from}: a certificate opens the account, a key alone does not`, async function () {
             this.timeout(OPENING);
@@ -100,7 +99,7 @@ describe("the package, installed", function () {
             installIn(folder, installCommand(manager, from, source()), tools);
             writeFileSync(join(folder, "index.ts"), program);
             const bin = join(folder, "node_modules", ".bin");
-            execFileSync(join(bin, "tsc"), compiling, { cwd: folder, stdio: "pipe" });
+            execFileSync(join(bin, "tsc"), [], { cwd: folder, stdio: "pipe" });
             assert.match(
                 execFileSync(join(bin, "portcullis"), ["--version"], { encoding: "utf8" }),
                 /^\d+\.\d+/,
