@@ -12,6 +12,14 @@ delete process.env.NODE_EXTRA_CA_CERTS;
 process.env.GOGC ??= "1000";
 process.env.GOMEMLIMIT ??= "1GiB";
 
+// They also wake up every 20 microseconds while they work. If Linux may end a sleep a millisecond late, in this process
+// and those it starts, a Vault cluster takes an eighth less.
+try {
+    require("node:fs").writeFileSync("/proc/self/timerslack_ns", "1000000");
+} catch {
+    // Not on Linux, or not allowed: the tests only take longer.
+}
+
 module.exports = {
     require: ["./tools/pulumi/lazy-modules.cjs", "tsx/cjs"],
     extension: ["ts"],

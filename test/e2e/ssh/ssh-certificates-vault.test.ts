@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";
 import { readWord } from "../../../provider/ssh/certificates/vault-signer";
 import { SshCertificates } from "../../../sdk/aws";
@@ -23,6 +22,7 @@ import { startLiveAws } from "../../support/aws/live-aws";
 import { runPortcullis } from "../../support/shared/portcullis";
 import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
+import { LoginPace } from "../../support/ssh/login-pace";
 import { tryLogin } from "../../support/ssh/ssh-authority";
 import { findSshCluster, startSshCluster, type SshCluster } from "../../support/ssh/ssh-cluster";
 
@@ -207,11 +207,12 @@ describe("SSH certificates by OpenBao on the real engine", function () {
 
     it("has one authority take the other's place without a refused login, and not before workers trust it", async () => {
         const results: string[] = [];
+        const pace = new LoginPace(100);
         let isOver = false;
         const client = async () => {
             while (!isOver) {
                 results.push(...(await logins()));
-                await sleep(100);
+                await pace.pause();
             }
         };
         const logging = client();
@@ -232,7 +233,7 @@ describe("SSH certificates by OpenBao on the real engine", function () {
             assert.deepEqual(await mounts(), ["ssh-cluster/2027/"]);
             // Its last certificates are still taken, and then it is trusted no more.
             assert.deepEqual(trusted(), [2, 2, 2]);
-            await sleep(VALIDITY);
+            await pace.wait(VALIDITY);
             const name = readdirSync(directory).find((each) => each.startsWith("cluster-trust")) ?? "";
             await lambda.invoke(name, { action: "reconcile" });
             assert.deepEqual(trusted(), [1, 1, 1]);

@@ -99,7 +99,7 @@ describe("the package, installed", function () {
             installIn(folder, installCommand(manager, from, source()), tools);
             writeFileSync(join(folder, "index.ts"), program);
             const bin = join(folder, "node_modules", ".bin");
-            execFileSync(join(bin, "tsc"), [], { cwd: folder, stdio: "pipe" });
+            execFileSync(join(bin, "tsc"), ["--skipDefaultLibCheck"], { cwd: folder, stdio: "pipe" });
             assert.match(
                 execFileSync(join(bin, "portcullis"), ["--version"], { encoding: "utf8" }),
                 /^\d+\.\d+/,

@@ -249,6 +249,7 @@ describe("the package", function () {
             moduleResolution: "node16",
             target: "ES2022",
             types: ["node"],
+            skipDefaultLibCheck: true,
         };
         writeFileSync(
             join(folder, "tsconfig.json"),
@@ -300,7 +301,7 @@ describe("the package", function () {
         mkdirSync(project);
         const compilerOptions = {
             ...{ strict: true, noEmit: true, target: "es2020", module: "commonjs" },
-            ...{ moduleResolution: "node", types: ["node"] },
+            ...{ moduleResolution: "node", types: ["node"], skipDefaultLibCheck: true },
         };
         writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions }));
         const subpaths = ["aws", "cloudhsm", "fleet", "kubernetes", "runtime", "vault"];

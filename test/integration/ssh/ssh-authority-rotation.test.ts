@@ -16,6 +16,7 @@ import { generateKeyPair } from "../../../provider/ssh/key-pair";
 import { trustedAuthoritiesDocument } from "../../../provider/ssh/worker/document";
 import { takeEnvironment } from "../../support/aws/credentials";
 import { foundOrSkip } from "../../support/shared/skip";
+import { LoginPace } from "../../support/ssh/login-pace";
 import { createAuthority, tryLogin } from "../../support/ssh/ssh-authority";
 import {
     findSshCluster,
@@ -93,9 +94,13 @@ describe("authorities that take each other's place", function () {
         const { workers, launch } = await start(3);
         await up("2026");
         const results: string[] = [];
+        const pace = new LoginPace(0);
         let isOver = false;
         const client = async () => {
-            while (!isOver) for (const worker of workers.slice(0, 3)) results.push(await logIn(worker));
+            while (!isOver) {
+                for (const worker of workers.slice(0, 3)) results.push(await logIn(worker));
+                await pace.pause();
+            }
         };
         const clients = [client(), client()];
         try {
@@ -112,7 +117,7 @@ describe("authorities that take each other's place", function () {
                         .split("\n"),
                 );
             assert.deepEqual(new Set(held().map(({ length }) => length)), new Set([2]));
-            await new Promise((resolve) => setTimeout(resolve, VALIDITY * 1_000));
+            await pace.wait(VALIDITY * 1_000);
             await pass("2027");
             const [{ publicKey } = { publicKey: "" }] = named("2027");
             assert.deepEqual(

@@ -1,5 +1,10 @@
 """moto's server, which does not read EC2's whole model to learn one word of it: that took half a second at each start."""
+import gc
+
 from botocore.session import Session
+
+# Loading moto makes many objects and little garbage.
+gc.set_threshold(100_000)
 
 whole_model = Session.get_service_data
 
