@@ -12,10 +12,18 @@ import {
     secondsOfMocha,
     type Counts,
 } from "./counts";
-import { temporaryFiles } from "./temporary";
+import { folderOfThisRun, inMemory } from "./temporary";
+
+let temporary: { readonly TMPDIR?: string } | undefined;
 
 /** Decided once: all jobs share the compiled files that are kept there. */
-const TEMPORARY = temporaryFiles(process.env);
+function temporaryFiles(): { readonly TMPDIR?: string } {
+    if (temporary === undefined) {
+        const parent = inMemory(process.env);
+        temporary = parent === undefined ? {} : { TMPDIR: folderOfThisRun(parent) };
+    }
+    return temporary;
+}
 
 export interface Result {
     readonly counts: Counts;
@@ -35,7 +43,7 @@ function execute(
     const output = openSync(log, "w");
     const child = spawn(command, args, {
         stdio: ["ignore", output, output],
-        env: { ...process.env, ...TEMPORARY, PATH: path, ...environment },
+        env: { ...process.env, ...temporaryFiles(), PATH: path, ...environment },
     });
     closeSync(output);
     return new Promise((end, fail) => {

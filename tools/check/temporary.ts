@@ -1,6 +1,8 @@
 /** Where tests keep temporary files: in memory if there is room. Servers sync every write, and a busy disk makes them late. */
-import { readFileSync, statfsSync } from "node:fs";
-import { freemem } from "node:os";
+import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
+import { constants, freemem } from "node:os";
+import { join } from "node:path";
+import { killAll, SIGNALS } from "../pulumi/processes";
 
 const IN_MEMORY = "/dev/shm";
 /** Several times what a whole check keeps there at once. */
@@ -12,12 +14,12 @@ export interface Machine {
     readonly freeBytes: (folder: string) => number;
 }
 
-/** The variables to add to an environment. A TMPDIR that is set stays. */
-export function temporaryFiles(
+/** The folder in memory, if tests can use it. A TMPDIR that is set stays. */
+export function inMemory(
     { TMPDIR }: NodeJS.ProcessEnv,
     machine = process.platform === "linux" ? thisMachine() : undefined,
-): { readonly TMPDIR?: string } {
-    if (TMPDIR !== undefined || machine === undefined) return {};
+): string | undefined {
+    if (TMPDIR !== undefined || machine === undefined) return undefined;
     // The last mount hides earlier ones.
     const [, , type, options = ""] =
         machine.mounts
@@ -26,7 +28,23 @@ export function temporaryFiles(
             .findLast(([, folder]) => folder === IN_MEMORY) ?? [];
     // Tests run programs that they write there.
     const isUsable = type === "tmpfs" && !/\b(ro|noexec)\b/.test(options);
-    return isUsable && machine.freeBytes(IN_MEMORY) >= ROOM ? { TMPDIR: IN_MEMORY } : {};
+    return isUsable && machine.freeBytes(IN_MEMORY) >= ROOM ? IN_MEMORY : undefined;
+}
+
+/**
+ * A new folder that is removed when this process ends, also by Ctrl-C: what tests and their tools leave there would take
+ * up memory until the machine restarts. All that the process has started is killed first.
+ */
+export function folderOfThisRun(parent: string): string {
+    const folder = mkdtempSync(join(parent, "portcullis-"));
+    // As /tmp: some test servers run as another user.
+    chmodSync(folder, 0o1777);
+    process.on("exit", () => {
+        killAll();
+        rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+    });
+    for (const signal of SIGNALS) process.on(signal, () => process.exit(128 + constants.signals[signal]));
+    return folder;
 }
 
 function thisMachine(): Machine {

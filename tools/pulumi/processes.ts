@@ -67,6 +67,16 @@ export function killTree(pid: number): number[] {
     return tree.filter((member) => signal(member, "SIGKILL"));
 }
 
+/** Kills every process that this one has started, with all that they have. */
+export function killAll(): void {
+    const killed = new Set<number>();
+    for (const pid of descendants(process.pid))
+        if (!killed.has(pid)) for (const each of killTree(pid)) killed.add(each);
+}
+
+/** The signals by which people and systems end a command. */
+export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+
 /** The ids of all processes that `pid` started, directly or not. */
 export function descendants(pid: number): number[] {
     const all = parents();

@@ -5,8 +5,8 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { Progress } from "../progress";
 import type { PulumiCli } from "../pulumi/cli";
 import { openStack, type EngineStack } from "../pulumi/engine";
+import { SIGNALS } from "../pulumi/processes";
 import { EmulatedAccount, type Connection } from "./emulator";
-import { SIGNALS } from "./leave-nothing";
 import { runProgram } from "./program";
 
 export const PROJECT = "portcullis-quickstart";

@@ -2,9 +2,7 @@
 import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { descendants, killTree } from "../pulumi/processes";
-
-export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+import { killAll, SIGNALS } from "../pulumi/processes";
 
 /** Milliseconds that interrupted work has to end by itself. */
 const GRACE = 3_000;
@@ -51,11 +49,4 @@ export async function leavingNothing<T>(
         end();
         for (const signal of SIGNALS) process.removeListener(signal, onSignal);
     }
-}
-
-/** Kills every process that this one has started, with all that they have. */
-function killAll(): void {
-    const killed = new Set<number>();
-    for (const pid of descendants(process.pid))
-        if (!killed.has(pid)) for (const each of killTree(pid)) killed.add(each);
 }

@@ -1,6 +1,11 @@
-/** Temporary files are in memory only where tests can work there. */
-import { expect, test } from "vitest";
-import { temporaryFiles } from "../../../../tools/check/temporary";
+/** Temporary files are in memory only where tests can work there, and do not stay. */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { isRunning } from "../../../../tools/pulumi/processes";
+import { inMemory } from "../../../../tools/check/temporary";
 
 const GIB = 1024 ** 3;
 const DISK = "/dev/sda1 / ext4 rw,errors=remount-ro 0 0";
@@ -11,11 +16,11 @@ const machine = (free: number, ...mounts: string[]) => ({
 });
 
 test("takes memory where there is room", () => {
-    expect(temporaryFiles({}, machine(12 * GIB, memory("rw,nosuid")))).toEqual({ TMPDIR: "/dev/shm" });
+    expect(inMemory({}, machine(12 * GIB, memory("rw,nosuid")))).toBe("/dev/shm");
 });
 
 test("keeps a TMPDIR that is set", () => {
-    expect(temporaryFiles({ TMPDIR: "/var/tmp" }, machine(12 * GIB, memory("rw")))).toEqual({});
+    expect(inMemory({ TMPDIR: "/var/tmp" }, machine(12 * GIB, memory("rw")))).toBeUndefined();
 });
 
 test.each([
@@ -24,5 +29,29 @@ test.each([
     ["nothing may be written", machine(12 * GIB, memory("ro"))],
     ["nothing is mounted", machine(12 * GIB)],
 ])("stays on the disk where %s", (_, found) => {
-    expect(temporaryFiles({}, found)).toEqual({});
+    expect(inMemory({}, found)).toBeUndefined();
+});
+
+test.each([
+    ["by itself", "server.unref()", 0],
+    ["by an error", 'throw new Error("broken")', 1],
+    ["by Ctrl-C", 'process.kill(process.pid, "SIGINT")', 130],
+])("a run that ends %s leaves no file and no server", async (_, ending, code) => {
+    const parent = mkdtempSync(join(tmpdir(), "portcullis-memory-"));
+    onTestFinished(() => {
+        rmSync(parent, { recursive: true });
+    });
+    const script = `
+        const folder = require("./tools/check/temporary.ts").folderOfThisRun(${JSON.stringify(parent)});
+        require("node:fs").writeFileSync(folder + "/left", "");
+        const server = require("node:child_process").spawn("sleep", ["30"], { stdio: "ignore" });
+        console.log(String(server.pid));
+        ${ending};`;
+    const { status, stdout } = spawnSync(process.execPath, ["--require", "tsx/cjs", "-e", script], {
+        encoding: "utf8",
+    });
+    expect(status).toBe(code);
+    expect(readdirSync(parent)).toEqual([]);
+    expect(stdout).toMatch(/^\d+\n$/);
+    await expect.poll(() => isRunning(Number(stdout))).toBe(false);
 });
