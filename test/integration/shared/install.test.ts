@@ -65,12 +65,8 @@ describe("the package, installed", function () {
     const tarball = () => join(root, readdirSync(root).find((name) => name.endsWith(".tgz")) ?? "");
     const released = () => `git+file://${repository}#release`;
 
-    const projectOf = (manager: string, from: string) =>
-        join(root, `${manager} ${from}`.replaceAll(" ", "-"), "project");
-
-    // First, and in the project of the next test, which then has less to install.
     it("is light", () => {
-        const folder = projectOf("npm", "a tarball");
+        const folder = join(root, "light");
         installIn(folder, "npm install");
         const fewer = sizeOf(join(folder, "node_modules"));
         installIn(folder, installCommand("npm", "a tarball", tarball()));
@@ -95,7 +91,7 @@ describe("the package, installed", function () {
             this.timeout(OPENING);
             assert.ok(program !== undefined, "README has a program with AccountMfa");
             const tools = manager === "npm" ? undefined : foundOrSkip(this, await MANAGERS[manager]()).folder;
-            const folder = projectOf(manager, from);
+            const folder = join(root, `${manager} ${from}`.replaceAll(" ", "-"), "project");
             installIn(folder, installCommand(manager, from, source()), tools);
             writeFileSync(join(folder, "index.ts"), program);
             const bin = join(folder, "node_modules", ".bin");
