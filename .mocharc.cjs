@@ -12,8 +12,8 @@ delete process.env.NODE_EXTRA_CA_CERTS;
 process.env.GOGC ??= "1000";
 process.env.GOMEMLIMIT ??= "1GiB";
 
-// They also wake up every 20 microseconds while they work. If Linux may end a sleep a millisecond late, in this process
-// and those it starts, a Vault cluster takes an eighth less.
+// Go's runtime wakes every 20 microseconds while it works. With 1 ms of timer slack, which child processes inherit, a test
+// of a Vault cluster takes a tenth less processor time.
 try {
     require("node:fs").writeFileSync("/proc/self/timerslack_ns", "1000000");
 } catch {

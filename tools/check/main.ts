@@ -1,5 +1,5 @@
 /** `npm test` and `npm run check`: what was chosen, side by side, then one line that counts the tests. */
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { spell } from "../progress";
@@ -11,6 +11,7 @@ import { whileIdle } from "./load";
 import { planOf, without } from "./plan";
 import { keepSeconds, knownSeconds, PROVED, readProved, writeProved } from "./report";
 import { runJobs, type Ended } from "./schedule";
+import { folderOfThisRun } from "./temporary";
 import { HELP, requestOf, STEPS } from "./words";
 
 /** A test that is skipped says what the machine lacks; where everything should be there, that is a failure. */
@@ -70,29 +71,25 @@ async function run(
     plan: Plan,
     isBuilt: boolean,
 ): Promise<{ readonly counts: Counts; readonly seconds: Seconds }> {
-    const scratch = mkdtempSync(join(tmpdir(), "portcullis-check-"));
+    const scratch = folderOfThisRun(tmpdir());
     let counts = NOTHING;
     const seconds: Record<string, number> = {};
     const started = performance.now();
-    try {
-        const jobs = jobsOf(plan, knownSeconds(), scratch, { isBuilt });
-        let ended = 0;
-        const onEnd = ({ job: { name }, result, seconds: taken }: Ended<Result>): void => {
-            ended += 1;
-            const notRun = {
-                ...NOTHING,
-                failed: 1,
-                failures: [`${name}: not run, because something it needs failed`],
-            };
-            counts = add(counts, result?.counts ?? notRun);
-            if (result !== undefined) Object.assign(seconds, result.seconds ?? { [name]: taken });
-            const outcome = result === undefined ? "not run" : `${taken.toFixed(0)} s`;
-            console.log(`== ${ended} of ${jobs.length}: ${name}, ${outcome}`);
+    const jobs = jobsOf(plan, knownSeconds(), scratch, { isBuilt });
+    let ended = 0;
+    const onEnd = ({ job: { name }, result, seconds: taken }: Ended<Result>): void => {
+        ended += 1;
+        const notRun = {
+            ...NOTHING,
+            failed: 1,
+            failures: [`${name}: not run, because something it needs failed`],
         };
-        await runJobs(jobs, whileIdle(), (result) => result.counts.failed > 0, onEnd);
-    } finally {
-        rmSync(scratch, { recursive: true, force: true });
-    }
+        counts = add(counts, result?.counts ?? notRun);
+        if (result !== undefined) Object.assign(seconds, result.seconds ?? { [name]: taken });
+        const outcome = result === undefined ? "not run" : `${taken.toFixed(0)} s`;
+        console.log(`== ${ended} of ${jobs.length}: ${name}, ${outcome}`);
+    };
+    await runJobs(jobs, whileIdle(), (result) => result.counts.failed > 0, onEnd);
     console.log(`\nAll of it took ${spell(performance.now() - started)}.`);
     return { counts, seconds };
 }

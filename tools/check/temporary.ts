@@ -1,5 +1,5 @@
 /** Where tests keep temporary files: in memory if there is room. Servers sync every write, and a busy disk makes them late. */
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { constants, freemem } from "node:os";
 import { join } from "node:path";
 import { killAll, SIGNALS } from "../pulumi/processes";
@@ -32,16 +32,18 @@ export function inMemory(
 }
 
 /**
- * A new folder that is removed when this process ends, also by Ctrl-C: what tests and their tools leave there would take
- * up memory until the machine restarts. All that the process has started is killed first.
+ * A new folder that is removed when this process ends, also by Ctrl-C. Processes that are still its descendants are killed
+ * first, so that they write no more.
  */
 export function folderOfThisRun(parent: string): string {
     const folder = mkdtempSync(join(parent, "portcullis-"));
-    // As /tmp: some test servers run as another user.
-    chmodSync(folder, 0o1777);
     process.on("exit", () => {
         killAll();
-        rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+        try {
+            rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+        } catch (error) {
+            console.error(`Could not remove ${folder}. Please delete it. ${String(error)}`);
+        }
     });
     for (const signal of SIGNALS) process.on(signal, () => process.exit(128 + constants.signals[signal]));
     return folder;

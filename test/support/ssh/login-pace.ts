@@ -16,7 +16,7 @@ export class LoginPace {
         await sleep(this.#pause);
     }
 
-    /** For the test. When it ends, all clients are back at their usual pace. */
+    /** For the test: a second or more. When it ends, all clients are back at their usual pace. */
     public async wait(milliseconds: number): Promise<void> {
         this.#pause = SLOW;
         await sleep(milliseconds - SLOW);

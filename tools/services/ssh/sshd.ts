@@ -195,7 +195,7 @@ async function makeWorker(
             "PasswordAuthentication no",
             "KbdInteractiveAuthentication no",
             "MaxStartups 200",
-            // OpenSSH's client prefers this key exchange, which takes longer than all the rest of a login.
+            // OpenSSH 9's client prefers this key exchange, which takes longer than all the rest of a login.
             "KexAlgorithms -sntrup*",
             "PrintMotd no",
             "Subsystem sftp internal-sftp",

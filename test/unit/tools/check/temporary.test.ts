@@ -35,7 +35,7 @@ test.each([
 test.each([
     ["by itself", "server.unref()", 0],
     ["by an error", 'throw new Error("broken")', 1],
-    ["by Ctrl-C", 'process.kill(process.pid, "SIGINT")', 130],
+    ["by SIGINT", 'process.kill(process.pid, "SIGINT")', 130],
 ])("a run that ends %s leaves no file and no server", async (_, ending, code) => {
     const parent = mkdtempSync(join(tmpdir(), "portcullis-memory-"));
     onTestFinished(() => {
