@@ -9,6 +9,7 @@ import { emulateCommand } from "./emulate";
 import { createFleetCommand } from "./fleet/fleet";
 import { pluginCommand } from "./plugin/command";
 import { proposeCommand } from "./cloudhsm/propose/command";
+import { rebuildCommand } from "./vault/snapshot/rebuild/command";
 import { runCommandLine } from "./shared/command-line";
 import { signCommand } from "./pki/sign/command";
 import { snapshotCommand } from "./vault/snapshot/command";
@@ -33,7 +34,8 @@ export function createProgram(): Command {
         .addCommand(credentialsCommand())
         .addCommand(sshCommand())
         .commandsGroup("Vault:")
-        .addCommand(snapshotCommand())
+        // `rebuild` is added here to keep it out of the standalone program of the snapshot jobs.
+        .addCommand(snapshotCommand().addCommand(rebuildCommand()))
         .addCommand(signCommand())
         .commandsGroup("CloudHSM:")
         .addCommand(proposeCommand())

@@ -319,9 +319,25 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     auth: {
                         required: true,
                         plain: true,
-                        remedy: "Set how cert-manager signs in to Vault: { appRole }, { kubernetes } or { aws }.",
+                        remedy: "Set how cert-manager signs in to Vault: { jwt }, { appRole }, { kubernetes } or { aws }.",
                         kind: "object",
                         of: {
+                            jwt: {
+                                plain: true,
+                                kind: "object",
+                                of: {
+                                    mount: { kind: "text" },
+                                    role: {
+                                        required: true,
+                                        remedy: "Give the role in Vault's JWT auth method, such as one of VaultAccess's workloads.",
+                                        kind: "text",
+                                    },
+                                    audience: { kind: "text" },
+                                    namespace: { plain: true, kind: "text" },
+                                    serviceAccount: { plain: true, kind: "text" },
+                                    discoveryUrl: { kind: "text" },
+                                },
+                            },
                             appRole: {
                                 plain: true,
                                 kind: "object",
@@ -403,7 +419,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                 },
                             },
                         },
-                        either: [{ appRole: true }, { kubernetes: true }, { aws: true }],
+                        either: [{ jwt: true }, { appRole: true }, { kubernetes: true }, { aws: true }],
                     },
                     namespace: { plain: true, kind: "text" },
                     limits: {
@@ -446,6 +462,77 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         waitForReady: { plain: true, kind: "boolean" },
         readyTimeout: { plain: true, kind: "text" },
         tags: { kind: "table", each: { kind: "text" } },
+    },
+    DevelopmentVault: {
+        serverName: {
+            required: true,
+            plain: true,
+            remedy: 'Give the DNS name that clients connect to, for example "vault.dev.example.org".',
+            kind: "text",
+        },
+        subnetIds: {
+            required: true,
+            remedy: "Give a list with the id of a private subnet.",
+            kind: "list",
+            each: { kind: "text" },
+        },
+        address: { kind: "text" },
+        folder: { plain: true, kind: "text" },
+        product: { plain: true, kind: "text", values: ["openbao", "vault"] },
+        binary: {
+            required: true,
+            plain: true,
+            remedy: 'Give the location of the server program: { path: "/usr/bin/bao" } on the image, or { url, sha256 }.',
+            kind: "object",
+            of: {
+                path: { plain: true, kind: "text" },
+                version: { plain: true, kind: "text" },
+                sealPlugin: {
+                    plain: true,
+                    remedy: "Give the plugin as { path, sha256 } on the image, or { url, sha256 }.",
+                    kind: "object",
+                    of: {
+                        path: { plain: true, kind: "text" },
+                        sha256: {
+                            required: true,
+                            plain: true,
+                            remedy: "Give the plugin as { path, sha256 } on the image, or { url, sha256 }.",
+                            kind: "text",
+                        },
+                        url: { plain: true, kind: "text" },
+                    },
+                    either: [
+                        { path: true, sha256: true },
+                        { url: true, sha256: true },
+                    ],
+                },
+                url: { plain: true, kind: "text" },
+                sha256: { plain: true, kind: "text" },
+            },
+            either: [{ path: true }, { url: true, sha256: true }],
+        },
+        clusterName: { plain: true, kind: "text" },
+        clients: {
+            required: true,
+            plain: true,
+            remedy: 'Give the networks or security groups that may call the API: { cidrs: ["10.0.0.0/16"] } or { securityGroups }.',
+            kind: "object",
+            of: {
+                cidrs: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                securityGroups: { plain: true, kind: "table", each: { kind: "text" } },
+            },
+        },
+        privateZoneId: { kind: "text" },
+        enableSsm: { plain: true, kind: "boolean" },
+        permissionsBoundary: { kind: "text" },
+        allowLockout: { plain: true, kind: "text" },
+        domains: {
+            required: true,
+            plain: true,
+            remedy: 'Give the domains for which certificates may be issued, for example ["priv.example.org"].',
+            kind: "list",
+            each: { kind: "text", plain: true },
+        },
     },
     FederatedCredentials: {
         saml: {
@@ -908,6 +995,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 server: { plain: true, kind: "text" },
             },
         },
+        keepSigned: { plain: true, kind: "boolean" },
         organization: { plain: true, kind: "text" },
         country: { plain: true, kind: "text" },
     },
@@ -1052,6 +1140,121 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         tags: { kind: "table", each: { kind: "text" } },
         allowLockout: { plain: true, kind: "text" },
     },
+    VaultAccess: {
+        address: {
+            required: true,
+            remedy: 'Give Vault\'s address, for example "https://vault.example.org:8200".',
+            kind: "text",
+        },
+        oidc: {
+            plain: true,
+            kind: "object",
+            of: {
+                issuer: {
+                    required: true,
+                    remedy: 'Give the issuer\'s URL, for example "https://sso.example.org/realms/staff".',
+                    kind: "text",
+                },
+                clientId: {
+                    required: true,
+                    remedy: "Give the id of Vault's client at the identity provider.",
+                    kind: "text",
+                },
+                clientSecret: {
+                    required: true,
+                    remedy: 'Give the client\'s secret, for example config.requireSecret("oidcClientSecret").',
+                    kind: "text",
+                },
+                caBundle: { kind: "text" },
+                groupsClaim: { plain: true, kind: "text" },
+                scopes: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                mfa: {
+                    plain: true,
+                    kind: "object",
+                    of: {
+                        claim: { plain: true, kind: "text" },
+                        values: {
+                            required: true,
+                            plain: true,
+                            remedy: 'Give the values that stand for a second factor, for example ["mfa"].',
+                            kind: "list",
+                            each: { kind: "text", plain: true },
+                        },
+                    },
+                },
+                tokenTtl: { plain: true, kind: "text" },
+                mount: { plain: true, kind: "text" },
+            },
+        },
+        groups: {
+            plain: true,
+            kind: "table",
+            each: {
+                kind: "object",
+                of: {
+                    name: { kind: "text" },
+                    administrators: { plain: true, kind: "boolean" },
+                    policies: { kind: "list", each: { kind: "text" } },
+                },
+                plain: true,
+            },
+        },
+        workloads: {
+            plain: true,
+            kind: "table",
+            each: {
+                kind: "object",
+                of: {
+                    issuer: {
+                        required: true,
+                        remedy: "Give the `issuer` that `kubectl get --raw /.well-known/openid-configuration` prints.",
+                        kind: "text",
+                    },
+                    caBundle: { kind: "text" },
+                    publicKeys: { kind: "list", each: { kind: "text" } },
+                    roles: {
+                        required: true,
+                        plain: true,
+                        remedy: "Give a role for each service account: { app: { namespace, serviceAccount, policies } }.",
+                        kind: "table",
+                        each: {
+                            kind: "object",
+                            of: {
+                                namespace: {
+                                    required: true,
+                                    plain: true,
+                                    remedy: 'Give the service account\'s namespace as a plain string, for example "cert-manager".',
+                                    kind: "text",
+                                },
+                                serviceAccount: {
+                                    required: true,
+                                    plain: true,
+                                    remedy: "Give the name of one service account as a plain string.",
+                                    kind: "text",
+                                },
+                                audience: { kind: "text" },
+                                policies: {
+                                    required: true,
+                                    remedy: "Give the names of the role's policies.",
+                                    kind: "list",
+                                    each: { kind: "text" },
+                                },
+                                boundCidrs: { kind: "list", each: { kind: "text" } },
+                                tokenTtl: { plain: true, kind: "text" },
+                            },
+                            plain: true,
+                        },
+                    },
+                    mount: { plain: true, kind: "text" },
+                },
+                plain: true,
+            },
+        },
+        protect: { plain: true, kind: "list", each: { kind: "text" } },
+        deletionProtection: { plain: true, kind: "boolean" },
+        adopt: { plain: true, kind: "boolean" },
+        allowLockout: { plain: true, kind: "text" },
+    },
     VaultBackup: {
         bucketName: {
             required: true,
@@ -1107,9 +1310,25 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         auth: {
             required: true,
             plain: true,
-            remedy: "Give the login for Vault: { appRole } or { kubernetes }.",
+            remedy: "Give the login for Vault: { jwt }, { appRole } or { kubernetes }.",
             kind: "object",
             of: {
+                jwt: {
+                    plain: true,
+                    kind: "object",
+                    of: {
+                        mount: { kind: "text" },
+                        role: {
+                            required: true,
+                            remedy: "Give the role in Vault's JWT auth method, such as one of VaultAccess's workloads.",
+                            kind: "text",
+                        },
+                        audience: { kind: "text" },
+                        namespace: { plain: true, kind: "text" },
+                        serviceAccount: { plain: true, kind: "text" },
+                        discoveryUrl: { kind: "text" },
+                    },
+                },
                 appRole: {
                     plain: true,
                     kind: "object",
@@ -1159,7 +1378,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     },
                 },
             },
-            either: [{ appRole: true }, { kubernetes: true }],
+            either: [{ jwt: true }, { appRole: true }, { kubernetes: true }],
         },
         schedule: { plain: true, kind: "text" },
         timeout: { plain: true, kind: "text" },
@@ -1252,6 +1471,37 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 days: { required: true, plain: true, remedy: "Give a whole number of days." },
             },
         },
+        copyTo: {
+            plain: true,
+            kind: "object",
+            of: {
+                region: {
+                    required: true,
+                    plain: true,
+                    remedy: 'Give the region of the copy as a plain string, for example "eu-central-1".',
+                    kind: "text",
+                },
+                bucketName: { plain: true, kind: "text" },
+                kmsKeyArn: { kind: "text" },
+                keepLast: { plain: true },
+                schedule: { plain: true, kind: "text" },
+                noncurrentDays: { plain: true },
+                objectLock: {
+                    plain: true,
+                    kind: "object",
+                    of: {
+                        mode: {
+                            required: true,
+                            plain: true,
+                            remedy: 'Give "GOVERNANCE" or "COMPLIANCE".',
+                            kind: "text",
+                            values: ["GOVERNANCE", "COMPLIANCE"],
+                        },
+                        days: { required: true, plain: true, remedy: "Give a whole number of days." },
+                    },
+                },
+            },
+        },
         drill: {
             plain: true,
             kind: "object",
@@ -1276,6 +1526,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         },
                     },
                 },
+                from: { plain: true, kind: "text", values: ["original", "copy"] },
                 sealPlugin: {
                     plain: true,
                     kind: "object",
@@ -1293,13 +1544,27 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 auth: {
                     required: true,
                     plain: true,
-                    remedy: "Give the login for a restored server: { appRole }, with an AppRole such as VaultPki's drill. There is no other way to sign in.",
+                    remedy: "Give the login for a restored server: { jwt } or { appRole }, with a role such as VaultPki's drill.",
                     kind: "object",
                     of: {
-                        appRole: {
-                            required: true,
+                        jwt: {
                             plain: true,
-                            remedy: "Give { secretStore, remoteKey } or { secretName } of an AppRole such as VaultPki's drill: there is no other way to sign in to a restored server.",
+                            kind: "object",
+                            of: {
+                                mount: { kind: "text" },
+                                role: {
+                                    required: true,
+                                    remedy: "Give the role in Vault's JWT auth method, such as one of VaultAccess's workloads.",
+                                    kind: "text",
+                                },
+                                audience: { kind: "text" },
+                                namespace: { plain: true, kind: "text" },
+                                serviceAccount: { plain: true, kind: "text" },
+                                discoveryUrl: { kind: "text" },
+                            },
+                        },
+                        appRole: {
+                            plain: true,
                             kind: "object",
                             of: {
                                 mount: { plain: true, kind: "text" },
@@ -1333,6 +1598,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                             },
                         },
                     },
+                    either: [{ jwt: true }, { appRole: true }],
                 },
                 schedule: { plain: true, kind: "text" },
                 timeout: { plain: true, kind: "text" },
@@ -1354,6 +1620,17 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 labels: { plain: true, kind: "table", each: { kind: "text" } },
                 severity: { plain: true, kind: "text" },
                 warningSeverity: { plain: true, kind: "text" },
+            },
+        },
+        alarms: {
+            plain: true,
+            kind: "object",
+            of: {
+                topicArn: {
+                    required: true,
+                    remedy: "Nobody would be notified. Set it to the ARN of an SNS topic.",
+                    kind: "text",
+                },
             },
         },
         deletionProtection: { plain: true, kind: "boolean" },
@@ -1409,15 +1686,16 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             remedy: 'Give the DNS name that clients connect to, for example "vault.priv.example.org".',
             kind: "text",
         },
-        vpcId: {
-            required: true,
-            remedy: 'Give the id of the VPC with the subnets, for example "vpc-0a1b2c3d4e5f60718".',
-            kind: "text",
+        privateZoneId: { kind: "text" },
+        vpcId: { kind: "text" },
+        subnetIds: {
+            remedy: "Give a list of subnet ids, one for each zone.",
+            kind: "list",
+            each: { kind: "text" },
         },
         subnets: {
-            required: true,
             plain: true,
-            remedy: "Give a list of { id, availabilityZone }, one for each zone.",
+            remedy: "Give a list of { id, availabilityZone }, one for each zone, or give only the ids in `subnetIds`.",
             kind: "list",
             each: {
                 kind: "object",
@@ -1452,9 +1730,9 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 securityGroups: { plain: true, kind: "table", each: { kind: "text" } },
             },
         },
+        ui: { plain: true, kind: "boolean" },
         egressCidrs: { plain: true, kind: "list", each: { kind: "text", plain: true } },
         instanceTypes: {
-            required: true,
             plain: true,
             remedy: 'Give a list of instance types, for example ["m6i.large", "m6a.large", "m5.large"].',
             kind: "list",
@@ -1462,17 +1740,18 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         onDemandBase: { plain: true },
         image: {
-            required: true,
             plain: true,
-            remedy: "Give the machine image: { owner, name } to search for it, or { id }.",
+            remedy: "Give the machine image: { ubuntu, serial } for Canonical's, { owner, name } to search for it, or { id }.",
             kind: "object",
             of: {
                 owner: { plain: true, kind: "text" },
                 name: { plain: true, kind: "text" },
                 architecture: { plain: true, kind: "text", values: ["x86_64", "arm64"] },
                 id: { kind: "text" },
+                ubuntu: { plain: true, kind: "text" },
+                serial: { plain: true, kind: "text" },
             },
-            either: [{ owner: true, name: true }, { id: true }],
+            either: [{ owner: true, name: true }, { id: true }, { ubuntu: true }],
         },
         upgrades: {
             plain: true,
@@ -1502,7 +1781,41 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             kind: "object",
             of: { deadServerLastContactThreshold: { plain: true, kind: "text" }, minQuorum: { plain: true } },
         },
+        seal: {
+            plain: true,
+            kind: "object",
+            of: {
+                kmsKeyArn: { kind: "text" },
+                replicaRegions: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                recoveryAccounts: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+            },
+        },
         sealUsers: { plain: true, kind: "list", each: { kind: "text" } },
+        audit: {
+            plain: true,
+            kind: "object",
+            of: {
+                retention: {
+                    required: true,
+                    plain: true,
+                    remedy: 'Give how long entries are kept, for example "400d".',
+                    kind: "text",
+                },
+                kmsKeyArn: { kind: "text" },
+            },
+        },
+        alarms: {
+            plain: true,
+            kind: "object",
+            of: {
+                topicArn: {
+                    required: true,
+                    remedy: "Nobody would be notified. Set it to the ARN of an SNS topic.",
+                    kind: "text",
+                },
+            },
+        },
+        permissionsBoundary: { kind: "text" },
         enableSsm: { plain: true, kind: "boolean" },
         deletionProtection: { plain: true, kind: "boolean" },
         adopt: { plain: true, kind: "boolean" },
@@ -1600,6 +1913,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 },
             },
         },
+        keepSigned: { plain: true, kind: "boolean" },
         domains: {
             required: true,
             plain: true,
@@ -1613,10 +1927,43 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         allowClientAuth: { plain: true, kind: "boolean" },
         allowWildcards: { plain: true, kind: "boolean" },
         allowBareDomains: { plain: true, kind: "boolean" },
+        workloads: {
+            plain: true,
+            kind: "object",
+            of: {
+                certManager: {
+                    plain: true,
+                    kind: "object",
+                    of: {
+                        namespace: { plain: true, kind: "text" },
+                        serviceAccount: { plain: true, kind: "text" },
+                    },
+                },
+                backup: {
+                    plain: true,
+                    kind: "object",
+                    of: {
+                        name: {
+                            required: true,
+                            plain: true,
+                            remedy: 'Give the name of the VaultBackup as a plain string, for example "vault-backup".',
+                            kind: "text",
+                        },
+                        namespace: {
+                            required: true,
+                            plain: true,
+                            remedy: 'Give the namespace of VaultBackup\'s jobs as a plain string, for example "vault".',
+                            kind: "text",
+                        },
+                        canaryMount: { plain: true, kind: "text" },
+                    },
+                },
+                boundCidrs: { kind: "list", each: { kind: "text" } },
+            },
+        },
         authMount: { plain: true, kind: "text" },
         enableAuthMount: { plain: true, kind: "boolean" },
         certManager: {
-            required: true,
             plain: true,
             remedy: 'Give the networks that cert-manager connects from: { boundCidrs: ["10.0.0.0/16"] }.',
             kind: "object",

@@ -36,6 +36,7 @@ export type {
     BackupAlertsArgs,
     BackupAppRoleArgs,
     BackupAuthArgs,
+    BackupCopyArgs,
     BackupKubernetesAuthArgs,
     BackupPodIdentityArgs,
     BackupRetentionArgs,
@@ -53,3 +54,4 @@ export type {
 } from "../components/vault/vault-backup/jobs/pod-args";
 export { VaultMonitoring } from "../components/vault/vault-monitoring/vault-monitoring";
 export type { VaultMonitoringArgs } from "../components/vault/vault-monitoring/args";
+export type { JwtAuthArgs } from "../components/vault/jwt-auth";

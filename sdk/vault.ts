@@ -7,13 +7,25 @@ export type {
     ImageSearchArgs,
     SourcesArgs,
     SubnetArgs,
+    UbuntuImageArgs,
     TlsArgs,
     VaultClusterArgs,
 } from "../components/vault/vault-cluster/args";
+export type { SealArgs } from "../components/vault/vault-cluster/seal/args";
+export type { AuditLogArgs } from "../components/vault/vault-cluster/audit/args";
+export type { VaultAlarmsArgs } from "../components/vault/alarm-args";
 export type { ClusterInitialization } from "../components/vault/vault-cluster/initialization";
 export type { AutopilotChoice } from "../provider/vault/initialization/autopilot";
+export { DevelopmentVault } from "../components/vault/development-vault/development-vault";
+export type { DevelopmentVaultArgs } from "../components/vault/development-vault/args";
 export { VaultPki, type AppRoles } from "../components/vault/vault-pki/vault-pki";
 export type { AppRoleAccess } from "../components/vault/vault-pki/auth/app-role";
+export type {
+    BackupWorkloadArgs,
+    CertManagerWorkloadArgs,
+    PkiWorkloadsArgs,
+} from "../components/vault/vault-pki/auth/workload-args";
+export type { PkiWorkloadRole, PkiWorkloadRoles } from "../components/vault/vault-pki/auth/workload-roles";
 export type { SnapshotAccess } from "../components/vault/vault-pki/auth/snapshot-role";
 export type {
     AppRoleArgs,
@@ -22,6 +34,16 @@ export type {
     SnapshotRoleArgs,
     VaultPkiArgs,
 } from "../components/vault/vault-pki/args";
+export { VaultAccess } from "../components/vault/vault-access/vault-access";
+export type { WorkloadRoleAccess, WorkloadsAccess } from "../components/vault/vault-access/workloads";
+export type {
+    VaultAccessArgs,
+    VaultGroupArgs,
+    VaultMfaArgs,
+    VaultOidcArgs,
+    VaultWorkloadRoleArgs,
+    VaultWorkloadsArgs,
+} from "../components/vault/vault-access/args";
 export { OfflineAuthority, type AuthorityStage } from "../components/pki/offline-authority/offline-authority";
 export type { AuthorityFiles, AuthorityTls } from "../components/pki/offline-authority/files";
 export type {
@@ -36,6 +58,7 @@ export {
     type VaultAuditDeviceArgs,
     type VaultAutopilotArgs,
     type VaultCondition,
+    type VaultDevelopmentArgs,
     type VaultInitializationArgs,
     type VaultNodeArgs,
     type VaultShareSecretsArgs,

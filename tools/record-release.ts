@@ -2,6 +2,8 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readPackageVersion } from "../cli/shared/version";
+import { readGeneratedSchema } from "../sdk/plugin/schema";
+import { listPropertyTypes } from "../test/support/shared/releases/property-types";
 import { contract, declared, textOf } from "../test/support/shared/releases/contract";
 import { runPortcullis, startPortcullis } from "../test/support/shared/portcullis";
 import { recordStack } from "../test/support/shared/releases/recorded-stack";
@@ -58,6 +60,10 @@ async function main(): Promise<void> {
     const { folder } = release;
     copyPrograms(release);
     writeFileSync(join(folder, "contract.txt"), textOf(await contract()));
+    writeFileSync(
+        join(folder, "property-types.txt"),
+        `${listPropertyTypes(readGeneratedSchema()).join("\n")}\n`,
+    );
     // Each line names a resource. Lines that start with "was " are aliases (former names), and are not recorded.
     const names = declared(release).filter((line) => !line.startsWith("was "));
     writeFileSync(join(folder, "declared.txt"), `${names.join("\n")}\n`);

@@ -48,9 +48,9 @@ function mergeCopies(copies: readonly OwnedExpiry[]): readonly OwnedExpiry[] {
     return [{ ...source, renewal: sentences.join(" ") }];
 }
 
-/** Only an OfflineAuthority knows how its certificates were made. The other components are merely given them. */
+/** Only the component that made a certificate knows how to renew it. The others are merely given it. */
 function rankCopy({ owner, hasOwnStep }: OwnedExpiry): number {
-    if (owner.type === "OfflineAuthority") return 0;
+    if (["OfflineAuthority", "DevelopmentVault"].includes(owner.type)) return 0;
     return hasOwnStep === true ? 2 : 1;
 }
 

@@ -12,6 +12,7 @@ const RECORDING_TYPES = [
     "FederatedCredentials",
     "VaultCluster",
     "VaultPki",
+    "VaultAccess",
     "SshKeyRotation",
     "SshCertificates",
     "HsmCluster",

@@ -5,7 +5,14 @@ import type { ComponentAccess } from "../../provider/read-access";
 import type { Finding } from "./report";
 
 /** The components without a gate. Every release has given them outputs. */
-const GATELESS_TYPES = ["OfflineAuthority", "VaultBackup", "VaultMonitoring", "CertIssuers", "GatewayTls"];
+const GATELESS_TYPES = [
+    "OfflineAuthority",
+    "DevelopmentVault",
+    "VaultBackup",
+    "VaultMonitoring",
+    "CertIssuers",
+    "GatewayTls",
+];
 
 const REMEDY = "Run `pulumi up`, which tries again, and shows the error if it remains.";
 

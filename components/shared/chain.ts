@@ -27,3 +27,11 @@ export class ResourceChain {
         return resource;
     }
 }
+
+type Dependencies = pulumi.ResourceOptions["dependsOn"];
+
+/** Returns the dependencies, delayed until the check has passed. A resource with them waits for the check. */
+export function waitForCheck(passed: Promise<unknown>, dependsOn: Dependencies): Dependencies {
+    // The cast is safe: Pulumi's SDK also accepts a promise of an output here.
+    return passed.then(() => dependsOn ?? []) as Dependencies;
+}

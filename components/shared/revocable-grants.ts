@@ -14,7 +14,10 @@ const GRANT_TYPES: ReadonlySet<string> = new Set([
     // OUTSCALE's access rules are not listed, because AccountMfa deletes removed rules itself.
     ...["outscale:AccessKey", "outscale:ApiAccessPolicy", "outscale:KeyAudit"].flatMap(toEngineTypes),
     "vault:appRole/authBackendRole:AuthBackendRole",
+    "vault:identity/group:Group",
+    "vault:identity/groupAlias:GroupAlias",
     "vault:index/policy:Policy",
+    "vault:jwt/authBackendRole:AuthBackendRole",
     "vault:ssh/secretBackendRole:SecretBackendRole",
 ]);
 

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { canonicalJson } from "../../provider/shared/canonical-json";
 import type { CheckFailure } from "../../provider/engine/resource";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
+import { RETENTION_DAYS } from "../shared/cloudwatch";
 
 /** The outcome of one check. `reason` is only reported if the argument is invalid. */
 export type ArgumentCheck = readonly [property: string, isValid: boolean, reason: string];
@@ -53,17 +54,11 @@ export function checkWorkersReachable(canReachWorkers: boolean): ArgumentCheck {
     ];
 }
 
-/** The retention periods that CloudWatch Logs allows. 0 keeps logs forever. */
-const RETENTION_DAYS: readonly number[] = [
-    0, 1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1_096, 1_827, 2_192, 2_557, 2_922,
-    3_288, 3_653,
-];
-
 export function checkLogRetention(days: number): ArgumentCheck {
     return [
         "logRetentionDays",
-        RETENTION_DAYS.includes(days),
-        `CloudWatch only allows certain numbers of days. Use one of ${RETENTION_DAYS.slice(1).join(", ")}, or 0 to keep logs forever.`,
+        days === 0 || RETENTION_DAYS.includes(days),
+        `CloudWatch only allows certain numbers of days. Use one of ${RETENTION_DAYS.join(", ")}, or 0 to keep logs forever.`,
     ];
 }
 

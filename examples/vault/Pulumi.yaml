@@ -10,15 +10,11 @@ config:
   folder:
     type: string
     default: .
-    description: Where the certificates and keys of people lie, all of them public
-  commissioned:
-    type: boolean
-    default: false
-    description: Whether everything has been handed in once, so that a missing file is an error
+    description: The folder with the certificates and keys
   address:
     type: string
     default: ""
-    description: Where the cluster is reached from here, as https://127.0.0.1:8200 through a tunnel
+    description: The local address of a tunnel to the cluster, such as https://127.0.0.1:8200
   enableSsm:
     type: boolean
     default: false

@@ -1,38 +1,46 @@
-/** Deploys a Vault cluster under an offline root CA: PKI, spot nodes, initialisation, issuer and Kubernetes parts. */
+/** Deploys a Vault cluster under an offline root CA, in three runs of `pulumi up`. Each preview names the next step. */
 import * as pulumi from "@pulumi/pulumi";
 import * as vault from "@pulumi/vault";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { VaultBackup } from "pulumi-portcullis/kubernetes";
-import { OfflineAuthority, VaultCluster, VaultInitialization, VaultPki } from "pulumi-portcullis/vault";
-import { account, bucketName, onKubernetes } from "./kubernetes";
-
-const config = new pulumi.Config();
-const path = (name: string): string => join(config.get("folder") ?? ".", name);
-/**
- * Reads a certificate or public key, or returns undefined if it has not been supplied yet. Once `commissioned` is set,
- * a missing file is an error: otherwise the program would skip the steps that need it, and plan to delete the cluster.
- */
-const handedIn = (name: string): string | undefined => {
-    if (existsSync(path(name))) return readFileSync(path(name), "utf8");
-    if (config.getBoolean("commissioned") !== true) return undefined;
-    throw new Error(
-        `${path(name)} is not there, and this stack is commissioned. Nothing was changed: bring it back.`,
-    );
-};
+import {
+    OfflineAuthority,
+    VaultAccess,
+    VaultCluster,
+    VaultInitialization,
+    VaultPki,
+    type AuthorityFiles,
+    type AuthorityTls,
+    type VaultAccessArgs,
+} from "pulumi-portcullis/vault";
+import { account, bucketName, oidcIssuer, onKubernetes, workloads } from "./kubernetes";
 
 const domain = "priv.cloud.example.org";
 // Keep this name outside the domains that Vault issues for, or a client could get a certificate to impersonate Vault.
 const serverName = "vault.cloud.example.org";
 const network = "10.0.0.0/16";
 const subject = { organization: "Example", country: "FR" };
-const root = handedIn("root-ca.pem");
-const intermediate = handedIn("intermediate-ca.pem");
-const issuerCertificate = handedIn("issuer.pem");
-/** The local address of a tunnel to the cluster, if you use one. */
-const address = config.get("address") ?? "";
 
-// 1. The PKI. Each preview lists the requests that still need an offline signature, with the commands.
+const config = new pulumi.Config();
+/** The local address of a tunnel to the cluster, if you use one. */
+const tunnel = config.get("address") ?? "";
+const path = (name: string): string => join(config.get("folder") ?? ".", name);
+const readIfExists = (name: string): string | undefined =>
+    existsSync(path(name)) ? readFileSync(path(name), "utf8") : undefined;
+
+function readRequired(name: string): string {
+    const text = readIfExists(name);
+    if (text !== undefined) return text;
+    throw new pulumi.RunError(`${path(name)} is missing. Restore it, or see "3. Cluster" in docs/vault.md.`);
+}
+
+// A missing certificate means "not signed yet". Once it is deployed, `keepSigned` refuses a run without it.
+const root = readIfExists("root-ca.pem");
+const intermediate = readIfExists("intermediate-ca.pem");
+const issuerCertificate = readIfExists("issuer.pem");
+
+// The first run: the certificate requests.
 const authority = new OfflineAuthority("example", {
     ...subject,
     intermediate: {
@@ -45,59 +53,53 @@ const authority = new OfflineAuthority("example", {
     },
     // The IP address is for a tunnel to the load balancer.
     server: { dnsNames: [serverName], ipAddresses: ["127.0.0.1"] },
-    signed: { root, intermediate, server: handedIn("vault.pem") },
+    signed: { root, intermediate, server: readIfExists("vault.pem") },
+    keepSigned: true,
 });
 export const requests = authority.requests;
 
-// 2. The nodes.
-const cluster = authority.whenSigned(
-    (_files, tls) =>
-        new VaultCluster("example-vault", {
-            mode: "ha",
-            // Add your image's `version`, so that previews check each upgrade, and from OpenBao 2.7 on its `sealPlugin`.
-            binary: { path: "/usr/bin/bao" },
-            serverName,
-            vpcId: "vpc-0a1b2c3d4e5f60718",
-            subnets: [
-                { id: "subnet-0a1b2c3d4e5f60711", availabilityZone: "eu-west-3a" },
-                { id: "subnet-0a1b2c3d4e5f60712", availabilityZone: "eu-west-3b" },
-                { id: "subnet-0a1b2c3d4e5f60713", availabilityZone: "eu-west-3c" },
-            ],
-            clients: { cidrs: [network] },
-            telemetry: { cidrs: [network] },
-            instanceTypes: ["m7i-flex.large", "m6i.large", "m6a.large", "m5.large", "m5a.large"],
-            image: { owner: "123456789012", name: "*hardened-ubuntu-*" },
-            tls,
-            // The weekly drill unseals a restored snapshot with the same key.
-            sealUsers: [VaultBackup.drillRoleArnOf({ account, bucketName })],
-            upgrades: { snapshotFolder: path("snapshots"), ...(address !== "" && { address }) },
-            enableSsm: config.getBoolean("enableSsm") ?? false,
-        }),
-);
-export const loadBalancer = cluster?.loadBalancerDnsName;
+// The second run: everything else. The third adds the issuer's certificate, and what needs it.
+const platform = authority.whenSigned(declarePlatform);
+// Outputs are empty until their run, because Pulumi warns about each one that is undefined.
+export const loadBalancer = platform?.cluster.loadBalancerDnsName ?? "";
+/** The recovery shares, each encrypted to its holder's PGP key. */
+export const shares = platform?.initialization.encryptedShares ?? [];
+export const issuerRequest = platform?.issuer.request ?? "";
+export const backups = platform?.kubernetes.backup.bucketName ?? "";
+export const hostNames = platform?.kubernetes.gateway?.hostNames ?? [];
 
-// 3. Initialisation, once the administrator's certificate and the recovery share holders' PGP keys are supplied.
-const administrator = handedIn("administrator.pem");
-/** The administrator's next certificate. Both can sign in during the rotation. */
-const nextAdministrator = existsSync(path("administrator-next.pem"))
-    ? handedIn("administrator-next.pem")
-    : undefined;
-const holders = ["alice.asc", "bob.asc", "carol.asc"].map((name) => handedIn(name));
+function declarePlatform(files: AuthorityFiles, tls: AuthorityTls) {
+    const administrator = readRequired("administrator.pem");
+    /** The administrator's next certificate. Both can sign in during the rotation. */
+    const nextAdministrator = readIfExists("administrator-next.pem");
+    const pgpKeys = ["alice.asc", "bob.asc", "carol.asc"].map(readRequired);
 
-const platform = authority.whenSigned((files) => {
-    if (cluster === undefined || administrator === undefined || holders.includes(undefined)) {
-        const wanted = "administrator.pem, alice.asc, bob.asc and carol.asc";
-        void pulumi.log.warn(`The cluster is initialised once ${wanted} are all in ${path("")}.`);
-        return undefined;
-    }
-    const reached = address === "" ? cluster.url : address;
+    const cluster = new VaultCluster("example-vault", {
+        mode: "ha",
+        binary: config.requireObject("binary"),
+        serverName,
+        privateZoneId: "Z0123456789ABCDEFGHIJ",
+        subnetIds: ["subnet-0a1b2c3d4e5f60711", "subnet-0a1b2c3d4e5f60712", "subnet-0a1b2c3d4e5f60713"],
+        clients: { cidrs: [network] },
+        telemetry: { cidrs: [network] },
+        tls,
+        // Choose this before the second run: KMS cannot make a key multi-region later.
+        seal: { replicaRegions: ["eu-central-1"] },
+        // The weekly drill unseals a restored snapshot with the same key.
+        sealUsers: [VaultBackup.drillRoleArnOf({ account, bucketName })],
+        audit: { retention: "400d" },
+        alarms: { topicArn: `arn:aws:sns:eu-west-3:${account}:alarms` },
+        upgrades: { snapshotFolder: path("snapshots"), ...(tunnel !== "" && { address: tunnel }) },
+        enableSsm: config.getBoolean("enableSsm") ?? false,
+    });
+    const address = tunnel === "" ? cluster.url : tunnel;
     const initialization = new VaultInitialization(
         "example-vault",
         {
             ...cluster.initialization,
-            address: reached,
+            address,
             caCertificatePem: files["root-ca.pem"],
-            pgpKeys: holders.filter((key) => key !== undefined),
+            pgpKeys,
             administrators: [
                 { name: "platform", certificatePem: administrator },
                 ...(nextAdministrator === undefined
@@ -110,21 +112,16 @@ const platform = authority.whenSigned((files) => {
         },
         { dependsOn: cluster },
     );
-
-    // 4. The issuing CA in Vault, configured while signed in as the administrator.
-    const provider = new vault.Provider(
-        "example-vault",
-        {
-            address: reached,
-            caCertFile: path("root-ca.pem"),
-            authLoginCert: {
-                name: "administrator-platform",
-                certFile: path("administrator.pem"),
-                keyFile: path("administrator-key.pem"),
-            },
+    const provider = new vault.Provider("example-vault", {
+        // The address is unknown until Vault is initialised, so that a preview before then does not connect.
+        address: initialization.id.apply(() => pulumi.output(address)),
+        caCertFile: path("root-ca.pem"),
+        authLoginCert: {
+            name: "administrator-platform",
+            certFile: path("administrator.pem"),
+            keyFile: path("administrator-key.pem"),
         },
-        { dependsOn: initialization },
-    );
+    });
     const issuer = new VaultPki(
         "example",
         {
@@ -132,20 +129,29 @@ const platform = authority.whenSigned((files) => {
             address: cluster.url,
             commonName: "Example Vault Issuer",
             domains: ["cluster.local", domain],
-            certManager: { boundCidrs: [network] },
-            snapshot: { boundCidrs: [network] },
-            drill: {},
+            workloads,
             signed:
                 issuerCertificate && intermediate && root
                     ? { issuer: issuerCertificate, intermediate, root }
                     : undefined,
+            keepSigned: true,
         },
         { provider, dependsOn: initialization },
     );
-    // 5. The Kubernetes resources that use Vault.
+    const access = new VaultAccess(
+        "sign-in",
+        {
+            address: cluster.url,
+            workloads: { eks: { issuer: oidcIssuer, roles: issuer.workloadRoles } },
+            // Optional: `oidc` and `groups`, for people who sign in with your identity provider.
+            ...config.getObject<Pick<VaultAccessArgs, "oidc" | "groups">>("people"),
+        },
+        { provider, dependsOn: issuer },
+    );
     const kubernetes = onKubernetes({
         cluster,
         issuer,
+        roles: access.workloads.eks.roles,
         authorities: files["root-ca.pem"],
         certificates: {
             root: files["root-ca.pem"],
@@ -155,12 +161,5 @@ const platform = authority.whenSigned((files) => {
             ...(issuerCertificate !== undefined && { issuer: issuerCertificate }),
         },
     });
-    return { initialization, issuer, kubernetes };
-});
-/** The recovery shares, each encrypted to its holder's PGP key. */
-export const shares = platform?.initialization.encryptedShares;
-export const issuerRequest = platform?.issuer.request;
-/** The AppRole credentials, which `deliver.sh` unwraps once and stores in Secrets Manager. */
-export const approles = platform?.issuer.approles;
-export const backups = platform?.kubernetes.backup?.bucketName;
-export const hostNames = platform?.kubernetes.gateway?.hostNames;
+    return { cluster, initialization, issuer, kubernetes };
+}

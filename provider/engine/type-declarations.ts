@@ -93,7 +93,7 @@ export const RESOURCE_TYPES = {
             "condition",
             "drifted",
         ],
-        secrets: ["encryptedShares", "unfinished"],
+        secrets: ["encryptedShares", "unfinished", "development"],
         printed: ["administrators", "node", "protect"],
         labelInput: "owner",
     },

@@ -23,7 +23,7 @@ const TIER_RENEWALS: Readonly<Record<Tier, string>> = {
     issuer: "Raise `generation` of VaultPki, run `pulumi up`, sign the new request, replace `signed.issuer`, and run it again.",
     server: "Sign the server's request again, replace `signed.server`, and run `pulumi up`.",
 };
-/** In OfflineAuthority's development mode, @pulumi/tls issues the certificates. */
+/** In DevelopmentVault and OfflineAuthority's development mode, @pulumi/tls issues the certificates. */
 const DEVELOPMENT_RENEWAL = "Run `pulumi up --refresh` in its last 30 days.";
 
 /** @param records what components have recorded themselves, whose certificates are not read again */
@@ -86,7 +86,9 @@ function describeSigned(
             if (pem === undefined) return [];
             const certificate = tryParseCertificate(pem);
             if (certificate === undefined) return toUnreadPart(resource, false);
-            const isDevelopment = owner.type === "OfflineAuthority" && !withRequests.has(owner.id);
+            const isDevelopment =
+                owner.type === "DevelopmentVault" ||
+                (owner.type === "OfflineAuthority" && !withRequests.has(owner.id));
             const expiry = {
                 what: `the ${tier}'s certificate`,
                 at: certificate.notAfter.toISOString(),

@@ -22,7 +22,9 @@ const MODULE_LOADERS: Readonly<Record<string, () => Promise<object>>> = {
     GatewayTls: () => import("../kubernetes.js"),
     VaultBackup: () => import("../kubernetes.js"),
     VaultMonitoring: () => import("../kubernetes.js"),
+    DevelopmentVault: () => import("../vault.js"),
     OfflineAuthority: () => import("../vault.js"),
+    VaultAccess: () => import("../vault.js"),
     VaultCluster: () => import("../vault.js"),
     VaultPki: () => import("../vault.js"),
 };

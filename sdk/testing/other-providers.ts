@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { canonicalJson } from "../../provider/shared/canonical-json";
 import type { OwnMocks } from "./options";
 import { callAws, computeAwsOutputs, DEFAULT_REGION } from "./services/aws";
+import { MockNetwork } from "./services/aws-network";
 import { computeKubernetesOutputs } from "./services/kubernetes";
 import type { ComputedOutputs, MockedResource } from "./services/mocked-resource";
 import { computeTlsOutputs } from "./services/tls";
@@ -13,6 +14,7 @@ import { asText, markSecrets, revealSecrets, type Properties } from "./values";
 export class OtherProviders {
     /** The regions of the program's AWS providers, by name. */
     readonly #regions = new Map<string, string | undefined>();
+    readonly #network = new MockNetwork();
 
     constructor(private readonly mocks: OwnMocks = {}) {}
 
@@ -32,6 +34,7 @@ export class OtherProviders {
             ? await this.#compute(resource, provider)
             : {};
         const outputs = { ...inputs, ...computed, ...dropEchoes(own?.state, inputs) };
+        this.#network.remember(type, existingId ?? own?.id ?? id, plainInputs);
         return { id: existingId ?? own?.id ?? id, outputs: markSecrets(outputs, inputs, []) };
     }
 
@@ -64,7 +67,8 @@ export class OtherProviders {
         if (token === "kubernetes:helm:template") return { result: [] };
         // Components read an empty answer from Vault as "nothing there".
         if (token.startsWith("vault:")) return {};
-        return callAws(token, inputs, this.#getRegion(provider));
+        const region = this.#getRegion(provider);
+        return this.#network.call(token, inputs, region) ?? callAws(token, inputs, region);
     }
 
     #getRegion(provider: string | undefined): string {

@@ -19,6 +19,7 @@ export interface RunOptions {
     readonly timeoutMs: number;
     /** Text for the program's stdin. Use it to pass secrets. */
     readonly input?: string;
+    readonly onStdout?: (text: string) => void;
     readonly onStderr?: (text: string) => void;
 }
 
@@ -43,7 +44,10 @@ export function runProgram(
             timedOut = true;
             if (child.pid !== undefined) killTree(child.pid);
         }, options.timeoutMs);
-        child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
+        child.stdout.setEncoding("utf8").on("data", (text: string) => {
+            stdout += text;
+            options.onStdout?.(text);
+        });
         child.stderr.setEncoding("utf8").on("data", (text: string) => {
             stderr += text;
             options.onStderr?.(text);

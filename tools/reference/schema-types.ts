@@ -2,7 +2,7 @@
 import ts from "typescript";
 import type { TypedProperty } from "./outputs";
 import { sortUnion } from "./pages";
-import { isPromiseOrOutput, type Argument, type Shape } from "./shape";
+import { isPromiseOrOutput, resolveTypeParameter, type Argument, type Shape } from "./shape";
 import type { Sources } from "./sources";
 
 export interface TypeSpec {
@@ -153,13 +153,20 @@ export class SchemaTypeConverter {
 
     /** Converts the element type of a list, or the value type of a map. */
     #convertElement(shape: Shape, variants: readonly ts.Type[], site: UseSite): TypeSpec {
-        const members = variants.flatMap((part) => (part.isIntersection() ? part.types : [part]));
-        const types = members.flatMap((part) => {
+        const listElementTypes = (part: ts.Type): readonly ts.Type[] | ts.Type => {
+            if (part.isIntersection()) {
+                // Beside a Record, the other parts of an intersection only name some of the keys.
+                const records = part.types.filter(({ aliasSymbol }) => aliasSymbol?.name === "Record");
+                return (records.length > 0 ? records : part.types).flatMap(listElementTypes);
+            }
             if (part.aliasSymbol?.name === "Record") return part.aliasTypeArguments?.[1] ?? [];
             const kind = this.#checker.isArrayType(part) ? ts.IndexKind.Number : ts.IndexKind.String;
             return this.#checker.getIndexTypeOfType(part, kind) ?? [];
+        };
+        return this.#convertType(shape, variants.flatMap(listElementTypes), {
+            ...site,
+            name: toSingular(site.name),
         });
-        return this.#convertType(shape, types, { ...site, name: toSingular(site.name) });
     }
 
     /** Converts a union of different kinds of value into `oneOf`, or into Any if a member cannot be converted. */
@@ -210,7 +217,7 @@ export class SchemaTypeConverter {
     #unwrap(type: ts.Type): { readonly variants: readonly ts.Type[]; readonly acceptsOutput: boolean } {
         const outputValue = type.aliasSymbol?.name === "Output" ? type.aliasTypeArguments?.[0] : undefined;
         if (outputValue !== undefined) return { ...this.#unwrap(outputValue), acceptsOutput: true };
-        const variants = type.isUnion() ? type.types : [type];
+        const variants = (type.isUnion() ? type.types : [type]).map(resolveTypeParameter);
         return {
             variants: variants.filter(
                 (part) => (part.flags & ts.TypeFlags.Undefined) === 0 && !isPromiseOrOutput(part),

@@ -124,7 +124,9 @@ export class ShapeReader {
     #unwrap(type: ts.Type): readonly ts.Type[] {
         const outputValue = type.aliasSymbol?.name === "Output" ? type.aliasTypeArguments?.[0] : undefined;
         if (outputValue !== undefined) return this.#unwrap(outputValue);
-        const members = (type.isUnion() ? type.types : [type]).map(simplifyOpenString);
+        const members = (type.isUnion() ? type.types : [type])
+            .map(resolveTypeParameter)
+            .map(simplifyOpenString);
         return members.filter(
             (part) => (part.flags & ts.TypeFlags.Undefined) === 0 && !isPromiseOrOutput(part),
         );
@@ -160,6 +162,11 @@ export class ShapeReader {
             .concat("boolean")
             .join(" | ");
     }
+}
+
+/** Replaces a type parameter with its constraint. */
+export function resolveTypeParameter(type: ts.Type): ts.Type {
+    return (type.isTypeParameter() ? type.getConstraint() : undefined) ?? type;
 }
 
 /** Reduces `string & Record<never, never>`, the idiom for "any string" beside suggested values, to `string`. */

@@ -3,7 +3,7 @@ import type { AccountFlags } from "../../outscale/access/account-settings";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 
-export type LiveTopic = "drift" | "health" | "version" | "workers" | "snapshot" | "restore";
+export type LiveTopic = "drift" | "health" | "version" | "workers" | "snapshot" | "copy" | "restore";
 
 export interface Verdict {
     readonly state: "ok" | "attention" | "unknown";

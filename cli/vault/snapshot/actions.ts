@@ -12,6 +12,7 @@ import { runSnapshotAction, withStore } from "./run";
 import { readVaultLogin, readVaultNamespace, readVaultTarget, toSnapshotLocation } from "./settings";
 import type { BucketFlags, MetricsFlags, PruneFlags, SaveFlags } from "./settings";
 
+export { copy } from "./copy";
 export { drill } from "./drill/command";
 export { restore, restoreFromFile } from "./restore/command";
 

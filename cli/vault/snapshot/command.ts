@@ -6,6 +6,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { CANARY_MOUNT } from "../../../provider/vault/snapshot/canary-path";
 import { withExamples } from "../../shared/help";
 import type * as Actions from "./actions";
+import type { CopyFlags } from "./copy";
 import type { BucketFlags, DrillFlags, PruneFlags, RestoreFlags, SaveFlags, MetricsFlags } from "./settings";
 
 /** Creates an option that can also be set by the environment variable `PORTCULLIS_SNAPSHOT_<variable>`. */
@@ -13,7 +14,7 @@ function envOption(flag: string, variable: string, description: string): Option 
     return new Option(flag, description).env(`PORTCULLIS_SNAPSHOT_${variable}`);
 }
 
-function addBucketOptions(command: Command, isRequired = true): Command {
+export function addBucketOptions(command: Command, isRequired = true): Command {
     return command
         .option("--json", "print the result as JSON on a terminal too")
         .optionsGroup("S3:")
@@ -35,7 +36,7 @@ function addMetricsOptions(command: Command): Command {
         .addOption(envOption("--push-metrics <url>", "PUSH_METRICS", description));
 }
 
-function addVaultOptions(command: Command): Command {
+export function addVaultOptions(command: Command): Command {
     return command
         .optionsGroup("Vault:")
         .option("--vault-address <url>", "Vault address (default: VAULT_ADDR)")
@@ -46,17 +47,20 @@ function addVaultOptions(command: Command): Command {
         );
 }
 
-function addAppRoleOptions(command: Command, isRequired: boolean): Command {
-    const setMandatory = (option: Option): Option => option.makeOptionMandatory(isRequired);
+function addLoginOptions(command: Command): Command {
     return command
         .optionsGroup("Authentication:")
-        .addOption(setMandatory(envOption("--role-id-file <file>", "ROLE_ID_FILE", "AppRole role ID")))
-        .addOption(setMandatory(envOption("--secret-id-file <file>", "SECRET_ID_FILE", "AppRole secret ID")))
+        .addOption(envOption("--jwt-role <name>", "JWT_ROLE", "JWT auth role"))
+        .addOption(
+            envOption("--jwt-file <file>", "JWT_FILE", "token for that role, such as a service account's"),
+        )
+        .addOption(envOption("--role-id-file <file>", "ROLE_ID_FILE", "AppRole role ID"))
+        .addOption(envOption("--secret-id-file <file>", "SECRET_ID_FILE", "AppRole secret ID"))
         .addOption(
             envOption(
                 "--auth-mount <mount>",
                 "AUTH_MOUNT",
-                `mount of the auth method (default: approle${isRequired ? "" : ", or kubernetes"})`,
+                "mount of the auth method (default: its name, such as jwt or approle)",
             ),
         );
 }
@@ -76,7 +80,7 @@ function saveCommand(): Command {
             CANARY_MOUNT,
         ),
     );
-    addAppRoleOptions(command, false)
+    addLoginOptions(command)
         .addOption(envOption("--kubernetes-role <name>", "KUBERNETES_ROLE", "Kubernetes auth role"))
         .addOption(
             envOption(
@@ -190,7 +194,7 @@ function drillCommand(): Command {
             "confirm that this machine reaches only S3, STS and KMS, as a restored server revokes leases at databases and " +
                 "clouds (or PORTCULLIS_SNAPSHOT_ISOLATED=true)",
         );
-    addMetricsOptions(addAppRoleOptions(command, true)).action(async (name: string, flags: DrillFlags) =>
+    addMetricsOptions(addLoginOptions(command)).action(async (name: string, flags: DrillFlags) =>
         (await loadActions()).drill(name, flags),
     );
     return withExamples(
@@ -198,6 +202,35 @@ function drillCommand(): Command {
         "portcullis snapshot drill --bucket backups --cluster main --isolated \\\n" +
             "--server /usr/bin/vault --seal-file seal.hcl \\\n" +
             "--role-id-file role-id --secret-id-file secret-id",
+    );
+}
+
+function copyCommand(): Command {
+    const command = addBucketOptions(new Command("copy"))
+        .summary("copy new snapshots to a second bucket")
+        .description(
+            "Copy new snapshots to a second bucket, checking each against its manifest. Then delete all but the newest ones " +
+                "there. The first bucket is only read.",
+        )
+        .optionsGroup("Second bucket:")
+        .addOption(envOption("--to-bucket <name>", "TO_BUCKET", "S3 bucket").makeOptionMandatory())
+        .addOption(envOption("--to-region <region>", "TO_REGION", "its region (default: --region)"))
+        .addOption(
+            envOption(
+                "--to-kms-key-id <key>",
+                "TO_KMS_KEY_ID",
+                "KMS key to encrypt with (default: the bucket's)",
+            ),
+        )
+        .addOption(
+            envOption("--keep-last <count>", "KEEP_LAST", "number of copies to keep")
+                .argParser(parseCount)
+                .default(30),
+        );
+    addMetricsOptions(command).action(async (flags: CopyFlags) => (await loadActions()).copy(flags));
+    return withExamples(
+        command,
+        "portcullis snapshot copy --bucket backups --cluster main \\\n--to-bucket backups-copy --to-region eu-central-1",
     );
 }
 
@@ -229,6 +262,7 @@ export function snapshotCommand(): Command {
         .addCommand(verifyCommand())
         .addCommand(restoreCommand())
         .addCommand(drillCommand())
+        .addCommand(copyCommand())
         .addCommand(pruneCommand());
     return withExamples(
         command,

@@ -11,7 +11,7 @@ import type { MetricsFlags } from "./settings";
 
 export interface CommandMetrics {
     /** "drill" is a test restore of a snapshot. */
-    readonly command: "save" | "verify" | "drill";
+    readonly command: "save" | "verify" | "copy" | "drill";
     /** The time at which the command finished, in Unix seconds. */
     readonly at: number;
     /** The size of the snapshot archive. */

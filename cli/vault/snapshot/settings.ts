@@ -44,27 +44,29 @@ export interface RestoreFlags extends Omit<BucketFlags, "bucket" | "cluster">, V
     readonly confirm?: string;
 }
 
-export interface SaveFlags extends MetricsFlags, VaultFlags {
+export interface LoginFlags {
+    readonly jwtRole?: string;
+    readonly jwtFile?: string;
     readonly roleIdFile?: string;
     readonly secretIdFile?: string;
+    readonly authMount?: string;
+}
+
+export interface SaveFlags extends MetricsFlags, VaultFlags, LoginFlags {
     readonly kubernetesRole?: string;
     readonly kubernetesTokenFile: string;
-    readonly authMount?: string;
     /** The KV mount of the canary, a marker that is written just before the snapshot is taken. */
     readonly canaryMount: string;
     readonly kmsKeyId?: string;
 }
 
-/** A drill (test restore) logs in with AppRole only, because its temporary server cannot verify Kubernetes tokens. */
-export interface DrillFlags extends MetricsFlags {
+/** A drill (test restore) has no Kubernetes login, because its temporary server cannot call the API server. */
+export interface DrillFlags extends MetricsFlags, LoginFlags {
     /** The `vault` or `bao` program that runs the temporary server. */
     readonly server: string;
     readonly sealFile: string;
     readonly sealPlugin?: string;
     readonly sealPluginSha256?: string;
-    readonly roleIdFile: string;
-    readonly secretIdFile: string;
-    readonly authMount?: string;
     readonly workDir?: string;
     /** The user's confirmation that this machine reaches only S3, STS and KMS: a restored server revokes leases. */
     readonly isolated?: true;
@@ -139,31 +141,43 @@ function requireValidToken(token: string, property: string): string {
 
 /** Reads the credentials for Vault. @throws PortcullisError `InvalidConfiguration`, which never quotes a secret */
 export function readVaultLogin(flags: SaveFlags | DrillFlags): Login {
-    const { roleIdFile, secretIdFile } = flags;
-    const role = "kubernetesRole" in flags ? flags.kubernetesRole : undefined;
-    const hasAppRoleFlag = roleIdFile !== undefined || secretIdFile !== undefined;
-    if ("kubernetesTokenFile" in flags && role !== undefined && !hasAppRoleFlag) {
-        return {
-            by: "kubernetes",
-            mount: requireAuthMount(flags.authMount ?? "kubernetes"),
-            role,
-            jwt: readSecretFile(flags.kubernetesTokenFile, "--kubernetes-token-file"),
-        };
-    }
-    if (role === undefined && roleIdFile !== undefined && secretIdFile !== undefined) {
-        return {
-            by: "approle",
-            mount: requireAuthMount(flags.authMount ?? "approle"),
-            roleId: readSecretFile(roleIdFile, "--role-id-file"),
-            secretId: readSecretFile(secretIdFile, "--secret-id-file"),
-        };
+    const { jwtRole, jwtFile, roleIdFile, secretIdFile } = flags;
+    const kubernetes = "kubernetesTokenFile" in flags ? flags : undefined;
+    const methods = [jwtRole ?? jwtFile, roleIdFile ?? secretIdFile, kubernetes?.kubernetesRole];
+    const isAmbiguous = methods.filter((flag) => flag !== undefined).length > 1;
+    const readTokenLogin = (by: "jwt" | "kubernetes", role: string, file: string, flag: string): Login => {
+        const readJwt = (): string => readSecretFile(file, flag);
+        // Fail now if the file is unusable, and not after a long restore.
+        readJwt();
+        return { by, mount: requireAuthMount(flags.authMount ?? by), role, readJwt };
+    };
+    if (!isAmbiguous) {
+        if (jwtRole !== undefined && jwtFile !== undefined)
+            return readTokenLogin("jwt", jwtRole, jwtFile, "--jwt-file");
+        if (kubernetes?.kubernetesRole !== undefined) {
+            const { kubernetesRole, kubernetesTokenFile } = kubernetes;
+            return readTokenLogin(
+                "kubernetes",
+                kubernetesRole,
+                kubernetesTokenFile,
+                "--kubernetes-token-file",
+            );
+        }
+        if (roleIdFile !== undefined && secretIdFile !== undefined) {
+            return {
+                by: "approle",
+                mount: requireAuthMount(flags.authMount ?? "approle"),
+                roleId: readSecretFile(roleIdFile, "--role-id-file"),
+                secretId: readSecretFile(secretIdFile, "--secret-id-file"),
+            };
+        }
     }
     throw invalidSettingError(
         "--role-id-file",
-        role === undefined
-            ? "No authentication to Vault configured."
-            : "Two ways to authenticate to Vault are configured.",
-        "Give --role-id-file and --secret-id-file for AppRole, or --kubernetes-role for Kubernetes; not both.",
+        isAmbiguous
+            ? "Two ways to authenticate to Vault are configured."
+            : "No authentication to Vault configured.",
+        `Give exactly one of these: --jwt-role and --jwt-file for JWT; --role-id-file and --secret-id-file for AppRole${kubernetes ? "; --kubernetes-role for Kubernetes" : ""}.`,
     );
 }
 

@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
 import type { AlertRuleArgs } from "../alerts";
+import type { JwtAuthArgs } from "../../vault/jwt-auth";
 
 /** cert-manager, installed with its Helm chart. */
 export interface CertManagerChartArgs {
@@ -119,6 +120,10 @@ export interface SecretKeyArgs {
 /** The auth method with which cert-manager signs in to Vault. Set exactly one. */
 export type VaultAuthArgs =
     | {
+          /** With tokens of a service account that the component creates. Requires cert-manager 1.15 or later. */
+          jwt: JwtAuthArgs;
+      }
+    | {
           appRole: {
               /** The auth method's path. Default: "approle". */
               mount?: pulumi.Input<string>;
@@ -193,7 +198,7 @@ export interface VaultIssuerArgs {
     serverName?: pulumi.Input<string>;
     /** The namespace within Vault. Default: none. */
     vaultNamespace?: pulumi.Input<string>;
-    /** @remedy Set how cert-manager signs in to Vault: { appRole }, { kubernetes } or { aws }. */
+    /** @remedy Set how cert-manager signs in to Vault: { jwt }, { appRole }, { kubernetes } or { aws }. */
     auth: VaultAuthArgs;
     /** Creates an Issuer in this namespace instead of a ClusterIssuer. */
     namespace?: string;

@@ -12,15 +12,24 @@ import {
     isRoleName,
     isServerName,
 } from "../../vault/connection-validation";
+import {
+    DEFAULT_ISSUER_ACCOUNT,
+    DEFAULT_JWT_AUDIENCE,
+    DEFAULT_JWT_MOUNT,
+    validateJwtAuth,
+    type JwtAuthArgs,
+} from "../../vault/jwt-auth";
 import type { VaultAuthArgs, VaultIssuerArgs } from "./args";
 import { encodeCaBundle, mapInput } from "./inputs";
 import type { CertManagerSettings } from "./cert-manager-settings";
 
 export type ResolvedVaultIssuerArgs = pulumi.Unwrap<VaultIssuerArgs>;
+type ManagerSettings = Pick<CertManagerSettings, "minor" | "namespace">;
 type ResolvedAuthArgs = pulumi.Unwrap<VaultAuthArgs>;
 
 /** Returns the name of the service account to create for the auth method, if it needs one. */
 export function getVaultServiceAccount(auth: VaultAuthArgs): string | undefined {
+    if ("jwt" in auth) return auth.jwt.serviceAccount ?? DEFAULT_ISSUER_ACCOUNT;
     if ("kubernetes" in auth) return auth.kubernetes.serviceAccount;
     return "aws" in auth ? auth.aws.irsa?.serviceAccount : undefined;
 }
@@ -29,9 +38,10 @@ export function getVaultServiceAccount(auth: VaultAuthArgs): string | undefined 
 export function validateVaultIssuer(
     name: string,
     args: ResolvedVaultIssuerArgs,
-    { minor }: Pick<CertManagerSettings, "minor">,
+    manager: ManagerSettings,
     now: Date,
 ): readonly CheckFailure[] {
+    const { minor } = manager;
     const property = `vault["${name}"]`;
     const failures: CheckFailure[] = [];
     const addFailure = (subpath: string, reason: string) =>
@@ -50,7 +60,7 @@ export function validateVaultIssuer(
     }
     const pathProblem = findSignPathProblem(args.path);
     if (pathProblem !== undefined) addFailure(".path", pathProblem);
-    failures.push(...validateCaBundle(args, property, now), ...validateAuth(args, property, minor));
+    failures.push(...validateCaBundle(args, property, now), ...validateAuth(args, property, manager));
     const { leafLifetime } = args.limits ?? {};
     if (leafLifetime !== undefined && tryParseDuration(leafLifetime) === undefined)
         addFailure(".limits.leafLifetime", 'Invalid duration. Use a value such as "90d".');
@@ -105,15 +115,17 @@ function validateSecretRef(
 function validateAuth(
     { auth, namespace }: ResolvedVaultIssuerArgs,
     property: string,
-    minor: number,
+    { minor, namespace: managerNamespace }: ManagerSettings,
 ): readonly CheckFailure[] {
-    const methods = Object.keys(auth).filter((key) => ["appRole", "kubernetes", "aws"].includes(key));
+    const methods = Object.keys(auth).filter((key) => ["jwt", "appRole", "kubernetes", "aws"].includes(key));
     const [method] = methods;
     if (methods.length !== 1 || method === undefined) {
         const reason =
-            "Set exactly one of appRole, kubernetes and aws: cert-manager silently uses only the first.";
+            "Set exactly one of jwt, appRole, kubernetes and aws: cert-manager silently uses only the first.";
         return [{ property: `${property}.auth`, reason }];
     }
+    if ("jwt" in auth)
+        return validateJwt(auth.jwt, `${property}.auth.jwt`, namespace ?? managerNamespace, minor);
     const failures: CheckFailure[] = [];
     const addFailure = (subpath: string, reason: string) =>
         failures.push({ property: `${property}.auth.${method}${subpath}`, reason });
@@ -139,7 +151,7 @@ function validateAuth(
     }
     if (!("aws" in auth)) return failures;
     if (minor < 21) {
-        const reason = `cert-manager 1.${minor} cannot sign in with aws. Use appRole or kubernetes, or version 1.21 or later.`;
+        const reason = `cert-manager 1.${minor} cannot sign in with aws. Use jwt, appRole or kubernetes, or version 1.21 or later.`;
         addFailure("", reason);
     }
     if (auth.aws.irsa === undefined && namespace !== undefined) {
@@ -152,7 +164,33 @@ function validateAuth(
     return failures;
 }
 
-function getMountAndRole(auth: ResolvedAuthArgs): { mount?: string | undefined; role: string } {
+/** `namespace` is that of the issuer's service account. */
+function validateJwt(
+    jwt: JwtAuthArgs,
+    property: string,
+    namespace: string,
+    minor: number,
+): readonly CheckFailure[] {
+    const failures = [...validateJwtAuth(jwt, property)];
+    if (jwt.serviceAccount !== undefined && !isSubdomain(jwt.serviceAccount)) {
+        const reason = "Invalid service account name. Use lower-case letters, digits and hyphens.";
+        failures.push({ property: `${property}.serviceAccount`, reason });
+    }
+    if (jwt.namespace !== undefined && jwt.namespace !== namespace) {
+        const reason = `The role admits a service account in "${jwt.namespace}", but this issuer's is in "${namespace}". Give the role \`sign\`, and set VaultPki's workloads.certManager.namespace to "${namespace}".`;
+        failures.push({ property: `${property}.namespace`, reason });
+    }
+    if (minor < 15) {
+        const reason = `cert-manager 1.${minor} cannot request a token for the role's audience. Use version 1.15 or later, or appRole.`;
+        failures.push({ property, reason });
+    }
+    return failures;
+}
+
+function getMountAndRole(auth: Exclude<ResolvedAuthArgs, { jwt: unknown }>): {
+    mount?: string | undefined;
+    role: string;
+} {
     if ("appRole" in auth) return { mount: auth.appRole.mount, role: auth.appRole.roleId };
     return "kubernetes" in auth ? auth.kubernetes : auth.aws;
 }
@@ -179,6 +217,21 @@ export function buildVaultIssuer(name: string, args: VaultIssuerArgs): Kubernete
 }
 
 function buildAuthSpec(auth: VaultAuthArgs): object {
+    if ("jwt" in auth) {
+        // cert-manager has no JWT method, but its Kubernetes method sends the same request. It always adds audiences of
+        // its own, and Vault accepts a token if any one matches.
+        const { mount, role, audience } = auth.jwt;
+        return {
+            kubernetes: {
+                mountPath: mapInput(mount, (path = DEFAULT_JWT_MOUNT) => `/v1/auth/${path}`),
+                role,
+                serviceAccountRef: {
+                    name: getVaultServiceAccount(auth),
+                    audiences: [mapInput(audience, (text = DEFAULT_JWT_AUDIENCE) => text)],
+                },
+            },
+        };
+    }
     if ("appRole" in auth) {
         const { mount, roleId, secretRef } = auth.appRole;
         return { appRole: { path: mapInput(mount, (path = "approle") => path), roleId, secretRef } };

@@ -9,13 +9,40 @@ import type { OfflineAuthorityArgs } from "./args";
 import { pickSubjectFields, type Hierarchy } from "./hierarchy";
 
 /** In hours: the validity of each certificate, and (`renewal`) how long before expiry a certificate is renewed. */
-const HOURS = { root: 87_600, intermediate: 43_800, server: 8_760, renewal: 720 } as const;
+const HOURS = { root: 87_600, intermediate: 43_800, issuer: 17_520, server: 8_760, renewal: 720 } as const;
+/** An issuer stops signing one leaf lifetime, by default 90 days, before it expires. */
+const ISSUER_RENEWAL_HOURS = 90 * 24 + 2 * HOURS.renewal;
 const CA_KEY_USAGES = ["cert_signing", "crl_signing"];
 
+/** The certificates of a CA within Vault and of its parents, PEM. */
+type IssuerChain = Readonly<Record<"issuer" | "intermediate" | "root", string>>;
+
+/** Signs the CSR of a CA within Vault. */
+export type SignIssuer = (request: pulumi.Output<string>) => pulumi.Output<IssuerChain>;
+
+export interface DevelopmentHierarchy extends Required<Hierarchy> {
+    readonly signIssuer: SignIssuer;
+}
+
+interface Owner {
+    readonly parent: pulumi.Resource;
+    /** What needs @pulumi/tls, for the error if it is not installed. */
+    readonly kind: string;
+    /** The start of the CAs' common names. */
+    readonly subjectPrefix: string;
+}
+
+/** @throws PortcullisError `InvalidConfiguration` if the package is not installed */
+export function loadTls(kind: string): typeof Tls {
+    // The cast is safe: `Tls` is the type declaration of this same package.
+    return loadOptionalPeer("@pulumi/tls", kind) as typeof Tls;
+}
+
 /** Throws if an argument is set that only applies to offline mode. */
-export function rejectOfflineArgs({ intermediate, server, signed }: OfflineAuthorityArgs): void {
+export function rejectOfflineArgs({ intermediate, server, signed, keepSigned }: OfflineAuthorityArgs): void {
     const offlineArgs = Object.entries({
         signed,
+        keepSigned: keepSigned === true || undefined,
         "intermediate.request": intermediate.request,
         "intermediate.privateKeyFile": intermediate.privateKeyFile,
         "intermediate.permittedIpRanges": intermediate.permittedIpRanges,
@@ -38,23 +65,21 @@ export function rejectOfflineArgs({ intermediate, server, signed }: OfflineAutho
 export function createDevelopmentHierarchy(
     name: string,
     args: OfflineAuthorityArgs,
-    parent: pulumi.Resource,
-): Hierarchy {
-    // The cast is safe: `Tls` is the type declaration of this same package.
-    const tls = loadOptionalPeer("@pulumi/tls", "OfflineAuthority in development") as typeof Tls;
+    { parent, kind, subjectPrefix }: Owner,
+): DevelopmentHierarchy {
+    const tls = loadTls(kind);
     const childOptions = { parent };
     const { intermediate, server } = args;
     const buildSubject = (commonName: string) => ({ commonName, ...pickSubjectFields(args) });
     const createKey = (tier: string, ecdsaCurve: string): Tls.PrivateKey =>
         new tls.PrivateKey(`${name}-${tier}-key`, { algorithm: "ECDSA", ecdsaCurve }, childOptions);
-    const namePrefix = `${pulumi.getProject()} ${pulumi.getStack()} ${name}`;
 
     const rootKey = createKey("root", "P384");
     const root = new tls.SelfSignedCert(
         `${name}-root`,
         {
             privateKeyPem: rootKey.privateKeyPem,
-            subject: buildSubject(`${namePrefix} development root`),
+            subject: buildSubject(`${subjectPrefix} development root`),
             isCaCertificate: true,
             maxPathLength: 2,
             setSubjectKeyId: true,
@@ -70,7 +95,7 @@ export function createDevelopmentHierarchy(
         `${name}-intermediate-request`,
         {
             privateKeyPem: intermediateKey.privateKeyPem,
-            subject: buildSubject(intermediate.commonName ?? `${namePrefix} intermediate`),
+            subject: buildSubject(intermediate.commonName ?? `${subjectPrefix} intermediate`),
         },
         childOptions,
     );
@@ -134,5 +159,27 @@ export function createDevelopmentHierarchy(
     const privateKey = pulumi
         .all([signed.id, withMockFallback(serverKey.privateKeyPemPkcs8, "")])
         .apply(([, pem]) => pem);
-    return { requests, signed, privateKey };
+    const signIssuer: SignIssuer = (request) => {
+        const issuer = new tls.LocallySignedCert(
+            `${name}-issuer`,
+            {
+                certRequestPem: request,
+                caPrivateKeyPem: intermediateKey.privateKeyPem,
+                caCertPem: intermediateCertificate.certPem,
+                // The provider writes no path length of 0. The intermediate's path length has the same effect.
+                isCaCertificate: true,
+                setSubjectKeyId: true,
+                allowedUses: CA_KEY_USAGES,
+                validityPeriodHours: HOURS.issuer,
+                earlyRenewalHours: ISSUER_RENEWAL_HOURS,
+            },
+            childOptions,
+        );
+        return pulumi.output({
+            issuer: issuer.certPem,
+            intermediate: intermediateCertificate.certPem,
+            root: root.certPem,
+        });
+    };
+    return { requests, signed, privateKey, signIssuer };
 }

@@ -9,6 +9,7 @@ import { SignedCertificates } from "../../../provider/pki/classes/signed-certifi
 import { normaliseRequest } from "../../../provider/pki/x509/request";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 import { selectServerKey } from "./files";
+import type { InputGate } from "../../shared/guard";
 import { withMockFallback } from "../../shared/mock-fallback";
 
 /** The CSRs, certificates and server key of an OfflineAuthority, in offline or development mode. */
@@ -20,12 +21,16 @@ export interface Hierarchy {
     readonly privateKey?: pulumi.Output<string>;
 }
 
-/** Declares the CSRs, and the resource that validates `certificates`, which must already be normalised PEM. */
+/**
+ * Declares the CSRs, and the resource that validates `certificates`, which must already be normalised PEM.
+ * @param afterCheck holds back that resource, whose state is what `keepSigned` compares with
+ */
 export function createOfflineHierarchy(
     name: string,
     args: OfflineAuthorityArgs,
     certificates: SignedArgs,
     parent: pulumi.Resource,
+    afterCheck: InputGate,
 ): Hierarchy {
     const intermediate = declareIntermediateRequest(name, args, certificates, parent);
     const server = new CertificateRequest(
@@ -55,7 +60,9 @@ export function createOfflineHierarchy(
     const validatedCertificates = new SignedCertificates(
         `${name}-signed`,
         {
-            signed: { ...certificates },
+            signed: Object.fromEntries(
+                Object.entries({ ...certificates }).map(([tier, pem]) => [tier, afterCheck(pem)]),
+            ),
             requests: { intermediate: intermediate.all, server: serverRequestPems },
             ...(permittedDnsDomains === undefined
                 ? {}

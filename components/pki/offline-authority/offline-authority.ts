@@ -6,6 +6,9 @@ import { createDevelopmentHierarchy } from "./development";
 import { buildAuthorityFiles, buildAuthorityTls, type AuthorityFiles, type AuthorityTls } from "./files";
 import { formatSigningSteps, findUnsignedTiers, SIGNED_TIERS } from "./signing-steps";
 import { createOfflineHierarchy, type Hierarchy } from "./hierarchy";
+import { checkStillSigned } from "../keep-signed";
+import { createInputGate } from "../../shared/guard";
+import { createDeployedContext } from "../../shared/labels";
 import { buildComponentOptions } from "../../shared/component-options";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
@@ -41,11 +44,15 @@ export class OfflineAuthority extends pulumi.ComponentResource {
         });
         const isDevelopment = args.mode === "development";
         const certificates = isDevelopment ? {} : this.normaliseSigned(args.signed ?? {});
+        this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";
+        const deployed = createDeployedContext(this, "OfflineAuthority", name, opts);
+        const stillSigned = checkStillSigned(deployed, "signed", args, () => {
+            if (this.stage === "requests") warn(formatSigningSteps(args, certificates), this);
+        });
+        const afterCheck = createInputGate(stillSigned);
         const hierarchy = isDevelopment
             ? this.createForDevelopment(name, args)
-            : createOfflineHierarchy(name, args, certificates, this);
-        this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";
-        if (this.stage === "requests") warn(formatSigningSteps(args, certificates), this);
+            : createOfflineHierarchy(name, args, certificates, this, afterCheck);
 
         const { signed, privateKey, requests } = hierarchy;
         if (this.stage === "signed" && signed !== undefined && privateKey !== undefined) {
@@ -66,7 +73,8 @@ export class OfflineAuthority extends pulumi.ComponentResource {
         });
         this.requests = pulumi.output(requests);
         this.registerOutputs({
-            stage: this.stage,
+            // Waiting here keeps the program running until the check is done.
+            stage: afterCheck(this.stage),
             requests: this.requests,
             files: this.files,
             notAfter: this.notAfter,
@@ -96,7 +104,11 @@ export class OfflineAuthority extends pulumi.ComponentResource {
         const constraintsNote = hasConstraints
             ? " permittedDnsDomains is not applied: @pulumi/tls does not support name constraints."
             : "";
-        const hierarchy = createDevelopmentHierarchy(name, args, this);
+        const hierarchy = createDevelopmentHierarchy(name, args, {
+            parent: this,
+            kind: "OfflineAuthority in development",
+            subjectPrefix: `${pulumi.getProject()} ${pulumi.getStack()} ${name}`,
+        });
         warn(`For development only: the root's key is in the state.${constraintsNote}`, this);
         return hierarchy;
     }

@@ -3,6 +3,7 @@ import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import * as pulumi from "@pulumi/pulumi";
 import { METRICS } from "../../../workloads/ssh/rotation/metrics";
+import { createAlarm, forwardEventsToTopic } from "../../shared/cloudwatch";
 import type { ComponentContext } from "../../shared/component-context";
 import type { InputGate } from "../../shared/guard";
 import { withMockFallback } from "../../shared/mock-fallback";
@@ -14,20 +15,6 @@ import {
     buildRotationFailedPattern,
 } from "./patterns";
 import type { FunctionPrerequisites } from "../packaged-function";
-
-/** An alarm that is active while its metric is at least 1. */
-interface Alarm {
-    readonly nameSuffix: string;
-    readonly alarmDescription: string;
-    readonly namespace: string;
-    readonly metricName: pulumi.Input<string>;
-    readonly statistic: "Minimum" | "Maximum" | "Sum";
-    readonly dimensions?: Record<string, pulumi.Input<string>>;
-    /** The evaluation period in seconds. Default: 300. */
-    readonly period?: number;
-    /** With "ignore", missing data keeps the alarm's state. By default, missing data counts as OK. */
-    readonly treatMissingData?: "ignore";
-}
 
 export function createRotationAlarms(
     { name, parent, tags }: ComponentContext,
@@ -45,25 +32,9 @@ export function createRotationAlarms(
     },
 ): readonly pulumi.Resource[] {
     const { secret, lambda, prerequisites, readers, gate: afterInputChecks, reconcileSeconds } = options;
-    const topicArn = afterInputChecks(topic);
-    const createAlarm = ({ nameSuffix, period = 300, treatMissingData, ...metric }: Alarm): pulumi.Resource =>
-        new (aws("cloudwatch/metricAlarm").MetricAlarm)(
-            `${name}-${nameSuffix}`,
-            {
-                ...metric,
-                period,
-                evaluationPeriods: 1,
-                threshold: 1,
-                comparisonOperator: "GreaterThanOrEqualToThreshold",
-                treatMissingData: treatMissingData ?? "notBreaching",
-                alarmActions: [topicArn],
-                okActions: [topicArn],
-                tags,
-            },
-            { parent },
-        );
+    const context = { aws, name, parent, tags, topicArn: afterInputChecks(topic) };
     const resources = [
-        createAlarm({
+        createAlarm(context, {
             nameSuffix: "errors",
             alarmDescription:
                 "The function failed to rotate an SSH key or to update a worker. Check its log.",
@@ -72,7 +43,7 @@ export function createRotationAlarms(
             statistic: "Sum",
             dimensions: { FunctionName: lambda.name },
         }),
-        createAlarm({
+        createAlarm(context, {
             nameSuffix: "dead-letters",
             alarmDescription:
                 "An event for an SSH key failed on every retry. The event is in the dead-letter queue.",
@@ -81,7 +52,7 @@ export function createRotationAlarms(
             statistic: "Maximum",
             dimensions: { QueueName: prerequisites.queue.name },
         }),
-        createAlarm({
+        createAlarm(context, {
             nameSuffix: "quarantined",
             alarmDescription: "Some workers lack the current SSH key. Run portcullis ssh status for details.",
             namespace: METRICS.namespace,
@@ -94,20 +65,20 @@ export function createRotationAlarms(
             treatMissingData: "ignore",
         }),
         forwardEventsToTopic(
-            { name: `${name}-failed`, parent, tags },
+            context,
+            "failed",
             "Secrets Manager could not rotate an SSH key",
             secret.arn.apply(buildRotationFailedPattern),
-            topicArn,
         ),
         forwardEventsToTopic(
-            { name: `${name}-changes`, parent, tags },
+            context,
+            "changes",
             "Somebody changed or deleted the secret of an SSH key, or tried to",
             pulumi
                 .all([withMockFallback(secret.arn, ""), secret.name, prerequisites.role.arn])
                 .apply(([arn, secretName, roleArn]) =>
                     buildUnexpectedChangePattern({ arn, name: secretName }, roleArn),
                 ),
-            topicArn,
         ),
     ];
     if (trailLogGroup === undefined) return resources;
@@ -125,7 +96,7 @@ export function createRotationAlarms(
         },
         { parent },
     );
-    const readsAlarm = createAlarm({
+    const readsAlarm = createAlarm(context, {
         nameSuffix: "reads",
         alarmDescription:
             "An SSH key was read by a principal that is not one of its readers. CloudTrail shows which.",
@@ -134,22 +105,4 @@ export function createRotationAlarms(
         statistic: "Sum",
     });
     return [...resources, filter, readsAlarm];
-}
-
-function forwardEventsToTopic(
-    { name, parent, tags }: Omit<ComponentContext, "protection">,
-    description: string,
-    pattern: pulumi.Output<object>,
-    topicArn: pulumi.Output<string>,
-): pulumi.Resource {
-    const rule = new (aws("cloudwatch/eventRule").EventRule)(
-        name,
-        { description, eventPattern: pattern.apply((value) => JSON.stringify(value)), tags },
-        { parent },
-    );
-    return new (aws("cloudwatch/eventTarget").EventTarget)(
-        `${name}-target`,
-        { rule: rule.name, arn: topicArn },
-        { parent },
-    );
 }

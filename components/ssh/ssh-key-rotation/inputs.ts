@@ -1,5 +1,6 @@
 /** Validates the arguments of SshKeyRotation that may be outputs of other resources, and skips unknown values. */
 import type { CheckFailure } from "../../../provider/engine/resource";
+import { TOPIC_ARN } from "../../shared/cloudwatch";
 import { checkFormat, checkRoleNames, checkVpc } from "../input-checks";
 import type { SshKeyRotationArgs } from "./args";
 import { MAX_FILTER_PATTERN_LENGTH, buildUnexpectedReadPattern } from "./patterns";
@@ -8,7 +9,6 @@ export type Inputs = Pick<SshKeyRotationArgs, "vpc" | "readers" | "kmsKeyArn" | 
 
 const ARN_PREFIX = "arn:aws[a-z-]*";
 const KMS_KEY_ARN = new RegExp(`^${ARN_PREFIX}:kms:[a-z0-9-]+:[0-9]{12}:key/[\\w-]+$`);
-const TOPIC_ARN = new RegExp(`^${ARN_PREFIX}:sns:[a-z0-9-]+:[0-9]{12}:[\\w-]{1,256}$`);
 
 export function findRotationInputFailures(inputs: Inputs): readonly CheckFailure[] {
     const { vpc, readers = {}, kmsKeyArn, alarms, address } = inputs;

@@ -6,6 +6,7 @@ import {
     type AlertRuleArgs,
 } from "../../kubernetes/alerts";
 import type { ObjectNames } from "./jobs/names";
+import { resolveAlertAgeSeconds } from "./schedules";
 import type { BackupSettings } from "./settings";
 
 /**
@@ -17,7 +18,7 @@ export function buildBackupAlertGroups(
     names: ObjectNames,
     alerts: AlertRuleArgs,
 ): readonly AlertGroup[] {
-    const { maxAgeSeconds, maxPruneAgeSeconds, clusterName, drill } = settings;
+    const { maxAgeSeconds, maxPruneAgeSeconds, clusterName, copy, drill } = settings;
     const clusterPhrase = `Vault's cluster ${clusterName}`;
     const { urgent, warning } = resolveSeverities(alerts);
     const jobs: MonitoredJob[] = [
@@ -38,6 +39,17 @@ export function buildBackupAlertGroups(
             unknownSummary: `Old snapshots of ${clusterPhrase} are not known to have been deleted.`,
         },
     ];
+    if (copy !== undefined) {
+        // The job succeeds only if the copy has the newest snapshot.
+        jobs.push({
+            job: names.copy,
+            alert: "VaultBackupCopy",
+            severity: urgent,
+            maxAgeSeconds: resolveAlertAgeSeconds(undefined, copy.schedule, settings.timeoutSeconds * 1_000),
+            tooOldSummary: `The copy of the snapshots of ${clusterPhrase} was not updated for {{ $value | humanizeDuration }}.`,
+            unknownSummary: `The snapshots of ${clusterPhrase} are not known to have been copied.`,
+        });
+    }
     if (drill !== undefined) {
         jobs.push({
             job: names.drill,

@@ -1,6 +1,8 @@
 /** Declares the arguments of VaultBackup, which saves Vault snapshots to S3 with Kubernetes CronJobs. */
 import type * as pulumi from "@pulumi/pulumi";
+import type { VaultAlarmsArgs } from "../alarm-args";
 import type { AlertRuleArgs } from "../../kubernetes/alerts";
+import type { JwtAuthArgs } from "../jwt-auth";
 import type { BackupPodArgs } from "./jobs/pod-args";
 
 /** The connection to Vault of the job that saves snapshots. */
@@ -94,8 +96,11 @@ export interface BackupKubernetesAuthArgs {
     audience?: string;
 }
 
-/** The job's login to Vault. Set exactly one of the two methods. */
-export type BackupAuthArgs = { appRole: BackupAppRoleArgs } | { kubernetes: BackupKubernetesAuthArgs };
+/** The job's login to Vault. Set exactly one method. */
+export type BackupAuthArgs =
+    | { jwt: JwtAuthArgs }
+    | { appRole: BackupAppRoleArgs }
+    | { kubernetes: BackupKubernetesAuthArgs };
 
 export interface BackupRetentionArgs {
     /** The number of complete snapshots to keep, at least 1. Default: 30. */
@@ -119,6 +124,31 @@ export interface ObjectLockArgs {
      * @remedy Give a whole number of days.
      */
     days: number;
+}
+
+/** A second bucket, in another region or account, to which a job copies each snapshot and its manifest. */
+export interface BackupCopyArgs {
+    /**
+     * The region of the second bucket and its KMS key.
+     *
+     * @remedy Give the region of the copy as a plain string, for example "eu-central-1".
+     */
+    region: string;
+    /** The second bucket's name. Default: `<bucketName>-copy`. */
+    bucketName?: string;
+    /**
+     * For a bucket that already exists, as in another account: ARN of its default KMS key. docs/vault-region.md shows
+     * what their policies must allow. Default: the component creates the bucket and a key.
+     */
+    kmsKeyArn?: pulumi.Input<string>;
+    /** The number of complete snapshots to keep in the copy, at least 1. Default: `retention.keepLast`. */
+    keepLast?: number;
+    /** The cron schedule for copying new snapshots, in UTC. Default: "43 * * * *". */
+    schedule?: string;
+    /** How many days S3 keeps deleted and overwritten copies. Default: `noncurrentDays` of the first bucket. */
+    noncurrentDays?: number;
+    /** S3 Object Lock for the second bucket. Default: none. */
+    objectLock?: ObjectLockArgs;
 }
 
 /** Prometheus Operator alert rules, from kube-state-metrics. Alerts on pruning old snapshots are less severe. */
@@ -177,21 +207,20 @@ export interface DrillArgs {
     server?: string;
     /** @remedy Give the seal of a restored server: { kmsKeyArn }, from VaultCluster. */
     seal: DrillSealArgs;
+    /**
+     * The bucket to restore from. With "copy", the drill reads the bucket of `copyTo`, and `seal.kmsKeyArn` is a replica
+     * from VaultCluster's `kmsReplicaArns`. It then calls no AWS service in `region`. Default: "original".
+     */
+    from?: "original" | "copy";
     /** The seal plugin that the cluster's nodes use. OpenBao needs it from 2.7 on. Default: none. */
     sealPlugin?: DrillSealPluginArgs;
     /**
-     * How the job signs in to the restored server: with an AppRole that is in the snapshot, such as VaultPki's `drill`.
+     * How the job signs in to the restored server: with a role that is in the snapshot, such as VaultPki's `drill`. With
+     * `jwt`, that server fetches the keys of the cluster's token issuer, unless the auth method has its own copy.
      *
-     * @remedy Give the login for a restored server: { appRole }, with an AppRole such as VaultPki's drill. There is no
-     * other way to sign in.
+     * @remedy Give the login for a restored server: { jwt } or { appRole }, with a role such as VaultPki's drill.
      */
-    auth: {
-        /**
-         * @remedy Give { secretStore, remoteKey } or { secretName } of an AppRole such as VaultPki's drill: there is no
-         * other way to sign in to a restored server.
-         */
-        appRole: BackupAppRoleArgs;
-    };
+    auth: { jwt: JwtAuthArgs } | { appRole: BackupAppRoleArgs };
     /** The drill's cron schedule, in UTC. Default: "37 2 * * sun". */
     schedule?: string;
     /** How long one run may take, including pulling its images and two retries, from "1m" to "1d". Default: "2h". */
@@ -254,7 +283,7 @@ export interface VaultBackupArgs {
     podIdentity?: BackupPodIdentityArgs;
     /** @remedy Give the connection to Vault: { address, caBundle }. */
     vault: BackupVaultArgs;
-    /** @remedy Give the login for Vault: { appRole } or { kubernetes }. */
+    /** @remedy Give the login for Vault: { jwt }, { appRole } or { kubernetes }. */
     auth: BackupAuthArgs;
     /** The cron schedule for saving snapshots, in UTC, at most every ten minutes. Default: "17 1 * * *". */
     schedule?: string;
@@ -272,6 +301,8 @@ export interface VaultBackupArgs {
      * existing locks run until they end. Default: none.
      */
     objectLock?: ObjectLockArgs;
+    /** Copies of the snapshots in a second region or account, with their own key and retention. Default: none. */
+    copyTo?: BackupCopyArgs;
     /** Scheduled test restores. No other job reads the newest snapshot back and verifies it. Default: none. */
     drill?: DrillArgs;
     /**
@@ -282,6 +313,11 @@ export interface VaultBackupArgs {
     pushMetrics?: string;
     /** Alerts when a job has not succeeded for too long. Default: none. */
     alerts?: BackupAlertsArgs;
+    /**
+     * Reports that the KMS key of the snapshots, or of their copies, is disabled or to be deleted. It needs a CloudTrail
+     * trail, but no Prometheus. Default: no alarms.
+     */
+    alarms?: VaultAlarmsArgs;
     /** Whether the bucket and its KMS key are protected against `destroy` and replacement. Default: true. */
     deletionProtection?: boolean;
     /**

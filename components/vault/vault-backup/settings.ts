@@ -28,6 +28,14 @@ export interface BackupSettings {
     readonly maxPruneAgeSeconds: number;
     /** The settings of scheduled test restores. */
     readonly drill: DrillSettings | undefined;
+    /** The settings of the second bucket. */
+    readonly copy: CopySettings | undefined;
     /** The address of the Prometheus Pushgateway. */
     readonly pushMetrics: string | undefined;
 }
+
+/** The plain arguments in `copyTo`, with their defaults applied. */
+export type CopySettings = Pick<
+    BackupSettings,
+    "bucketName" | "region" | "keepLast" | "noncurrentDays" | "schedule"
+>;

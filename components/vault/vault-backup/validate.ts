@@ -18,10 +18,13 @@ import { isDeferred } from "../../shared/arguments/type-guards";
 import { assertArgTypes } from "../../shared/arguments/validate-args";
 import type { VaultBackupArgs } from "./args";
 import type { BackupSettings } from "./settings";
+import { resolveCopySettings, validateCopyArgs } from "./copy/rules";
 import { validateBackupAuth } from "./jobs/auth";
 import { validateBucketArgs } from "./storage/bucket-rules";
 import { validateDrillSettings, validateDrillInputs, resolveDrillSettings } from "./jobs/drill-rules";
+import { validateJwtAccounts } from "./jobs/jwt-rules";
 import { validatePodArgs } from "./jobs/pod-rules";
+import { validateAlarms } from "../key-alarms";
 import { listUnmetRules, passesIfKnown, toPlainString } from "./rules";
 import {
     validateAlertAge,
@@ -65,6 +68,7 @@ export function resolveBackupSettings(name: string, args: VaultBackupArgs): Back
         maxAgeSeconds: resolveAlertAgeSeconds(args.alerts?.maxAge, schedule, timeoutMs),
         maxPruneAgeSeconds: resolveAlertAgeSeconds(args.alerts?.maxPruneAge, pruneSchedule, PRUNE_TIMEOUT_MS),
         drill: args.drill && resolveDrillSettings(args.drill, args.alerts),
+        copy: resolveCopySettings(args),
         pushMetrics: args.pushMetrics,
     };
 }
@@ -82,9 +86,11 @@ export function validateBackupValues(name: string, args: VaultBackupArgs, now: D
         ...validateNames(name, args),
         ...validateCliArgs(settings),
         ...validateBucketArgs(args),
+        ...validateCopyArgs(args),
         ...validateVaultArgs(args, now),
         ...validateAwsIdentity(args),
         ...validateBackupAuth(args.auth),
+        ...validateJwtAccounts(args, settings),
         ...validatePodArgs(args.pod ?? {}, settings.usesPodIdentity),
         ...validateSchedule("schedule", settings.schedule),
         ...validateSchedule("retention.schedule", settings.pruneSchedule),
@@ -92,6 +98,7 @@ export function validateBackupValues(name: string, args: VaultBackupArgs, now: D
         ...(args.drill === undefined ? [] : validateDrillSettings(args.drill, args)),
         ...(args.drill === undefined ? [] : validateDrillInputs(args.drill)),
         ...validateAlerts(args, settings),
+        ...validateAlarms(args.alarms, args.region),
     ];
     throwIfFailures("VaultBackup", name, failures);
 }

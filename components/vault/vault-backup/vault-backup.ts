@@ -10,10 +10,12 @@ import { isObject } from "../../shared/arguments/type-guards";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
+import { createBackupAlarms } from "./alarms";
 import { createBackupIdFinder } from "./storage/adoption";
 import type { VaultBackupArgs } from "./args";
 import { aws } from "./storage/aws";
 import { createBackupStorage } from "./storage/bucket";
+import { createCopyStorage } from "./copy/storage";
 import { checkAgainstDeployed } from "./update-checks";
 import { drillImageWarning } from "./jobs/drill-server";
 import { createIdentity, BASE_ROLE_PURPOSES, drillRoleName, type RolePurpose } from "./storage/identity";
@@ -48,6 +50,12 @@ export class VaultBackup extends pulumi.ComponentResource {
     public readonly restoreRoleArn: pulumi.Output<string>;
     /** ARN of the IAM role for drills (test restores); undefined without `drill`. */
     public readonly drillRoleArn: pulumi.Output<string | undefined>;
+    /** The second bucket's name; undefined without `copyTo`. */
+    public readonly copyBucketName: pulumi.Output<string | undefined>;
+    /** ARN of the key that encrypts the copies; undefined without `copyTo`. */
+    public readonly copyKmsKeyArn: pulumi.Output<string | undefined>;
+    /** ARN of the IAM role that copies snapshots and prunes the copies; undefined without `copyTo`. */
+    public readonly copyRoleArn: pulumi.Output<string | undefined>;
 
     /**
      * Predicts the value of `drillRoleArn`, for VaultCluster's `sealUsers` (the roles that may use the cluster's
@@ -93,8 +101,25 @@ export class VaultBackup extends pulumi.ComponentResource {
         const location = lookUpLocation(settings, this);
 
         const { bucket, key, bucketConfig } = createBackupStorage(context, location, settings, objectLock);
-        const createRole = (purpose: RolePurpose) =>
-            createIdentity(context, purpose, { args, settings, gate, location, kmsKeyArn: key.arn });
+        const copy =
+            args.copyTo &&
+            settings.copy &&
+            createCopyStorage(context, args.copyTo, settings.copy, location, gate);
+        const drillCopy = args.drill?.from === "copy" ? copy : undefined;
+        const createRole = (purpose: RolePurpose) => {
+            const source = (purpose === "drill" ? drillCopy : undefined) ?? { location, kmsKeyArn: key.arn };
+            const usesBoth = copy !== undefined && (purpose === "restore" || purpose === "copy");
+            return createIdentity(context, purpose, {
+                args,
+                settings,
+                gate,
+                location: source.location,
+                kmsKeyArn: source.kmsKeyArn,
+                copy: usesBoth
+                    ? pulumi.output({ location: copy.location, kmsKeyArn: copy.kmsKeyArn })
+                    : undefined,
+            });
+        };
         const roles = {
             save: createRole("save"),
             prune: createRole("prune"),
@@ -111,18 +136,28 @@ export class VaultBackup extends pulumi.ComponentResource {
             ...prerequisites,
         ]);
         workloads.createPruneJob(roles.prune, [...bucketConfig, ...grants, ...prerequisites]);
+        const copyRole = copy && createRole("copy");
+        if (copy && copyRole) workloads.createCopyJob(copyRole, copy, [...bucketConfig, ...prerequisites]);
+        this.copyBucketName = pulumi.output(settings.copy?.bucketName);
+        this.copyKmsKeyArn = pulumi.output(copy?.kmsKeyArn);
+        this.copyRoleArn = pulumi.output(copyRole?.role.arn);
         this.drillRoleArn = pulumi.output(undefined);
         if (args.drill !== undefined && settings.drill !== undefined) {
             const warning = drillImageWarning(settings.drill.image);
             if (warning !== undefined) warn(warning, this);
             const drillRole = createRole("drill");
-            workloads.createDrill(args.drill, settings.drill, drillRole, [...bucketConfig, ...prerequisites]);
+            workloads.createDrill(args.drill, settings.drill, drillRole, [
+                ...(drillCopy?.bucketConfig ?? bucketConfig),
+                ...prerequisites,
+            ]);
             this.drillRoleArn = drillRole.role.arn;
         }
         workloads.createAlerts();
+        const keys = { region: settings.region, location, keyArn: key.arn, copy };
+        const alarms = args.alarms ? createBackupAlarms(context, gate(args.alarms.topicArn), keys) : [];
         // An Anchor is an empty resource that depends on the jobs. With deletion protection, it is protected, which
         // keeps `destroy` from deleting the jobs and their dependencies.
-        new ProtectionAnchor(context, workloads.finalResources);
+        new ProtectionAnchor(context, [...workloads.finalResources, ...alarms]);
 
         this.bucketName = bucket.bucket;
         this.kmsKeyArn = key.arn;
@@ -136,6 +171,9 @@ export class VaultBackup extends pulumi.ComponentResource {
             retentionRoleArn: this.retentionRoleArn,
             restoreRoleArn: this.restoreRoleArn,
             drillRoleArn: this.drillRoleArn,
+            copyBucketName: this.copyBucketName,
+            copyKmsKeyArn: this.copyKmsKeyArn,
+            copyRoleArn: this.copyRoleArn,
         });
     }
 }

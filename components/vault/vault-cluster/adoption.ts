@@ -10,6 +10,8 @@ import { readBalancer, type DeployedGroup } from "./aws-lookups";
 import type { ExistingCluster } from "./existing-cluster";
 import type { ClusterContext } from "./context";
 import { verifyAdoptedKey } from "./resources/keys";
+import { locateServiceSecret } from "./node/service";
+import { findReplicaId } from "./seal/replicas";
 import { PORTS } from "./node/settings";
 
 interface DeployedResources {
@@ -20,15 +22,16 @@ interface DeployedResources {
 
 /**
  * Returns a function that finds the id under which to import a child resource. `adopt` imports all resources of the
- * running cluster; `adoptKeyArn` imports only a KMS key. Lifecycle hooks and the TLS secret's value need no import:
+ * running cluster; `adoptKeyArn` imports only a KMS key and its replicas. Lifecycle hooks and the secrets' values need no import:
  * creating them overwrites the existing ones.
  */
 export function createIdFinder(
-    { name, parent, guard }: ClusterContext,
+    context: ClusterContext,
     { adopt = false, adoptKeyArn }: VaultClusterArgs,
     existing: Promise<ExistingCluster>,
     role: Role,
 ): FindId {
+    const { name, parent, guard, readChildren } = context;
     let lookup: Promise<DeployedResources | undefined> | undefined;
     return async (child) => {
         if (!child.name.startsWith(`${name}-`)) return undefined;
@@ -36,6 +39,16 @@ export function createIdFinder(
         if (suffix === "key" && adoptKeyArn !== undefined) {
             await guard(() => verifyAdoptedKey({ name, parent }, adoptKeyArn));
             return parseKmsKeyId(adoptKeyArn);
+        }
+        const runningKeyArn = async () => (adopt ? (await existing).group?.settings?.kmsKeyArn : undefined);
+        if (child.type === "aws:kms/replicaKey:ReplicaKey") {
+            const arn = adoptKeyArn ?? (await runningKeyArn());
+            return arn && guard(() => findReplicaId(context, arn, suffix.replace(/^key-/, "")));
+        }
+        if (suffix === "key" && !(await readChildren()).some((deployed) => deployed.suffix === "key")) {
+            // The nodes may be sealed by the user's own key, whose policy an import would replace.
+            const arn = await runningKeyArn();
+            if (arn !== undefined) await guard(() => verifyAdoptedKey(context, arn, "adopt"));
         }
         lookup ??= existing.then(({ group }) =>
             adopt && group ? guard(() => findResources(parent, group)) : undefined,
@@ -79,6 +92,8 @@ async function findResources(parent: pulumi.Resource, nodeGroup: DeployedGroup):
             ...securityGroups,
             key: nodeSettings && parseKmsKeyId(nodeSettings.kmsKeyArn),
             tls: nodeSettings?.tlsSecretArn,
+            service: nodeSettings && (await findServiceSecret(parent, nodeSettings.tlsSecretArn)),
+            audit: nodeSettings?.audit?.logGroup,
             role: instanceProfile?.roleName,
             profile: profileName,
             template: launchTemplate?.id,
@@ -91,6 +106,12 @@ async function findResources(parent: pulumi.Resource, nodeGroup: DeployedGroup):
             ruleIds.map((securityGroupRuleId) => getSecurityGroupRule({ securityGroupRuleId }, { parent })),
         ),
     };
+}
+
+/** A cluster that an earlier version of this package deployed has no such secret. */
+async function findServiceSecret(parent: pulumi.Resource, tlsSecretArn: string): Promise<string | undefined> {
+    const { name } = locateServiceSecret(tlsSecretArn);
+    return (await ignoreNotFound(aws("secretsmanager/getSecret").getSecret({ name }, { parent })))?.arn;
 }
 
 function isSameRule(

@@ -2,9 +2,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AutopilotChoice } from "../../../provider/vault/initialization/autopilot";
 import type { LockoutArgs } from "../../shared/access/args";
+import type { VaultAlarmsArgs } from "../alarm-args";
+import type { AuditLogArgs } from "./audit/args";
 import type { NodeSettings } from "./node/settings";
+import type { SealArgs } from "./seal/args";
 
-/** A subnet for nodes and the load balancer. */
+/** A subnet with its zone, which then needs no lookup. */
 export interface SubnetArgs {
     /** @remedy Give the subnet's id. */
     id: pulumi.Input<string>;
@@ -38,6 +41,17 @@ export interface ImageSearchArgs {
 export interface ImageIdArgs {
     /** The image's id, for example "ami-0123456789abcdef0". */
     id: pulumi.Input<string>;
+}
+
+/** One of Canonical's Ubuntu LTS server images, for the architecture of the instance types. */
+export interface UbuntuImageArgs {
+    /** An LTS release from 24.04 on, for example "26.04". */
+    ubuntu: string;
+    /**
+     * The date at the end of the image's name, for example "20250804". A preview names the newest. Default: the image
+     * that the cluster runs, if it is of this release; otherwise the newest.
+     */
+    serial?: string;
 }
 
 /** The nodes' TLS files. They are stored in Secrets Manager, fetched at boot, and renewed while the nodes run. */
@@ -102,10 +116,11 @@ export interface VaultClusterArgs extends LockoutArgs {
     /** "openbao" or "vault". It cannot be changed later. Default: "openbao". */
     product?: NodeSettings["product"];
     /**
-     * The server program: either { path, version } on the image, or { url, sha256 } for an https download at boot.
-     * `version` is optional but recommended: previews and nodes check it. OpenBao must be 2.6 or later, and Vault 1.19
-     * or later. From 2.7 on, OpenBao also needs its AWS KMS plugin in `sealPlugin`, as { path, sha256 } on the image or
-     * { url, sha256 }. Example: { path: "/usr/bin/bao", version: "2.7.2", sealPlugin }.
+     * The server program: either { path, version } on the image, or { url, sha256 } for a download at boot, from an
+     * https:// address or from s3://bucket/key, which the nodes' role may then read. `version` is optional but
+     * recommended: previews and nodes check it. OpenBao must be 2.6 or later, and Vault 1.19 or later. From 2.7 on,
+     * OpenBao also needs its AWS KMS plugin in `sealPlugin`, as { path, sha256 } on the image or { url, sha256 }.
+     * Example: { path: "/usr/bin/bao", version: "2.7.2", sealPlugin }.
      *
      * @remedy Give the location of the server program: { path: "/usr/bin/bao" } on the image, or { url, sha256 }.
      */
@@ -122,14 +137,27 @@ export interface VaultClusterArgs extends LockoutArgs {
      * @remedy Give the DNS name that clients connect to, for example "vault.priv.example.org".
      */
     serverName: string;
-    /** @remedy Give the id of the VPC with the subnets, for example "vpc-0a1b2c3d4e5f60718". */
-    vpcId: pulumi.Input<string>;
     /**
-     * Private subnets, one for each zone: in mode "ha" at least three. All must be in the cluster's one region.
-     *
-     * @remedy Give a list of { id, availabilityZone }, one for each zone.
+     * The id of a private hosted zone of Route 53, in which the component points `serverName` at the load balancer.
+     * `deletionProtection` covers the record. Default: no record.
      */
-    subnets: SubnetArgs[];
+    privateZoneId?: pulumi.Input<string>;
+    /** The id of the VPC with the subnets. Default: it is looked up from the subnets. */
+    vpcId?: pulumi.Input<string>;
+    /**
+     * Ids of private subnets, one for each zone: in mode "ha" at least three. All must be in one VPC, in the AWS
+     * provider's region. Their zones are looked up. Give either this or `subnets`. Default: the ids in `subnets`.
+     *
+     * @remedy Give a list of subnet ids, one for each zone.
+     */
+    subnetIds?: pulumi.Input<pulumi.Input<string>[]>;
+    /**
+     * The subnets with their zones, in place of `subnetIds`. With `vpcId`, they need no lookup. Default: those of
+     * `subnetIds`.
+     *
+     * @remedy Give a list of { id, availabilityZone }, one for each zone, or give only the ids in `subnetIds`.
+     */
+    subnets?: SubnetArgs[];
     /**
      * Who may call the API, through the load balancer. At least one network or security group. A change that keeps none
      * of today's fails the preview.
@@ -149,31 +177,35 @@ export interface VaultClusterArgs extends LockoutArgs {
      * `clients`. Default: no metrics.
      */
     telemetry?: SourcesArgs;
+    /** Whether `clients` can open the web UI at `<url>/ui/`. Changing it replaces the nodes. Default: false. */
+    ui?: boolean;
     /**
      * IPv4 networks to which nodes may send HTTPS. They must include the AWS endpoints (EC2, KMS, Secrets Manager, Auto
-     * Scaling) and the host of `binary.url`. If the VPC has interface endpoints, give the VPC's range. Queries to the
+     * Scaling, and with `audit` CloudWatch Logs) and the host of `binary.url`. If the VPC has interface endpoints, give the VPC's range. Queries to the
      * VPC's DNS are never filtered. Default: every address, because AWS's public endpoints have no fixed addresses.
      */
     egressCidrs?: string[];
     /**
      * Instance types for the nodes: in mode "ha" at least three, preferably ten, since each type is a separate spot
-     * pool in each zone.
+     * pool in each zone. Default: those that the cluster has. A new cluster gets up to ten small types that all of its
+     * zones offer, for x86_64 unless an `image` of your own is for arm64.
      *
      * @remedy Give a list of instance types, for example ["m6i.large", "m6a.large", "m5.large"].
      */
-    instanceTypes: string[];
+    instanceTypes?: string[];
     /**
      * How many nodes are on-demand instances: from 0 to the quorum, for example 3 of 5. All others are spot instances.
      * If a quorum of nodes is on-demand, the cluster survives any shortage of spot capacity. Default: 0.
      */
     onDemandBase?: number;
     /**
-     * A hardened machine image with cloud-init and Python 3.8 or later. The newest match is used; `upgrades` controls
-     * how running nodes change to it.
+     * The machine image: { ubuntu, serial } for one of Canonical's, or one of your own with cloud-init and Python 3.8
+     * or later, as { id } or as the newest match of { owner, name }. `upgrades` controls how running nodes change to
+     * it. Default: the image that the cluster runs. A new cluster gets Canonical's newest image of Ubuntu LTS.
      *
-     * @remedy Give the machine image: { owner, name } to search for it, or { id }.
+     * @remedy Give the machine image: { ubuntu, serial } for Canonical's, { owner, name } to search for it, or { id }.
      */
-    image: ImageSearchArgs | ImageIdArgs;
+    image?: ImageSearchArgs | ImageIdArgs | UbuntuImageArgs;
     /** How running nodes get a new image or server version. Default: `pulumi up` replaces them one by one. */
     upgrades?: UpgradesArgs;
     /** Size of each node's volume in GiB, for the system and the data: 8 to 16384. Default: 20. */
@@ -196,19 +228,41 @@ export interface VaultClusterArgs extends LockoutArgs {
      */
     autopilot?: AutopilotChoice;
     /**
+     * The seal key: your own, or a multi-region key with replicas. Choose it before the first deployment: a cluster
+     * keeps its key for good. Default: a new key that exists only in the cluster's region.
+     */
+    seal?: SealArgs;
+    /**
      * ARNs of additional roles that may encrypt and decrypt with the seal's KMS key. An example is the role that tests
      * restores, `VaultBackup.drillRoleArnOf({ account, bucketName })`. The roles must be in the cluster's account, but
      * need not exist yet. Their own policies must also allow the key's use. Anyone who has a snapshot and can assume
      * one of these roles can read everything in Vault. Default: none.
      */
     sealUsers?: pulumi.Input<string>[];
+    /**
+     * Keeps the audit log in CloudWatch Logs. Adding or removing it replaces the nodes. With `egressCidrs`, the nodes
+     * must reach that service's endpoint. Default: each node's log is deleted with its instance, and the preview of a
+     * cluster in mode "ha" warns.
+     */
+    audit?: AuditLogArgs;
+    /**
+     * Reports that the seal key is disabled or to be deleted (which needs a CloudTrail trail), and that an upgrade
+     * failed or stalls. With `audit`, it also reports the use of a root token, and audit entries that do not arrive.
+     * Default: no alarms.
+     */
+    alarms?: VaultAlarmsArgs;
+    /**
+     * The ARN of a managed policy that limits the permissions of the nodes' role. It must allow all that the role's own
+     * policies allow. Default: none.
+     */
+    permissionsBoundary?: pulumi.Input<string>;
     /** Whether nodes accept Session Manager sessions, and can tunnel them to the load balancer. Default: false. */
     enableSsm?: boolean;
     /**
-     * Whether to refuse a deployment that would delete or replace the KMS key, the Auto Scaling group or its hooks, or
-     * the load balancer or its listener. The group's nodes hold the data, and without the key no node can unseal and no
-     * backup can be restored. To delete the cluster, set this to false, run `pulumi up`, and then destroy. KMS still
-     * keeps the key for 30 days. Default: true.
+     * Whether to refuse a deployment that would delete or replace the KMS key, the Auto Scaling group or its hooks, the
+     * load balancer or its listener, or the DNS record. The group's nodes hold the data, and without the key no node
+     * can unseal and no backup can be restored. To delete the cluster, set this to false, run `pulumi up`, and then
+     * destroy. KMS still keeps the key for 30 days. Default: true.
      */
     deletionProtection?: boolean;
     /**

@@ -1,14 +1,12 @@
 /** Looks up a deployed Vault cluster through the component's AWS provider, which selects account and region. */
-import { gunzipSync } from "node:zlib";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { GetLaunchTemplateResult } from "@pulumi/aws/ec2/getLaunchTemplate";
 import type { GetLoadBalancerResult } from "@pulumi/aws/lb/getLoadBalancer";
-import { parse } from "yaml";
 import { z } from "zod";
 import { PortcullisError } from "../../../provider/shared/errors";
+import { readSettingsFile } from "../../../provider/vault/nodes/deployed-settings";
 import { ignoreNotFound } from "../../shared/adoption";
 import { aws } from "./aws";
-import { SETTINGS_FILE } from "./node/settings";
 
 /** The node settings that every version of this package writes to the user data. */
 const deployedSettingsSchema = z.object({
@@ -19,15 +17,14 @@ const deployedSettingsSchema = z.object({
     ]),
     kmsKeyArn: z.string(),
     tlsSecretArn: z.string(),
-});
-const cloudConfigSchema = z.object({
-    write_files: z.array(z.object({ path: z.string(), content: z.string() })),
+    audit: z.object({ logGroup: z.string() }).exactOptional(),
 });
 
 /** An Auto Scaling group that has the cluster's name. */
 export interface DeployedGroup {
     readonly name: string;
     readonly subnetIds: readonly string[];
+    readonly instanceTypes: readonly string[];
     readonly targetGroupArn: string | undefined;
     /** The newest version of the group's launch template. */
     readonly template: GetLaunchTemplateResult | undefined;
@@ -47,11 +44,14 @@ export async function readGroup(parent: pulumi.Resource, name: string): Promise<
     );
     if (groups.names?.includes(name) !== true) return undefined;
     const group = await aws("autoscaling/getGroup").getGroup({ name }, { parent });
-    const templateSpec = group.mixedInstancesPolicies[0]?.launchTemplates[0]?.launchTemplateSpecifications[0];
+    const launch: Partial<(typeof group.mixedInstancesPolicies)[number]["launchTemplates"][number]> =
+        group.mixedInstancesPolicies[0]?.launchTemplates[0] ?? {};
+    const templateSpec = launch.launchTemplateSpecifications?.[0];
     const template = templateSpec && (await readTemplate(parent, templateSpec.launchTemplateId));
     return {
         name,
         subnetIds: group.vpcZoneIdentifier.split(",").filter((id) => id !== ""),
+        instanceTypes: launch.overrides?.map(({ instanceType }) => instanceType) ?? [],
         targetGroupArn: group.targetGroupArns[0],
         template,
         usesNewestVersion: template !== undefined && templateSpec?.version === String(template.latestVersion),
@@ -68,15 +68,7 @@ function readTemplate(parent: pulumi.Resource, id: string): Promise<GetLaunchTem
 
 /** Extracts the node settings from plain or gzipped user data. Returns undefined if it is not a Vault node's. */
 export function parseSettings(userData: string): DeployedGroup["settings"] {
-    try {
-        const bytes = Buffer.from(userData, "base64");
-        const text = (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes).toString();
-        const files = cloudConfigSchema.parse(parse(text)).write_files;
-        const file = files.find(({ path }) => path === SETTINGS_FILE);
-        return deployedSettingsSchema.parse(JSON.parse(file?.content ?? ""));
-    } catch {
-        return undefined;
-    }
+    return deployedSettingsSchema.safeParse(readSettingsFile(userData)).data;
 }
 
 /** EC2 filters: the accepted values by filter name. */
@@ -112,6 +104,12 @@ export async function readBalancer(
     const targetGroup = aws("lb/getTargetGroup").getTargetGroup({ arn: targetGroupArn }, { parent });
     const arn = (await ignoreNotFound(targetGroup))?.loadBalancerArns[0];
     return arn === undefined ? undefined : aws("lb/getLoadBalancer").getLoadBalancer({ arn }, { parent });
+}
+
+/** Marks a missing result as unknown. Lookups return nothing while a preview lacks the provider's configuration. */
+export function orUnknown<T>(result: pulumi.OutputInstance<T | undefined>): pulumi.Output<T> {
+    // Pulumi's marker for unknown values has no type of its own.
+    return result.apply((value) => value ?? (pulumi.unknown as T));
 }
 
 /** Awaits a lookup. If AWS denies it, throws an error that names the missing permission. */

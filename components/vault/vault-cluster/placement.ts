@@ -1,8 +1,12 @@
 /** Checks that a Vault cluster has enough zones and instance types to survive the loss of one zone or one type. */
 import { REGION_PATTERN } from "../../../provider/shared/region";
 import type { CheckFailure } from "../../../provider/engine/resource";
+import { findIncompatibleTypes } from "../../../provider/vault/nodes/instance-types";
 
-type Mode = "ha" | "development";
+export type Mode = "ha" | "development";
+
+/** The two arguments that can list the subnets. */
+export type SubnetProperty = "subnets" | "subnetIds";
 
 /** With fewer zones or instance types, losing a single zone or spot pool can break the quorum. */
 const MIN_ZONES = 3;
@@ -17,8 +21,12 @@ export function getZoneRegion(zone: string): string | undefined {
     return ZONE_PATTERN.exec(zone)?.[1];
 }
 
-/** Validates the subnets' availability zones, which are listed in the order of `subnets`. */
-export function validateZones(mode: Mode, zones: readonly unknown[]): readonly CheckFailure[] {
+/** Validates the subnets' availability zones, which are listed in the order of the subnets. */
+export function validateZones(
+    mode: Mode,
+    zones: readonly unknown[],
+    property: SubnetProperty = "subnets",
+): readonly CheckFailure[] {
     const formatFailures = zones.flatMap((zone, index) => {
         if (typeof zone === "string" && getZoneRegion(zone) !== undefined) return [];
         const reason =
@@ -30,7 +38,7 @@ export function validateZones(mode: Mode, zones: readonly unknown[]): readonly C
     if (formatFailures.length > 0) return formatFailures;
     const distinctZones = new Set(zones.map(String));
     const failures: CheckFailure[] = [];
-    const addFailure = (reason: string) => failures.push({ property: "subnets", reason });
+    const addFailure = (reason: string) => failures.push({ property, reason });
     const minimum = mode === "development" ? 1 : MIN_ZONES;
     if (distinctZones.size < minimum) {
         addFailure(
@@ -49,6 +57,14 @@ export function validateZones(mode: Mode, zones: readonly unknown[]): readonly C
     if (regions.size > 1)
         addFailure(`They are in several regions: ${[...regions].join(", ")}. Give subnets in one region.`);
     return failures;
+}
+
+/** Checks that there are enough subnets, before their zones are known. */
+export function validateSubnetCount(mode: Mode, count: number): readonly CheckFailure[] {
+    if (count === 0) return validateZones(mode, [], "subnetIds");
+    if (mode === "development" || count >= MIN_ZONES) return [];
+    const reason = `There ${count === 1 ? "is only one" : `are only ${count}`}. With fewer than ${MIN_ZONES} zones, losing one can break the quorum. Give subnets in at least ${MIN_ZONES} zones.`;
+    return [{ property: "subnetIds", reason }];
 }
 
 export function validateInstanceTypes(mode: Mode, types: readonly unknown[]): readonly CheckFailure[] {
@@ -71,6 +87,14 @@ export function validateInstanceTypes(mode: Mode, types: readonly unknown[]): re
     }
     if (distinctTypes.size < types.length) addFailure("Contains a duplicate. List each only once.");
     return failures;
+}
+
+/** Refuses types of two architectures, from which the architecture of the image cannot be derived. */
+export function validateOneArchitecture(types: readonly string[]): readonly CheckFailure[] {
+    const armTypes = findIncompatibleTypes("x86_64", types);
+    if (armTypes.length === 0 || armTypes.length === types.length) return [];
+    const reason = `Some are for arm64 (${armTypes.join(", ")}) and the others for x86_64, but all nodes start from one image. Give types of one architecture.`;
+    return [{ property: "instanceTypes", reason }];
 }
 
 function joinWithAnd(texts: ReadonlySet<string>): string {

@@ -1,13 +1,12 @@
 /** Refuses to remove a VaultCluster subnet if the update would fail, or would replace a protected load balancer. */
 import * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
-import type { SubnetArgs } from "./args";
 import { aws } from "./aws";
 import { withPermissionHint, readBalancer } from "./aws-lookups";
 import type { ExistingCluster } from "./existing-cluster";
 import type { ClusterContext } from "./context";
-
-type Subnet = pulumi.Unwrap<SubnetArgs>;
+import type { SubnetProperty } from "./placement";
+import type { Subnet } from "./subnets";
 
 /**
  * Returns the subnet ids after checking that the deployed load balancer can be changed to use them. If the check
@@ -15,18 +14,20 @@ type Subnet = pulumi.Unwrap<SubnetArgs>;
  */
 export function verifySubnets(
     context: ClusterContext,
+    property: SubnetProperty,
     existing: pulumi.Output<ExistingCluster>,
-    subnets: readonly SubnetArgs[],
+    subnets: pulumi.Output<Subnet[]>,
 ): pulumi.Output<string[]> {
     return pulumi
-        .all([existing, pulumi.output([...subnets])])
+        .all([existing, subnets])
         .apply(([{ group: autoScalingGroup }, desiredSubnets]) =>
-            context.guard(() => checkSubnets(context, autoScalingGroup, desiredSubnets)),
+            context.guard(() => checkSubnets(context, property, autoScalingGroup, desiredSubnets)),
         );
 }
 
 async function checkSubnets(
     { name, parent, protection }: ClusterContext,
+    property: SubnetProperty,
     autoScalingGroup: ExistingCluster["group"],
     desiredSubnets: readonly Subnet[],
 ): Promise<string[]> {
@@ -47,7 +48,7 @@ async function checkSubnets(
         }),
     );
     const reason = describeRemedies(balancer.arn, currentSubnets, desiredSubnets, wouldReplace);
-    throw invalidArgsError("VaultCluster", name, [{ property: "subnets", reason }]);
+    throw invalidArgsError("VaultCluster", name, [{ property, reason }]);
 }
 
 /**

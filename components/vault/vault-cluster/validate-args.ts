@@ -6,21 +6,27 @@ import { invalidArgsError, throwIfFailures } from "../../../provider/shared/inva
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { resolveAutopilot, type AutopilotResult } from "../../../provider/vault/initialization/autopilot";
 import { derivePublicKeyPem, validateTlsFiles } from "../../../provider/vault/nodes/tls-files";
-import type { ImageIdArgs, ImageSearchArgs, SourcesArgs, VaultClusterArgs } from "./args";
+import type { SourcesArgs, VaultClusterArgs } from "./args";
+import { validateAuditArgs } from "./audit/validate";
 import { buildInitializationArgs, type ClusterInitialization } from "./initialization";
 import { validateKeyArns } from "./resources/keys";
 import { JOIN_TAG, validateNodeSettings, type NodeSettings } from "./node/settings";
 import { buildUserData } from "./node/user-data";
-import { getZoneRegion, validateInstanceTypes, validateZones } from "./placement";
-import { validateServerRelease } from "./upgrade/server-versions";
+import { isStockImage, validateStockImage } from "./defaults/ubuntu";
+import { validateInstanceTypes, validateOneArchitecture } from "./placement";
+import { validateZoneId } from "./resources/dns-record";
+import { validateBoundary } from "./resources/node-role";
+import { getDeclaredRegion, validateSubnetChoice, validateSubnets } from "./subnets";
+import { UNSUPPORTED_ARCHIVE, validateServerRelease } from "./upgrade/server-versions";
 import { RELEASE_TAG, VERSION_TAG } from "./upgrade/rollout";
 import { findArgTypeFailures } from "../../shared/arguments/validate-args";
 import { validateSealUsers } from "./resources/seal-users";
+import { validateSeal } from "./seal/rules";
 import { decideSize, MAX_NODES, type Size } from "./size";
 import { validateCidrs, validatePrivateCidrs } from "./resources/cidrs";
 
-/** A node's settings without the two ARNs, which are only known during deployment. */
-export type PlannedSettings = Omit<NodeSettings, "kmsKeyArn" | "tlsSecretArn">;
+/** A node's settings without the region and the two ARNs, which are only known during deployment. */
+export type PlannedSettings = Omit<NodeSettings, "region" | "kmsKeyArn" | "tlsSecretArn">;
 
 /** The cluster's configuration, derived from valid arguments. */
 export interface ClusterPlan extends Size {
@@ -45,13 +51,11 @@ const VOLUME_SIZE_LIMITS = { min: 8, max: 16_384 } as const;
 /** AWS allows 32 characters in load balancer and target group names, which are this name plus a suffix. */
 const MAX_NAME_LENGTH = 20;
 
-/** Archive formats that nodes cannot unpack, and would mistake for the executable. */
-const UNSUPPORTED_ARCHIVE = /\.(?:deb|rpm|apk|tar|xz|bz2|zst|7z|(?<!\.tar\.)gz)$/i;
-
 const IMAGE_OWNER_PATTERN = /^(?:[0-9]{12}|self|amazon)$/;
 
-/** ARNs of maximum length: if the user data fits EC2's size limit with these, it fits with the real ones. */
+/** A region and ARNs of maximum length: if the user data fits EC2's size limit with these, it fits with the real ones. */
 const LONGEST_ARNS = {
+    region: "ap-southeast-99",
     kmsKeyArn: "arn:aws-us-gov:kms:ap-southeast-99:123456789012:key/mrk-0123456789abcdef0123456789abcdef",
     tlsSecretArn: `arn:aws-us-gov:secretsmanager:ap-southeast-99:123456789012:secret:${"n".repeat(MAX_NAME_LENGTH + 12)}-AbCdEf`,
 };
@@ -70,22 +74,26 @@ export function planCluster(name: string, args: VaultClusterArgs, now: Date): Cl
     );
     const { clusterName, serverName, binary, subnets, instanceTypes, image } = wellTypedArgs;
     const mode = wellTypedArgs.mode === "dev" ? "development" : (wellTypedArgs.mode ?? "ha");
-    const zones = subnets?.map(({ availabilityZone }) => availabilityZone);
     const failures: CheckFailure[] = [
         ...typeErrors,
         ...validateName(name),
         ...validateNodeSettings({ clusterName, serverName, binary }),
         ...validateBinary(wellTypedArgs),
-        ...(zones === undefined ? [] : validateZones(mode, zones)),
+        ...validateSubnetChoice(args),
+        ...validateSubnets(mode, wellTypedArgs),
         ...(instanceTypes === undefined ? [] : validateInstanceTypes(mode, instanceTypes)),
         ...validateSources("clients", wellTypedArgs.clients),
         ...validateSources("telemetry", args.telemetry),
         ...validateCidrs("egressCidrs", args.egressCidrs ?? []),
-        ...(image === undefined ? [] : validateImage(image)),
+        ...(image === args.image ? validateImage(wellTypedArgs) : []),
+        ...validateZoneId(wellTypedArgs.privateZoneId),
+        ...validateBoundary(wellTypedArgs.permissionsBoundary),
         ...validateVolumeSize(args.volumeSize),
-        ...validateKeyArns(wellTypedArgs, getZoneRegion(zones?.[0] ?? "")),
+        ...validateKeyArns(wellTypedArgs, getDeclaredRegion(subnets)),
         ...validateNodeTimeout(wellTypedArgs.upgrades?.nodeTimeout),
+        ...validateSeal(wellTypedArgs),
         ...validateSealUsers(args.sealUsers ?? []),
+        ...validateAuditArgs(wellTypedArgs, getDeclaredRegion(subnets)),
         ...validateTags(args.tags),
         ...validateTlsIfKnown(wellTypedArgs, now),
     ];
@@ -115,13 +123,12 @@ function buildNodeSettings(name: string, args: VaultClusterArgs, { nodes }: Size
         binary: JSON.parse(canonicalJson(args.binary)) as VaultClusterArgs["binary"],
         clusterName: args.clusterName ?? name,
         nodes,
-        // Validation has ensured that there is a subnet, and that all subnets are in one region.
-        region: getZoneRegion(args.subnets[0]?.availabilityZone ?? "") ?? "",
         serverName: args.serverName,
         ...HOOK_NAMES,
         // Replacing a development cluster's single node would lose its data.
         rolling: nodes > 1 && (args.upgrades?.rolling ?? true),
         telemetry: args.telemetry !== undefined,
+        ...(args.ui === true && { ui: true }),
     };
 }
 
@@ -164,7 +171,15 @@ function validateSources(property: "clients" | "telemetry", sources?: SourcesArg
     return [...failures, { property: `${property}.securityGroups`, reason }];
 }
 
-function validateImage(image: ImageSearchArgs | ImageIdArgs): readonly CheckFailure[] {
+function validateImage({
+    image,
+    binary,
+    instanceTypes = [],
+}: Partial<VaultClusterArgs>): readonly CheckFailure[] {
+    if (isStockImage(image))
+        return [...validateStockImage(image, binary), ...validateOneArchitecture(instanceTypes)];
+    if ("serial" in image)
+        return [{ property: "image.serial", reason: "It belongs to { ubuntu, serial }. Leave it out." }];
     if ("id" in image) return [];
     const failures: CheckFailure[] = [];
     if (!IMAGE_OWNER_PATTERN.test(image.owner)) {

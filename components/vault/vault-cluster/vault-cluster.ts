@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { describeClusterAccess, readDeployedNetwork } from "./access";
 import { createIdFinder } from "./adoption";
 import type { VaultClusterArgs } from "./args";
-import { aws } from "./aws";
+import { createEvidence } from "./audit/evidence";
 import { createLoadBalancer } from "./resources/balancer";
 import { planCluster } from "./validate-args";
 import { inspectCluster, verifySealKey } from "./existing-cluster";
@@ -13,22 +13,30 @@ import { createDeployedContext, assertSafeRename } from "../../shared/labels";
 import { createNodeRole, createInstanceProfile, createRolePolicies } from "./resources/node-role";
 import type { ClusterInitialization } from "./initialization";
 import { createSealKey, verifyVolumeKey } from "./resources/keys";
-import { collectNodeTags, findImage, createLaunchTemplate } from "./resources/launch-template";
+import { collectNodeTags, createLaunchTemplate } from "./resources/launch-template";
+import { createDnsRecords } from "./resources/dns-record";
+import { resolveImage } from "./defaults/image";
+import { resolveInstanceTypes } from "./defaults/instance-types";
 import { createNetwork } from "./resources/network";
+import { provideNodeFiles } from "./resources/node-files";
 import { PORTS } from "./node/settings";
 import { buildUserData } from "./node/user-data";
-import type { ArnScope } from "../../shared/iam-policies";
 import { listVersionWarnings } from "./upgrade/server-versions";
-import { createTlsSecret } from "./resources/secret";
+import { inspectSeal } from "./seal/deployed";
+import { withSealKeyTag } from "./seal/given-key";
+import { createTlsSecret, MOCK_SECRET_ARN } from "./resources/secret";
 import { ClusterRecord } from "./upgrade/record";
 import { digestNodeInputs, shortDigest, createNodeRelease } from "./upgrade/node-release";
 import { verifySubnets } from "./subnet-change";
+import { getSubnetProperty, resolvePlacement } from "./subnets";
+import { findRegion, lookUpArnScope } from "./region";
 import { awaitRelease, planUpgrade } from "./upgrade/upgrade";
 import { checkAccess, type AccessCheck } from "../../shared/access/check-access";
 import { createInputGate } from "../../shared/guard";
 import { withImports, type FindId } from "../../shared/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
 import { normalizeArgs } from "../../shared/arguments/validate-args";
+import { withMockFallback } from "../../shared/mock-fallback";
 import { warn } from "../../shared/warn";
 import { buildComponentOptions } from "../../shared/component-options";
 
@@ -40,13 +48,20 @@ import { buildComponentOptions } from "../../shared/component-options";
  * The cluster starts uninitialised: use `VaultInitialization` to initialise it.
  */
 export class VaultCluster extends pulumi.ComponentResource {
-    /** `https://<serverName>:8200`. The name must point to `loadBalancerDnsName`. */
+    /**
+     * `https://<serverName>:8200`. With `privateZoneId`, it waits for the DNS record. Otherwise, point the name at
+     * `loadBalancerDnsName` yourself.
+     */
     public readonly url: pulumi.Output<string>;
     /** The load balancer's DNS name, for an alias or CNAME record of `serverName`. It has private addresses. */
     public readonly loadBalancerDnsName: pulumi.Output<string>;
     public readonly autoScalingGroupName: pulumi.Output<string>;
     /** ARN of the KMS key that unseals the nodes. Restoring a backup needs it too. */
     public readonly kmsKeyArn: pulumi.Output<string>;
+    /** ARNs of the seal key's replicas, by each region of `seal.replicaRegions`. */
+    public readonly kmsReplicaArns: pulumi.Output<Record<string, string>>;
+    /** Name of the log group with the audit log; undefined without `audit`. */
+    public readonly auditLogGroupName: pulumi.Output<string | undefined>;
     /** ARN of the secret with the nodes' TLS files. */
     public readonly tlsSecretArn: pulumi.Output<string>;
     /** ARN of the nodes' role. */
@@ -88,27 +103,39 @@ export class VaultCluster extends pulumi.ComponentResource {
         const upgradeRecord = new ClusterRecord(context);
         const inspection = guard(async () => {
             if (args.clusterName === undefined) await assertRenameKeepsGroup(context);
-            return inspectCluster(
+            const existing = await inspectCluster(
                 { name, cluster: this, record: upgradeRecord },
                 settings,
                 args.adopt ?? false,
             );
+            return { ...existing, sealKeyArn: (await inspectSeal(context, args, existing))?.arn };
         });
         // Every AWS resource depends on one of these outputs, so nothing is created or changed if the inspection fails.
         const existingCluster = pulumi.output(inspection);
-        const arnScope = existingCluster.apply(() => lookUpArnScope(settings.region, this));
-        const vpcId = existingCluster.apply(() => pulumi.output(args.vpcId));
-        const subnetIds = verifySubnets(context, existingCluster, args.subnets);
+        const region = findRegion(context, args);
+        const arnScope = existingCluster.apply(() => lookUpArnScope(region, this));
+        const { subnets, vpcId } = resolvePlacement(context, args, existingCluster);
+        const subnetIds = verifySubnets(context, getSubnetProperty(args), existingCluster, subnets);
+        const image = resolveImage(context, args, existingCluster, arnScope);
+        const instanceTypes = resolveInstanceTypes(context, args, {
+            existing: existingCluster,
+            image,
+            subnets,
+        });
 
         const access = checkClients(context, args);
         const afterCheck = createInputGate(access.passed);
         const securityGroups = createNetwork(context, { ...args, vpcId }, clusterConfig, afterCheck);
-        const role = createNodeRole(context, arnScope);
+        const role = createNodeRole(withSealKeyTag(context, args), arnScope, args.permissionsBoundary);
         findId = createIdFinder(context, args, inspection, role);
-        const sealKey = createSealKey(context, arnScope, role.arn, args.sealUsers ?? []);
+        const sealKey = createSealKey(context, args, {
+            arnScope,
+            roleArn: role.arn,
+            deployedArn: existingCluster.apply(({ sealKeyArn }) => sealKeyArn),
+        });
         const kmsKeyArn = verifySealKey(context, existingCluster, sealKey.arn);
         const tlsSecret = createTlsSecret(context, args, kmsKeyArn);
-        const tlsSecretArn = tlsSecret.secret.arn;
+        const tlsSecretArn = withMockFallback(tlsSecret.secret.arn, MOCK_SECRET_ARN);
         const rolePolicies = createRolePolicies(context, {
             role,
             arnScope,
@@ -117,62 +144,91 @@ export class VaultCluster extends pulumi.ComponentResource {
             autoScalingGroupName: settings.clusterName,
             enableSsm: args.enableSsm ?? false,
         });
+        const nodeFiles = provideNodeFiles(context, {
+            tlsSecret: tlsSecret.secret,
+            binary: settings.binary,
+            role,
+            arnScope,
+        });
+        const evidence = createEvidence(context, args, { settings, arnScope, role, kmsKeyArn });
         const nodeInputs = {
             plan: clusterConfig,
-            image: findImage(context, args.image),
-            volumeKeyArn: verifyVolumeKey(context, args.volumeKeyArn, settings.region),
+            image,
+            volumeKeyArn: verifyVolumeKey(context, args.volumeKeyArn, region),
             userData: pulumi
-                .output({ kmsKeyArn, tlsSecretArn })
-                .apply((arns) => buildUserData({ ...settings, ...arns })),
+                .all([pulumi.output({ region, kmsKeyArn, tlsSecretArn }), evidence.nodeSettings])
+                .apply(([arns, audit]) => buildUserData({ ...settings, ...arns, ...audit })),
         };
         const nodeTags = collectNodeTags(context, settings.clusterName);
         const desiredNodes = pulumi.output({
-            digest: pulumi.all([nodeInputs.image.id, digestNodeInputs(nodeInputs)]).apply(shortDigest),
+            digest: pulumi.all([image.id, digestNodeInputs(nodeInputs)]).apply(shortDigest),
             tagsDigest: nodeTags.apply(shortDigest),
             subnetIds,
-            instanceTypes: args.instanceTypes,
+            instanceTypes,
         });
         const upgrade = desiredNodes.apply((desired) =>
             guard(async () => planUpgrade(this, clusterConfig, await inspection, desired)),
         );
         const { rollout } = upgrade;
         upgradeRecord.store(settings.clusterName, rollout);
+        const balancer = createLoadBalancer(context, subnetIds, vpcId, securityGroups.balancer.id);
+        const dnsRecords = createDnsRecords(context, args, { existing: existingCluster, vpcId, balancer });
         const template = createLaunchTemplate(context, {
             ...nodeInputs,
             nodeTags,
             rollout,
-            release: createNodeRelease(context, args, nodeInputs, rollout),
+            release: createNodeRelease(
+                context,
+                args,
+                nodeInputs,
+                { region, subnetIds, instanceTypes },
+                rollout,
+                dnsRecords,
+            ),
             profileArn: createInstanceProfile(context, role).arn,
             securityGroupId: securityGroups.node.id,
         });
-        const balancer = createLoadBalancer(context, subnetIds, vpcId, securityGroups.balancer.id);
         const group = createGroup(context, {
             subnetIds,
-            instanceTypes: args.instanceTypes,
+            instanceTypes,
             nodeTags,
             rollout,
             plan: clusterConfig,
             template,
             targetGroupArn: balancer.targetGroup.arn,
-            dependsOn: [...securityGroups.rules, ...rolePolicies, tlsSecret.version],
+            metrics: evidence.groupMetrics,
+            dependsOn: [
+                ...evidence.resources,
+                ...securityGroups.rules,
+                ...rolePolicies,
+                ...nodeFiles,
+                tlsSecret.version,
+            ],
         });
         createLifecycleHooks(context, group, settings);
-        access.record([...securityGroups.rules, balancer.listener, tlsSecret.version]);
+        access.record([...securityGroups.rules, balancer.listener, ...dnsRecords, tlsSecret.version]);
 
-        this.url = pulumi.output(`https://${settings.serverName}:${PORTS.api}`);
+        // A URN resolves once its resource is deployed, and unlike other outputs is known in a preview.
+        this.url = pulumi
+            .all(dnsRecords.map(({ urn }) => urn))
+            .apply(() => `https://${settings.serverName}:${PORTS.api}`);
         this.loadBalancerDnsName = balancer.loadBalancer.dnsName;
         this.autoScalingGroupName = group.name;
         this.kmsKeyArn = sealKey.arn;
+        this.kmsReplicaArns = sealKey.replicaArns;
+        this.auditLogGroupName = evidence.logGroupName;
         this.tlsSecretArn = tlsSecretArn;
         this.nodeRoleArn = role.arn;
         this.nodeSecurityGroupId = securityGroups.node.id;
-        this.nodeRelease = awaitRelease(context, clusterConfig, upgrade, group);
+        this.nodeRelease = awaitRelease(context, clusterConfig, region, upgrade, group);
         this.initialization = clusterConfig.initialization;
         this.registerOutputs({
             url: this.url,
             loadBalancerDnsName: this.loadBalancerDnsName,
             autoScalingGroupName: this.autoScalingGroupName,
             kmsKeyArn: this.kmsKeyArn,
+            kmsReplicaArns: this.kmsReplicaArns,
+            auditLogGroupName: this.auditLogGroupName,
             tlsSecretArn: this.tlsSecretArn,
             nodeRoleArn: this.nodeRoleArn,
             nodeSecurityGroupId: this.nodeSecurityGroupId,
@@ -209,13 +265,4 @@ function assertRenameKeepsGroup(context: ClusterContext): Promise<void> {
         read: (outputs) => outputs.name,
         effect: "All nodes would be replaced by empty ones.",
     });
-}
-
-/** Looks up the provider's account and partition, which policies need for their ARNs. */
-function lookUpArnScope(region: string, parent: pulumi.Resource): pulumi.Output<ArnScope> {
-    const { getCallerIdentityOutput } = aws("getCallerIdentity");
-    const { getPartitionOutput } = aws("getPartition");
-    return pulumi
-        .all([getCallerIdentityOutput({}, { parent }), getPartitionOutput({}, { parent })])
-        .apply(([{ accountId }, { partition }]) => ({ account: accountId, partition, region }));
 }

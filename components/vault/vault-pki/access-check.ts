@@ -9,13 +9,15 @@ import {
     describeSecretIdExpiry,
     listIssuerExpiries,
     readDeployedAppRoles,
+    releaseMovedAppRoles,
     type AppRoleProperty,
 } from "./access";
 import type { VaultPkiArgs } from "./args";
 import type { AppRoleAccess } from "./auth/app-role";
+import { DRILL_CIDRS } from "./auth/cidrs";
 import { validateIssuer } from "./authority/issuer";
 import type { LastUpdate } from "./last-update";
-import { DRILL_CIDRS, type VaultPkiSettings } from "./settings";
+import type { VaultPkiSettings } from "./settings";
 
 export interface AppRoleCheck {
     /** Resolves once the change has passed. */
@@ -23,7 +25,7 @@ export interface AppRoleCheck {
     /** Declares the record, which waits for `children` and has the expiry of each secret id. */
     readonly record: (
         children: readonly pulumi.Resource[],
-        approles: Readonly<Record<AppRoleProperty, AppRoleAccess | undefined>>,
+        approles: Readonly<Partial<Record<AppRoleProperty, AppRoleAccess | undefined>>>,
     ) => pulumi.Resource;
 }
 
@@ -50,7 +52,7 @@ export function checkAppRoles(
         {
             args,
             inputs: {
-                certManager: args.certManager.boundCidrs,
+                certManager: args.certManager?.boundCidrs ?? [],
                 snapshot: args.snapshot?.boundCidrs ?? [],
                 namespace,
                 // Early releases did not record the namespace.
@@ -58,11 +60,11 @@ export function checkAppRoles(
             },
             describe: (inputs) => {
                 const boundCidrs = { ...inputs, drill: DRILL_CIDRS };
-                return {
-                    gates: [describeAppRoles(name, settings, toText(inputs.namespace), boundCidrs)],
-                    expiries,
-                };
+                const gate = describeAppRoles(name, settings, toText(inputs.namespace), boundCidrs);
+                const hasAppRoles = APP_ROLE_PROPERTIES.some((property) => settings[property] !== undefined);
+                return { gates: hasAppRoles ? [gate] : [], expiries };
             },
+            reviseDeployed: (gates, children) => releaseMovedAppRoles(gates, children, args),
             readDeployed: (children, inputs) =>
                 readDeployedAppRoles(name, children, toText(inputs.lastNamespace)),
         },

@@ -6,8 +6,10 @@ import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
 import type { Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { isRange } from "../../../provider/shared/ranges";
 import type { DeployedChild } from "../../shared/deployed-children";
+import type { VaultPkiArgs } from "./args";
 import { getAppRoleSuffix } from "./auth/app-role";
 import { normalizeBoundCidrs } from "./auth/cidrs";
+import { APP_ROLE_SUCCESSORS, getWorkloadPolicySuffix } from "./auth/workload-roles";
 import { getSigningEnd, type ValidatedIssuer } from "./authority/issuer";
 import type { AppRoleSettings, VaultPkiSettings } from "./settings";
 
@@ -65,6 +67,32 @@ export function readDeployedAppRoles(
         return listEntries(property, location, role.secretIdBoundCidrs.filter(isRange));
     });
     return entries.length === 0 ? [] : [buildGate(name, entries)];
+}
+
+/**
+ * Lets an AppRole go if its clients can have moved to a JWT role: the last deployment had that role's policy, and the
+ * program still has it. Losing such an AppRole is shown, and refused if it is in `protect`, but is no total lock-out.
+ */
+export function releaseMovedAppRoles(
+    gates: readonly Gate[],
+    children: readonly DeployedChild[],
+    args: VaultPkiArgs,
+): readonly Gate[] {
+    const findChild = (wanted: string) => children.find(({ suffix }) => suffix === wanted);
+    const movedNames = APP_ROLE_PROPERTIES.filter(
+        (property) =>
+            args[property] === undefined &&
+            (property === "certManager" ? args.workloads : args.workloads?.backup) !== undefined &&
+            findChild(getWorkloadPolicySuffix(APP_ROLE_SUCCESSORS[property])) !== undefined,
+    ).map((property) => findChild(getAppRoleSuffix(property))?.outputs.roleName);
+    // A refusal quotes the deployed gate's `fix` only if no AppRole is left.
+    return gates.map((gate) => ({
+        ...gate,
+        fix: "keep the AppRoles, and deploy `workloads` first, with `backup` if snapshots are taken. Remove the AppRoles in a later deployment, once their clients sign in by JWT",
+        entries: gate.entries.map((entry) =>
+            movedNames.includes(entry.who) ? { ...entry, isAuxiliary: true } : entry,
+        ),
+    }));
 }
 
 function buildGate(name: string, entries: Entry[]): Gate {

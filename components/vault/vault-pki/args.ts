@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 import type { LockoutArgs } from "../../shared/access/args";
+import type { PkiWorkloadsArgs } from "./auth/workload-args";
 
 /** An AppRole's name, allowed networks and lifetimes. */
 export interface AppRoleArgs {
@@ -73,7 +74,7 @@ export interface SignedIssuerArgs {
     root: string;
 }
 
-/** The issuing CA, the limits on its certificates, and the AppRoles of its clients. */
+/** The issuing CA, the limits on its certificates, and how its clients sign in. */
 export interface VaultPkiArgs extends LockoutArgs {
     /**
      * Vault's URL as seen by clients that verify its certificates, for example "https://vault.example.org:8200". It is
@@ -126,6 +127,11 @@ export interface VaultPkiArgs extends LockoutArgs {
      */
     signed?: SignedIssuerArgs;
     /**
+     * Whether to refuse a deployment without `signed` once the issuer is deployed. Set it if the program treats a
+     * missing file as "not signed yet". Default: false.
+     */
+    keepSigned?: boolean;
+    /**
      * Domains whose subdomains may get certificates, each with at least two labels. All must be within the name
      * constraints of the intermediate and root CAs. They must not cover the host of `address` or any of
      * `reservedNames`, so give Vault a separate domain.
@@ -149,23 +155,28 @@ export interface VaultPkiArgs extends LockoutArgs {
     allowWildcards?: boolean;
     /** Whether a leaf may be for one of `domains` itself. Default: false. */
     allowBareDomains?: boolean;
+    /**
+     * Creates policies for cert-manager and VaultBackup's jobs, which then sign in with the tokens of their service
+     * accounts and need no secret. Give the output `workloadRoles` to VaultAccess. Default: none.
+     */
+    workloads?: PkiWorkloadsArgs;
     /** Path of the AppRole auth method. Default: "approle". */
     authMount?: string;
     /**
-     * Whether to create the auth method at `authMount`. Set this to false if the method already exists. If you change
+     * Whether to create the auth method at `authMount`, if there are AppRoles. Set this to false if the method already exists. If you change
      * it to false later, the method stays in Vault, even after a `destroy`. Default: true.
      */
     enableAuthMount?: boolean;
     /**
-     * The AppRole that may request leaves, and nothing else.
+     * The AppRole that may request leaves, and nothing else. Required without `workloads`.
      *
      * @remedy Give the networks that cert-manager connects from: { boundCidrs: ["10.0.0.0/16"] }.
      */
-    certManager: AppRoleArgs;
+    certManager?: AppRoleArgs;
     /** The AppRole that may only take snapshots, and write a marker entry (the canary) before each. Default: none. */
     snapshot?: SnapshotRoleArgs;
     /**
-     * The AppRole that compares a restored server with what was saved. It requires `snapshot`. It may only read the
+     * The AppRole that compares a restored server with what was saved. It requires `snapshot` or `workloads.backup`. It may only read the
      * canary, and list the names of mounts, auth methods and policies. Default: none.
      */
     drill?: DrillRoleArgs;

@@ -14,9 +14,11 @@ const appRoleSchema = z.object({ path: z.string(), roleName: z.string() });
 const lastUpdateSchema = z.object({
     signPath: z.string().optional(),
     namespace: z.string().optional(),
+    // Earlier releases recorded it only in `approles.snapshot`.
+    canaryMount: z.string().nullish(),
     approles: z
         .object({
-            certManager: appRoleSchema,
+            certManager: appRoleSchema.nullish(),
             // AppRoles of the backup job and of the drill (the restore test), which checks a "canary" secret.
             snapshot: appRoleSchema.extend({ canaryMount: z.string() }).nullish(),
             drill: appRoleSchema.nullish(),

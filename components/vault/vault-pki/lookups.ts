@@ -31,11 +31,11 @@ export class VaultLookups {
     }
 
     async readMount(tablePath: "sys/mounts" | "sys/auth", path: string): Promise<ExistingMount | undefined> {
-        return mountsSchema.parse(await this.#read(tablePath))[`${path}/`];
+        return mountsSchema.parse(await this.read(tablePath))[`${path}/`];
     }
 
     async readAppRolePolicies(path: string): Promise<readonly string[] | undefined> {
-        return appRoleSchema.optional().parse(await this.#read(path))?.token_policies;
+        return appRoleSchema.optional().parse(await this.read(path))?.token_policies;
     }
 
     async hasRoles(backend: string): Promise<boolean> {
@@ -66,7 +66,8 @@ export class VaultLookups {
         return resultSchema.parse(response).id?.replace(/^\/+|\/+$/g, "");
     }
 
-    async #read(path: string): Promise<unknown> {
+    /** Returns the data at an API path, or undefined if there is none. */
+    async read(path: string): Promise<unknown> {
         const response = await this.#call(() => loadVault().generic.getSecret({ path }, this.#options));
         const { dataJson } = resultSchema.parse(response ?? {});
         return dataJson === undefined ? undefined : tryParseJson(dataJson);

@@ -38,6 +38,12 @@ export function markDescription(description: string, urn: string): string {
     return `${description}, ${OWNER_PREFIX}${urn}`;
 }
 
+/** Returns the URN that `markDescription` appended, if any. */
+export function readOwner(description: string): string | undefined {
+    const prefixIndex = description.indexOf(`${OWNER_PREFIX}urn:pulumi:`);
+    return prefixIndex < 0 ? undefined : description.slice(prefixIndex + OWNER_PREFIX.length);
+}
+
 /**
  * Decides whether to import a mount. A mount that names this component as its owner is always imported, which changes
  * nothing if the state already has it.
@@ -52,8 +58,7 @@ export function decideTakeover(existing: ExistingMount | undefined, claim: Mount
             `is of type "${existing.type}", not "${claim.type}"`,
             `Set another \`${property}\`.`,
         );
-    const prefixIndex = existing.description.indexOf(`${OWNER_PREFIX}urn:pulumi:`);
-    const owner = prefixIndex < 0 ? undefined : existing.description.slice(prefixIndex + OWNER_PREFIX.length);
+    const owner = readOwner(existing.description);
     if (owner === claim.urn) return { shouldImport: true };
     if (claim.wasDeployed) return { shouldImport: claim.adopt };
     if (claim.isAbandoned) {
@@ -91,7 +96,7 @@ function describeAlternative(property: string): string {
 }
 
 /** Returns the URN's prefix `urn:pulumi:<stack>::<project>`. */
-function getStackPrefix(urn: string): string {
+export function getStackPrefix(urn: string): string {
     return urn.split("::").slice(0, 2).join("::");
 }
 

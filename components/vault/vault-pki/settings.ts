@@ -9,8 +9,9 @@ import { collectFailures, throwIfFailures } from "../../../provider/shared/inval
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { isMountPath } from "../../../provider/vault/client/mount-path";
 import { CANARY_MOUNT } from "../../../provider/vault/snapshot/canary-path";
-import type { AppRoleArgs, SnapshotRoleArgs, VaultPkiArgs } from "./args";
-import { normalizeBoundCidrs } from "./auth/cidrs";
+import type { AppRoleArgs, VaultPkiArgs } from "./args";
+import { DRILL_CIDRS, normalizeBoundCidrs } from "./auth/cidrs";
+import { validateWorkloads } from "./auth/workload-roles";
 import { validateIssuer } from "./authority/issuer";
 import { assertNotIssuable, parseReservedName, type IssuableNames } from "./authority/reserved-names";
 
@@ -44,7 +45,9 @@ export interface VaultPkiSettings {
     readonly leafLifetime: number;
     readonly leafKeyType: NonNullable<VaultPkiArgs["leafKeyType"]>;
     readonly authMount: string;
-    readonly certManager: AppRoleSettings;
+    /** The mount for the canary, if any client takes snapshots. */
+    readonly canaryMount: string | undefined;
+    readonly certManager: AppRoleSettings | undefined;
     readonly snapshot: SnapshotRoleSettings | undefined;
     /** The AppRole that checks a test restore (a drill). */
     readonly drill: AppRoleSettings | undefined;
@@ -55,7 +58,7 @@ type TryCheck = <T>(check: () => T) => T | undefined;
 
 /** @throws PortcullisError `InvalidInput` that lists every argument that is malformed or exceeds the CA's limits */
 export function resolvePkiSettings(name: string, args: VaultPkiArgs): VaultPkiSettings {
-    const failures: CheckFailure[] = [];
+    const failures: CheckFailure[] = [...validateWorkloads(args)];
     const tryCheck: TryCheck = (check) => {
         let result: ReturnType<typeof check> | undefined;
         failures.push(...collectFailures(() => (result = check())));
@@ -77,6 +80,7 @@ function readSettings(args: VaultPkiArgs, tryCheck: TryCheck): VaultPkiSettings 
     tryCheck(() => checkSubjectField(organization, "organization"));
     tryCheck(() => checkName(role, "role"));
     tryCheck(() => checkMountPath(authMount, "authMount"));
+    const canaryMount = readCanaryMount(args, tryCheck);
     return {
         mount,
         commonName,
@@ -94,8 +98,13 @@ function readSettings(args: VaultPkiArgs, tryCheck: TryCheck): VaultPkiSettings 
         leafLifetime: tryCheck(() => parseSeconds(leafLifetime, "leafLifetime", "1h", "397d")) ?? 0,
         leafKeyType: args.leafKeyType ?? "any",
         authMount,
-        certManager: readAppRole(args.certManager, "certManager", "cert-manager", tryCheck),
-        snapshot: args.snapshot && readSnapshotRole(args.snapshot, tryCheck),
+        canaryMount,
+        certManager:
+            args.certManager && readAppRole(args.certManager, "certManager", "cert-manager", tryCheck),
+        snapshot: args.snapshot && {
+            ...readAppRole(args.snapshot, "snapshot", "snapshot", tryCheck),
+            canaryMount: canaryMount ?? CANARY_MOUNT,
+        },
         drill:
             args.drill && readAppRole({ ...args.drill, boundCidrs: DRILL_CIDRS }, "drill", "drill", tryCheck),
     };
@@ -121,25 +130,27 @@ function checkCombinations(args: VaultPkiArgs, settings: VaultPkiSettings, tryCh
         assertUniqueName("drill", drill, { certManager, snapshot });
     });
     tryCheck(() => {
-        assertNotNested(mount, snapshot?.canaryMount);
+        assertNotNested(mount, settings.canaryMount, getCanaryProperty(args));
     });
 }
 
-function readSnapshotRole(args: SnapshotRoleArgs, tryCheck: TryCheck): SnapshotRoleSettings {
-    const { canaryMount = CANARY_MOUNT } = args;
-    tryCheck(() => checkMountPath(canaryMount, "snapshot.canaryMount"));
-    return { ...readAppRole(args, "snapshot", "snapshot", tryCheck), canaryMount };
+function readCanaryMount(args: VaultPkiArgs, tryCheck: TryCheck): string | undefined {
+    const { snapshot, workloads: { backup } = {} } = args;
+    if (snapshot === undefined && backup === undefined) return undefined;
+    const canaryMount = backup?.canaryMount ?? snapshot?.canaryMount ?? CANARY_MOUNT;
+    tryCheck(() => checkMountPath(canaryMount, getCanaryProperty(args)));
+    return canaryMount;
 }
 
-/**
- * The addresses from which the drill's AppRole may sign in: loopback only. The range is a /31 because Vault drops the
- * prefix length of a /32, and Pulumi's Vault provider then warns of an invalid CIDR.
- */
-export const DRILL_CIDRS = ["127.0.0.0/31"];
+/** Returns the argument that sets the canary's mount. */
+export function getCanaryProperty({ snapshot, workloads }: VaultPkiArgs): string {
+    const isFromSnapshot = snapshot !== undefined && workloads?.backup?.canaryMount === undefined;
+    return `${isFromSnapshot ? "snapshot" : "workloads.backup"}.canaryMount`;
+}
 
-function validateDrill({ drill, snapshot }: VaultPkiArgs): void {
+function validateDrill({ drill, snapshot, workloads }: VaultPkiArgs): void {
     if (drill === undefined) return;
-    if (snapshot === undefined) {
+    if (snapshot === undefined && workloads?.backup === undefined) {
         throw invalidInput(
             "drill",
             "It reads the canary, which only the snapshot role writes.",
@@ -174,11 +185,11 @@ function assertUniqueName(
 }
 
 /** Refuses overlapping mounts: Vault cannot mount at, above or below a path that is in use. */
-function assertNotNested(mount: string, canaryMount: string | undefined): void {
+function assertNotNested(mount: string, canaryMount: string | undefined, property: string): void {
     if (canaryMount === undefined) return;
     if (!`${mount}/`.startsWith(`${canaryMount}/`) && !`${canaryMount}/`.startsWith(`${mount}/`)) return;
     throw invalidInput(
-        "snapshot.canaryMount",
+        property,
         `${JSON.stringify(canaryMount)} conflicts with the secrets engine at ${JSON.stringify(mount)}.`,
         "Use two different paths, neither below the other.",
     );
@@ -227,7 +238,7 @@ function checkAppRoleName(text: string, property: string): string {
 }
 
 /** Converts a duration to seconds, and checks that it is between `min` and `max`. */
-function parseSeconds(text: string, property: string, min: string, max: string): number {
+export function parseSeconds(text: string, property: string, min: string, max: string): number {
     const milliseconds = parseDuration(text, property);
     if (milliseconds >= parseDuration(min) && milliseconds <= parseDuration(max)) return milliseconds / 1_000;
     const remedy = `Give a duration from "${min}" to "${max}".`;

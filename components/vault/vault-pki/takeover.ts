@@ -64,22 +64,22 @@ export class Takeover {
             path,
             type: "approle",
             baseDescription: "",
-            mayHaveMoved: ({ approles }: LastUpdate) => approles !== undefined,
+            mayHaveMoved: (lastUpdate: LastUpdate) => findAuthMount(lastUpdate) !== undefined,
         };
-        return this.#mountOptions("sys/auth", claim, ({ approles }) => approles?.certManager.path === path);
+        return this.#mountOptions("sys/auth", claim, (lastUpdate) => findAuthMount(lastUpdate) === path);
     }
 
     /** Imports the mount of the canary, an entry written before each snapshot so that a restore can be verified. */
-    canaryMountOptions(path: string, baseDescription: string): TransformOptions {
+    canaryMountOptions(path: string, property: string, baseDescription: string): TransformOptions {
         const claim = {
-            property: "snapshot.canaryMount",
+            property,
             suffix: "canary",
             path,
             type: "kv",
             baseDescription,
-            mayHaveMoved: ({ approles }: LastUpdate) => Boolean(approles?.snapshot),
+            mayHaveMoved: (lastUpdate: LastUpdate) => findCanaryMount(lastUpdate) !== undefined,
         };
-        const wasDeployed = ({ approles }: LastUpdate) => approles?.snapshot?.canaryMount === path;
+        const wasDeployed = (lastUpdate: LastUpdate) => findCanaryMount(lastUpdate) === path;
         return this.#mountOptions("sys/mounts", claim, wasDeployed);
     }
 
@@ -162,6 +162,14 @@ export class Takeover {
             return shouldImport;
         });
     }
+}
+
+function findAuthMount({ approles }: LastUpdate): string | undefined {
+    return (approles?.certManager ?? approles?.snapshot ?? approles?.drill)?.path;
+}
+
+function findCanaryMount({ canaryMount, approles }: LastUpdate): string | undefined {
+    return canaryMount ?? approles?.snapshot?.canaryMount;
 }
 
 function hadPkiMount({ signPath }: LastUpdate, mount: string): boolean {

@@ -1,22 +1,25 @@
-/** Defines the VaultPki component: an issuing CA in Vault that is signed offline, and the AppRoles of its clients. */
+/** Defines the VaultPki component: an issuing CA in Vault that is signed offline, and the policies of its clients. */
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import type { IssuerLimits } from "../../kubernetes/api/issuer";
-import { ResourceChain } from "../../shared/chain";
+import { ResourceChain, waitForCheck } from "../../shared/chain";
+import { checkStillSigned } from "../../pki/keep-signed";
+import type { SignIssuer } from "../../pki/offline-authority/development";
 import { createDeployedContext } from "../../shared/labels";
 import { checkAppRoles } from "./access-check";
-import { createAppRole, type AppRoleAccess, type AppRoleOptions } from "./auth/app-role";
+import type { AppRoleAccess } from "./auth/app-role";
 import type { VaultPkiArgs } from "./args";
-import { declareAuthMount, releaseAuthMount } from "./auth/auth-mount";
+import { createClients, explainMissing } from "./auth/clients";
 import { createAuthority } from "./authority/authority";
+import { formatUnsignedWarning } from "./authority/issuer";
 import type { PkiContext } from "./context";
 import { readLastUpdate } from "./last-update";
 import { VaultLookups } from "./lookups";
 import { lookUpNamespace } from "./namespace";
-import { buildAdminPolicy, buildDrillPolicy, buildSignPolicy } from "./auth/policies";
-import { withSecretIdExpiry } from "./auth/secret-id-expiry";
-import { DRILL_CIDRS, resolvePkiSettings, type AppRoleSettings, type VaultPkiSettings } from "./settings";
-import { formatNamespaceWarning, createSnapshotRole, type SnapshotAccess } from "./auth/snapshot-role";
+import { buildAdminPolicy } from "./auth/policies";
+import type { PkiWorkloadRoles } from "./auth/workload-roles";
+import { resolvePkiSettings, type VaultPkiSettings } from "./settings";
+import { formatNamespaceWarning, type SnapshotAccess } from "./auth/snapshot-role";
 import { Takeover } from "./takeover";
 import { loadVault } from "./vault";
 import { validateArgs } from "../../shared/arguments/validate-args";
@@ -25,6 +28,7 @@ import { buildComponentOptions } from "../../shared/component-options";
 
 /** The credentials of the clients that request certificates, take snapshots, and check test restores (drills). */
 export interface AppRoles {
+    /** Only present with the `certManager` argument. */
     readonly certManager: AppRoleAccess;
     /** Undefined without the `snapshot` argument. */
     readonly snapshot: SnapshotAccess | undefined;
@@ -35,7 +39,7 @@ export interface AppRoles {
 /**
  * An issuing CA in Vault or OpenBao, whose private key never leaves Vault. The CA's CSR is signed offline, for example
  * by OfflineAuthority's intermediate CA. Until then, everything but the issuer exists. A PKI role limits the
- * certificates that the CA issues, and cert-manager's AppRole may request certificates only through that role.
+ * certificates that the CA issues, and cert-manager may request certificates only through that role.
  */
 export class VaultPki extends pulumi.ComponentResource {
     /** The CA's stage: "requests" while its CSR waits to be signed, and "signed" once the `signed` argument is set. */
@@ -52,12 +56,22 @@ export class VaultPki extends pulumi.ComponentResource {
     public readonly request: pulumi.Output<string>;
     /** Name of the policy for people who inspect the authority, revoke certificates, and issue new secret ids. */
     public readonly adminPolicy: pulumi.Output<string>;
-    /** The credentials with which clients sign in. */
+    /** The credentials with which clients of AppRoles sign in. */
     public readonly approles: AppRoles;
+    /** The roles of the `workloads` argument. Give them to VaultAccess, as `workloads.<label>.roles`. */
+    public readonly workloadRoles: PkiWorkloadRoles;
+    /** Path of the canary's mount, for VaultBackup's `vault.canaryMount`; undefined if no client takes snapshots. */
+    public readonly canaryMount: string | undefined;
     /** The role's limits on certificates. Pass them to CertIssuers, so that previews can check GatewayTls's hosts. */
     public readonly limits: IssuerLimits;
 
-    constructor(name: string, args: VaultPkiArgs, opts?: pulumi.ComponentResourceOptions) {
+    /** @param signIssuer only for DevelopmentVault, which signs the issuer in the same deployment */
+    constructor(
+        name: string,
+        args: VaultPkiArgs,
+        opts?: pulumi.ComponentResourceOptions,
+        signIssuer?: SignIssuer,
+    ) {
         super("portcullis:index:VaultPki", name, {}, buildComponentOptions(name, opts));
         args = validateArgs(this, "VaultPki", name, args, (normalized) =>
             resolvePkiSettings(name, normalized),
@@ -74,8 +88,13 @@ export class VaultPki extends pulumi.ComponentResource {
         const namespace = lookUpNamespace(this, lookups, lastUpdate);
         const checkContext = { ...deployed, parent: this, namespace: namespace.path, lastUpdate };
         const accessCheck = checkAppRoles(checkContext, args, settings);
+        this.stage = args.signed === undefined && signIssuer === undefined ? "requests" : "signed";
+        const stillSigned = checkStillSigned(deployed, "certificates", args, () => {
+            if (this.stage === "requests") warn(`${name}: ${formatUnsignedWarning()}`, this);
+        });
+        const checks = Promise.all([accessCheck.passed, stillSigned]);
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
-        const chain = new ResourceChain(this, waitForCheck(accessCheck.passed, opts?.dependsOn));
+        const chain = new ResourceChain(this, waitForCheck(checks, opts?.dependsOn));
         // Imports objects that exist in Vault but not in the stack's state.
         const takeover = new Takeover(this, lookups, { lastUpdate, readChildren }, args.adopt ?? false);
         const warnWithName = (message: string): void => {
@@ -90,15 +109,15 @@ export class VaultPki extends pulumi.ComponentResource {
             guard,
             warn: warnWithName,
         };
-        const ca = createAuthority(name, args, settings, context);
+        const ca = createAuthority(name, args, settings, context, signIssuer);
         ca.namespace.apply((path) => {
-            if (path !== "" && snapshot !== undefined) context.warn(formatNamespaceWarning(path));
+            if (path !== "" && settings.canaryMount !== undefined)
+                context.warn(formatNamespaceWarning(path, snapshot !== undefined));
         });
         const roleArgs = buildRoleArgs(args, settings);
         const role = chain.add(
             (childOpts) => new pkisecret.SecretBackendRole(`${name}-role`, roleArgs, childOpts),
         );
-        const signPath = `${mount}/sign/${settings.role}`;
         const policyPrefix = mount.replaceAll("/", "-");
         const appRoles = [certManager, snapshot, drill].flatMap((roleSettings) => roleSettings?.name ?? []);
         const adminArgs = {
@@ -108,50 +127,25 @@ export class VaultPki extends pulumi.ComponentResource {
         const adminPolicy = chain.add(
             (childOpts) => new Policy(`${name}-admin-policy`, adminArgs, childOpts),
         );
-        const managesAuthMount = args.enableAuthMount ?? true;
-        if (managesAuthMount) declareAuthMount(name, settings, context);
-        // An earlier update may have created the auth mount. `releaseAuthMount` keeps Pulumi from deleting it.
-        const authMountReleased = managesAuthMount ? undefined : releaseAuthMount(name, this, readChildren);
-        const sharedOptions = { backend: authMount, policyPrefix };
-        const createRole = (options: Omit<AppRoleOptions, keyof typeof sharedOptions>): AppRoleAccess =>
-            createAppRole(name, { ...sharedOptions, ...options }, context);
-        const certManagerAccess = createRole({
-            property: "certManager",
-            settings: certManager,
-            boundCidrs: args.certManager.boundCidrs,
-            policy: buildSignPolicy(signPath),
+        const clientsContext = { ...context, parent: this, readChildren, policyPrefix };
+        const { approles, workloadRoles, authMountReleased } = createClients(
+            name,
+            args,
+            settings,
+            clientsContext,
+        );
+        this.approles = explainMissing<AppRoles>("approles", approles, { certManager: "certManager" });
+        this.workloadRoles = explainMissing<PkiWorkloadRoles>("workloadRoles", workloadRoles, {
+            sign: "workloads",
+            snapshot: "workloads.backup",
+            drill: "workloads.backup",
         });
-        let snapshotAccess: SnapshotAccess | undefined;
-        if (snapshot && args.snapshot) {
-            const options = { ...sharedOptions, settings: snapshot, boundCidrs: args.snapshot.boundCidrs };
-            snapshotAccess = createSnapshotRole(name, options, context);
-        }
-        const drillAccess =
-            drill && snapshot
-                ? createRole({
-                      property: "drill",
-                      settings: drill,
-                      boundCidrs: DRILL_CIDRS,
-                      policy: buildDrillPolicy(snapshot.canaryMount),
-                  })
-                : undefined;
-        // `withSecretIdExpiry` asks Vault when a secret id expires. These lookups come last in the chain, so that a
-        // failed lookup does not block the creation of anything else.
-        const withExpiry = <Access extends AppRoleAccess>(
-            access: Access,
-            property: "certManager" | "snapshot" | "drill",
-            roleSettings: AppRoleSettings,
-        ): Access => withSecretIdExpiry(name, access, { property, settings: roleSettings }, chain, this);
-        this.approles = {
-            certManager: withExpiry(certManagerAccess, "certManager", certManager),
-            snapshot: snapshotAccess && snapshot && withExpiry(snapshotAccess, "snapshot", snapshot),
-            drill: drillAccess && drill && withExpiry(drillAccess, "drill", drill),
-        };
+        this.canaryMount = settings.canaryMount;
         // The record is the chain's last link, so it is only written once every other child has succeeded.
         chain.add(({ dependsOn }) =>
             accessCheck.record(
                 [dependsOn].filter((last) => pulumi.Resource.isInstance(last)),
-                this.approles,
+                approles,
             ),
         );
         this.signPath = pulumi.interpolate`${mount}/sign/${role.name}`;
@@ -161,7 +155,6 @@ export class VaultPki extends pulumi.ComponentResource {
         this.request = ca.request;
         this.adminPolicy = adminPolicy.name;
         this.limits = settings.limits;
-        this.stage = args.signed === undefined ? "requests" : "signed";
         this.registerOutputs({
             // Waiting here keeps the program running until `releaseAuthMount` has declared its resource.
             stage: authMountReleased?.then(() => this.stage) ?? this.stage,
@@ -172,7 +165,9 @@ export class VaultPki extends pulumi.ComponentResource {
             roleName: this.roleName,
             request: this.request,
             adminPolicy: this.adminPolicy,
-            approles: this.approles,
+            approles,
+            workloadRoles,
+            canaryMount: this.canaryMount,
             limits: this.limits,
         });
     }
@@ -187,14 +182,6 @@ export class VaultPki extends pulumi.ComponentResource {
     public whenSigned<T>(declare: () => T): T | undefined {
         return this.stage === "signed" ? declare() : undefined;
     }
-}
-
-type Dependencies = pulumi.ResourceOptions["dependsOn"];
-
-/** Returns the dependencies, delayed until the check has passed. A resource with them waits for the check. */
-function waitForCheck(passed: Promise<unknown>, dependsOn: Dependencies): Dependencies {
-    // The cast is safe: Pulumi's SDK also accepts a promise of an output here.
-    return passed.then(() => dependsOn ?? []) as Dependencies;
 }
 
 /**

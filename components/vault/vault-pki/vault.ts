@@ -1,8 +1,8 @@
-/** Loads the optional peer dependency @pulumi/vault when a VaultPki is declared. */
+/** Loads the optional peer dependency @pulumi/vault when a component that needs it is declared. */
 import type * as Vault from "@pulumi/vault";
 import { loadOptionalPeer } from "../../shared/optional-peer";
 
 /** @throws PortcullisError `InvalidConfiguration` if the package is not installed */
-export function loadVault(): typeof Vault {
-    return loadOptionalPeer("@pulumi/vault", "VaultPki") as typeof Vault;
+export function loadVault(component = "VaultPki"): typeof Vault {
+    return loadOptionalPeer("@pulumi/vault", component) as typeof Vault;
 }

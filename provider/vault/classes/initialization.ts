@@ -57,6 +57,14 @@ export interface VaultAuditDeviceArgs {
     options?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
+/** The administrator as whom Pulumi signs in to a development server. */
+export interface VaultDevelopmentArgs {
+    /** The certificate of one of `administrators`, PEM. */
+    certificatePem: pulumi.Input<string>;
+    /** Its private key, unencrypted PEM. It is stored in the state, encrypted. */
+    privateKeyPem: pulumi.Input<string>;
+}
+
 export interface VaultInitializationArgs {
     /** The cluster's address: `https://<host>:8200`, reachable from where the program runs. Never plain HTTP. */
     address: pulumi.Input<string>;
@@ -104,6 +112,12 @@ export interface VaultInitializationArgs {
      * only in its server configuration. This resource never disables a device.
      */
     auditDevices?: pulumi.Input<pulumi.Input<VaultAuditDeviceArgs>[]>;
+    /**
+     * For a server to try things out, as in DevelopmentVault: Pulumi signs in with this certificate and key instead of
+     * files, and discards the recovery shares. It requires `nodes: 1`, and excludes `pgpKeys`, `secretsManager` and
+     * `adopt`. It cannot be added or removed later. Default: none.
+     */
+    development?: pulumi.Input<VaultDevelopmentArgs>;
     /**
      * Whether to take over a cluster that this stack did not initialise. The recovery shares are unchanged. The
      * policies `portcullis-…`, the declared roles and the autopilot settings are overwritten. While `adopt` is set,

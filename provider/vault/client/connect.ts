@@ -24,8 +24,11 @@ export interface VaultAccess {
     readonly recoveryToken?: string | undefined;
     /** The value of PORTCULLIS_ADOPT_CLUSTER: a cluster id to accept even if the state records another id. */
     readonly adoptedClusterId?: string | undefined;
-    /** Creates a client that connects on its first call. Trusts VAULT_CACERT if `target` has no CA certificate. */
-    open(target: VaultTarget, options?: VaultClientOptions): VaultServer;
+    /**
+     * Creates a client that connects on its first call. Trusts VAULT_CACERT if `target` has no CA certificate.
+     * @param identity the certificate to present instead of the configured one
+     */
+    open(target: VaultTarget, options?: VaultClientOptions, identity?: ClientIdentity): VaultServer;
 }
 
 /** Each setting's sources, in order of precedence: a Pulumi configuration key, then environment variables. */
@@ -60,10 +63,10 @@ export function loadVaultAccess(
         identity,
         ...(recoveryToken ? { recoveryToken } : {}),
         adoptedClusterId: readAdoptedClusterId(environment),
-        open: (target, options) =>
+        open: (target, options, presented = identity) =>
             createVaultClient(
                 { ...target, caCertificatePem: target.caCertificatePem ?? caCertificatePem },
-                identity,
+                presented,
                 options,
             ),
     };

@@ -7,6 +7,7 @@ import { z } from "zod";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../shared/access/gate";
 import { administratorSchema, isIssuedBy, type Administrator } from "./administrators";
+import { DEVELOPMENT_RECOVERY } from "./development";
 import { initializationSchema, withShareDefaults } from "./inputs";
 
 export const ADMINISTRATORS_GATE = "administrators";
@@ -102,6 +103,7 @@ function listUnchecked(
 }
 
 function describeRecovery(state: LooseState): Pick<Gate, "recovery" | "briefRecovery"> {
+    if (state.development !== undefined) return { recovery: DEVELOPMENT_RECOVERY };
     const { data } = z
         .object({
             recoveryShares: z.number().optional(),

@@ -5,6 +5,7 @@ import { PortcullisError } from "../../shared/errors";
 import type { VaultServer } from "../client/client";
 import { GENERATE_ROOT_INSTRUCTIONS, readSealStatus, type SealStatus } from "../client/condition";
 import { VaultRefusal, VaultUnreachable } from "../client/errors";
+import { DEVELOPMENT_RECOVERY } from "./development";
 import type { VaultInitializationInputs } from "./inputs";
 import { parsePgpKey, assertKeysCanEncrypt } from "./pgp";
 import type { ShareDelivery } from "./record";
@@ -50,6 +51,8 @@ export async function initialiseCluster(
         ...(pgpKeys === undefined ? {} : { recovery_pgp_keys: pgpKeys }),
     });
     const countError = shares.length === shareCount ? undefined : shareCountError(shares.length, shareCount);
+    // Without PGP keys the shares are unencrypted, and must not reach the state.
+    if (inputs.development !== undefined) return { rootToken, delivery: {} };
     if (secrets === undefined) {
         const pgpFingerprints = (pgpKeys ?? []).map((key) => parsePgpKey(key).fingerprint);
         return {
@@ -173,7 +176,10 @@ export function lockedOutError(inputs: VaultInitializationInputs, cause: unknown
         code: "Lockout",
         property: "administrators",
         problem: `The cluster at ${address} is already initialised, but the administrator cannot sign in with the configured certificate (\`portcullis:vaultClientCert\` or VAULT_CLIENT_CERT). Nothing was changed.`,
-        remedy: `If a first run of this program was interrupted and the cluster is still empty, wipe its nodes' storage and run again. Otherwise, ask ${holders} to ${GENERATE_ROOT_INSTRUCTIONS}, and run again: the administrators are written, and the token is revoked.`,
+        remedy:
+            inputs.development === undefined
+                ? `If a first run of this program was interrupted and the cluster is still empty, wipe its nodes' storage and run again. Otherwise, ask ${holders} to ${GENERATE_ROOT_INSTRUCTIONS}, and run again: the administrators are written, and the token is revoked.`
+                : DEVELOPMENT_RECOVERY,
         cause,
     });
 }

@@ -23,6 +23,7 @@ import {
 import type { NodeObservation, SealStatus } from "../client/condition";
 import { detectDrift } from "./configure";
 import type { VaultAccess } from "../client/connect";
+import { withDevelopmentIdentity } from "./development";
 import { finishInitialization, updateCluster, type FinishOptions, type InitProgress } from "./finish";
 import { VaultUnreachable } from "../client/errors";
 import { initialiseCluster, isUninitialised } from "./init-call";
@@ -94,15 +95,15 @@ export const vaultInitialization: ResourceType<
     },
 
     async verify(state, inputs, context) {
-        await verifyCluster(state, inputs, context);
-        verifyAccess(state, inputs, context);
+        await verifyCluster(state, inputs, withDevelopmentIdentity(context, inputs));
+        verifyAccess(state, inputs, withDevelopmentIdentity(context, inputs));
     },
 
     diff(state, inputs) {
         const changed: string[] = findChangedProperties(state, inputs, [
             ...(["address", "serverName", "caCertificatePem", "product", "nodes", "owner"] as const),
             ...RECOVERY_INPUTS,
-            ...(["administrators", "autopilot", "node", "auditDevices"] as const),
+            ...(["administrators", "autopilot", "node", "auditDevices", "development"] as const),
         ]);
         if (!isHealthy(state.condition)) changed.push("condition");
         if (state.drifted.length > 0) changed.push("drifted");
@@ -110,7 +111,8 @@ export const vaultInitialization: ResourceType<
         return { changed, replaces: [] };
     },
 
-    async create(inputs, { client, now, log }) {
+    async create(inputs, context) {
+        const { client, now, log } = withDevelopmentIdentity(context, inputs);
         const admin = requireCurrentAdministrator(inputs.administrators, client.identity, now());
         const server = client.open(inputs);
         try {
@@ -131,7 +133,8 @@ export const vaultInitialization: ResourceType<
         }
     },
 
-    async read(id, state, { client, now }) {
+    async read(id, state, context) {
+        const { client, now } = withDevelopmentIdentity(context, state);
         const server = client.open(state);
         try {
             const status = await readSealStatus(server);
@@ -147,7 +150,8 @@ export const vaultInitialization: ResourceType<
         }
     },
 
-    async update(id, state, inputs, { client, now, log }) {
+    async update(id, state, inputs, context) {
+        const { client, now, log } = withDevelopmentIdentity(context, inputs);
         assertSameShareInputs(state, inputs);
         const { recoveryToken } = client;
         const { owner, clusterName, clusterId, unfinished } = state;
@@ -215,7 +219,7 @@ async function waitForSealStatus(
     } catch (error) {
         if (!(error instanceof VaultUnreachable) || isPermanentFailure(error.reason)) throw error;
         log?.(
-            `No answer from ${address} yet. New nodes and their load balancer take a few minutes: waiting for up to ${FIRST_RESPONSE_TIMEOUT_MS / 60_000} minutes.`,
+            `No answer from ${address} yet. New nodes and their load balancer take a few minutes: waiting for up to ${FIRST_RESPONSE_TIMEOUT_MS / 60_000} minutes. If you need a tunnel, open it now.`,
         );
         return readSealStatus(server.withRetryWindow(FIRST_RESPONSE_TIMEOUT_MS));
     }
@@ -250,11 +254,8 @@ async function initialiseAndFinish(
 async function finishOrSaveProgress(id: string, progress: InitProgress, options: FinishOptions) {
     const { server, inputs } = options;
     try {
-        return await finishInitialization({
-            ...options,
-            server: server.withRetryWindow(STARTUP_TIMEOUT_MS),
-            progress,
-        });
+        const patientServer = server.withRetryWindow(STARTUP_TIMEOUT_MS);
+        return await finishInitialization({ ...options, server: patientServer, progress });
     } catch (error) {
         // Store the cluster's id, so that the next run can recognise it. Try only once: the cluster may be down.
         const status = progress.isSameCluster

@@ -9,6 +9,7 @@ import { isRegion } from "../../shared/region";
 import { UNKNOWN, type CheckFailure, type PlannedInputs } from "../../engine/resource";
 import { administratorSchema, caCertificateSchema, splitCertificates } from "./administrators";
 import { CLUSTER_SIZES, resolveAutopilot, type AutopilotChoice, type ClusterSize } from "./autopilot";
+import { developmentSchema, validateDevelopment } from "./development";
 import { normalisePgpKey } from "./pgp";
 
 const HOST_NAME =
@@ -116,6 +117,7 @@ export const initializationSchema = z.object({
             error: "Give at least one audit device: without one, there is no record of what was done.",
         })
         .optional(),
+    development: developmentSchema.optional(),
     adopt: z.boolean().default(false),
     protect: z.array(z.string().min(1)).optional(),
     allowLockout: z.string().optional(),
@@ -162,6 +164,7 @@ export function withShareDefaults<Inputs extends ShareInputs>(inputs: Inputs): I
 /** Runs the checks that span several properties. `lastInputs` are the last deployment's inputs, not validated. */
 export function validateInitialization(inputs: Planned, lastInputs: unknown): readonly CheckFailure[] {
     return [
+        ...validateDevelopment(inputs),
         ...validateShareDelivery(inputs),
         ...validateShares(inputs),
         ...validateAutopilot(inputs),
@@ -170,8 +173,8 @@ export function validateInitialization(inputs: Planned, lastInputs: unknown): re
     ];
 }
 
-function validateShareDelivery({ pgpKeys, secretsManager }: Planned): readonly CheckFailure[] {
-    if (pgpKeys === undefined && secretsManager === undefined) {
+function validateShareDelivery({ pgpKeys, secretsManager, development }: Planned): readonly CheckFailure[] {
+    if (pgpKeys === undefined && secretsManager === undefined && development === undefined) {
         const reason =
             "No way to deliver the recovery shares to their holders. Set `pgpKeys`, with one public key per share, or `secretsManager`.";
         return [{ property: "pgpKeys", reason }];

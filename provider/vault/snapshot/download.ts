@@ -5,7 +5,7 @@ import { BlockAssembler, type Block } from "./archive/blocks";
 import { RAFT_SNAPSHOT_PATH, startRaftCall } from "./raft-call";
 
 /** Each block becomes one part of an S3 upload. 5 MiB is S3's smallest part; its limit of 10,000 parts gives 48 GiB. */
-const BLOCK_BYTES = 5 * 1024 * 1024;
+export const BLOCK_BYTES = 5 * 1024 * 1024;
 
 export interface Download {
     /** Blocks of 5 MiB; the last may be smaller. The stream fails with VaultRefusal or VaultUnreachable. */

@@ -1,4 +1,4 @@
-/** Signs in to Vault for snapshots, with the AppRole or Kubernetes auth method. */
+/** Signs in to Vault for snapshots, with the AppRole, JWT or Kubernetes auth method. */
 import { z } from "zod";
 import { anySchema, type VaultServer } from "../client/client";
 import { VaultRefusal } from "../client/errors";
@@ -12,11 +12,11 @@ export type Login =
           readonly secretId: string;
       }
     | {
-          readonly by: "kubernetes";
+          readonly by: "jwt" | "kubernetes";
           readonly mount: string;
           readonly role: string;
-          /** The service account's token. */
-          readonly jwt: string;
+          /** Reads the service account's token. It may last only ten minutes, so each sign-in reads it again. */
+          readonly readJwt: () => string;
       };
 
 const loginSchema = z.object({ auth: z.object({ client_token: z.string() }) });
@@ -67,8 +67,10 @@ function isRejection(error: unknown): boolean {
 }
 
 function buildLoginRequest(login: Login): { readonly body: object; readonly secrets: readonly string[] } {
-    if (login.by === "kubernetes")
-        return { body: { role: login.role, jwt: login.jwt }, secrets: [login.jwt] };
+    if (login.by !== "approle") {
+        const jwt = login.readJwt();
+        return { body: { role: login.role, jwt }, secrets: [jwt] };
+    }
     const { roleId, secretId } = login;
     return { body: { role_id: roleId, secret_id: secretId }, secrets: [roleId, secretId] };
 }

@@ -39,7 +39,11 @@ export function computeAwsOutputs(resource: MockedResource, providerRegion: stri
         case "iam:SamlProvider":
             return identifiedByArn(`saml-provider/${name}`);
         case "kms:Key": {
-            const keyId = deriveUuid(seed);
+            const keyId = inputs.multiRegion === true ? `mrk-${deriveHex(seed, 32)}` : deriveUuid(seed);
+            return { id: keyId, keyId, region, arn: arnOf(`key/${keyId}`) };
+        }
+        case "kms:ReplicaKey": {
+            const keyId = asText(inputs.primaryKeyArn)?.split("/").at(-1) ?? "";
             return { id: keyId, keyId, region, arn: arnOf(`key/${keyId}`) };
         }
         case "s3:Bucket": {
@@ -67,6 +71,15 @@ export function computeAwsOutputs(resource: MockedResource, providerRegion: stri
         }
         case "lb:TargetGroup":
             return identifiedByArn(`targetgroup/${name}/${deriveHex(seed, 16)}`);
+        case "route53:Zone": {
+            const zoneId = `Z${deriveHex(seed, 20).toUpperCase()}`;
+            return {
+                id: zoneId,
+                zoneId,
+                name,
+                arn: `arn:${getPartition(region)}:route53:::hostedzone/${zoneId}`,
+            };
+        }
         case "cloudhsmv2:Cluster": {
             const clusterId = `cluster-${deriveHsmId(seed)}`;
             const securityGroupId = `sg-${deriveHex(seed, 17)}`;

@@ -18,7 +18,7 @@ export function computeInitializationOutputs(inputs: VaultInitializationInputs):
         condition: "ready",
         drifted: [],
     };
-    if (adopt) return cluster;
+    if (adopt || inputs.development !== undefined) return cluster;
     if (secretsManager !== undefined)
         return { ...cluster, shareSecrets: listShareSecretNames(secretsManager.prefix, recoveryShares) };
     const pgpFingerprints = (pgpKeys ?? []).map((key) => parsePgpKey(key).fingerprint);

@@ -31,8 +31,8 @@ import {
 } from "../../support/vault/cluster/cluster-arguments";
 
 const workDir = resolve(__dirname, "..", "..", "..");
-/** The component, its 27 resources, and the stack. */
-const WHOLE = 29;
+/** The component, its 29 resources, and the stack. */
+const WHOLE = 31;
 /** Those of them that are not AWS's: the component, its two records, the stack, the check of the TLS files, and the release. */
 const OURS = 6;
 
@@ -128,7 +128,7 @@ describe("VaultCluster on the real engine", function () {
 
     it("plans no replacement where only a tag is new", async () => {
         const preview = await stack.preview({ program: program({ tags: { team: "platform" } }) });
-        assert.deepEqual(preview.changes, { update: 20, same: WHOLE - 20 });
+        assert.deepEqual(preview.changes, { update: 21, same: WHOLE - 21 });
         assert.doesNotMatch(toldBy(preview), /will be replaced/);
     });
 

@@ -17,6 +17,7 @@ import { callVaultApi, initialiseVault } from "../../../tools/services/vault/vau
 import { declare, issued, openCertManager } from "../../support/kubernetes/cert-manager";
 import { certificateDefinitions } from "../../support/kubernetes/crds";
 import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
+import { publishIssuer } from "../../support/kubernetes/service-accounts";
 import { foundOrSkip } from "../../support/shared/skip";
 import { createOpensslAuthority, type OpensslAuthority } from "../../../tools/services/pki/openssl-authority";
 
@@ -80,6 +81,16 @@ describe("cert-manager", function () {
             audience: "vault://vault",
             token_policies: "sign",
         });
+        const { issuer, caBundle } = await publishIssuer(kubernetes);
+        await write("sys/auth/jwt", { type: "jwt" });
+        await write("auth/jwt/config", { oidc_discovery_url: issuer, oidc_discovery_ca_pem: caBundle });
+        await write("auth/jwt/role/sign", {
+            role_type: "jwt",
+            user_claim: "sub",
+            bound_subject: "system:serviceaccount:shop:vault-issuer",
+            bound_audiences: "vault",
+            token_policies: "sign",
+        });
     }
 
     const gateway = (
@@ -123,6 +134,23 @@ describe("cert-manager", function () {
     it("issues one certificate for listeners that share a secret", async () => {
         await gateway("edge", { ...sharing, listeners: [listener("shop"), listener("harbor")] });
         assert.deepEqual(await namesIn("edge-tls"), [host("shop"), host("harbor")]);
+    });
+
+    it("issues through an Issuer that signs in by JWT", async () => {
+        await declare(kubernetes.client, (opts) => {
+            const own = {
+                address: vault?.url ?? "",
+                path: "pki/sign/web",
+                caBundle: authority.certificatePem,
+                namespace: "shop",
+                auth: { jwt: { role: "sign" } },
+            };
+            const certManager = { existingVersion: DEFAULT_VERSION };
+            const { issuers } = new CertIssuers("certs", { certManager, vault: { own } }, opts);
+            const args = { ...sharing, namespace: "shop", issuer: issuers.own, listeners: [listener("jwt")] };
+            return new GatewayTls("jwt", args, opts);
+        });
+        assert.deepEqual(await namesIn("jwt-tls", "shop"), [host("jwt")]);
     });
 
     it("issues one for each where they have secrets of their own", async () => {

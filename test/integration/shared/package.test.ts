@@ -79,10 +79,12 @@ describe("the package", function () {
         ]);
         assert.deepEqual(
             files.filter((path) => path.startsWith("dist/") && !/\.(js|d\.ts)$/.test(path)).sort(),
-            // What other machines run: the nodes of a cluster by their user data, and workers by a document of SSM. And the
+            // What other machines run: the nodes of a cluster by a secret, and workers by a document of SSM. And the
             // schema for other languages.
             [
-                ...["agent.py", "boot.py", "recover.py"].map((name) => `dist/workloads/vault/node/${name}`),
+                ...readdirSync("workloads/vault/node")
+                    .filter((name) => name.endsWith(".py"))
+                    .map((name) => `dist/workloads/vault/node/${name}`),
                 ...["change-authorities.sh", "change-keys.sh", "edit-file.sh", "sshd.sh"].map(
                     (name) => `dist/workloads/ssh/scripts/${name}`,
                 ),

@@ -76,7 +76,7 @@ describe("the pages' commands", function () {
     });
 
     it("make a certificate by which an administrator signs in to Vault", async () => {
-        const [command = ""] = shellBlocks("docs/vault.md", "4. Initialisation").flatMap(commandsIn);
+        const [command = ""] = shellBlocks("docs/vault.md", "3. Cluster").flatMap(commandsIn);
         await run(command);
         const certificate = new X509Certificate(readFileSync(join(folder, "administrator.pem")));
         assert.equal(certificate.subject, "CN=platform");
@@ -192,21 +192,6 @@ describe("the pages' commands", function () {
                 await server.end("SIGKILL");
             }
         }
-
-        it("rebuild a lost cluster from it, in a new node", () =>
-            onNewServer("rebuilt", async (url, directory) => {
-                const blocks = shellBlocks("docs/vault-recovery.md", "Rebuilding a lost cluster");
-                const [verify = "", init = "", restore = ""] = [
-                    "snapshot verify",
-                    "bao operator init",
-                    "snapshot restore",
-                ].map((command) => localize(blocks.find((each) => each.includes(command)) ?? ""));
-                const place = { ...environment, VAULT_ADDR: url };
-                await run(verify, environment, directory);
-                const [, token = ""] = /Root Token: (\S+)/.exec(await run(init, place, directory)) ?? [];
-                const confirmed = `${restore.trimEnd()} --confirm main`;
-                assert.match(await run(confirmed, { ...place, VAULT_TOKEN: token }, directory), /"restored"/);
-            }));
 
         it("make the role that saves, and that reads no secret", () =>
             onNewServer("other", async (url, directory) => {

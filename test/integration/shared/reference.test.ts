@@ -55,7 +55,7 @@ describe("the reference", function () {
         ]);
     });
 
-    it("has examples that preview, and warn of nothing but what is to be signed", async () => {
+    it("has examples that preview, and warn of nothing but development and what is to be signed", async () => {
         const folder = mkdtempSync(join(tmpdir(), "portcullis-examples-"));
         try {
             await writeExampleFiles(folder);
@@ -73,7 +73,8 @@ describe("the reference", function () {
                 },
             );
             assert.equal(status, 0, stderr);
-            const [authority, issuer, ...others] = stderr.split(/^warning: /m).slice(1);
+            const [development, authority, issuer, ...others] = stderr.split(/^warning: /m).slice(1);
+            assert.match(development ?? "", /^For development only/);
             assert.match(authority ?? "", /To be signed, away from the platform/);
             assert.match(issuer ?? "", /its issuer is not signed/);
             assert.deepEqual(others, []);

@@ -12,8 +12,11 @@ import {
     type TypeToken,
     type TypeDeclaration,
 } from "../../../provider/engine/type-declarations";
+import { readGeneratedSchema } from "../../../sdk/plugin/schema";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { runProgram } from "../../../tools/pulumi/processes";
+import { listPropertyTypes } from "../../support/shared/releases/property-types";
+import { releasesWith } from "../../support/shared/releases/releases";
 
 const FILE = "generated/schema.json";
 
@@ -32,6 +35,9 @@ const form = z.looseObject({
 
 /** Where the program gives what the arguments leave out; the provider cannot do without. */
 const GIVEN_BY_CLASS = ["vault:VaultInitialization.owner"];
+
+/** An output whose type has another name than in 0.2.0. The new type has every property of the old one. */
+const RENAMED_TYPE = "index:IssuerHandle has limits: kubernetes:IssuerLimits";
 
 describe("the schema for other languages", () => {
     const { resources } = form.parse(JSON.parse(readFileSync(FILE, "utf8")));
@@ -65,6 +71,20 @@ describe("the schema for other languages", () => {
         const marked = Object.entries(resources).filter(([, { isComponent }]) => isComponent);
         assert.equal(marked.length, components.length);
     });
+
+    for (const release of releasesWith("property-types.txt")) {
+        it(`keeps the types that programs in Go, C# and Java compile against: ${release.name}`, () => {
+            const released = readFileSync(join(release.folder, "property-types.txt"), "utf8")
+                .trim()
+                .split("\n");
+            const today = new Set(listPropertyTypes(readGeneratedSchema()));
+            assert.ok(released.length > 500);
+            assert.deepEqual(
+                released.filter((line) => !today.has(line) && line !== RENAMED_TYPE),
+                [],
+            );
+        });
+    }
 
     it("marks as secret what is encrypted in state", () => {
         for (const token of tokens) {

@@ -178,6 +178,38 @@ describe("the live status of components on AWS", function () {
         assertFinding(await checkBackup(), "backup restore", "unknown", /newer release/);
     });
 
+    it("notices a copy that falls behind, and finds the receipt of a drill from the copy", async () => {
+        const { authorities } = await tlsFiles();
+        const changes = {
+            bucketName: "copied",
+            copyTo: { region: "eu-central-1" },
+            drill: { ...DRILL, from: "copy" },
+        };
+        const deployed = await deployToMoto(() => {
+            new VaultBackup("two", backup(authorities, changes));
+        }, call);
+        const url = moto?.url ?? "";
+        const environment = { ...CREDENTIALS, AWS_ENDPOINT_URL: url, PORTCULLIS_SNAPSHOT_S3_ENDPOINT: url };
+        const checkIn = (days: number) =>
+            runChecks(deployed, environment, { now: new Date(Date.now() + days * DAY_MS) });
+        const put = (Bucket: string, name: string, Body = "{}") =>
+            call("s3", "put_object", { Bucket, Key: `two/${name}`, Body });
+        const at = new Date();
+        const snapshot = formatSnapshotId(at, 7);
+        for (const extension of ["snap", "snap.json"]) await put("copied", `${snapshot}.${extension}`);
+        assertFinding(await checkIn(0), "two copy", "attention", /has no snapshot/);
+        for (const extension of ["snap", "snap.json"]) await put("copied-copy", `${snapshot}.${extension}`);
+        await put(
+            "copied-copy",
+            "last-drill.json",
+            JSON.stringify({ version: 1, snapshot, at, result: "passed" }),
+        );
+        const tomorrow = await checkIn(1);
+        assertFinding(tomorrow, "two copy", "ok", new RegExp(snapshot));
+        assertFinding(tomorrow, "two restore", "ok");
+        assertFinding(await checkIn(2), "two copy", "attention", /a later one should be there/);
+    });
+
     it("names the workers that lack the current key or authority", async () => {
         const since = new Date().toISOString();
         const secret = { SecretId: output("keys-secret", "arn"), SecretString: "not read" };

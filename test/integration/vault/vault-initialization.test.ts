@@ -51,6 +51,26 @@ describe("VaultInitialization on OpenBao", function () {
         assert.deepEqual(data.policies, ["root"]);
     });
 
+    it("signs in with the key in `development`, and keeps no recovery share", async () => {
+        const gate = await scene.gate((await scene.emptyNode()).server.url, [scene.alice]);
+        const { certificatePem, privateKeyPem } = scene.alice;
+        const more = { nodes: 1, pgpKeys: undefined, development: { certificatePem, privateKeyPem } };
+        const inputs = checkedInputs(scene.given(gate.url, more));
+        const { id, state } = await vaultInitialization.create(inputs, contextOf(undefined));
+        const answer = gate.calls.find(({ path }) => path === "/v1/sys/init")?.answer ?? "{}";
+        // The server's answer to this call always has the shares.
+        const { recovery_keys_base64: shares } = JSON.parse(answer) as { recovery_keys_base64: string[] };
+        assert.equal(shares.length, 5);
+        assert.deepEqual(
+            shares.filter((share) => JSON.stringify(state).includes(share)),
+            [],
+        );
+        gate.reset();
+        const refreshed = await vaultInitialization.read(id, state, contextOf(undefined));
+        assert.equal(refreshed?.state.condition, "ready");
+        assert.ok(gate.calls.some(({ path }) => path === "/v1/auth/cert/login"));
+    });
+
     it("configures the cluster as it says, and leaves no token that works", async () => {
         const address = (await scene.emptyNode()).server.url;
         const gate = await scene.gate(address, [scene.alice, scene.bob]);
@@ -113,7 +133,10 @@ describe("VaultInitialization on OpenBao", function () {
             await sleep(3_000);
             balancer.listen(port, "127.0.0.1");
             assert.equal((await creating).state.condition, "ready");
-            assert.match(told.join(), /^No answer from https:\S+ yet\. .* waiting for up to 10 minutes\.$/);
+            assert.match(
+                told.join(),
+                /^No answer from https:\S+ yet\. .* waiting for up to 10 minutes\. If you need a tunnel, open it now\.$/,
+            );
         } finally {
             balancer.close();
         }

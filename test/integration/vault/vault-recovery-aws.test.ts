@@ -23,7 +23,6 @@ describe("the aws commands of the recovery page", function () {
     const directory = mkdtempSync(join(tmpdir(), "portcullis-recover-aws-"));
     let moto: RunningMoto;
     let nodes: readonly string[];
-    let stranger: string;
 
     const call = (service: string, Action: string, parameters: Record<string, string> = {}) =>
         callQuery(moto.url, service, { Action, ...parameters });
@@ -55,7 +54,7 @@ describe("the aws commands of the recovery page", function () {
             InstanceProfileName: "node-profile",
             RoleName: "node-role",
         });
-        stranger = await createInstance(moto.url, { address: "10.0.0.9", tags: { [JOIN_TAG]: "other" } });
+        await createInstance(moto.url, { address: "10.0.0.9", tags: { [JOIN_TAG]: "other" } });
         await call("autoscaling", "CreateLaunchConfiguration", {
             LaunchConfigurationName: "node",
             ImageId: "ami-12c6146b",
@@ -105,24 +104,5 @@ describe("the aws commands of the recovery page", function () {
         );
         await run(...blocks("Let the group refill the cluster"));
         assert.deepEqual(valuesOf(await describeGroup(), "ProcessName"), []);
-    });
-
-    it("leave one new node for a rebuild, and other clusters alone", async () => {
-        const [replace = "", reboot = ""] = blocks("Rebuilding a lost cluster").filter((each) =>
-            each.includes("aws "),
-        );
-        await run(replace);
-        const running = await call("ec2", "DescribeInstances", {
-            "Filter.1.Name": "instance-state-name",
-            "Filter.1.Value.1": "running",
-        });
-        const left = valuesOf(running, "instanceId");
-        assert.ok(left.includes(stranger));
-        assert.equal(left.length, 2);
-        assert.deepEqual(
-            left.filter((id) => nodes.includes(id)),
-            [],
-        );
-        await run(reboot);
     });
 });

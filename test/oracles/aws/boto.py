@@ -10,7 +10,7 @@ CONFIG = Config(retries={"total_max_attempts": 1}, parameter_validation=True)
 
 
 def result(call, endpoint, credentials):
-    client = boto3.client(call["service"], endpoint_url=endpoint, config=CONFIG, **credentials)
+    client = boto3.client(call["service"], call.get("region"), endpoint_url=endpoint, config=CONFIG, **credentials)
     try:
         answer = getattr(client, call["operation"])(**call.get("parameters", {}))
         answer.pop("ResponseMetadata", None)

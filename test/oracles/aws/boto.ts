@@ -15,6 +15,8 @@ export interface AwsCall {
     /** In the SDK's form: "get_secret_value". */
     readonly operation: string;
     readonly parameters?: Readonly<Record<string, unknown>>;
+    /** Default: `REGION`. */
+    readonly region?: string;
 }
 
 /** What became of a call: "ok", or the code of its error. */

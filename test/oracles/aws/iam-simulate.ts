@@ -64,7 +64,10 @@ export async function simulate(
     const { code, stdout, stderr } = await runProgram(process.execPath, ["-e", PROGRAM], {
         cwd: folder,
         // The simulator knows no condition keys with parts of one's own behind a colon: another of KMS's takes their place.
-        input: JSON.stringify(attempts).replaceAll("kms:EncryptionContext:SecretARN", "kms:RequestAlias"),
+        input: JSON.stringify(attempts).replaceAll(
+            /kms:EncryptionContext:(SecretARN|aws:s3:arn)/g,
+            "kms:RequestAlias",
+        ),
         timeoutMs: 60_000,
     });
     if (code !== 0) throw new Error(stderr);

@@ -1,60 +1,33 @@
 """Makes the calls to AWS of a node's service, by its own code, and prints what became of each: JSON."""
-import importlib.util
 import json
 import sys
 
-_, program, settings = sys.argv
-# The program is carried to nodes as its folder is: nothing may be left there.
 sys.dont_write_bytecode = True
-spec = importlib.util.spec_from_file_location("agent", program)
-agent = importlib.util.module_from_spec(spec)
-sys.modules["agent"] = agent
-spec.loader.exec_module(agent)
+sys.path.insert(0, sys.argv[1])
+from aws import Aws, Failure
+from bootstrap import fetch_service, list_versions
+from group import Group
+from tls_files import fetch_files
 
-
-class Removed:
-    """A cluster with quorum that goes on without the node."""
-
-    def view(self):
-        voters = frozenset("abc")
-        return agent.View("a", "2026-11-22T12:00:00Z", "a", voters, voters, voters)
-
-    def server(self):
-        return "open"
-
-
-class Node(agent.Node):
-    def __init__(self, settings):
-        self.settings, self.cloud, self.cluster = settings, agent.Cloud(settings), Removed()
-        self.id = self.cloud.metadata("instance-id")
-
-    def stop(self):
-        pass
-
-
-def replaced(node):
-    while not node.lost:
-        node.examine()
-
-
-node = Node(json.loads(settings))
+settings = json.loads(sys.argv[2])
+aws = Aws(settings["region"])
+group = Group(aws, settings["clusterName"])
 calls = {
-    "ec2:DescribeInstances": lambda: node.cloud.instances(),
-    "secretsmanager:GetSecretValue": lambda: node.cloud.tls_files(),
-    "autoscaling:RecordLifecycleActionHeartbeat": lambda: node.act(
-        "RecordLifecycleActionHeartbeat", "lifecycleHook", {}
-    ),
-    "autoscaling:CompleteLifecycleAction": lambda: node.act(
-        "CompleteLifecycleAction", "lifecycleHook", agent.GO_ON
-    ),
-    "autoscaling:SetInstanceHealth": lambda: replaced(node),
-    "autoscaling:SetInstanceProtection": lambda: node.protect(True),
+    "ec2:DescribeInstances": group.list_instances,
+    "secretsmanager:GetSecretValue": lambda: fetch_files(aws, settings["tlsSecretArn"]),
+    "secretsmanager:ListSecretVersionIds": lambda: list(list_versions(aws, settings["serviceSecret"])),
+    "autoscaling:RecordLifecycleActionHeartbeat": lambda: group.extend_hook(settings["lifecycleHook"]),
+    "autoscaling:CompleteLifecycleAction": lambda: group.complete_hook(settings["lifecycleHook"]),
+    "autoscaling:SetInstanceHealth": group.request_replacement,
+    "autoscaling:SetInstanceProtection": lambda: group.set_protection(True),
 }
+if "serviceSha256" in settings:
+    calls = {"service": lambda: fetch_service(aws, settings["serviceSecret"], settings["serviceSha256"])}
 results = {}
 for action, call in calls.items():
     try:
         call()
         results[action] = "ok"
-    except agent.Failure as failure:
+    except Failure as failure:
         results[action] = str(failure)
 json.dump(results, sys.stdout)

@@ -17,6 +17,7 @@ import { changesOf, OPENING } from "../../support/shared/deployment";
 import { failureOf } from "../../support/shared/secrets";
 import { POD } from "../../support/vault/snapshot/backup-arguments";
 import { tlsFiles } from "../../support/vault/cluster/cluster-arguments";
+import { APP_ROLE } from "../../support/vault/snapshot/backup-arguments";
 
 const ROOT = resolve(__dirname, "..", "..", "..");
 
@@ -64,6 +65,7 @@ describe("a VaultBackup through ordinary changes", function () {
         const { authorities } = await tlsFiles();
         first = {
             ...readExample("docs/snapshots.md", authorities),
+            auth: APP_ROLE,
             objectLock: { mode: "GOVERNANCE", days: 1 },
         };
         adapted = readExample("docs/snapshots-jobs.md", authorities);

@@ -181,7 +181,9 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
         const [, b, c] = NETWORK.subnets;
         assert.deepEqual(
             namesOf(
-                await stack.preview({ program: program({ subnets: args.subnets.toReversed() }) }),
+                await stack.preview({
+                    program: program({ subnets: subnetsOf(...NETWORK.subnets).toReversed() }),
+                }),
                 "replace",
             ),
             [],
@@ -220,7 +222,7 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
         const created = namesOf(adopted, "create", "replace").filter(
             (name) => !/^(own|example-.*)$/.test(name),
         );
-        assert.deepEqual(created, ["access", "join", "leave", "release", "tls-version"]);
+        assert.deepEqual(created, ["access", "join", "leave", "release", "service-version", "tls-version"]);
         assert.deepEqual(await ids(), before);
         for (const name of ["kmsKeyArn", "tlsSecretArn", "loadBalancerDnsName"])
             assert.equal(await output(name), outputs[name]?.value);

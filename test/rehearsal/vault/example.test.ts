@@ -3,7 +3,7 @@
  * backups and to a certificate at the Gateway, and no secret told.
  */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readFileSync, renameSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
@@ -14,7 +14,7 @@ import type { RunningCertManager } from "../../../tools/services/kubernetes/cert
 import { issued, openCertManager } from "../../support/kubernetes/cert-manager";
 import { openTunnel, type Tunnel } from "../../support/kubernetes/tunnel";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
-import { fill } from "../../support/kubernetes/external-secrets";
+import { requestToken } from "../../support/kubernetes/service-accounts";
 import { BUILDING } from "../../support/kubernetes/kubernetes";
 import {
     assertHidden,
@@ -26,7 +26,7 @@ import {
 } from "../../support/shared/secrets";
 import { requireProviders } from "../../support/shared/providers";
 import { assertVerified } from "../../support/pki/signing";
-import { VaultPlatform, type TlsFiles } from "../../support/vault/vault-platform";
+import { VaultPlatform } from "../../support/vault/vault-platform";
 
 const PROGRAM = resolve(__dirname, "..", "..", "..", "dist", "sdk", "cli", "snapshot", "program.js");
 const stateSchema = z.object({
@@ -45,6 +45,7 @@ const jobSchema = z.object({
             spec: z.object({
                 template: z.object({
                     spec: z.object({
+                        serviceAccountName: z.string(),
                         containers: z.tuple([
                             z.object({
                                 command: z.array(z.string()),
@@ -56,7 +57,6 @@ const jobSchema = z.object({
                             z.object({
                                 name: z.string(),
                                 configMap: z.object({ name: z.string() }).optional(),
-                                secret: z.object({ secretName: z.string() }).optional(),
                             }),
                         ),
                     }),
@@ -66,7 +66,6 @@ const jobSchema = z.object({
     }),
 });
 const configMapSchema = z.object({ data: z.record(z.string(), z.string()) });
-const secretSchema = z.object({ data: z.record(z.string(), z.string()) });
 const gatewaySchema = z.object({
     spec: z.object({
         listeners: z.array(
@@ -80,7 +79,11 @@ const gatewaySchema = z.object({
 });
 const issuerSchema = z.object({
     spec: z.object({
-        vault: z.object({ auth: z.object({ appRole: z.object({ path: z.string(), roleId: z.string() }) }) }),
+        vault: z.object({
+            auth: z.object({
+                kubernetes: z.object({ role: z.string(), serviceAccountRef: z.object({ name: z.string() }) }),
+            }),
+        }),
     }),
 });
 const GATEWAY: ObjectName = {
@@ -89,18 +92,11 @@ const GATEWAY: ObjectName = {
     name: "platform",
     namespace: "infrastructure",
 };
-/** Where cert-manager has the secret id by which it signs in. */
-const APPROLE: ObjectName = {
-    apiVersion: "v1",
-    kind: "Secret",
-    name: "vault-approle",
-    namespace: "cert-manager",
-};
 
 describe("the Vault example on the real engine", function () {
     this.timeout(240_000);
+    this.bail(true);
     let platform: VaultPlatform;
-    let serverTls: TlsFiles;
     let manager: RunningCertManager | undefined;
     /** By it cert-manager finds the node under the cluster's name, as by DNS. */
     let tunnel: Tunnel | undefined;
@@ -120,8 +116,14 @@ describe("the Vault example on the real engine", function () {
     });
 
     const output = (result: UpResult, name: string): unknown => result.outputs[name]?.value;
-    const warnings = (result: RunResult): string =>
-        result.diagnostics.map(({ message }) => message).join("\n");
+    /** Asserts that the run has one warning, which names the next step, or none. */
+    const assertNextStep = ({ diagnostics }: RunResult, step?: RegExp): void => {
+        const warnings = diagnostics
+            .filter(({ severity }) => severity === "warning")
+            .map(({ message }) => message);
+        assert.equal(warnings.length, step === undefined ? 0 : 1, warnings.join("\n"));
+        if (step !== undefined) assert.match(warnings.join(), step);
+    };
     const resources = async () =>
         stateSchema.parse((await platform.stack.exportState()).deployment).resources;
     const read = (name: ObjectName) => platform.kubernetes.client.read(name);
@@ -129,48 +131,41 @@ describe("the Vault example on the real engine", function () {
         read({ apiVersion, kind, name, namespace: "vault" });
     const job = async (name: string) => {
         const found = jobSchema.parse(await inVault("batch/v1", "CronJob", name));
-        const { containers, volumes } = found.spec.jobTemplate.spec.template.spec;
+        const { containers, volumes, serviceAccountName } = found.spec.jobTemplate.spec.template.spec;
         const [{ command, env, volumeMounts }] = containers;
         const environment = Object.fromEntries(env.map((each) => [each.name, each.value]));
-        return { command, environment, volumeMounts, volumes };
+        return { command, environment, volumeMounts, volumes, serviceAccountName };
     };
 
-    /** How cert-manager signs in, by its issuer's object. */
-    const appRole = async () => {
-        const issuer = await read({ apiVersion: "cert-manager.io/v1", kind: "ClusterIssuer", name: "vault" });
-        const { path: mount, roleId: issuerRole } = issuerSchema.parse(issuer).spec.vault.auth.appRole;
-        return { mount, issuerRole };
+    /** Signs in with a token of the service account, and returns Vault's token. */
+    const signIn = async (role: string, namespace: string, name: string): Promise<string> => {
+        const jwt = await requestToken(platform.kubernetes, { namespace, name, audience: "vault" });
+        // Vault's answer to a login has this form.
+        const { auth } = (await callVaultApi(platform.server?.url ?? "", "POST", "auth/jwt-eks/login", {
+            body: { role, jwt },
+        })) as { auth: { client_token: string } };
+        platform.secrets.push(jwt, auth.client_token);
+        return auth.client_token;
     };
 
-    it("begins with requests, and says what to sign", async () => {
+    it("makes the requests in the first run, and says what to sign", async () => {
         const { preview, ...result } = await platform.up();
         assert.deepEqual(preview.changes, { create: 4 });
-        assert.match(
-            warnings(preview),
-            /^To be signed, away from the platform: root, intermediate, server\./,
-        );
-        assert.ok(preview.diagnostics.every(({ severity }) => severity !== "error"));
-        assert.match(warnings(result), /portcullis sign csr --tier intermediate/);
+        assertNextStep(preview, /^To be signed, away from the platform: root, intermediate, server\./);
         assert.deepEqual((await platform.stack.preview()).changes, { same: 4 });
         // As the component declares its output.
         await platform.sign(output(result, "requests") as Record<"intermediate" | "server", string>);
     });
 
-    it("takes what an operator signed elsewhere, and declares the nodes", async () => {
-        const result = await platform.up();
-        serverTls = output(result, "tls") as TlsFiles;
-        assert.equal(typeof output(result, "loadBalancer"), "string");
-        await platform.startNode(serverTls);
+    it("names the file that the second run lacks", async () => {
+        const { message } = await failureOf(platform.stack.preview());
+        assert.match(message, /administrator\.pem is missing\. .*"3\. Cluster"/);
     });
 
-    it("initialises the cluster, once those who administer it and hold its shares are known", async () => {
-        await platform.introduce(serverTls);
+    it("starts and initialises the cluster in the second run, whose preview has no server to ask", async () => {
+        platform.introduce();
         const result = await platform.up();
-        assert.match(warnings(result), /portcullis sign csr --tier issuer/);
-        assert.match(
-            warnings(result.preview),
-            /must be renewed\. Declare each new one in addition to the old one.*"platform": expires/s,
-        );
+        assertNextStep(result.preview, /portcullis sign csr --tier issuer/);
         // As the component declares its output.
         await platform.learnShares(output(result, "shares") as readonly string[]);
         platform.operator.write("issuer.csr", String(output(result, "issuerRequest")));
@@ -194,7 +189,7 @@ describe("the Vault example on the real engine", function () {
 
         assert.equal(environment.VAULT_ADDR, "https://vault.cloud.example.org:8200");
         const authorities = configMapSchema.parse(await inVault("v1", "ConfigMap", "vault-backup-vault-ca"));
-        assert.deepEqual(authorities.data, { "ca.crt": serverTls.authorities });
+        assert.deepEqual(authorities.data, { "ca.crt": platform.tls?.authorities });
         const record = recordedIn(platform.record);
         const made = (end: string) => record.find(({ urn }) => urn.endsWith(`::vault-backup-${end}`));
         assert.equal(environment.PORTCULLIS_SNAPSHOT_BUCKET, made("bucket")?.id);
@@ -207,67 +202,29 @@ describe("the Vault example on the real engine", function () {
         await platform.signBelow("issuer", "issuer.csr", "issuer.pem");
     });
 
-    it("delivers the credentials of the AppRoles, each opened once", async () => {
-        const { client } = platform.kubernetes;
-        const result = await platform.up();
-        const approles = output(result, "approles") as Record<
-            string,
-            { readonly roleId: string; readonly wrappingToken: string }
-        >;
-        platform.secrets.push(...Object.values(approles).map(({ wrappingToken }) => wrappingToken));
-        const kept = recordedIn(platform.record).flatMap(({ operation, inputs }) => {
-            const name = String(inputs?.name);
-            return operation === "create" && name.startsWith("platform/") ? [name] : [];
-        });
-        assert.deepEqual(
-            kept.sort(),
-            ["cert-manager", "drill", "snapshot"].map((role) => `platform/vault/${role}`),
-        );
-        for (const name of kept) await platform.delivery.make(name);
-        const server = {
-            address: platform.server?.url ?? "",
-            caFile: join(platform.folder, "root-ca.pem"),
-        };
-        platform.told.push(["the delivery", await platform.delivery.run(approles, server)]);
-        await assert.rejects(platform.delivery.run(approles, server), /wrapping token is not valid/);
-        for (const [name, namespace] of [
-            ["vault-approle", "cert-manager"],
-            ["vault-backup-approle", "vault"],
-        ] as const) {
-            assert.equal(await fill(client, { name, namespace }, platform.delivery.read), "secrets-manager");
-        }
-    });
-
-    it("has the job that saves sign in with them", async () => {
-        const { environment, volumeMounts, volumes } = await job("vault-backup-save");
-        const texts = await Promise.all(
-            ["ROLE", "SECRET"].map(async (which) => {
-                const path = environment[`PORTCULLIS_SNAPSHOT_${which}_ID_FILE`] ?? "";
-                const mount = volumeMounts.find(({ mountPath }) => path.startsWith(`${mountPath}/`));
-                const volume = volumes.find(({ name }) => name === mount?.name);
-                const name = volume?.secret?.secretName ?? "";
-                const { data } = secretSchema.parse(await inVault("v1", "Secret", name));
-                return Buffer.from(data[path.split("/").at(-1) ?? ""] ?? "", "base64").toString("utf8");
-            }),
-        );
-        const [role_id, secret_id = ""] = texts;
-        const path = `auth/${environment.PORTCULLIS_SNAPSHOT_AUTH_MOUNT ?? ""}/login`;
-        const login = (await callVaultApi(platform.server?.url ?? "", "POST", path, {
-            body: { role_id, secret_id },
-        })) as { auth: { client_token: string } };
-        const { client_token: token } = login.auth;
-        platform.secrets.push(secret_id, token);
-        const canary = `${environment.PORTCULLIS_SNAPSHOT_CANARY_MOUNT ?? ""}/snapshot`;
-        await callVaultApi(platform.server?.url ?? "", "POST", canary, { token, body: { nonce: "1" } });
-    });
-
-    it("has cert-manager issue below the offline root for every host name of the Gateway", async function () {
+    it("is complete after the third run, which waits until cert-manager has signed in", async function () {
         this.timeout(BUILDING);
-        const { operator, kubernetes } = platform;
+        const { kubernetes } = platform;
         tunnel = await openTunnel(Number(new URL(platform.server?.url ?? "").port));
         manager = await openCertManager(this, kubernetes, join(platform.directory, "cert-manager"), {
             environment: { HTTPS_PROXY: tunnel.url },
         });
+        assertNextStep((await platform.up()).preview);
+    });
+
+    it("lets the job that saves sign in with its service account", async () => {
+        const { environment, serviceAccountName } = await job("vault-backup-save");
+        const token = await signIn(
+            environment.PORTCULLIS_SNAPSHOT_JWT_ROLE ?? "",
+            "vault",
+            serviceAccountName,
+        );
+        const canary = `${environment.PORTCULLIS_SNAPSHOT_CANARY_MOUNT ?? "portcullis-canary"}/snapshot`;
+        await callVaultApi(platform.server?.url ?? "", "POST", canary, { token, body: { nonce: "1" } });
+    });
+
+    it("has cert-manager issue below the offline root for every host name of the Gateway", async () => {
+        const { operator, kubernetes } = platform;
         const found = await issued(kubernetes.client, { name: "platform-tls", namespace: "infrastructure" });
         platform.secrets.push(...linesOf(found.privateKey));
         operator.write("leaf.pem", found.leaf);
@@ -295,14 +252,9 @@ describe("the Vault example on the real engine", function () {
 
     it("issues to those alone whom the role admits, and by signing alone", async () => {
         const url = platform.server?.url ?? "";
-        const { data } = secretSchema.parse(await read(APPROLE));
-        const secret_id = Buffer.from(data["secret-id"] ?? "", "base64").toString("utf8");
-        const { issuerRole, mount } = await appRole();
-        const login = (await callVaultApi(url, "POST", `auth/${mount}/login`, {
-            body: { role_id: issuerRole, secret_id },
-        })) as { auth: { client_token: string } };
-        const { client_token: token } = login.auth;
-        platform.secrets.push(secret_id, token);
+        const issuer = await read({ apiVersion: "cert-manager.io/v1", kind: "ClusterIssuer", name: "vault" });
+        const { role, serviceAccountRef } = issuerSchema.parse(issuer).spec.vault.auth.kubernetes;
+        const token = await signIn(role, "cert-manager", serviceAccountRef.name);
         const refused = (path: string, body: object): Promise<void> =>
             assert.rejects(callVaultApi(url, "POST", path, { token, body }), /HTTP 403/);
         await refused("pki_private_issuer/issue/server", { common_name: "harbor.priv.cloud.example.org" });
@@ -313,11 +265,29 @@ describe("the Vault example on the real engine", function () {
         assert.deepEqual(changesOf(await platform.stack.up({ outputs: false })), {});
     });
 
+    for (const [file, tier] of [
+        ["vault.pem", "server"],
+        ["issuer.pem", "issuer"],
+    ] as const) {
+        it(`deletes nothing if ${file} goes missing, however often it is run`, async () => {
+            const [path, away] = [join(platform.folder, file), join(platform.directory, file)];
+            const before = (await resources()).map(({ urn }) => urn).sort();
+            renameSync(path, away);
+            for (const run of ["up", "preview"] as const) {
+                const { message } = await failureOf(platform.stack[run]());
+                assert.match(message, new RegExp(`signed\\.${tier}: It is missing, but the last deployment`));
+                assert.doesNotMatch(message, /portcullis sign|cannot be deleted/);
+            }
+            renameSync(away, path);
+            assert.deepEqual((await resources()).map(({ urn }) => urn).sort(), before);
+        });
+    }
+
     it("renews the administrator's certificate in two steps", async () => {
         await platform.renewAdministrator();
     });
 
-    it("told no private key, token, share or secret id on the way, and keeps them encrypted", async () => {
+    it("told no private key, token or share on the way, and keeps them encrypted", async () => {
         const tokens = (platform.gate?.calls ?? []).flatMap(
             ({ answer }) => /"client_token":"([^"]+)"/.exec(answer)?.[1] ?? [],
         );

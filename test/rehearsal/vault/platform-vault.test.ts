@@ -13,11 +13,7 @@ describe("the Vault platform on Vault 2.0", function () {
         this,
         async (hook) => [foundOrSkip(hook, await findVault())],
         ({ workstation }) => {
-            workstation.edit(
-                "index.ts",
-                'binary: { path: "/usr/bin/bao" }',
-                'product: "vault", binary: { path: "/usr/bin/vault" }',
-            );
+            workstation.edit("index.ts", 'mode: "ha",', 'mode: "ha", product: "vault",');
             workstation.edit("kubernetes.ts", "openbao/openbao:2.6.2", `hashicorp/vault:${VAULT_VERSION}`);
         },
     );

@@ -15,6 +15,7 @@ import { issueCertificate } from "../../support/vault/rehearsal/deploying";
 import { runJob } from "../../support/vault/rehearsal/manual";
 import {
     changeClients,
+    checkAuditLog,
     destroyByMistake,
     interruptLeader,
     renewIntermediate,
@@ -27,6 +28,7 @@ import {
     recoverLostState,
     recoverQuorum,
 } from "../../support/vault/rehearsal/recovering";
+import { copySnapshots, moveToSecondRegion } from "../../support/vault/rehearsal/second-region";
 import { deployExample, type Scene } from "../../support/vault/rehearsal/suite";
 
 /** The upgrade goes from 2.6 to 2.7 if PORTCULLIS_SEAL_PLUGIN names the real seal plugin, which is in no registry. */
@@ -42,9 +44,10 @@ async function findReleases(hook: Context): Promise<Scene["servers"]> {
 
 describe("the Vault platform on OpenBao", function () {
     const scene = deployExample(this, findReleases);
+    /** The paths of the writes that were acknowledged while nodes were replaced. */
+    const written: string[] = [];
 
     it("has cert-manager issue a certificate below the offline root", async () => {
-        await scene.platform.startCertManager();
         await issueCertificate(scene.platform);
     });
 
@@ -66,13 +69,19 @@ describe("the Vault platform on OpenBao", function () {
     it("refuses the changes of `clients` after which the firewall stops the office", () =>
         changeClients(scene.platform));
 
-    it("loses no write to a spot notice for the active node", () => interruptLeader(scene.platform));
+    it("loses no write to a spot notice for the active node", async () => {
+        written.push(...(await interruptLeader(scene.platform)));
+    });
 
     it("renews the intermediate, and cert-manager issues with the new one", () =>
         renewIntermediate(scene.platform));
 
-    it("upgrades to a new image, after a snapshot", () =>
-        upgrade(scene.platform, scene.servers[1] ?? scene.servers[0]));
+    it("upgrades to a new `binary`, after a snapshot", async () => {
+        written.push(...(await upgrade(scene.platform, scene.servers[1] ?? scene.servers[0])));
+    });
+
+    it("has every acknowledged write in the audit log, after all nodes were replaced", () =>
+        checkAuditLog(scene.platform, written));
 
     it("comes back after a mistaken `destroy`", () => destroyByMistake(scene.platform));
 
@@ -84,4 +93,9 @@ describe("the Vault platform on OpenBao", function () {
     it("is rebuilt from its last snapshot", () => rebuildFromSnapshot(scene.platform));
 
     it("is taken over after a lost state, and keeps its nodes", () => recoverLostState(scene.platform));
+
+    it("copies its snapshots to a second region", () => copySnapshots(scene.platform));
+
+    it("is rebuilt there by a second stack, while the first region is switched off", () =>
+        moveToSecondRegion(scene.platform, scene.servers[1] ?? scene.servers[0]));
 });

@@ -27,12 +27,13 @@ export async function openKubernetes(
     directory: string,
     definitions: readonly Definitions[] = [],
     namespaces: readonly string[] = [],
+    issuer?: string,
 ): Promise<KubernetesGround> {
     const programs = foundOrSkip(hook, await findKubernetes(), "no Kubernetes API server: ");
     const texts = definitions.flatMap(
         (each) => foundOrSkip(hook, each, "no definitions of these kinds: ").texts,
     );
-    const running = await startKubernetes(programs, directory);
+    const running = await startKubernetes(programs, directory, issuer);
     const client = new KubernetesClient(parseKubeconfig(running.kubeconfig));
     try {
         for (const text of texts) {

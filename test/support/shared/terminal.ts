@@ -29,19 +29,21 @@ export interface OnTerminal {
     readonly env: Readonly<Record<string, string | undefined>>;
     /** What is asked, in this order, and what is typed. Not in an argument: a passphrase may be among them. */
     readonly answers: readonly (readonly [question: string, answer: string])[];
+    /** Default: a minute. */
+    readonly timeoutMs?: number;
 }
 
 /** What the terminal showed, and the status. */
 export async function onTerminal(
     command: readonly string[],
-    { cwd, env, answers }: OnTerminal,
+    { cwd, env, answers, timeoutMs = 60_000 }: OnTerminal,
 ): Promise<{ readonly status: number; readonly stdout: string }> {
     // A test's own servers answer meanwhile, so it is waited for.
     return new Promise((resolve) => {
         execFile(
             "python3",
             ["-c", SCRIPT, ...command],
-            { cwd, env: { ...env, TERMINAL_ANSWERS: JSON.stringify(answers) }, timeout: 60_000 },
+            { cwd, env: { ...env, TERMINAL_ANSWERS: JSON.stringify(answers) }, timeout: timeoutMs },
             (error, stdout, stderr) => {
                 const status = typeof error?.code === "number" ? error.code : error === null ? 0 : -1;
                 resolve({ status, stdout: `${stdout}${stderr}` });

@@ -22,8 +22,8 @@ export function contextOf(
         client: {
             identity,
             ...(recoveryToken === undefined ? {} : { recoveryToken }),
-            open: (target) => {
-                const server = createVaultClient(target, identity, { retryWindowMs: patienceMs });
+            open: (target, _options, presented = identity) => {
+                const server = createVaultClient(target, presented, { retryWindowMs: patienceMs });
                 // A gate that stays shut would be waited for as long as a cluster may take to start.
                 return patienceMs < 15_000
                     ? { ...server, withRetryWindow: (ms) => server.withRetryWindow(Math.min(ms, patienceMs)) }

@@ -1,6 +1,7 @@
 /** An account of moto with two clusters' keys, secrets and groups, and the nodes' role of the first, held to its policy. */
 import assert from "node:assert/strict";
 import type { PolicyDocument } from "../../../components/shared/iam-policies";
+import { packService, readServiceSources } from "../../../components/vault/vault-cluster/node/service";
 import {
     buildNodePolicy,
     buildNodeTrustPolicy,
@@ -9,6 +10,7 @@ import { REGION } from "../../../tools/services/aws/moto-calls";
 import { enforcePolicies, startMoto, type Moto, type RunningMoto } from "../../../tools/services/aws/moto";
 import { callAws, type AwsCall, type AwsCredentials, type AwsResult } from "../../oracles/aws/boto";
 import { CLUSTER } from "./cluster/cluster-arguments";
+import { createServiceSecret } from "./cluster/tls-secret";
 
 export const PLACE = {
     partition: "aws",
@@ -79,6 +81,9 @@ async function setUp(python: string, moto: RunningMoto): Promise<VaultAccount> {
             operation: "create_secret",
             parameters: { Name: `${group}-tls`, SecretString: JSON.stringify(files) },
         });
+        // Two versions, so that a node of the first must list them.
+        const storeService = await createServiceSecret(moto.url, ARN);
+        for (const sources of [readServiceSources(), {}]) await storeService(packService(sources).value);
         await answered(ANYBODY, {
             service: "ec2",
             operation: "create_launch_template",

@@ -12,9 +12,11 @@ import { choosePlugins, describeSubstitutes } from "../../../tools/pulumi/plugin
 import { parseKubeconfig } from "../../../tools/pulumi/plugins/kubernetes/kubeconfig";
 import { runPulumiProgram } from "../../../tools/quickstart/program";
 import { findOpenBao } from "../../../tools/services/vault/programs";
-import { startSingleNode, type RunningVault } from "../../../tools/services/vault/single-node";
+import type { RunningVault } from "../../../tools/services/vault/single-node";
 import { backupDefinitions, certificateDefinitions } from "../kubernetes/crds";
-import { openDelivery, type Delivery } from "./delivery";
+import { publishIssuer } from "../kubernetes/service-accounts";
+import { LateNode, type TlsFiles } from "./cluster/late-node";
+import { foundOrSkip } from "../shared/skip";
 import type { Pair } from "../shared/holders";
 import { openKubernetes, type KubernetesGround } from "../kubernetes/kubernetes";
 import { makeGpgHolders, type PgpHolders } from "../pki/pgp-holders";
@@ -29,9 +31,6 @@ const KEY_FILE_PASSPHRASE = "purple-monkey-dishwasher-47";
 const HOLDERS = ["alice", "bob", "carol"] as const;
 const DOMAINS = ["priv.cloud.example.org", "vault.cloud.example.org", "cluster.local"];
 
-/** PEM, as the cluster's secret holds them. */
-export type TlsFiles = Readonly<Record<"certificate" | "privateKey" | "authorities", string>>;
-
 export class VaultPlatform {
     /** What every run told anybody, by what it was. */
     public readonly told: [string, string][] = [];
@@ -41,6 +40,8 @@ export class VaultPlatform {
     public server: RunningVault | undefined;
     /** Between the engine and the node, where a root token is seen that is gone by the end. */
     public gate: VaultGate | undefined;
+    /** What the cluster's secret holds. */
+    public tls: TlsFiles | undefined;
     #stack: EngineStack | undefined;
     /** Whose certificates the gate passes on. */
     readonly #people: Pair[] = [];
@@ -52,7 +53,7 @@ export class VaultPlatform {
         public readonly operator: Operator,
         private readonly holders: PgpHolders,
         public readonly kubernetes: KubernetesGround,
-        public readonly delivery: Delivery,
+        private readonly node: LateNode,
     ) {}
 
     /** Where a part is missing, what the hook is for is skipped. */
@@ -62,16 +63,10 @@ export class VaultPlatform {
         mkdirSync(folder);
         const definitions = [await certificateDefinitions(), await backupDefinitions()];
         const namespaces = ["cert-manager", "infrastructure", "vault"];
-        const delivery = await openDelivery(hook, join(directory, "delivery"));
-        const home = join(directory, "kubernetes");
-        const kubernetes = await openKubernetes(hook, home, definitions, namespaces).catch(
-            async (error: unknown) => {
-                await delivery.close();
-                throw error;
-            },
-        );
+        const node = await LateNode.reserve(foundOrSkip(hook, await findOpenBao()), join(directory, "node"));
+        const kubernetes = await openKubernetes(hook, join(directory, "kubernetes"), definitions, namespaces);
         const holders = await makeGpgHolders(HOLDERS.length);
-        return new VaultPlatform(directory, folder, openOperator(), holders, kubernetes, delivery);
+        return new VaultPlatform(directory, folder, openOperator(), holders, kubernetes, node);
     }
 
     get stack(): EngineStack {
@@ -91,16 +86,27 @@ export class VaultPlatform {
         if (notice !== undefined) console.log(`    ${notice}`);
         const { kubeconfig } = this.kubernetes;
         this.secrets.push(parseKubeconfig(kubeconfig).token);
+        // The test's API server issues the tokens, in place of EKS.
+        const issuer = JSON.stringify(await publishIssuer(this.kubernetes));
+        const edit = (source: string): string => source.replace("issuer: oidcIssuer", `...${issuer}`);
+        const binary = { url: "s3://example-artifacts/bao.tar.gz", sha256: "a1".repeat(32) };
+        this.node.route = (server, tls) => this.#openGate(server, tls);
         this.#stack = await openStack({
             project: "example-vault",
             stack: "test",
-            program: () => Promise.resolve(runPulumiProgram(EXAMPLE, (source) => this.#edited(source))),
+            program: () => {
+                this.node.watchProgram();
+                return Promise.resolve(runPulumiProgram(EXAMPLE, edit));
+            },
             directory: join(this.directory, "stack"),
             workDir: ROOT,
             cli,
             plugins,
             config: {
                 "example-vault:folder": this.folder,
+                "example-vault:binary": JSON.stringify(binary),
+                // As through a tunnel, which is opened while the second update waits for it.
+                "example-vault:address": this.node.address,
                 "aws:region": "eu-west-3",
                 "kubernetes:kubeconfig": { secret: kubeconfig },
             },
@@ -111,15 +117,6 @@ export class VaultPlatform {
                 PORTCULLIS_AWS_RECORD: this.record,
             },
         });
-    }
-
-    /** The example itself, and what stands in for the nodes: they get their TLS files from Secrets Manager. */
-    #edited(source: string): string {
-        // The server of this test is asked from loopback, and its address is chosen while the test runs.
-        const local = source
-            .replaceAll("boundCidrs: [network]", 'boundCidrs: [network, "127.0.0.1/32"]')
-            .replace('config.get("address") ?? ""', JSON.stringify(this.gate?.url ?? ""));
-        return `${local}\nexport const tls = authority.tls;\n`;
     }
 
     /** A preview, which it gives as well, and an update. */
@@ -174,30 +171,22 @@ export class VaultPlatform {
         this.handIn(certificate, this.operator.read(certificate));
     }
 
-    /** One node with the TLS files that the cluster's secret holds, and a seal of its own. */
-    async startNode(tls: TlsFiles): Promise<void> {
-        const program = await findOpenBao();
-        // What delivers credentials needs it as well, and has found it.
-        if ("missing" in program) throw new Error(program.missing);
-        const home = join(this.directory, "node");
-        mkdirSync(home);
-        const files = { certificate: join(home, "certificate.pem"), privateKey: join(home, "key.pem") };
-        writeFileSync(files.certificate, tls.certificate);
-        writeFileSync(files.privateKey, tls.privateKey, { mode: 0o600 });
-        this.secrets.push(...linesOf(tls.privateKey));
-        this.server = await startSingleNode({ program, directory: home, tls: files });
-    }
-
-    /** Hands in who administers the cluster and who holds its shares, and opens the gate to the node. */
-    async introduce(tls: TlsFiles): Promise<void> {
+    /** Hands in who administers the cluster and who holds its shares. */
+    introduce(): void {
         this.#people.push(this.#makeAdministrator("administrator"));
-        this.gate = await new VaultGate(this.server?.url ?? "", {
-            tls: { certificatePem: tls.certificate, privateKeyPem: tls.privateKey },
-            clients: this.#people,
-        }).open();
         this.holders.holders.forEach(({ publicKey }, index) => {
             this.handIn(`${HOLDERS[index] ?? ""}.asc`, publicKey);
         });
+    }
+
+    async #openGate(server: RunningVault, tls: TlsFiles): Promise<string> {
+        [this.server, this.tls] = [server, tls];
+        this.secrets.push(...linesOf(tls.privateKey));
+        this.gate = await new VaultGate(server.url, {
+            tls: { certificatePem: tls.certificate, privateKeyPem: tls.privateKey },
+            clients: this.#people,
+        }).open();
+        return this.gate.url;
     }
 
     /** Adds to the secrets: the recovery shares, encrypted and as their holders read them, and the root token that came with them. */
@@ -214,9 +203,8 @@ export class VaultPlatform {
 
     async close(): Promise<void> {
         await this.gate?.close();
-        await this.server?.end();
+        await this.node.end();
         await this.kubernetes.end();
-        await this.delivery.close();
         this.operator.close();
         this.holders.close();
         rmSync(this.directory, { recursive: true, force: true });
@@ -240,7 +228,7 @@ export class VaultPlatform {
     #makeAdministrator(name: string): Pair {
         this.operator.openssl(
             ...["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"],
-            ...["-days", "30", "-subj", "/CN=platform", "-addext", "extendedKeyUsage=clientAuth"],
+            ...["-days", "90", "-subj", "/CN=platform", "-addext", "extendedKeyUsage=clientAuth"],
             ...["-addext", "basicConstraints=critical,CA:FALSE"],
             ...["-keyout", join(this.folder, `${name}-key.pem`)],
             ...["-out", join(this.folder, `${name}.pem`)],

@@ -19,6 +19,8 @@ export interface Keycloak {
     readonly realmUrl: string;
     /** Imports another realm and returns its URL. */
     readonly addRealm: (realm: { readonly realm: string }) => Promise<string>;
+    /** Calls the admin API at a path below `/admin/realms/`. */
+    readonly administer: (method: "PUT" | "DELETE", path: string) => Promise<void>;
     /** The CA certificate that clients must trust. */
     readonly caPem: string;
     readonly end: () => Promise<void>;
@@ -107,16 +109,23 @@ export async function startKeycloak(home: string, realm: { readonly realm: strin
     try {
         const login = { grant_type: "password", client_id: "admin-cli", username: "admin", password };
         const form = new URLSearchParams(login);
-        const addRealm: Keycloak["addRealm"] = async (newRealm) => {
-            // Sign in each time, because the administrator's token lasts only a minute.
+        // Sign in for each call, because the administrator's token lasts only a minute.
+        const signIn = async (): Promise<string> => {
             const tokenResponse = await send("/realms/master/protocol/openid-connect/token", form.toString());
             // The cast is safe: a successful token response always has `access_token`.
-            const { access_token: token } = JSON.parse(tokenResponse.body) as { access_token: string };
-            const response = await send("/admin/realms", JSON.stringify(newRealm), token);
+            return (JSON.parse(tokenResponse.body) as { access_token: string }).access_token;
+        };
+        const administer: Keycloak["administer"] = async (method, path) => {
+            const response = await send(`/admin/realms/${path}`, undefined, await signIn(), method);
+            if (response.status !== 204)
+                throw new Error(`Keycloak refused ${method} ${path}: ${response.body}`);
+        };
+        const addRealm: Keycloak["addRealm"] = async (newRealm) => {
+            const response = await send("/admin/realms", JSON.stringify(newRealm), await signIn());
             if (response.status !== 201) throw new Error(`Keycloak rejected the realm: ${response.body}`);
             return `${origin}/realms/${newRealm.realm}`;
         };
-        return { realmUrl: await addRealm(realm), addRealm, caPem, end };
+        return { realmUrl: await addRealm(realm), addRealm, administer, caPem, end };
     } catch (error) {
         await end();
         throw error;
@@ -125,13 +134,17 @@ export async function startKeycloak(home: string, realm: { readonly realm: strin
 
 /** Creates a minimal HTTPS client that is independent of the code under test. */
 function createClient(origin: string, ca: string) {
-    return (path: string, body?: string, token?: string): Promise<{ status: number; body: string }> =>
+    return (
+        path: string,
+        body?: string,
+        token?: string,
+        method = body === undefined ? "GET" : "POST",
+    ): Promise<{ status: number; body: string }> =>
         new Promise((resolve, reject) => {
             const headers =
                 token === undefined
                     ? { "Content-Type": "application/x-www-form-urlencoded" }
                     : { "Content-Type": "application/json", Authorization: `Bearer ${token}` };
-            const method = body === undefined ? "GET" : "POST";
             const outgoing = request(new URL(path, origin), { method, headers, ca }, (incoming) => {
                 resolve(
                     text(incoming).then((content) => ({ status: incoming.statusCode ?? 0, body: content })),

@@ -10,8 +10,8 @@ export const CREDENTIALS = {
 
 type StringMap = Readonly<Record<string, string>>;
 
-function buildHeaders(service: string, contentType: string): Record<string, string> {
-    const scope = `test/20260101/${REGION}/${service}/aws4_request`;
+function buildHeaders(service: string, contentType: string, region = REGION): Record<string, string> {
+    const scope = `test/20260101/${region}/${service}/aws4_request`;
     return {
         Authorization: `AWS4-HMAC-SHA256 Credential=${scope}, SignedHeaders=host, Signature=0`,
         "Content-Type": contentType,
@@ -31,10 +31,15 @@ export async function callJson(url: string, service: string, target: string, bod
 }
 
 /** Calls a Query API and returns the XML response. */
-export async function callQuery(url: string, service: string, parameters: StringMap): Promise<string> {
+export async function callQuery(
+    url: string,
+    service: string,
+    parameters: StringMap,
+    region = REGION,
+): Promise<string> {
     const response = await fetch(url, {
         method: "POST",
-        headers: buildHeaders(service, "application/x-www-form-urlencoded"),
+        headers: buildHeaders(service, "application/x-www-form-urlencoded", region),
         body: new URLSearchParams(parameters).toString(),
     });
     const text = await response.text();
@@ -42,8 +47,13 @@ export async function callQuery(url: string, service: string, parameters: String
     return text;
 }
 
-export function callEc2(url: string, action: string, parameters: StringMap): Promise<string> {
-    return callQuery(url, "ec2", { Action: action, Version: "2016-11-15", ...parameters });
+export function callEc2(
+    url: string,
+    action: string,
+    parameters: StringMap,
+    region = REGION,
+): Promise<string> {
+    return callQuery(url, "ec2", { Action: action, Version: "2016-11-15", ...parameters }, region);
 }
 
 /** Sends a GET to a REST API, such as Lambda or S3, and returns the response body. */
@@ -59,6 +69,21 @@ export async function createKey(url: string): Promise<string> {
     const response = await callJson(url, "kms", "TrentService.CreateKey", {});
     const { KeyMetadata } = response as { KeyMetadata: { Arn: string } };
     return KeyMetadata.Arn;
+}
+
+/** Creates a multi-region key with one replica, and returns both ARNs. Requires moto's `checksResourceArns`. */
+export async function createReplicatedKey(
+    url: string,
+    replicaRegion: string,
+): Promise<{ readonly primary: string; readonly replica: string }> {
+    const created = await callJson(url, "kms", "TrentService.CreateKey", { MultiRegion: true });
+    const primary = (created as { KeyMetadata: { Arn: string } }).KeyMetadata.Arn;
+    const request = { KeyId: primary, ReplicaRegion: replicaRegion };
+    const replicated = await callJson(url, "kms", "TrentService.ReplicateKey", request);
+    return {
+        primary,
+        replica: (replicated as { ReplicaKeyMetadata: { Arn: string } }).ReplicaKeyMetadata.Arn,
+    };
 }
 
 /** Launches an EC2 instance with this private address and these tags, and returns its id. */

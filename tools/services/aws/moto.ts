@@ -44,7 +44,7 @@ export async function startMoto({ python }: Moto, options: StartMotoOptions = {}
     const { administratorKeyId, enforceAfter, recordTo } = options;
     const port = options.port ?? (await findFreePorts(1))[0] ?? 0;
     const url = `http://127.0.0.1:${port}`;
-    const entryPoint = options.checksResourceArns === true ? [PATCHED_SERVER] : ["-m", "moto.server"];
+    const entryPoint = options.checksResourceArns === true ? ["-B", PATCHED_SERVER] : ["-m", "moto.server"];
     const server = await startServer({
         command: python,
         args: [...entryPoint, "-H", "127.0.0.1", "-p", port.toString()],

@@ -4,6 +4,8 @@
 - A role that trusts only a service rejects the account's users and roles, instead of crashing moto.
 - AssumeRoleWithWebIdentity is unsigned, and checks the token's claims (not its signature) against the trust policy.
 - Hosted zone ids start with Z. Auto Scaling's calls to complete or extend a lifecycle action succeed as no-ops.
+- A hosted zone that is created with a VPC is private, without the flag that says so.
+- Multi-region KMS keys work (see moto_kms.py).
 - The access key in ADMINISTRATOR_KEY_ID, if set, is exempt from all policies."""
 import base64
 import json
@@ -21,11 +23,14 @@ from moto.iam.access_control import IAMPolicy, IAMPolicyStatement, IAMRequest, P
 from moto.iam.models import iam_backends
 from moto.kms.responses import KmsResponse
 from moto.kms.utils import KEY_ID_LEN
+from moto.logs.responses import LogsResponse
 from moto.route53 import models as route53
 from moto.route53.responses import Route53
 from moto.secretsmanager.responses import SecretsManagerResponse
 from moto.server import main
 from moto.sts.responses import TokenResponse
+
+from moto_kms import patch_multi_region_keys
 
 
 # In this file, `response` is moto's request handler, so its `body` and `querystring` belong to the request.
@@ -44,13 +49,28 @@ def get_key_arn(response):
     return name if name.startswith("arn:") else f"arn:aws:kms:{response.region}:{response.current_account}:key/{name}"
 
 
-def get_secret_id(response):
-    return parse_body(response).get("SecretId", "*")
+def get_secret_arn(response):
+    """AWS authorises a call that gives a secret's name against that secret's ARN."""
+    secret_id = parse_body(response).get("SecretId", "*")
+    secrets = response.backend.secrets.values()
+    return next((secret.arn for secret in secrets if secret.name == secret_id), secret_id)
+
+
+def match_pattern(pattern, text):
+    """In IAM, `?` stands for one character. moto reads it as part of a regular expression."""
+    return re.match("^" + pattern.replace("?", ".").replace("*", ".*") + "$", text)
 
 
 def get_table_arn(response):
     name = response.body.get("TableName")
     return f"arn:aws:dynamodb:{response.region}:{response.current_account}:table/{name}" if name else "*"
+
+
+def get_log_stream_arn(response):
+    parameters = parse_body(response)
+    group, stream = parameters.get("logGroupName"), parameters.get("logStreamName", "")
+    prefix = f"arn:aws:logs:{response.region}:{response.current_account}"
+    return f"{prefix}:log-group:{group}:log-stream:{stream}" if group else "*"
 
 
 def get_group_arn(response):
@@ -135,6 +155,15 @@ def create_launchable_version(template, data, description):
     return original_create_version(template, data, description)
 
 
+original_get_bool_param = Route53._get_bool_param
+
+
+def get_route53_flag(response, name, *default):
+    if name == "HostedZoneConfig.PrivateZone" and response._get_param("VPC.VPCId"):
+        return True
+    return original_get_bool_param(response, name, *default)
+
+
 def accept_call(response):
     return EmptyResult()
 
@@ -145,12 +174,16 @@ IAMPolicyStatement._check_principal = is_trusted
 IAMRequest._create_aws_request = create_request
 KmsResponse._determine_resource = get_key_arn
 LaunchTemplate.create_version = create_launchable_version
+LogsResponse._determine_resource = get_log_stream_arn
 Route53._determine_resource = get_zone_arn
+Route53._get_bool_param = get_route53_flag
 route53.create_route53_zone_id = create_zone_id
-SecretsManagerResponse._determine_resource = get_secret_id
+IAMPolicyStatement._match = staticmethod(match_pattern)
+SecretsManagerResponse._determine_resource = get_secret_arn
 TokenResponse._authenticate_and_authorize_normal_action = authorize
 AutoScalingResponse._determine_resource = get_group_arn
 AutoScalingResponse.complete_lifecycle_action = accept_call
 AutoScalingResponse.record_lifecycle_action_heartbeat = accept_call
+patch_multi_region_keys()
 
 main()

@@ -17,6 +17,8 @@ export interface RunningKubernetes {
     /** The text of an administrator's kubeconfig. */
     readonly kubeconfig: string;
     readonly log: () => string;
+    /** Restarts the API server with a new key for service account tokens. It forgets the old one. */
+    readonly replaceSigningKey: () => Promise<void>;
     readonly end: () => Promise<void>;
 }
 
@@ -52,8 +54,15 @@ export async function findKubernetes(): Promise<Binaries | { readonly missing: s
     return "why" in cached ? { missing: cached.why } : { folder: join(cached.path, "..") };
 }
 
-/** Starts etcd and the API server with their data in the empty `directory`, and waits until they are ready. */
-export async function startKubernetes({ folder }: Binaries, directory: string): Promise<RunningKubernetes> {
+/**
+ * Starts etcd and the API server with their data in the empty `directory`, and waits until they are ready.
+ * @param issuer the issuer of service account tokens, which the caller publishes. Default: the server's own URL.
+ */
+export async function startKubernetes(
+    { folder }: Binaries,
+    directory: string,
+    issuer?: string,
+): Promise<RunningKubernetes> {
     mkdirSync(directory, { recursive: true });
     const [clientPort = 0, peerPort = 0, apiPort = 0] = await findFreePorts(3);
     const etcdUrl = `http://127.0.0.1:${clientPort}`;
@@ -76,20 +85,28 @@ export async function startKubernetes({ folder }: Binaries, directory: string): 
         const token = randomBytes(24).toString("hex");
         const serverUrl = `https://127.0.0.1:${apiPort}`;
         const certificateFolder = join(directory, "certificates");
-        const api = await startServer({
-            command: join(folder, "kube-apiserver"),
-            args: [
-                ...prepareApiServerFlags(directory, token),
-                `--etcd-servers=${etcdUrl}`,
-                `--secure-port=${apiPort}`,
-            ],
-            // Reading the certificate throws until the server has created it, which counts as not ready.
-            isReady: async () => isReady(serverUrl, readServerCertificate(certificateFolder), token),
-            timeoutMs: 120_000,
-        });
+        const startApi = () =>
+            startServer({
+                command: join(folder, "kube-apiserver"),
+                args: [
+                    ...prepareApiServerFlags(directory, token),
+                    `--etcd-servers=${etcdUrl}`,
+                    `--secure-port=${apiPort}`,
+                    `--service-account-issuer=${issuer ?? serverUrl}`,
+                    `--service-account-jwks-uri=${issuer ?? serverUrl}/openid/v1/jwks`,
+                ],
+                // Reading the certificate throws until the server has created it, which counts as not ready.
+                isReady: async () => isReady(serverUrl, readServerCertificate(certificateFolder), token),
+                timeoutMs: 120_000,
+            });
+        let api = await startApi();
         return {
             kubeconfig: buildKubeconfig(serverUrl, readServerCertificate(certificateFolder), token),
-            log: api.log,
+            log: () => api.log(),
+            replaceSigningKey: async () => {
+                await api.end("SIGKILL");
+                api = await startApi();
+            },
             end: async () => {
                 // Stop the API server first: it hangs during shutdown if etcd is already gone.
                 await api.end("SIGKILL");
@@ -116,7 +133,6 @@ function prepareApiServerFlags(directory: string, token: string): readonly strin
         `--cert-dir=${join(directory, "certificates")}`,
         `--token-auth-file=${tokenFile}`,
         "--authorization-mode=RBAC",
-        "--service-account-issuer=https://kubernetes.default.svc",
         `--service-account-key-file=${serviceAccountKeyFile}`,
         `--service-account-signing-key-file=${serviceAccountKeyFile}`,
         "--service-cluster-ip-range=10.96.0.0/16",

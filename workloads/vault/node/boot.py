@@ -1,14 +1,13 @@
 """Prepares an EC2 instance to be a Vault node. portcullis-boot.service runs it at every boot, and again if it fails.
 
-Every step is idempotent. The program needs only Python 3.8's standard library.
-
-This file is part of the instances' user data, so any change to the code, even to a name, replaces users' nodes.
-Comments and docstrings are stripped first, line by line, so they must not share a line with code.
+Every step is idempotent. The output also goes to the instance's console, which can be read without a shell.
 """
-import hashlib
+from __future__ import annotations
+
 import ipaddress
 import json
 import os
+import platform
 import pwd
 import re
 import shutil
@@ -17,54 +16,57 @@ import sys
 import tarfile
 import tempfile
 import time
-import urllib.request
 import zipfile
+from fnmatch import fnmatch
+from pathlib import Path
+from typing import Any, Callable, Mapping, NoReturn, Sequence, TypeVar
+
+from aws import CALL_ERRORS, Aws, Failure
+from download import check_digest, download, hash_file
 
 LIBRARY = "/usr/local/lib/portcullis"
-METADATA = os.environ.get("AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://169.254.169.254") + "/latest"
-# Retry timeouts in seconds: "metadata" for instance metadata, "secret" for the TLS secret and also for downloads.
-PATIENCE = {"metadata": 60, "secret": 300}
+# For how many seconds a step is retried. After that, systemd starts this program again.
+RETRY_SECONDS = 300
+# The longest pause between two attempts. Downloads are large, and a NAT gateway charges for each.
+MAX_PAUSE, MAX_DOWNLOAD_PAUSE = 10, 60
+Settings = Mapping[str, Any]
+Result = TypeVar("Result")
 
 
-def say(text):
+def log(text: str) -> None:
     print("portcullis-boot: " + text, flush=True)
 
 
-def insist(what, seconds, work):
-    """Retries `work` with backoff and returns its result, or exits after `seconds`. `what` names the step in logs."""
-    end, pause = time.monotonic() + seconds, 1
+def fail(text: str) -> NoReturn:
+    sys.exit("portcullis-boot: " + text)
+
+
+def retry(step: str, work: Callable[[], Result], max_pause: int = MAX_PAUSE) -> Result:
+    """Retries `work` with backoff and returns its result, or exits after RETRY_SECONDS."""
+    deadline, pause = time.monotonic() + RETRY_SECONDS, 1
+    retried_errors = (*CALL_ERRORS, subprocess.SubprocessError)
     while True:
         try:
             return work()
-        except (OSError, ValueError, subprocess.SubprocessError) as error:
-            if time.monotonic() + pause > end:
-                sys.exit("portcullis-boot: %s failed for %d seconds: %s" % (what, seconds, error))
-            say("%s failed, and is tried again: %s" % (what, error))
+        except retried_errors as error:
+            if time.monotonic() + pause > deadline:
+                fail(f"{step} failed for {RETRY_SECONDS} seconds: {error}")
+            log(f"{step} failed, and is tried again: {error}")
         time.sleep(pause)
-        pause = min(pause * 2, 10)
+        pause = min(pause * 2, max_pause)
 
 
-def metadata():
-    """Reads the instance's id and private address with IMDSv2, keyed by their placeholders in server.hcl."""
-    # Never send metadata requests through a proxy.
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-
-    def ask(path, method, headers):
-        request = urllib.request.Request(METADATA + path, method=method, headers=headers)
-        with opener.open(request, timeout=5) as answer:
-            return answer.read(4096).decode("ascii")
-
-    token = ask("/api/token", "PUT", {"X-aws-ec2-metadata-token-ttl-seconds": "60"})
-    session = {"X-aws-ec2-metadata-token": token}
-    instance = ask("/meta-data/instance-id", "GET", session)
-    if not re.fullmatch("i-[0-9a-f]{8,17}", instance):
-        raise ValueError("the metadata service gives no instance id")
+def read_identity(aws: Aws) -> dict[str, str]:
+    """Returns the instance's id and private address, keyed by their placeholders in server.hcl."""
+    instance_id = aws.read_metadata("instance-id")
+    if not re.fullmatch("i-[0-9a-f]{8,17}", instance_id):
+        raise Failure("the metadata service gives no instance id")
     # Raises ValueError unless the text is an IPv4 address, so that nothing else gets into the configuration.
-    address = str(ipaddress.IPv4Address(ask("/meta-data/local-ipv4", "GET", session)))
-    return {"@NODE_ID@": instance, "@ADDRESS@": address}
+    address = str(ipaddress.IPv4Address(aws.read_metadata("local-ipv4")))
+    return {"@NODE_ID@": instance_id, "@ADDRESS@": address}
 
 
-def account(name):
+def ensure_user(name: str) -> pwd.struct_passwd:
     """Returns the system user with this name, and creates it if necessary."""
     try:
         return pwd.getpwnam(name)
@@ -78,20 +80,20 @@ def account(name):
         return pwd.getpwnam(name)
 
 
-def folder(path, mode, uid, gid):
+def ensure_folder(path: str, mode: int, uid: int, gid: int) -> None:
     """Creates the folder if necessary, and sets its owner and mode."""
     os.makedirs(path, mode=0o755, exist_ok=True)
     os.chown(path, uid, gid)
     os.chmod(path, mode)
 
 
-def place(path, text, mode, uid, gid):
-    """Writes a file atomically, and sets its owner and mode before any content is written."""
+def write_for_group(path: str, text: str, gid: int) -> None:
+    """Atomically writes a file that only root and the group can read."""
     fd, draft = tempfile.mkstemp(dir=os.path.dirname(path))
     try:
         with os.fdopen(fd, "w") as file:
-            os.fchown(fd, uid, gid)
-            os.fchmod(fd, mode)
+            os.fchown(fd, 0, gid)
+            os.fchmod(fd, 0o640)
             file.write(text)
         os.replace(draft, path)
     except BaseException:
@@ -99,138 +101,129 @@ def place(path, text, mode, uid, gid):
         raise
 
 
-def digest_of(path):
-    """Returns the file's SHA-256 in hex."""
-    whole = hashlib.sha256()
-    with open(path, "rb") as file:
-        for part in iter(lambda: file.read(1 << 20), b""):
-            whole.update(part)
-    return whole.hexdigest()
+def extract_program(archive: str, url: str, pattern: str) -> str:
+    """Returns the path of the file to install: the download itself, or the archive's file whose name matches.
 
-
-def extract(archive, url, program):
-    """Extracts `program` if the download is an archive, and returns the path of the file to install."""
-    target = archive + ".program"
-    if url.endswith(".zip"):
-        with zipfile.ZipFile(archive) as packed, packed.open(program) as source, open(target, "wb") as out:
-            shutil.copyfileobj(source, out)
-    elif url.endswith((".tar.gz", ".tgz")):
-        with tarfile.open(archive) as packed, open(target, "wb") as out:
-            names = [each for each in packed if each.isfile() and os.path.basename(each.name) == program]
-            shutil.copyfileobj(packed.extractfile(names[0]), out)
-    else:
-        os.replace(archive, target)
-    return target
-
-
-def download(url, sha256, drafts, what):
-    """Downloads a file into the temporary folder `drafts`, checks its digest, and returns its path.
-
-    `what` names the file in errors.
+    Only that file's content is copied, so no path, link or mode in the archive has any effect.
     """
-    path = os.path.join(drafts, "download")
-    with urllib.request.urlopen(url, timeout=60) as answer, open(path, "wb") as out:
-        shutil.copyfileobj(answer, out, 1 << 20)
-    found = digest_of(path)
-    if found != sha256:
-        raise ValueError("the %s has the digest %s, not the one declared" % (what, found))
-    return path
+    if not url.endswith((".zip", ".tar.gz", ".tgz")):
+        return archive
+    target = archive + ".program"
+    try:
+        with open(target, "wb") as out:
+            if url.endswith(".zip"):
+                with zipfile.ZipFile(archive) as zipped:
+                    for path in zipped.namelist():
+                        if fnmatch(os.path.basename(path), pattern):
+                            shutil.copyfileobj(zipped.open(path), out)
+                            return target
+            else:
+                with tarfile.open(archive) as packed:
+                    for member in packed:
+                        is_program = member.isfile() and fnmatch(os.path.basename(member.name), pattern)
+                        source = packed.extractfile(member) if is_program else None
+                        if source:
+                            shutil.copyfileobj(source, out)
+                            return target
+    except (zipfile.BadZipFile, tarfile.TarError) as error:
+        raise Failure(f"{url} is not the kind of archive that its name says: {error}") from None
+    raise Failure(f"{url} contains no file named {pattern}. Check `product` and the URL")
 
 
-def fetch(binary, path):
+def install_program(binary: Settings, region: str, path: str) -> None:
     """Downloads and installs the server program, unless the installed file came from the same download."""
     # The record holds two digests: that of the last download, and that of the program installed from it.
-    record = LIBRARY + "/program.sha256"
-    try:
-        with open(record) as file:
-            wanted, installed = file.read().split()
-        if wanted == binary["sha256"] and installed == digest_of(path):
-            return
-    except (OSError, ValueError):
-        pass
+    record = Path(LIBRARY, "program.sha256")
+    if record.exists() and os.path.exists(path) and record.read_text().split() == [binary["sha256"], hash_file(path)]:
+        return
     # Download next to the destination, so that the last step is an atomic rename within one file system.
     with tempfile.TemporaryDirectory(dir=os.path.dirname(path)) as drafts:
-        archive = download(binary["url"], binary["sha256"], drafts, "server program")
-        program = extract(archive, binary["url"], os.path.basename(path))
+        archive = drafts + "/download"
+        download(binary["url"], region, archive)
+        check_digest(archive, binary["sha256"], binary["url"], "server program")
+        program = extract_program(archive, binary["url"], os.path.basename(path))
         os.chmod(program, 0o755)
-        installed = digest_of(program)
         os.replace(program, path)
-    place(record, binary["sha256"] + " " + installed + "\n", 0o644, 0, 0)
-    say("the server program is installed")
+    record.write_text(f"{binary['sha256']} {hash_file(path)}\n")
+    log("the server program is installed")
 
 
-def install_plugin(plugin, path):
+def install_plugin(plugin: Settings, region: str, path: str) -> None:
     """Installs the seal plugin from the machine image or a URL. A file with the wrong digest is never installed."""
-    if os.path.exists(path) and digest_of(path) == plugin["sha256"]:
+    if os.path.exists(path) and hash_file(path) == plugin["sha256"]:
         return
-    folder(os.path.dirname(path), 0o755, 0, 0)
+    os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
+    url = plugin.get("url") or "file://" + plugin["path"]
     with tempfile.TemporaryDirectory(dir=LIBRARY) as drafts:
-        draft = download(plugin.get("url") or "file://" + plugin["path"], plugin["sha256"], drafts, "seal plugin")
+        archive = drafts + "/download"
+        download(url, region, archive)
+        draft = extract_program(archive, url, "openbao-plugin-kms-aws*")
+        # The server's configuration needs the digest of the program, so that is the one that is declared.
+        if draft != archive and hash_file(archive) == plugin["sha256"]:
+            raise Failure(f"sealPlugin.sha256 is the archive's digest. Give that of the plugin, {hash_file(draft)}")
+        check_digest(draft, plugin["sha256"], url, "seal plugin")
         os.chmod(draft, 0o755)
         os.replace(draft, path)
 
 
-def check_program(program, settings):
+def check_program(program: str, settings: Settings) -> None:
     """Exits if the installed server is not the declared product and version, or lacks the seal plugin it needs."""
-    said = subprocess.run([program, "version"], check=True, timeout=60, stdout=subprocess.PIPE).stdout.decode()
-    version = re.search("v([0-9]+)[.]([0-9]+)[.][0-9]+", said)
-    found = version.group(0)[1:] if version else "unknown"
-    if not said.lower().startswith(settings["product"]):
-        sys.exit("portcullis-boot: %s is not the program of %s" % (program, settings["product"]))
-    wanted = settings["binary"].get("version", found)
-    if found != wanted:
-        sys.exit("portcullis-boot: %s is of version %s, and %s was declared" % (program, found, wanted))
+    try:
+        output = subprocess.run([program, "version"], check=True, timeout=60, stdout=subprocess.PIPE).stdout.decode()
+    except OSError as error:
+        fail(f"{program} cannot be run: {error.strerror}. Declare a `binary` for Linux on {platform.machine()}")
+    match = re.search("v([0-9]+)[.]([0-9]+)[.][0-9]+", output)
+    version = match[0][1:] if match else "unknown"
+    if not output.lower().startswith(settings["product"]):
+        fail(f"{program} is not the program of {settings['product']}")
+    declared = settings["binary"].get("version", version)
+    if version != declared:
+        fail(f"{program} is of version {version}, and {declared} was declared")
     # OpenBao versions after 2.6 have no built-in AWS KMS seal.
-    needs_plugin = settings["product"] == "openbao" and version and tuple(map(int, version.groups())) > (2, 6)
+    needs_plugin = settings["product"] == "openbao" and match and tuple(map(int, match.groups())) > (2, 6)
     if needs_plugin and "sealPlugin" not in settings["binary"]:
-        sys.exit("portcullis-boot: OpenBao %s has no built-in AWS KMS seal: set binary.sealPlugin" % found)
+        fail(f"OpenBao {version} has no built-in AWS KMS seal: set binary.sealPlugin")
 
 
-def tls(settings, files):
-    """Runs agent.py to fetch the TLS files.
-
-    If all files already exist (`there`), tries once and keeps the old files on failure. Otherwise retries.
-    """
-    command = [sys.executable, LIBRARY + "/agent.py", "fetch-tls"]
-    there = all(os.path.exists(path) for path in files)
-    if there and subprocess.run(command).returncode == 0:
-        return
-    if there:
-        say("the TLS files could not be fetched: those that are there serve until they can")
-        return
-    insist("fetching the TLS files", PATIENCE["secret"], lambda: subprocess.run(command, check=True))
+def fetch_tls_files(paths: Sequence[str]) -> None:
+    """Has agent.py fetch the TLS files. If they exist already, tries only once, and keeps them on failure."""
+    command = [sys.executable, "-B", LIBRARY + "/agent.py", "fetch-tls"]
+    if not all(os.path.exists(path) for path in paths):
+        retry("fetching the TLS files", lambda: subprocess.run(command, check=True))
+    elif subprocess.run(command).returncode != 0:
+        log("the TLS files could not be fetched: those that are there serve until they can")
 
 
-def main():
+def main() -> None:
     os.umask(0o022)
-    with open("/etc/portcullis/node.json") as file:
-        settings = json.load(file)
+    settings = json.loads(Path("/etc/portcullis/node.json").read_text())
     # `places` has the node's file paths, and the names of the server's unit and user.
-    with open(LIBRARY + "/places.json") as file:
-        places = json.load(file)
-    values = insist("reading the instance metadata", PATIENCE["metadata"], metadata)
-    user = account(places["user"])
-    owner = (user.pw_uid, user.pw_gid)
-    folder(places["data"], 0o700, *owner)
-    folder(os.path.dirname(places["audit"]), 0o750, *owner)
-    folder(os.path.dirname(places["configuration"]), 0o750, 0, user.pw_gid)
-    folder(os.path.dirname(places["tls"][0]), 0o750, 0, user.pw_gid)
-    if "url" in settings["binary"]:
-        insist("fetching the server program", PATIENCE["secret"], lambda: fetch(settings["binary"], places["program"]))
-    check_program(places["program"], settings)
-    plugin = settings["binary"].get("sealPlugin")
+    places = json.loads(Path(LIBRARY, "places.json").read_text())
+    binary, region = settings["binary"], settings["region"]
+    identity = retry("reading the instance metadata", lambda: read_identity(Aws(region)))
+    user = ensure_user(places["user"])
+    ensure_folder(places["data"], 0o700, user.pw_uid, user.pw_gid)
+    ensure_folder(os.path.dirname(places["audit"]), 0o750, user.pw_uid, user.pw_gid)
+    ensure_folder(os.path.dirname(places["configuration"]), 0o750, 0, user.pw_gid)
+    ensure_folder(os.path.dirname(places["tls"][0]), 0o750, 0, user.pw_gid)
+    program, plugin = places["program"], binary.get("sealPlugin")
+    if "url" in binary:
+        retry("fetching the server program", lambda: install_program(binary, region, program), MAX_DOWNLOAD_PAUSE)
+    check_program(program, settings)
     if plugin:
-        insist("installing the seal plugin", PATIENCE["secret"], lambda: install_plugin(plugin, places["sealPlugin"]))
-    with open(LIBRARY + "/server.hcl") as file:
-        text = file.read()
-    for placeholder, value in values.items():
-        text = text.replace(placeholder, value)
-    place(places["configuration"], text, 0o640, 0, user.pw_gid)
-    tls(settings, places["tls"])
+        max_pause = MAX_DOWNLOAD_PAUSE if "url" in plugin else MAX_PAUSE
+        retry("installing the seal plugin", lambda: install_plugin(plugin, region, places["sealPlugin"]), max_pause)
+    configuration = Path(LIBRARY, "server.hcl").read_text()
+    for placeholder, value in identity.items():
+        configuration = configuration.replace(placeholder, value)
+    write_for_group(places["configuration"], configuration, user.pw_gid)
+    fetch_tls_files(places["tls"])
     units = [places["unit"], "portcullis-agent.service"]
+    if "audit" in settings:
+        units.append("portcullis-audit.service")
     subprocess.run(["systemctl", "enable", "--quiet"] + units, check=True)
     subprocess.run(["systemctl", "start", "--no-block"] + units, check=True)
-    say("this node is ready to serve")
+    log("this node is ready to serve")
 
 
 if __name__ == "__main__":

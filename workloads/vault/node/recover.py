@@ -3,9 +3,6 @@
     portcullis-recover root-token   generates a root token from recovery key shares
     portcullis-recover save         copies this node's data, and prints how far its Raft log goes
     portcullis-recover lead         makes this node the only member, after the quorum is lost
-
-It needs only Python 3.8's standard library. The script is in the EC2 user data, so any code change replaces
-users' nodes. Comments and docstrings are stripped from the user data, so they must not share a line with code.
 """
 import base64
 import contextlib
@@ -24,7 +21,8 @@ import subprocess
 import sys
 import time
 
-import agent
+from aws import Aws, Failure, send_request
+from group import Group
 
 # The node's file paths, and the names of the server's unit and user.
 PLACES = json.loads(pathlib.Path(__file__).with_name("places.json").read_text())
@@ -102,7 +100,7 @@ def read_share():
     return next(filter(None, lines), b"").decode("latin-1")
 
 
-def root_token():
+def generate_root_token():
     """Submits shares until there are enough, and prints the root token. A later run resumes an unfinished attempt."""
     leader = call("GET", "leader")
     if not leader.get("leader_address"):
@@ -129,7 +127,7 @@ def root_token():
     sys.exit("More shares are needed. The next holder runs the same command on this node.")
 
 
-def last_entry():
+def read_last_entry():
     """Returns the term and index of the last entry in Raft's log. No API provides them without a quorum.
 
     The log is a bbolt file. Its last bucket, "logs", maps big-endian indexes to entries in MessagePack.
@@ -140,7 +138,7 @@ def last_entry():
     def read(form, offset):
         return struct.unpack_from(form, data, offset)[0]
 
-    def last_pair(page):
+    def find_last_pair(page):
         """Returns the offsets (key, value, end of value) of the last pair in the B+tree whose root is at `page`."""
         # The page header (flags at byte 8, element count at 10) and each element are 16 bytes long.
         element = page + 16 * read("<H", page + 10)
@@ -148,7 +146,7 @@ def last_entry():
             sys.exit("This node has no data: it is not a survivor.")
         is_branch = read("<H", page + 8) & 1
         if is_branch:
-            return last_pair(size * read("<Q", element + 8))
+            return find_last_pair(size * read("<Q", element + 8))
         key = element + read("<I", element + 4)
         value = key + read("<I", element + 8)
         return key, value, value + read("<I", element + 12)
@@ -157,11 +155,11 @@ def last_entry():
     size = read("<I", 24)
     # Of the two meta pages, the one with the higher transaction id is current.
     meta = max(0, size, key=lambda page: read("<Q", page + 64))
-    key, bucket, _ = last_pair(size * read("<Q", meta + 32))
+    key, bucket, _ = find_last_pair(size * read("<Q", meta + 32))
     if data[key:bucket] != b"logs":
         sys.exit("Raft's log has an unknown format. Nothing was changed.")
     # A small bucket has no separate page: bbolt stores it inline, after the bucket's header.
-    key, entry, end = last_pair(size * read("<Q", bucket) or bucket + 16)
+    key, entry, end = find_last_pair(size * read("<Q", bucket) or bucket + 16)
     # "Term" follows the entry's data. MessagePack stores a number below 128 as one byte, and others after a type byte.
     term = data.rfind(b"\xa4Term", entry, end) + 5
     # The type bytes 0xcc to 0xcf announce 1, 2, 4 or 8 bytes.
@@ -171,11 +169,11 @@ def last_entry():
 
 def refuse_if_active(hosts):
     """Exits if any node is active. Certificates are not verified, so that an expired one cannot hide a quorum."""
-    anyone = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    anyone.check_hostname, anyone.verify_mode = False, ssl.CERT_NONE
+    unverified = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    unverified.check_hostname, unverified.verify_mode = False, ssl.CERT_NONE
     for host in hosts:
         try:
-            answer = json.loads(agent.exchange("GET", f"https://{host}:8200/v1/sys/leader", {}, b"", anyone)[1])
+            answer = json.loads(send_request("GET", f"https://{host}:8200/v1/sys/leader", {}, b"", unverified)[1])
         except (OSError, ValueError, http.client.HTTPException):
             log(f"The node at {host} does not answer. If it is only cut off, it may still have a quorum with others.")
             continue
@@ -186,12 +184,13 @@ def refuse_if_active(hosts):
 @contextlib.contextmanager
 def stopped_and_saved():
     """Stops the server, copies its data, yields its Raft peer entry, and restarts it. Exits if a node is active."""
-    cloud = agent.Cloud(json.loads(pathlib.Path(PLACES["settings"]).read_text()))
-    address = cloud.metadata("local-ipv4")
-    refuse_if_active(cloud.hosts())
+    settings = json.loads(pathlib.Path(PLACES["settings"]).read_text())
+    group = Group(Aws(settings["region"]), settings["clusterName"])
+    address = group.aws.read_metadata("local-ipv4")
+    refuse_if_active(group.list_hosts())
     systemctl("stop")
     try:
-        position = last_entry()
+        position = read_last_entry()
         copy = DATA + "-saved-%d-%d" % position
         if not os.path.exists(copy):
             draft = DATA + "-saving"
@@ -202,7 +201,7 @@ def stopped_and_saved():
             finally:
                 shutil.rmtree(draft, True)
         print("Term %d, index %d. Saved in " % position + copy, flush=True)
-        yield {"id": cloud.metadata("instance-id"), "address": address + ":8201"}
+        yield {"id": group.instance_id, "address": address + ":8201"}
     finally:
         systemctl("start")
 
@@ -227,7 +226,7 @@ def lead():
 
 
 def main():
-    command = {"root-token": root_token, "save": save, "lead": lead}.get(" ".join(sys.argv[1:]))
+    command = {"root-token": generate_root_token, "save": save, "lead": lead}.get(" ".join(sys.argv[1:]))
     if not command or not os.access(DATA, os.W_OK):
         sys.exit("Usage, as root: portcullis-recover root-token | save | lead. Shares are read from standard input.")
     os.umask(0o077)
@@ -236,7 +235,7 @@ def main():
         signal.signal(each, signal.default_int_handler)
     try:
         command()
-    except (OSError, EOFError, KeyboardInterrupt, subprocess.SubprocessError, agent.Failure) as error:
+    except (OSError, EOFError, KeyboardInterrupt, subprocess.SubprocessError, Failure) as error:
         sys.exit(f"Stopped by {type(error).__name__}: {error}. It is safe to run this again.")
 
 

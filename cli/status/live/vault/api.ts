@@ -81,3 +81,6 @@ export async function readData(
     const { status, data } = await server.call("GET", path, responseSchema, { token, acceptStatuses: [404] });
     return status === 404 ? undefined : (data.data ?? undefined);
 }
+
+/** Reads a path in a component's namespace. */
+export type Read = (path: string) => ReturnType<typeof readData>;

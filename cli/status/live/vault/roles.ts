@@ -1,4 +1,4 @@
-/** Compares the AppRoles of VaultPki, and the signing roles of SshCertificates, with those in Vault. */
+/** Compares the roles and policies of VaultPki, VaultAccess and SshCertificates with those in Vault. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { joinNames } from "../../../../provider/shared/text/join-names";
@@ -16,9 +16,12 @@ import {
     targetSchema,
     withServer,
     withSession,
+    type Read,
 } from "./api";
+import { checkSignIn, JWT_ROLE_TYPE } from "./sign-in";
 
 const APP_ROLE_TYPE = "vault:appRole/authBackendRole:AuthBackendRole";
+const POLICY_TYPE = "vault:index/policy:Policy";
 const SSH_ROLE_TYPE = "vault:ssh/secretBackendRole:SecretBackendRole";
 
 const listSchema = z
@@ -38,22 +41,25 @@ const sshRoleSchema = z.object({ backend: z.string(), name: z.string(), allowedU
 const policySchema = z.object({ name: z.string(), policy: z.string() });
 const mountSchema = z.object({ path: z.string(), accessor: z.string() });
 
-/** Reads a path in the component's namespace. */
-type Read = (path: string) => ReturnType<typeof readData>;
-
 export function listRoleProbes(resources: readonly ExportedResource[]): readonly Probe[] {
-    const components = ["VaultPki", "SshCertificates"].flatMap((type) => listComponents(resources, type));
+    const components = ["VaultPki", "VaultAccess", "SshCertificates"].flatMap((type) =>
+        listComponents(resources, type),
+    );
     return components.flatMap(({ name, children }) => {
-        const role = children.find(({ type }) => type === APP_ROLE_TYPE || type === SSH_ROLE_TYPE);
+        const role = children.find(({ type }) =>
+            [APP_ROLE_TYPE, JWT_ROLE_TYPE, SSH_ROLE_TYPE, POLICY_TYPE].includes(type),
+        );
         if (role === undefined) return [];
+        const isSignIn = role.type === JWT_ROLE_TYPE;
+        const compare = isSignIn ? checkSignIn : checkRoles;
         const check = (session: Session): Promise<Verdict> => {
             const namespace = findNamespace(role, resources);
-            return checkRoles(children, (path) => readData(session, [...namespace, path].join("/")));
+            return compare(children, (path) => readData(session, [...namespace, path].join("/")));
         };
         return {
             component: name,
             topic: "drift",
-            subject: "the roles in Vault",
+            subject: isSignIn ? "the sign-in to Vault" : "the roles in Vault",
             run: (context) => withAnySession(resources, context, check),
         };
     });
@@ -96,7 +102,7 @@ async function checkRoles(children: readonly ExportedResource[], read: Read): Pr
     const differences: string[] = [];
     for (const role of parseAll(children, APP_ROLE_TYPE, appRoleSchema))
         differences.push(...(await compareAppRole(role, read)));
-    for (const { name, policy } of parseAll(children, "vault:index/policy:Policy", policySchema)) {
+    for (const { name, policy } of parseAll(children, POLICY_TYPE, policySchema)) {
         const live = (await read(`sys/policies/acl/${name}`))?.policy;
         if (typeof live !== "string") differences.push(`The policy ${name} was deleted.`);
         else if (live.trim() !== policy.trim()) differences.push(`The policy ${name} was changed.`);

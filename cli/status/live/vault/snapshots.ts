@@ -1,11 +1,11 @@
-/** Checks the age of a VaultBackup's newest snapshot, and of its last drill (test restore), against their schedules. */
+/** Checks the age of a VaultBackup's newest snapshot, copy and drill (test restore) against their schedules. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import type { ObjectStore } from "../../../../provider/shared/bucket/store";
 import { getCronIntervals } from "../../../../provider/shared/cron";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import type { SnapshotLocation } from "../../../../provider/vault/snapshot/names";
-import { findNewestByName } from "../../../../workloads/vault/snapshot-jobs/catalogue";
+import { findNewestByName, type StoredSnapshot } from "../../../../workloads/vault/snapshot-jobs/catalogue";
 import { readReceipt } from "../../../../workloads/vault/snapshot-jobs/receipt";
 import { listSnapshots } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { formatAge } from "../../../shared/terminal/report";
@@ -51,6 +51,7 @@ interface Backup {
     readonly store: ObjectStore;
     readonly location: SnapshotLocation;
     readonly saveJob: Job;
+    readonly copyJob: Job | undefined;
     readonly drillJob: Job | undefined;
 }
 
@@ -61,28 +62,41 @@ export function listSnapshotProbes(resources: readonly ExportedResource[]): read
             topic,
             subject,
             run: async (context) => {
-                const { saveJob, drillJob } = findJobs(children);
+                const jobs = findJobs(children);
                 await connectToAws(children, context);
-                const { getSetting } = saveJob;
+                const { getSetting } = jobs.saveJob;
                 const location = { prefix: getSetting("PREFIX"), cluster: getSetting("CLUSTER") };
                 const s3Endpoint = process.env.PORTCULLIS_SNAPSHOT_S3_ENDPOINT;
-                const bucket = { bucket: getSetting("BUCKET"), region: getSetting("REGION") };
+                const bucket = findBucket(topic, jobs);
                 return withStore({ ...location, ...bucket, ...(s3Endpoint && { s3Endpoint }) }, (store) =>
-                    check({ store, location, saveJob, drillJob }, context.now),
+                    check({ ...jobs, store, location }, context.now),
                 );
             },
         });
+        const hasCopy = children.some((child) => child.name === `${name}-copy-job`);
         return [
             createProbe("snapshot", "the snapshots", checkNewest),
+            ...(hasCopy ? [createProbe("copy", "the copy of the snapshots", checkCopy)] : []),
             createProbe("restore", "the last drill", checkLastDrill),
         ];
     });
 }
 
-function findJobs(children: readonly ExportedResource[]): Pick<Backup, "saveJob" | "drillJob"> {
+type Jobs = Omit<Backup, "store" | "location">;
+
+/** Returns the bucket that a topic is about. A drill leaves its receipt in the bucket that it restores from. */
+function findBucket(topic: LiveTopic, { saveJob, copyJob, drillJob }: Jobs) {
+    if (topic === "copy" && copyJob !== undefined)
+        return { bucket: copyJob.getSetting("TO_BUCKET"), region: copyJob.getSetting("TO_REGION") };
+    const { getSetting } = (topic === "restore" ? drillJob : undefined) ?? saveJob;
+    return { bucket: getSetting("BUCKET"), region: getSetting("REGION") };
+}
+
+function findJobs(children: readonly ExportedResource[]): Jobs {
     const jobs = parseAll(children, "kubernetes:batch/v1:CronJob", jobSchema);
-    const saveJob = jobs.find(({ command }) => command === "save");
-    if (saveJob !== undefined) return { saveJob, drillJob: jobs.find(({ command }) => command === "drill") };
+    const findJob = (name: string) => jobs.find(({ command }) => command === name);
+    const saveJob = findJob("save");
+    if (saveJob !== undefined) return { saveJob, copyJob: findJob("copy"), drillJob: findJob("drill") };
     const problem = "The state has no job that saves snapshots.";
     throw new PortcullisError({ code: "InvalidInput", problem, remedy: "Finish a `pulumi up`." });
 }
@@ -91,13 +105,31 @@ async function checkNewest({ store, location, saveJob }: Backup, now: Date): Pro
     const newest = findNewestByName((await listSnapshots(store, location)).good);
     const remedy = 'Run the save job, and read its log: see "Run each job once" in docs/snapshots.md.';
     if (newest === undefined) return { state: "attention", text: "The bucket has no snapshot.", remedy };
-    // Copying an old snapshot renews its modification time, and a wrong clock puts a later time into its name.
-    const savedAt = new Date(Math.min(newest.savedAt.getTime(), newest.lastModified.getTime()));
+    const savedAt = getSavedAt(newest);
     const ageMs = now.getTime() - savedAt.getTime();
     const text = `The newest snapshot, ${newest.id}, was saved ${formatAge(ageMs)} ago.`;
     const at = savedAt.toISOString();
     if (ageMs <= saveJob.maxAgeMs) return { state: "ok", text, at };
     return { state: "attention", text: `${text} ${describeMissedRun(saveJob)}`, remedy, at };
+}
+
+/** Judges the copy by its own contents, without the first bucket. */
+async function checkCopy({ store, location, saveJob, copyJob }: Backup, now: Date): Promise<Verdict> {
+    const newest = findNewestByName((await listSnapshots(store, location)).good);
+    const remedy =
+        'If the first bucket has a newer snapshot, run the copy job, and read its log: see "Run each job once" in docs/snapshots.md.';
+    if (newest === undefined) return { state: "attention", text: "The copy has no snapshot.", remedy };
+    const savedAt = getSavedAt(newest);
+    const ageMs = now.getTime() - savedAt.getTime();
+    const text = `The newest snapshot in the copy, ${newest.id}, was saved ${formatAge(ageMs)} ago.`;
+    const at = savedAt.toISOString();
+    if (ageMs <= saveJob.maxAgeMs + (copyJob?.maxAgeMs ?? 0)) return { state: "ok", text, at };
+    return { state: "attention", text: `${text} By the schedules, a later one should be there.`, remedy, at };
+}
+
+/** Copying an old snapshot renews its modification time, and a wrong clock puts a later time into its name. */
+function getSavedAt({ savedAt, lastModified }: StoredSnapshot): Date {
+    return new Date(Math.min(savedAt.getTime(), lastModified.getTime()));
 }
 
 async function checkLastDrill({ store, location, drillJob }: Backup, now: Date): Promise<Verdict> {

@@ -142,7 +142,9 @@ async function logInOrExplain(
         if (!(error instanceof VaultRefusal)) throw error;
         throw new SnapshotRefused(
             `The drill cannot sign in to the restored server. ${error.problem}`,
-            "Check that the AppRole and its secret id existed when the snapshot was taken, and that they are bound only to 127.0.0.1. Newer secret ids are not in the snapshot, and expired ones do not work.",
+            login.by === "jwt"
+                ? "Check that the role existed when the snapshot was taken, and admits this service account and audience from 127.0.0.1. The restored server must reach the token's issuer: see `drill.egressCidrs`. If the auth method has fixed keys, the snapshot must be newer than the key that signed the token: save another."
+                : "Check that the AppRole and its secret id existed when the snapshot was taken, and that they are bound only to 127.0.0.1. Newer secret ids are not in the snapshot, and expired ones do not work.",
             error,
         );
     }

@@ -87,13 +87,17 @@ async function trackRestore<Result extends object>(
 ): Promise<Result & { readonly durationMs: number }> {
     const started = performance.now();
     const result = await work((event) => {
-        printEvent(report, event);
+        printRestoreEvent(report, event);
     });
     return { ...result, durationMs: Math.round(performance.now() - started) };
 }
 
 /** Returns whether the user confirms the cluster's name, with --confirm or at a prompt. */
-async function confirmName(flags: RestoreFlags, subject: string, cluster: string): Promise<boolean> {
+export async function confirmName(
+    flags: Pick<RestoreFlags, "confirm">,
+    subject: string,
+    cluster: string,
+): Promise<boolean> {
     if (flags.confirm !== undefined) return flags.confirm.trim() === cluster;
     process.stderr.write(`${escapeControls(`About to replace all data of ${subject}.`)}\n`);
     const remedy = "Confirm with the cluster's name: --confirm <cluster>.";
@@ -119,7 +123,7 @@ function formatSummary(name: string, address: string, outcome: Outcome, savedAt:
     );
 }
 
-function printEvent(report: Reporter, event: RestoreEvent): void {
+export function printRestoreEvent(report: Reporter, event: RestoreEvent): void {
     switch (event.event) {
         case "active-node":
             report.log(event, `The active node is at ${event.address}.`);

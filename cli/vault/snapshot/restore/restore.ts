@@ -80,7 +80,8 @@ async function restoreOnNode(node: ActiveNode, options: RestoreOptions): Promise
     // Older manifests lack the seal key's id. Reading the id from the archive also verifies the archive, so the upload
     // below reports verification only for newer manifests.
     const sealKey = manifest.sealKey ?? (await readSealKey(options, onVerified));
-    // Only another cluster's seal key is compared. `checkSealKey` is false if the server's key is unreadable.
+    // The cluster's own snapshot may predate a change of its key. The server then opens it with the former key, and
+    // wraps it with the current one. `checkSealKey` is false if the server's key is unreadable.
     const isSameCluster = clusterId === manifest.clusterId;
     if (!isSameCluster && !(await checkSealKey(node, token, sealKey))) report({ event: "keys-not-compared" });
     return uploadAndWait(node, {

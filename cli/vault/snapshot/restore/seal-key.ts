@@ -5,7 +5,7 @@ import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
 
 /** Extracts the key id. The replicas of a multi-Region key have different ARNs, but the same id. */
-function parseKeyId(arn: string): string {
+export function parseKeyId(arn: string): string {
     return arn.slice(arn.lastIndexOf("/") + 1);
 }
 

@@ -5,6 +5,7 @@ import { formatGoDuration } from "../../../kubernetes/api/durations";
 import { isSubdomain } from "../../../kubernetes/api/names";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { isAuthMount, isRoleName } from "../../connection-validation";
+import { DEFAULT_JWT_AUDIENCE, DEFAULT_JWT_MOUNT, validateJwtAuth } from "../../jwt-auth";
 import type { BackupAppRoleArgs, BackupAuthArgs, BackupKubernetesAuthArgs } from "../args";
 import { listUnmetRules, passesIfKnown, singleFailure, type Rule } from "../rules";
 
@@ -13,8 +14,12 @@ type ExternalAppRole = BackupAppRoleArgs & Required<Pick<BackupAppRoleArgs, "sec
 
 export type ResolvedAuth = pulumi.Unwrap<BackupAuthArgs>;
 
-/** Drops the fields that only the External Secrets operator reads, so that the job does not wait for their outputs. */
-export function omitExternalSecretFields(auth: BackupAuthArgs): BackupAuthArgs {
+/** Drops the fields that only an ExternalSecret or a NetworkPolicy needs, so that the job does not wait for them. */
+export function pickJobLogin(auth: BackupAuthArgs): BackupAuthArgs {
+    if ("jwt" in auth) {
+        const { discoveryUrl: _url, ...jwt } = auth.jwt;
+        return { jwt };
+    }
     if (!("appRole" in auth)) return auth;
     const { secretStore: _store, remoteKey: _key, ...appRole } = auth.appRole;
     return { appRole };
@@ -36,11 +41,12 @@ function usesExternalSecrets(appRole: BackupAppRoleArgs): appRole is ExternalApp
 
 /** Validates a login argument. `path` is the argument's name in error messages. */
 export function validateBackupAuth(auth: BackupAuthArgs, path = "auth"): readonly CheckFailure[] {
-    const methods = ["appRole", "kubernetes"].filter((method) => method in auth);
+    const methods = ["jwt", "appRole", "kubernetes"].filter((method) => method in auth);
     if (methods.length !== 1) {
         const problem = methods.length === 0 ? "No way to sign in" : "Two ways to sign in";
-        return singleFailure(path, `${problem} to Vault. Give exactly one of appRole and kubernetes.`);
+        return singleFailure(path, `${problem} to Vault. Give exactly one of jwt, appRole and kubernetes.`);
     }
+    if ("jwt" in auth) return validateJwtAuth(auth.jwt, `${path}.jwt`);
     const mount = "appRole" in auth ? auth.appRole.mount : auth.kubernetes.mount;
     const failures: CheckFailure[] = [];
     if (mount !== undefined && !isAuthMount(mount)) {
@@ -176,17 +182,29 @@ export function buildLoginMount(auth: ResolvedAuth, externalSecretName: string):
             volume: { secret: { ...source, defaultMode: 0o440 } },
         };
     }
-    const { mount = "kubernetes", role, audience = "vault" } = auth.kubernetes;
-    return {
-        environment: {
-            PORTCULLIS_SNAPSHOT_KUBERNETES_ROLE: role,
-            PORTCULLIS_SNAPSHOT_KUBERNETES_TOKEN_FILE: `${TOKEN_FOLDER}/token`,
+    if ("jwt" in auth) {
+        const { mount = DEFAULT_JWT_MOUNT, role, audience = DEFAULT_JWT_AUDIENCE } = auth.jwt;
+        return buildTokenMount(audience, {
+            PORTCULLIS_SNAPSHOT_JWT_ROLE: role,
+            PORTCULLIS_SNAPSHOT_JWT_FILE: `${TOKEN_FOLDER}/token`,
             PORTCULLIS_SNAPSHOT_AUTH_MOUNT: mount,
-        },
+        });
+    }
+    const { mount = "kubernetes", role, audience = "vault" } = auth.kubernetes;
+    return buildTokenMount(audience, {
+        PORTCULLIS_SNAPSHOT_KUBERNETES_ROLE: role,
+        PORTCULLIS_SNAPSHOT_KUBERNETES_TOKEN_FILE: `${TOKEN_FOLDER}/token`,
+        PORTCULLIS_SNAPSHOT_AUTH_MOUNT: mount,
+    });
+}
+
+function buildTokenMount(audience: string, environment: LoginMount["environment"]): LoginMount {
+    return {
+        environment,
         mountPath: TOKEN_FOLDER,
         volume: {
             projected: {
-                // 600 seconds is the minimum that Kubernetes allows. The job uses the token once, at its start.
+                // 600 seconds is the minimum that Kubernetes allows. The kubelet renews the file before then.
                 sources: [{ serviceAccountToken: { audience, expirationSeconds: 600, path: "token" } }],
                 defaultMode: 0o440,
             },

@@ -37,7 +37,7 @@ export interface JobInputs {
 }
 
 export interface JobOptions extends JobInputs {
-    readonly command: "save" | "prune" | "drill";
+    readonly command: "save" | "prune" | "copy" | "drill";
     readonly schedule: string;
     readonly timeoutSeconds: number;
     readonly environment: Readonly<Record<string, string>>;

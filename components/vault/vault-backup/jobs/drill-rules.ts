@@ -76,9 +76,10 @@ export function validateDrillSettings(
 
 /** Validates the arguments that may be Pulumi outputs. */
 export function validateDrillInputs({ seal, auth }: DrillArgs): readonly CheckFailure[] {
-    const usesOnlyAppRole = Object.keys(auth).every((method) => method === "appRole");
-    const reason = "A restored server cannot reach a Kubernetes cluster to verify tokens. Use only appRole.";
-    const failures = usesOnlyAppRole
+    const hasUsableMethods = Object.keys(auth).every((method) => ["jwt", "appRole"].includes(method));
+    const reason =
+        "A restored server cannot reach a Kubernetes cluster to verify tokens. Use jwt or appRole.";
+    const failures = hasUsableMethods
         ? [...validateBackupAuth(auth, "drill.auth")]
         : [{ property: "drill.auth", reason }];
     if (!passesIfKnown(seal.kmsKeyArn, (arn) => parseKmsKeyRegion(arn) !== "")) {

@@ -117,8 +117,15 @@ const POD_IDENTITY_EGRESS = {
  * Builds a NetworkPolicy that denies all ingress, and allows egress only for DNS, HTTPS, the Pushgateway and the Pod
  * Identity agent. The snapshot holds the addresses and passwords of real databases, and the restored server would
  * otherwise connect to those databases.
+ * @param discoveryUrl the token issuer whose keys the restored server fetches, possibly on another port than 443
  */
-export function buildDrillNetworkPolicy(settings: BackupSettings, { egressCidrs }: DrillSettings) {
+export function buildDrillNetworkPolicy(
+    settings: BackupSettings,
+    { egressCidrs }: DrillSettings,
+    discoveryUrl?: string,
+) {
+    const issuerPort = discoveryUrl === undefined ? "" : new URL(discoveryUrl).port;
+    const httpsPorts = issuerPort === "" ? [443] : [443, Number(issuerPort)];
     const to = egressCidrs?.map((cidr) => ({ ipBlock: { cidr } }));
     return {
         podSelector: { matchLabels: jobLabels(settings, "drill") },
@@ -130,7 +137,7 @@ export function buildDrillNetworkPolicy(settings: BackupSettings, { egressCidrs 
                     { protocol: "TCP", port: 53 },
                 ],
             },
-            { ...(to && { to }), ports: [{ protocol: "TCP", port: 443 }] },
+            { ...(to && { to }), ports: httpsPorts.map((port) => ({ protocol: "TCP", port })) },
             ...(settings.pushMetrics === undefined ? [] : [buildPushgatewayEgress(settings.pushMetrics, to)]),
             ...(settings.usesPodIdentity ? [POD_IDENTITY_EGRESS] : []),
         ],

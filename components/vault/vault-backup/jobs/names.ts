@@ -1,18 +1,24 @@
 /** Builds the names and labels of VaultBackup's Kubernetes objects. */
 import type { BackupSettings } from "../settings";
 
-/** Returns the objects' names. The jobs are `save`, `prune`, `restore` and `drill` (a test restore). */
+/** Returns the name of a job's service account, which the job has too. `name` is VaultBackup's `objectName`. */
+export function buildServiceAccountName(name: string, job: "save" | "drill"): string {
+    return `${name}-${job}`;
+}
+
+/** Returns the objects' names. The jobs are `save`, `prune`, `copy`, `restore` and `drill` (a test restore). */
 export function buildObjectNames({ name }: Pick<BackupSettings, "name">, programDigest: string) {
     return {
-        save: `${name}-save`,
+        save: buildServiceAccountName(name, "save"),
         prune: `${name}-prune`,
+        copy: `${name}-copy`,
         restore: `${name}-restore`,
         // The ConfigMap with the jobs' code. A new digest changes the name, which updates the jobs.
         program: `${name}-program-${programDigest}`,
         authorities: `${name}-vault-ca`,
         secret: `${name}-approle`,
         alerts: `${name}-alerts`,
-        drill: `${name}-drill`,
+        drill: buildServiceAccountName(name, "drill"),
         drillSeal: `${name}-drill-seal`,
         drillSecret: `${name}-drill-approle`,
     } as const;

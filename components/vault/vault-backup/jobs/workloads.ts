@@ -5,13 +5,17 @@ import { NO_SUBSTITUTION, buildPrometheusRule } from "../../../kubernetes/alerts
 import type { ComponentContext } from "../../../shared/component-context";
 import type { InputGate } from "../../../shared/guard";
 import { withMockFallback } from "../../../shared/mock-fallback";
+import { warn } from "../../../shared/warn";
 import { buildBackupAlertGroups } from "../alerts";
 import type { BackupAuthArgs, DrillArgs, VaultBackupArgs } from "../args";
-import { buildExternalSecretSpec, findExternalAppRole, omitExternalSecretFields } from "./auth";
+import { buildExternalSecretSpec, findExternalAppRole, pickJobLogin } from "./auth";
 import type { buildCronJobSpec, JobInputs } from "./cron-job";
 import { buildDrillJobSpec, buildDrillNetworkPolicy, SEAL_FILE, formatKmsSealBlock } from "./drill";
 import type { DrillSettings } from "./drill-rules";
 import { BASE_ROLE_PURPOSES, type RolePurpose, type Identity } from "../storage/identity";
+import { getIssuerEgressWarning } from "./jwt-rules";
+import { buildCopyJobSpec } from "../copy/job";
+import type { CopyStorage } from "../copy/storage";
 import { kubernetes } from "./kubernetes";
 import { buildBackupLabels, buildObjectNames, type ObjectNames } from "./names";
 import { CA_FILE, buildPruneJobSpec, buildSaveJobSpec } from "./save-and-prune";
@@ -71,7 +75,7 @@ export class Workloads {
     createSaveJob(identity: Identity, kmsKeyArn: pulumi.Output<string>, dependsOn: Resources): void {
         const { args, settings, names } = this;
         const vault = { address: args.vault.address, serverName: args.vault.serverName };
-        const saveInputs = this.gate({ kmsKeyArn, vault, auth: omitExternalSecretFields(args.auth) });
+        const saveInputs = this.gate({ kmsKeyArn, vault, auth: pickJobLogin(args.auth) });
         const spec = pulumi
             .all([this.jobInputs(identity), saveInputs])
             .apply(([common, inputs]) => buildSaveJobSpec(settings, names, { ...common, ...inputs }));
@@ -85,9 +89,22 @@ export class Workloads {
         this.createJob("prune", spec, dependsOn);
     }
 
+    createCopyJob(identity: Identity, copy: CopyStorage, dependsOn: Resources): void {
+        const spec = pulumi
+            .all([this.jobInputs(identity), withMockFallback(copy.kmsKeyArn, "")])
+            .apply(([common, kmsKeyArn]) =>
+                buildCopyJobSpec(this.settings, copy.settings, this.names, { ...common, kmsKeyArn }),
+            );
+        const account = this.createServiceAccount("copy");
+        this.createJob("copy", spec, [...dependsOn, ...copy.bucketConfig, ...identity.grants, account]);
+    }
+
     /** Creates the drill (test restore) job. It depends on its NetworkPolicy, so it never runs without that policy. */
     createDrill(args: DrillArgs, drill: DrillSettings, identity: Identity, dependsOn: Resources): void {
         const { context, settings, names, gate, opts } = this;
+        // The job also calls STS in the bucket's region, so a drill from the copy needs nothing of the first region.
+        const { bucketName, region } = (args.from === "copy" ? settings.copy : undefined) ?? settings;
+        const bucket = { bucketName, region };
         const seal = new (kubernetes("core/v1/configMap").ConfigMap)(
             `${context.name}-drill-seal`,
             {
@@ -96,15 +113,23 @@ export class Workloads {
             },
             opts,
         );
+        const discoveryUrl = "jwt" in args.auth ? args.auth.jwt.discoveryUrl : undefined;
+        const policy = gate(discoveryUrl).apply((url) => {
+            const warning = getIssuerEgressWarning(drill, url);
+            if (warning !== undefined) warn(warning, context.parent);
+            return buildDrillNetworkPolicy(settings, drill, url);
+        });
         const network = new (kubernetes("networking/v1/networkPolicy").NetworkPolicy)(
             `${context.name}-drill-network`,
-            { metadata: this.metadata(names.drill), spec: gate(buildDrillNetworkPolicy(settings, drill)) },
+            { metadata: this.metadata(names.drill), spec: policy },
             opts,
         );
         const secrets = this.createExternalSecret("drill-approle", names.drillSecret, args.auth);
         const spec = pulumi
-            .all([this.jobInputs(identity), gate(omitExternalSecretFields(args.auth))])
-            .apply(([common, auth]) => buildDrillJobSpec(settings, drill, names, { ...common, auth }));
+            .all([this.jobInputs(identity), gate(pickJobLogin(args.auth))])
+            .apply(([common, auth]) =>
+                buildDrillJobSpec({ ...settings, ...bucket }, drill, names, { ...common, auth }),
+            );
         const account = this.createServiceAccount("drill");
         this.createJob("drill", spec, [...dependsOn, ...identity.grants, account, seal, network, ...secrets]);
     }
@@ -130,7 +155,7 @@ export class Workloads {
     }
 
     private createJob(
-        purpose: "save" | "prune" | "drill",
+        purpose: "save" | "prune" | "copy" | "drill",
         spec: pulumi.Output<ReturnType<typeof buildCronJobSpec>>,
         dependsOn: Resources,
     ): void {
@@ -150,7 +175,7 @@ export class Workloads {
         );
     }
 
-    /** Creates the ExternalSecret for an AppRole login. Creates nothing for Kubernetes auth or a user's own Secret. */
+    /** Creates the ExternalSecret for an AppRole login. Creates nothing for other logins or a user's own Secret. */
     private createExternalSecret(suffix: string, secretName: string, auth: BackupAuthArgs): Resources {
         const appRole = findExternalAppRole(auth);
         if (appRole === undefined) return [];

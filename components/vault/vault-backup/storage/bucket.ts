@@ -27,7 +27,7 @@ export interface Storage {
 export function createBackupStorage(
     context: ComponentContext,
     location: pulumi.Output<BackupLocation>,
-    settings: BackupSettings,
+    settings: Pick<BackupSettings, "bucketName" | "region" | "noncurrentDays">,
     objectLock: ObjectLockArgs | undefined,
 ): Storage {
     const { name, tags } = context;

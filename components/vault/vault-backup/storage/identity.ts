@@ -7,22 +7,26 @@ import type { InputGate } from "../../../shared/guard";
 import type { VaultBackupArgs } from "../args";
 import { aws } from "./aws";
 import {
+    buildCopyPolicy,
     buildDrillPolicy,
+    buildRestoreBothPolicy,
     buildRestorePolicy,
     buildRetentionPolicy,
     buildWriterPolicy,
     type BackupLocation,
+    type EncryptedLocation,
 } from "./policies";
 
-/** The roles that every backup has. The role for drills (test restores) is optional. */
+/** The roles that every backup has. The roles for copies and drills (test restores) are optional. */
 export const BASE_ROLE_PURPOSES = ["save", "prune", "restore"] as const;
 /** A role's purpose, which is also the suffix of its service account's name. */
-export type RolePurpose = (typeof BASE_ROLE_PURPOSES)[number] | "drill";
+export type RolePurpose = (typeof BASE_ROLE_PURPOSES)[number] | "copy" | "drill";
 
 const DESCRIPTIONS: Readonly<Record<RolePurpose, string>> = {
     save: "Vault's snapshots: writes them, and reads none",
     prune: "Vault's snapshots: deletes those beyond the newest so many",
     restore: "Vault's snapshots: reads them, and writes none",
+    copy: "Vault's snapshots: copies them to the second bucket, and prunes that one",
     drill: "Vault's snapshots: restores them to a server of its own, and looks at it",
 };
 
@@ -44,6 +48,8 @@ export interface RoleArgs {
     readonly gate: InputGate;
     readonly location: pulumi.Output<BackupLocation>;
     readonly kmsKeyArn: pulumi.Output<string>;
+    /** The second bucket, if this role has access to it. */
+    readonly copy: pulumi.Output<EncryptedLocation> | undefined;
 }
 
 export interface Identity {
@@ -55,7 +61,7 @@ export interface Identity {
 export function createIdentity(
     { name, parent, tags }: ComponentContext,
     purpose: RolePurpose,
-    { args, settings, gate, location, kmsKeyArn }: RoleArgs,
+    { args, settings, gate, location, kmsKeyArn, copy }: RoleArgs,
 ): Identity {
     const { oidcProviderArn = "", podIdentity, drill } = args;
     const serviceAccount = { namespace: settings.namespace, name: `${settings.name}-${purpose}` };
@@ -78,7 +84,7 @@ export function createIdentity(
     );
     const sealKeyArn = gate(purpose === "drill" && drill !== undefined ? drill.seal.kmsKeyArn : "");
     const policy = pulumi
-        .all([location, kmsKeyArn, sealKeyArn])
+        .all([location, kmsKeyArn, sealKeyArn, copy])
         .apply((inputs) => JSON.stringify(buildRolePolicy(purpose, ...inputs)));
     const rolePolicy = new (aws("iam/rolePolicy").RolePolicy)(
         `${name}-${purpose}-policy`,
@@ -106,14 +112,18 @@ function buildRolePolicy(
     location: BackupLocation,
     kmsKeyArn: string,
     sealKeyArn: string,
+    copy: EncryptedLocation | undefined,
 ): PolicyDocument {
+    const original = { location, kmsKeyArn };
     switch (purpose) {
         case "save":
             return buildWriterPolicy(location, kmsKeyArn);
         case "prune":
             return buildRetentionPolicy(location);
         case "restore":
-            return buildRestorePolicy(location, kmsKeyArn);
+        case "copy":
+            if (copy === undefined) return buildRestorePolicy(location, kmsKeyArn);
+            return (purpose === "copy" ? buildCopyPolicy : buildRestoreBothPolicy)(original, copy);
         case "drill":
             return buildDrillPolicy(location, kmsKeyArn, sealKeyArn);
     }

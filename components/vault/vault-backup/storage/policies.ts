@@ -112,15 +112,7 @@ export function buildWriterPolicy(location: BackupLocation, kmsKeyArn: string): 
 
 /** Lets the prune job list and delete snapshots. It cannot delete object versions, so deletions can be undone. */
 export function buildRetentionPolicy(location: BackupLocation): PolicyDocument {
-    return policyDocument([
-        allowListing(location),
-        {
-            Sid: "DeleteSnapshots",
-            Effect: "Allow",
-            Action: ["s3:DeleteObject"],
-            Resource: [`${bucketArn(location)}/${location.folder}*`],
-        },
-    ]);
+    return policyDocument([allowListing(location), allowDeletion(location)]);
 }
 
 /** Lets the restore role list and read snapshots, but not write them. */
@@ -169,6 +161,43 @@ export function buildDrillPolicy(
             Condition: viaS3Condition(location),
         },
     ]);
+}
+
+/** A bucket's folder, and the key that encrypts it. */
+export interface EncryptedLocation {
+    readonly location: BackupLocation;
+    readonly kmsKeyArn: string;
+}
+
+/** Lets the restore role read both buckets. */
+export function buildRestoreBothPolicy(original: EncryptedLocation, copy: EncryptedLocation): PolicyDocument {
+    return policyDocument([
+        ...buildRestorePolicy(original.location, original.kmsKeyArn).Statement,
+        ...buildRestorePolicy(copy.location, copy.kmsKeyArn).Statement.map(nameAfterCopy),
+    ]);
+}
+
+/** Lets the copy job read both buckets, and write and prune only the copy. It cannot delete object versions. */
+export function buildCopyPolicy(original: EncryptedLocation, copy: EncryptedLocation): PolicyDocument {
+    return policyDocument([
+        ...buildRestoreBothPolicy(original, copy).Statement,
+        ...buildWriterPolicy(copy.location, copy.kmsKeyArn).Statement.map(nameAfterCopy),
+        nameAfterCopy(allowDeletion(copy.location)),
+    ]);
+}
+
+/** A policy's statements need distinct ids. */
+function nameAfterCopy(statement: Statement): Statement {
+    return { ...statement, Sid: `${statement.Sid}InTheCopy` };
+}
+
+function allowDeletion(location: BackupLocation): Statement {
+    return {
+        Sid: "DeleteSnapshots",
+        Effect: "Allow",
+        Action: ["s3:DeleteObject"],
+        Resource: [`${bucketArn(location)}/${location.folder}*`],
+    };
 }
 
 function allowListing(location: BackupLocation): Statement {

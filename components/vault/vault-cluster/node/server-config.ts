@@ -16,6 +16,7 @@ export interface ServerConfiguration {
     readonly sealPluginDigest?: string;
     readonly paths: NodePaths;
     readonly telemetry: boolean;
+    readonly ui?: boolean;
 }
 
 /** Converts a node's settings into the template's inputs. */
@@ -30,6 +31,7 @@ export function toServerConfiguration(settings: NodeSettings): ServerConfigurati
         ...(binary.sealPlugin && { sealPluginDigest: binary.sealPlugin.sha256 }),
         paths: getNodePaths(settings),
         telemetry,
+        ui: settings.ui ?? false,
     };
 }
 
@@ -68,7 +70,7 @@ export function renderServerConfig(configuration: ServerConfiguration): string {
         ["cluster_name", clusterName],
         ["api_addr", `https://${address}:${PORTS.api}`],
         ["cluster_addr", `https://${address}:${PORTS.cluster}`],
-        ["ui", false],
+        ["ui", configuration.ui ?? false],
         ["log_level", "info"],
         ["log_format", "json"],
         // mlock would load Raft's whole memory-mapped store into RAM. Instead, MemorySwapMax=0 in the systemd unit

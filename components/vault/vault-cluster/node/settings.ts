@@ -3,7 +3,7 @@ import { PortcullisError } from "../../../../provider/shared/errors";
 import { REGION_PATTERN } from "../../../../provider/shared/region";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 
-/** OpenBao's AWS KMS plugin: its path on the machine image or its https URL, and the file's SHA-256. */
+/** OpenBao's AWS KMS plugin: its path on the machine image or its https:// or s3:// URL, and the program's SHA-256. */
 export type SealPlugin =
     | { readonly path: string; readonly sha256: string }
     | { readonly url: string; readonly sha256: string };
@@ -11,8 +11,8 @@ export type SealPlugin =
 interface BinaryDetails {
     readonly version?: string;
     /**
-     * OpenBao's AWS KMS plugin, with the SHA-256 of the program itself: a file on the image, or an https address.
-     * Required from OpenBao 2.7 on. Default: the server's built-in seal.
+     * OpenBao's AWS KMS plugin, with the SHA-256 of the program itself, even if `path` or `url` is the published
+     * .tar.gz. Required from OpenBao 2.7 on. Default: the server's built-in seal.
      *
      * @remedy Give the plugin as { path, sha256 } on the image, or { url, sha256 }.
      */
@@ -23,9 +23,9 @@ interface BinaryDetails {
 export interface NodeSettings {
     readonly product: "openbao" | "vault";
     /**
-     * The server program: either a path on the image, or a URL that is downloaded at boot and checked against its
-     * digest. A `url` that ends in `.zip` or `.tar.gz` is an archive that contains the program; the digest is then the
-     * archive's.
+     * The server program: either a path on the image, or an https:// or s3:// URL that is downloaded at boot and checked
+     * against its digest. A `url` that ends in `.zip` or `.tar.gz` is an archive that contains the program; the digest is
+     * then the archive's.
      */
     readonly binary:
         | ({ readonly path: string } & BinaryDetails)
@@ -47,6 +47,10 @@ export interface NodeSettings {
     readonly rolling: boolean;
     /** Whether metrics are served on a separate port, without a token. */
     readonly telemetry: boolean;
+    /** The audit log's file, and the log group to which the node sends it. Default: it stays on the node. */
+    readonly audit?: { readonly logGroup: string; readonly file: string };
+    /** Whether the API port also serves the web UI. */
+    readonly ui?: boolean;
 }
 
 /** The ports that a node listens on, only at its private address. */
@@ -61,12 +65,10 @@ export const PORTS = {
     telemetry: 8203,
 } as const;
 
-/** Key of the tag by which nodes find one another; its value is the cluster's name. */
-export const JOIN_TAG = "portcullis:vault-cluster";
+export { JOIN_TAG, SETTINGS_FILE } from "../../../../provider/vault/nodes/deployed-settings";
 
 /** The folder on a node for this package's scripts and templates. */
 export const LIBRARY_FOLDER = "/usr/local/lib/portcullis";
-export const SETTINGS_FILE = "/etc/portcullis/node.json";
 
 /** The paths of the server certificate with its intermediates, its key, and the root certificates. */
 export interface TlsPaths {
@@ -125,8 +127,10 @@ const ARN_HINT = "the ARN in the resource's `arn` output";
 
 const PATH_FORMAT: Format = { pattern: /^(\/[A-Za-z0-9._-]+)+$/, hint: "an absolute path without spaces" };
 const URL_FORMAT: Format = {
-    pattern: /^https:\/\/[A-Za-z0-9.-]+(:\d+)?\/[A-Za-z0-9._~/%+-]+$/,
-    hint: "an https:// address, without user, query or fragment",
+    // An object's key goes into an IAM policy, so it must have no wildcard or policy variable.
+    pattern:
+        /^(https:\/\/[A-Za-z0-9.-]+(:\d+)?\/[A-Za-z0-9._~/%+-]+|s3:\/\/[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\/[A-Za-z0-9._~/+=@-]*[A-Za-z0-9._~+=@-])$/,
+    hint: "an https:// address, without user, query or fragment, or s3://<bucket>/<key> with a key of letters, digits and ._~/+=@-",
 };
 
 function sha256Format(fileDescription: string): Format {
@@ -168,7 +172,7 @@ const FORMATS = {
     "binary.sha256": sha256Format("the file at binary.url"),
     "binary.sealPlugin.path": PATH_FORMAT,
     "binary.sealPlugin.url": URL_FORMAT,
-    "binary.sealPlugin.sha256": sha256Format("the plugin's file"),
+    "binary.sealPlugin.sha256": sha256Format("the plugin's program"),
 } satisfies Record<string, Format>;
 type ValidatedKey = keyof typeof FORMATS;
 

@@ -1,4 +1,6 @@
 /** Renders the systemd units and log rotation of a Vault node, which runs a boot script, a server and an agent. */
+import { AUDIT_UNIT, renderAuditUnit, SHIPPED_ROTATION, SHIPPED_TIMER } from "../audit/units";
+import { locateServiceSecret, packService } from "./service";
 import { LIBRARY_FOLDER, getNodePaths, getProductNames, type NodeSettings } from "./settings";
 
 export interface NodeFile {
@@ -8,7 +10,7 @@ export interface NodeFile {
     readonly text: string;
 }
 
-/** The unit that runs boot.py, which prepares the node and starts the server and the agent. */
+/** The unit that fetches and runs boot.py, which prepares the node and starts the server and the agent. */
 export const BOOT_UNIT = "portcullis-boot.service";
 export const PYTHON = "/usr/bin/python3";
 /** systemd sandboxing options for the services that listen on the network. */
@@ -38,12 +40,27 @@ const SANDBOX_OPTIONS = [
 export function buildSystemdFiles(settings: NodeSettings): readonly NodeFile[] {
     const { unit } = getProductNames(settings.product);
     return [
-        buildUnitFile(BOOT_UNIT, BOOT_UNIT_LINES),
+        buildUnitFile(BOOT_UNIT, renderBootUnit(settings)),
         buildUnitFile(unit, renderServerUnit(settings)),
         buildUnitFile("portcullis-agent.service", renderAgentUnit(settings)),
         { path: "/etc/logrotate.d/portcullis", mode: "0644", text: renderLogRotation(settings) },
         // Distributions rotate logs daily, which is too seldom for an audit log that can fill the disk.
-        buildUnitFile("logrotate.timer.d/portcullis.conf", ["[Timer]", "OnCalendar=hourly"]),
+        buildUnitFile("logrotate.timer.d/portcullis.conf", [
+            "[Timer]",
+            ...(settings.audit ? SHIPPED_TIMER : ["OnCalendar=hourly"]),
+        ]),
+        ...(settings.audit
+            ? [
+                  buildUnitFile(
+                      AUDIT_UNIT,
+                      renderAuditUnit(settings, {
+                          python: PYTHON,
+                          bootUnit: BOOT_UNIT,
+                          sandbox: SANDBOX_OPTIONS,
+                      }),
+                  ),
+              ]
+            : []),
     ];
 }
 
@@ -52,23 +69,29 @@ function buildUnitFile(name: string, lines: readonly string[]): NodeFile {
 }
 
 /** Runs at every boot, because the instance's address may have changed, and is retried until it succeeds. */
-const BOOT_UNIT_LINES = [
-    "[Unit]",
-    "Description=Prepare this instance to be a node of the cluster",
-    "Wants=network-online.target",
-    "After=network-online.target",
-    "StartLimitIntervalSec=0",
-    "",
-    "[Service]",
-    "Type=oneshot",
-    "RemainAfterExit=yes",
-    `ExecStart=${PYTHON} ${LIBRARY_FOLDER}/boot.py`,
-    "Restart=on-failure",
-    "RestartSec=15",
-    "",
-    "[Install]",
-    "WantedBy=multi-user.target",
-];
+function renderBootUnit({ region, tlsSecretArn }: NodeSettings): readonly string[] {
+    const secretName = locateServiceSecret(tlsSecretArn).name;
+    return [
+        "[Unit]",
+        "Description=Prepare this instance to be a node of the cluster",
+        "Wants=network-online.target",
+        "After=network-online.target",
+        "StartLimitIntervalSec=0",
+        "",
+        "[Service]",
+        "Type=oneshot",
+        "RemainAfterExit=yes",
+        `ExecStart=${PYTHON} -B ${LIBRARY_FOLDER}/bootstrap.py ${region} ${secretName} ${packService().sha256}`,
+        `ExecStart=${PYTHON} -B ${LIBRARY_FOLDER}/boot.py`,
+        // `aws ec2 get-console-output` then shows why a node did not start, even if nobody has a shell on it.
+        "StandardOutput=journal+console",
+        "Restart=on-failure",
+        "RestartSec=15",
+        "",
+        "[Install]",
+        "WantedBy=multi-user.target",
+    ];
+}
 
 /**
  * Renders the server's unit. The server exits if KMS is unreachable at startup, so systemd restarts it every five
@@ -149,9 +172,7 @@ function renderLogRotation(settings: NodeSettings): string {
         `su ${user} ${user}`,
         "daily",
         "maxsize 128M",
-        "rotate 14",
-        "compress",
-        "delaycompress",
+        ...(settings.audit ? SHIPPED_ROTATION : ["rotate 14", "compress", "delaycompress"]),
         "missingok",
         "notifempty",
         "create 0600",

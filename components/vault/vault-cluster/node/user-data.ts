@@ -1,11 +1,10 @@
-/** Builds a Vault node's EC2 user data: a cloud-init configuration with all of the node's files, and no secret. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { gzipSync } from "fflate";
+/** Builds a Vault node's EC2 user data: a cloud-init configuration with the node's settings, and no secret. */
 import { stringify } from "yaml";
+import { canonicalJson } from "../../../../provider/shared/canonical-json";
 import { PortcullisError } from "../../../../provider/shared/errors";
-import { minifyPython } from "./minify-python";
+import { buildDistributionFiles } from "./distribution";
 import { toServerConfiguration, getRecoverySocketPath, renderServerConfig } from "./server-config";
+import { compressToBase64, readBootstrapSources } from "./service";
 import {
     assertValidSettings,
     LIBRARY_FOLDER,
@@ -26,12 +25,12 @@ export const USER_DATA_LIMIT = 16_384;
  */
 export function buildUserData(settings: NodeSettings): string {
     assertValidSettings(settings);
-    // This uses fflate because the output of Node's zlib varies between versions and platforms.
-    const compressed = gzipSync(Buffer.from(renderCloudConfig(settings)), { level: 9, mtime: 0 });
-    if (compressed.length <= USER_DATA_LIMIT) return Buffer.from(compressed).toString("base64");
+    const userData = compressToBase64(Buffer.from(renderCloudConfig(settings)));
+    const size = Buffer.byteLength(userData, "base64");
+    if (size <= USER_DATA_LIMIT) return userData;
     throw new PortcullisError({
         code: "InvalidInput",
-        problem: `The user data of a node would have ${compressed.length} bytes, but EC2 allows at most ${USER_DATA_LIMIT}.`,
+        problem: `The user data of a node would have ${size} bytes, but EC2 allows at most ${USER_DATA_LIMIT}.`,
         remedy: `Shorten the longest of the cluster's settings, ${findLongestSetting(settings)}.`,
     });
 }
@@ -40,7 +39,7 @@ export function renderCloudConfig(settings: NodeSettings): string {
     return `#cloud-config\n${stringify(
         {
             write_files: [
-                { path: SETTINGS_FILE, mode: "0644", text: `${JSON.stringify(settings)}\n` },
+                { path: SETTINGS_FILE, mode: "0644", text: `${canonicalJson(settings)}\n` },
                 ...buildNodeFiles(settings),
             ].map(({ path, mode, text }) => ({ path, permissions: mode, content: text })),
             runcmd: [
@@ -80,7 +79,7 @@ export function buildNodeFiles(settings: NodeSettings): readonly NodeFile[] {
     return [
         libraryFile("places.json", `${JSON.stringify(pathsAndNames)}\n`),
         libraryFile("server.hcl", renderServerConfig(toServerConfiguration(settings))),
-        ...["boot.py", "agent.py", "recover.py"].map((name) => libraryFile(name, readMinifiedPython(name))),
+        ...Object.entries(readBootstrapSources()).map(([name, text]) => libraryFile(name, text)),
         // /usr/sbin rather than /usr/local/sbin, which sudo omits from PATH on some distributions.
         {
             path: "/usr/sbin/portcullis-recover",
@@ -88,13 +87,10 @@ export function buildNodeFiles(settings: NodeSettings): readonly NodeFile[] {
             text: `#!/bin/sh\nexec ${PYTHON} -B ${LIBRARY_FOLDER}/recover.py "$@"\n`,
         },
         ...buildSystemdFiles(settings),
+        ...buildDistributionFiles(settings),
     ];
 }
 
 function libraryFile(name: string, text: string): NodeFile {
     return { path: `${LIBRARY_FOLDER}/${name}`, mode: "0644", text };
-}
-
-function readMinifiedPython(name: string): string {
-    return minifyPython(readFileSync(join(__dirname, "../../../../workloads/vault/node", name), "utf8"));
 }

@@ -2,13 +2,14 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Group } from "@pulumi/aws/autoscaling/group";
 import type { LaunchTemplate } from "@pulumi/aws/ec2/launchTemplate";
-import type { VaultClusterArgs } from "../args";
+import type { GroupMetric } from "../audit/alarms";
 import { aws } from "../aws";
 import type { ClusterPlan, PlannedSettings } from "../validate-args";
 import type { Rollout } from "../upgrade/rollout";
 import type { TaggedContext } from "../../../shared/component-context";
 
-export interface GroupArgs extends Pick<VaultClusterArgs, "instanceTypes"> {
+export interface GroupArgs {
+    readonly instanceTypes: pulumi.Output<string[]>;
     readonly subnetIds: pulumi.Output<string[]>;
     readonly nodeTags: pulumi.Output<Record<string, string>>;
     /** This deployment's decision on whether to replace the nodes. */
@@ -16,6 +17,8 @@ export interface GroupArgs extends Pick<VaultClusterArgs, "instanceTypes"> {
     readonly plan: ClusterPlan;
     readonly template: LaunchTemplate;
     readonly targetGroupArn: pulumi.Output<string>;
+    /** The group's metrics to publish in CloudWatch. */
+    readonly metrics: readonly GroupMetric[];
     /** Resources that must exist before the first instance launches, and until the last one has terminated. */
     readonly dependsOn: readonly pulumi.Resource[];
 }
@@ -53,7 +56,9 @@ export function createGroup(context: TaggedContext, args: GroupArgs): Group {
                         version: template.latestVersion.apply(String),
                     },
                     // No instance weights: with weights, a capacity of 5 could mean anything from one node to five.
-                    overrides: args.instanceTypes.map((instanceType) => ({ instanceType })),
+                    overrides: args.instanceTypes.apply((types) =>
+                        types.map((instanceType) => ({ instanceType })),
+                    ),
                 },
             },
             capacityRebalance: true,
@@ -70,6 +75,7 @@ export function createGroup(context: TaggedContext, args: GroupArgs): Group {
             instanceRefresh: rollout.apply(({ declaresRefresh }) =>
                 declaresRefresh ? buildInstanceRefresh(nodes) : undefined,
             ),
+            ...(args.metrics.length > 0 && { enabledMetrics: [...args.metrics] }),
             targetGroupArns: [args.targetGroupArn],
             tags: args.nodeTags.apply((tags) =>
                 Object.entries(tags).map(([key, value]) => ({ key, value, propagateAtLaunch: true })),

@@ -1,65 +1,101 @@
 /** Creates the KMS key that unseals VaultCluster's nodes and encrypts their TLS secret, and validates key ARNs. */
 import * as pulumi from "@pulumi/pulumi";
-import type { Key } from "@pulumi/aws/kms/key";
 import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import type { ArnScope } from "../../../shared/iam-policies";
+import { verifyGivenKey } from "../seal/given-key";
+import { allowReplication } from "../seal/policies";
+import { createReplicas, DELETION_WINDOW_DAYS } from "../seal/replicas";
+import { isMultiRegionKey, validateKeyArn, validateReplicaRegions } from "../seal/rules";
 import { buildSealKeyPolicy } from "./policies";
 import { requireValidSealUsers } from "./seal-users";
 
-/** The longest waiting period that KMS allows before it deletes a key. */
-const DELETION_WINDOW_DAYS = 30;
 /** The key's description. It must never change, because `verifyAdoptedKey` recognises seal keys by it. */
 const SEAL_KEY_DESCRIPTION =
     "Unseals the Vault cluster. Without it, its nodes and backups cannot be read ever again.";
 
+export interface SealKey {
+    readonly arn: pulumi.Output<string>;
+    /** The ARNs of the replicas that the component creates, by region. */
+    readonly replicaArns: pulumi.Output<Record<string, string>>;
+}
+
+export interface SealKeyInputs {
+    readonly arnScope: pulumi.Output<ArnScope>;
+    readonly roleArn: pulumi.Output<string>;
+    /** The key that the cluster already has. */
+    readonly deployedArn: pulumi.Output<string | undefined>;
+}
+
 /**
- * Creates the seal key. It uses `protect` rather than `retainOnDelete`, which would leave the key's policy and rotation
- * unmanaged. With `deletionProtection: false` the key can be deleted, and KMS then allows 30 days to cancel.
+ * Creates the seal key and its replicas, unless the user gives a key. It uses `protect` rather than `retainOnDelete`,
+ * which would leave the key's policy and rotation unmanaged. With `deletionProtection: false` the key can be deleted,
+ * and KMS then allows 30 days to cancel.
  */
 export function createSealKey(
     context: ClusterContext,
-    arnScope: pulumi.Output<ArnScope>,
-    roleArn: pulumi.Output<string>,
-    extraRoleArns: readonly pulumi.Input<string>[],
-): Key {
+    args: VaultClusterArgs,
+    { arnScope, roleArn, deployedArn }: SealKeyInputs,
+): SealKey {
+    const { kmsKeyArn, replicaRegions } = args.seal ?? {};
+    if (kmsKeyArn !== undefined)
+        return {
+            arn: verifyGivenKey(context, arnScope, kmsKeyArn),
+            replicaArns: pulumi.output<Record<string, string>>({}),
+        };
     const policy = pulumi
-        .all([arnScope, roleArn, pulumi.all([...extraRoleArns])])
+        .all([arnScope, roleArn, pulumi.all([...(args.sealUsers ?? [])])])
         .apply(([scope, role, extras]) =>
             context.guard(() => {
-                const validExtraRoles = requireValidSealUsers(context.name, extras, scope);
-                return JSON.stringify(buildSealKeyPolicy(scope, role, validExtraRoles));
+                throwIfFailures(
+                    "VaultCluster",
+                    context.name,
+                    validateReplicaRegions(replicaRegions ?? [], scope.region),
+                );
+                const document = buildSealKeyPolicy(
+                    scope,
+                    role,
+                    requireValidSealUsers(context.name, extras, scope),
+                );
+                return JSON.stringify(
+                    replicaRegions === undefined ? document : allowReplication(document, scope),
+                );
             }),
         );
-    return new (aws("kms/key").Key)(
+    // A multi-region key stays one without `replicaRegions`, because changing this property replaces the key.
+    const multiRegion = deployedArn.apply(
+        (arn) => replicaRegions !== undefined || isMultiRegionKey(arn ?? "") || undefined,
+    );
+    const key = new (aws("kms/key").Key)(
         `${context.name}-key`,
         {
             description: SEAL_KEY_DESCRIPTION,
             enableKeyRotation: true,
             deletionWindowInDays: DELETION_WINDOW_DAYS,
+            multiRegion,
             policy,
             tags: context.tags,
         },
         { parent: context.parent, ...context.protection },
     );
+    return { arn: key.arn, replicaArns: createReplicas(context, args, arnScope, key) };
 }
 
 /** Refuses to adopt a key that is not a seal key. Adoption would replace its policy and lock out its users. */
 export async function verifyAdoptedKey(
     { name, parent }: Pick<ClusterContext, "name" | "parent">,
     arn: string,
+    property: "adopt" | "adoptKeyArn" = "adoptKeyArn",
 ): Promise<void> {
     // While the provider's configuration is unknown, the lookup returns no description, and the key passes.
     const key: { description?: string } = await aws("kms/getKey").getKey({ keyId: arn }, { parent });
     if ((key.description ?? SEAL_KEY_DESCRIPTION) === SEAL_KEY_DESCRIPTION) return;
-    const reason = `The key ${arn} is not a seal key of VaultCluster, according to its description. Adopting it would replace its policy. Give the key that sealed the cluster. If this is that key, set its description to "${SEAL_KEY_DESCRIPTION}"`;
-    throw invalidArgsError("VaultCluster", name, [{ property: "adoptKeyArn", reason }]);
+    const reason = `The key ${arn} is not a seal key of VaultCluster, according to its description. Adopting it would replace its policy. To use it as it is, set seal: { kmsKeyArn: "${arn}" } and no adoptKeyArn. If VaultCluster did create it, set its description to "${SEAL_KEY_DESCRIPTION}"`;
+    throw invalidArgsError("VaultCluster", name, [{ property, reason }]);
 }
-
-const KEY_ARN_PATTERN = /^arn:aws[a-z-]*:kms:([a-z0-9-]+):\d{12}:key\/[A-Za-z0-9-]+$/;
 
 /** Validates the format and region of the key ARNs that are plain strings. Pulumi outputs are skipped. */
 export function validateKeyArns(
@@ -68,14 +104,7 @@ export function validateKeyArns(
 ): readonly CheckFailure[] {
     return (["volumeKeyArn", "adoptKeyArn"] as const).flatMap((property) => {
         const arn = args[property];
-        if (typeof arn !== "string") return [];
-        const keyRegion = KEY_ARN_PATTERN.exec(arn)?.[1];
-        if (keyRegion !== undefined && (region === undefined || keyRegion === region)) return [];
-        const reason =
-            keyRegion === undefined
-                ? 'Not the ARN of a KMS key. Use the form "arn:aws:kms:eu-west-3:123456789012:key/…", not an id or an alias.'
-                : `The key is in ${keyRegion}, and the cluster in ${region ?? ""}. Give a key of the cluster's region.`;
-        return [{ property, reason }];
+        return typeof arn === "string" ? validateKeyArn(property, arn, region) : [];
     });
 }
 
@@ -83,12 +112,12 @@ export function validateKeyArns(
 export function verifyVolumeKey(
     { name, guard }: ClusterContext,
     arn: VaultClusterArgs["volumeKeyArn"],
-    region: string,
+    region: pulumi.Output<string>,
 ): pulumi.Output<string> | undefined {
     if (arn === undefined) return undefined;
-    return pulumi.output(arn).apply((volumeKeyArn) =>
+    return pulumi.all([arn, region]).apply(([volumeKeyArn, clusterRegion]) =>
         guard(() => {
-            throwIfFailures("VaultCluster", name, validateKeyArns({ volumeKeyArn }, region));
+            throwIfFailures("VaultCluster", name, validateKeyArns({ volumeKeyArn }, clusterRegion));
             return volumeKeyArn;
         }),
     );

@@ -1,8 +1,6 @@
-/** Creates VaultCluster's launch template, and looks up the image and tags for its instances. */
+/** Creates VaultCluster's launch template, and collects the tags for its instances. */
 import * as pulumi from "@pulumi/pulumi";
-import type { GetAmiResult } from "@pulumi/aws/ec2/getAmi";
 import type { LaunchTemplate } from "@pulumi/aws/ec2/launchTemplate";
-import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import { JOIN_TAG } from "../node/settings";
 import type { NodeInputs } from "../upgrade/node-release";
@@ -96,25 +94,4 @@ export function collectNodeTags(
             Name: clusterName,
             [JOIN_TAG]: clusterName,
         }));
-}
-
-/** Looks up the machine image. An image given by id is looked up too, to get the name of its root device. */
-export function findImage(
-    { parent }: Pick<TaggedContext, "parent">,
-    image: VaultClusterArgs["image"],
-): pulumi.Output<GetAmiResult> {
-    const { getAmiOutput } = aws("ec2/getAmi");
-    if ("id" in image) {
-        // AWS deprecates images after at most two years, but a pinned image must still be found.
-        const filters = [{ name: "image-id", values: [image.id] }];
-        return getAmiOutput({ filters, includeDeprecated: true }, { parent });
-    }
-    const criteria = {
-        name: image.name,
-        architecture: image.architecture ?? "x86_64",
-        "root-device-type": "ebs",
-        "virtualization-type": "hvm",
-    };
-    const filters = Object.entries(criteria).map(([name, value]) => ({ name, values: [value] }));
-    return getAmiOutput({ owners: [image.owner], filters, mostRecent: true }, { parent });
 }

@@ -39,7 +39,7 @@ interface Rule {
  */
 export function createNetwork(
     context: ClusterContext,
-    args: VaultClusterArgs,
+    args: VaultClusterArgs & Required<Pick<VaultClusterArgs, "vpcId">>,
     plan: ClusterPlan,
     afterCheck: InputGate,
 ): Network {

@@ -15,6 +15,7 @@ import {
     type PolicyDocument,
     type Statement,
 } from "../../../shared/iam-policies";
+import { locateServiceSecret } from "../node/service";
 
 /**
  * Builds the policy of the KMS key that seals Vault. The account's administrators may manage and delete the key, which
@@ -91,6 +92,12 @@ export function buildNodePolicy(scope: ArnScope, resources: NodeResources): Poli
             Effect: "Allow",
             Action: ["secretsmanager:GetSecretValue"],
             Resource: [resources.tlsSecretArn],
+        },
+        {
+            Sid: "NodeService",
+            Effect: "Allow",
+            Action: ["secretsmanager:GetSecretValue", "secretsmanager:ListSecretVersionIds"],
+            Resource: [locateServiceSecret(resources.tlsSecretArn).arnPattern],
         },
         {
             Sid: "LeaveAndBeReplaced",

@@ -63,3 +63,6 @@ export function createTlsSecret(
     );
     return { secret, version };
 }
+
+/** Pulumi's plain mocks give the secret no ARN, and the nodes' settings need a well-formed one. */
+export const MOCK_SECRET_ARN = "arn:aws:secretsmanager:us-east-1:123456789012:secret:tls-AbCdEf";

@@ -22,6 +22,13 @@ export interface NodeInputs {
     readonly volumeKeyArn: pulumi.Output<string> | undefined;
 }
 
+/** Where nodes run, and on what. */
+export interface NodePlacement {
+    readonly region: pulumi.Output<string>;
+    readonly subnetIds: pulumi.Output<string[]>;
+    readonly instanceTypes: pulumi.Output<string[]>;
+}
+
 /** Returns the first 16 hex digits of the SHA-256 of plain data. */
 export function shortDigest(data: object): string {
     return createHash("sha256").update(canonicalJson(data)).digest("hex").slice(0, 16);
@@ -35,12 +42,14 @@ export function digestNodeInputs({ plan, userData, volumeKeyArn }: NodeInputs): 
 /** Creates the NodeRelease. It is deployed before the launch template, to snapshot Vault before any upgrade. */
 export function createNodeRelease(
     { name, parent }: TaggedContext,
-    { instanceTypes, upgrades = {}, tls, subnets }: VaultClusterArgs,
+    { upgrades = {}, tls, audit }: VaultClusterArgs,
     inputs: NodeInputs,
+    { region, subnetIds, instanceTypes }: NodePlacement,
     rollout: pulumi.Output<Rollout>,
+    dnsRecords: readonly pulumi.Resource[],
 ): pulumi.Resource {
     const { image, plan, volumeKeyArn } = inputs;
-    const { clusterName, nodes, serverName, region, binary, rolling, telemetry } = plan.settings;
+    const { clusterName, nodes, serverName, binary, rolling, telemetry } = plan.settings;
     const { snapshotFolder, address = `https://${serverName}:${PORTS.api}` } = upgrades;
     return new NodeRelease(
         `${name}-release`,
@@ -58,11 +67,13 @@ export function createNodeRelease(
             content: digestNodeInputs(inputs),
             // The preview compares these values with the previous ones, to name the settings that changed.
             settings: {
+                audit: String(audit !== undefined),
                 binary: shortDigest(binary),
                 nodes: String(nodes),
                 serverName,
-                subnets: pulumi.all(subnets.map(({ id }) => id)).apply((ids) => ids.toSorted().join()),
+                subnets: subnetIds.apply((ids) => ids.toSorted().join()),
                 telemetry: String(telemetry),
+                ui: String(plan.settings.ui ?? false),
                 "upgrades.rolling": String(rolling),
                 volumeKeyArn: volumeKeyArn ?? "",
                 volumeSize: String(plan.volumeSize),
@@ -77,7 +88,8 @@ export function createNodeRelease(
                 },
             }),
         },
-        { parent },
+        // A snapshot looks up `serverName`. Before the record exists, resolvers would cache that there is none.
+        { parent, dependsOn: snapshotFolder === undefined ? [] : [...dnsRecords] },
     );
 }
 

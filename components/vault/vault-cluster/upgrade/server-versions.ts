@@ -92,7 +92,8 @@ function validateVersion(product: Product, binary: NodeSettings["binary"]): read
     return [];
 }
 
-const ARCHIVE_PATTERN = /\.(?:zip|tar|tgz|gz|xz|bz2|zst|7z|deb|rpm|apk)$/i;
+/** Archive formats that nodes cannot unpack, and would mistake for the executable. */
+export const UNSUPPORTED_ARCHIVE = /\.(?:deb|rpm|apk|tar|xz|bz2|zst|7z|(?<!\.tar\.)gz)$/i;
 
 function validateSealPlugin(
     product: Product,
@@ -102,8 +103,9 @@ function validateSealPlugin(
     if (product === "vault")
         return [{ property: "binary.sealPlugin", reason: "Vault's AWS KMS seal is built in. Leave it out." }];
     const [property, location] = "path" in sealPlugin ? ["path", sealPlugin.path] : ["url", sealPlugin.url];
-    if (!ARCHIVE_PATTERN.test(location)) return [];
-    const reason = "Nodes do not unpack the plugin. Give the program itself, and its SHA-256.";
+    if (!UNSUPPORTED_ARCHIVE.test(location)) return [];
+    const reason =
+        "Nodes can only unpack .zip, .tar.gz and .tgz. Give the published .tar.gz or the program itself, with the SHA-256 of the program.";
     return [{ property: `binary.sealPlugin.${property}`, reason }];
 }
 

@@ -69,6 +69,7 @@ function upgradeStalledError(
             "  Find the cause:",
             `    aws autoscaling describe-instance-refreshes ${groupFlags}`,
             `    aws autoscaling describe-scaling-activities ${groupFlags}`,
+            `    aws ec2 get-console-output --region ${region} --latest --output text --instance-id <a new instance>`,
             "  Then, without delay, fix the cause or declare the previous image and version, and run `pulumi up`.",
             "  If nodes are only slow, raise `upgrades.nodeTimeout`. To deploy without waiting, set `upgrades.wait: false`.",
         ].join("\n"),

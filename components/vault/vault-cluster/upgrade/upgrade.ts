@@ -54,14 +54,15 @@ export async function planUpgrade(
 /** Returns the release id (a digest of the nodes' image and settings), once any upgrade has finished. */
 export function awaitRelease(
     { parent, guard }: ClusterContext,
-    { settings: { clusterName, region }, nodeTimeoutMs }: ClusterPlan,
+    { settings: { clusterName }, nodeTimeoutMs }: ClusterPlan,
+    clusterRegion: pulumi.Output<string>,
     upgrade: pulumi.Output<Upgrade>,
     group: Group,
 ): pulumi.Output<string> {
     if (pulumi.runtime.isDryRun()) return upgrade.apply(({ rollout }) => formatRelease(rollout));
     return pulumi
-        .all([upgrade, group.waitForCapacityTimeout])
-        .apply(async ([{ rollout, refreshesGroup }, timeout]) => {
+        .all([upgrade, group.waitForCapacityTimeout, clusterRegion])
+        .apply(async ([{ rollout, refreshesGroup }, timeout, region]) => {
             // Each planned instance refresh changes the capacity timeout. Any other timeout means that Pulumi did not
             // update the group, as with `--target`, or when `pulumi refresh` or `destroy` runs the program.
             if (!refreshesGroup || timeout !== getCapacityTimeout(rollout)) return formatRelease(rollout);

@@ -10,6 +10,12 @@ export interface BoundCidrs {
     readonly forTokens: readonly string[];
 }
 
+/**
+ * The addresses from which the drill's role may sign in: loopback only. The range is a /31 because Vault drops the
+ * prefix length of a /32, and Pulumi's Vault provider then warns of an invalid CIDR.
+ */
+export const DRILL_CIDRS = ["127.0.0.0/31"];
+
 const ADDRESS_BITS = { 4: 32, 6: 128 } as const;
 /** The shortest allowed prefix by IP version: a whole private IPv4 network, or one organisation's IPv6 allocation. */
 const MIN_PREFIX_LENGTH = { 4: 8, 6: 32 } as const;

@@ -15,32 +15,37 @@ export interface SnapshotAccess extends AppRoleAccess {
     readonly canaryMount: string;
 }
 
-/** Creates the role and the canary's mount. The mount is safe to delete, as every snapshot rewrites the canary. */
-export function createSnapshotRole(
-    name: string,
-    options: SnapshotRoleOptions,
-    context: PkiContext,
-): SnapshotAccess {
-    const { settings } = options;
+/**
+ * Creates the canary's mount. It is safe to delete, as every snapshot rewrites the canary.
+ * @param property the argument that sets `path`
+ */
+export function createCanaryMount(name: string, path: string, property: string, context: PkiContext): void {
     const { Mount } = loadVault();
     // `chain` creates resources one at a time. `takeover` imports objects that already exist in Vault.
     const { chain, takeover } = context;
     const description = "Written before each snapshot, and read back after a restore";
     const mountArgs = {
         type: "kv",
-        path: settings.canaryMount,
+        path,
         // KV version 1 keeps no history, which would otherwise grow with every snapshot.
         options: { version: "1" },
         description: takeover.markAsOwned(description),
     };
-    const mountOptions = takeover.canaryMountOptions(settings.canaryMount, description);
+    const mountOptions = takeover.canaryMountOptions(path, property, description);
     chain.add((opts) => new Mount(`${name}-canary`, mountArgs, opts), mountOptions);
-    const policy = buildSnapshotPolicy(settings.canaryMount);
-    const access = createAppRole(name, { ...options, property: "snapshot", policy }, context);
-    return { ...access, canaryMount: settings.canaryMount };
+}
+
+export function createSnapshotRole(
+    name: string,
+    options: SnapshotRoleOptions,
+    context: PkiContext,
+): SnapshotAccess {
+    const { canaryMount } = options.settings;
+    const policy = buildSnapshotPolicy(canaryMount);
+    return { ...createAppRole(name, { ...options, property: "snapshot", policy }, context), canaryMount };
 }
 
 /** Returns the warning for a snapshot role outside the root namespace, the only one that has `sys/storage`. */
-export function formatNamespaceWarning(namespace: string): string {
-    return `snapshot: An AppRole in the namespace "${namespace}" cannot take snapshots: only the root namespace can. Create the snapshot role in the root namespace: see "Namespaces" in docs/snapshots.md.`;
+export function formatNamespaceWarning(namespace: string, isAppRole = true): string {
+    return `${isAppRole ? "snapshot: An AppRole" : "workloads.backup: A role"} in the namespace "${namespace}" cannot take snapshots: only the root namespace can. Create the snapshot role in the root namespace: see "Namespaces" in docs/snapshots.md.`;
 }

@@ -1,10 +1,12 @@
 /** Creates VaultPki's issuing CA: the secrets engine, its URLs and CRL settings, its key and CSR, and its issuer. */
 import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../../../provider/engine/classes/engine";
 import type { KeyAlgorithm } from "../../../../provider/pki/x509/keys";
+import type { SignIssuer } from "../../../pki/offline-authority/development";
 import type { ResourceChain } from "../../../shared/chain";
 import type { VaultPkiArgs } from "../args";
 import type { PkiContext, Retention } from "../context";
-import { validateIssuer, formatUnsignedWarning } from "./issuer";
+import { deriveIssuerName, validateIssuer, type ValidatedIssuer } from "./issuer";
 import { parseVaultAddress, type VaultPkiSettings } from "../settings";
 import { declareSignedIssuer, type SignedIssuer } from "./signed-issuer";
 import type { TransformOptions } from "../transforms";
@@ -35,6 +37,7 @@ export function createAuthority(
     args: VaultPkiArgs,
     settings: VaultPkiSettings,
     context: PkiContext,
+    signIssuer?: SignIssuer,
 ): Authority {
     // `chain` creates resources one at a time. `takeover` imports objects that exist in Vault but not in state.
     const { chain, takeover, warn } = context;
@@ -43,7 +46,7 @@ export function createAuthority(
     const { domains } = settings.limits;
     const retention = { retainOnDelete: args.keepOnDestroy ?? true };
     const validatedIssuer = args.signed && validateIssuer(args.signed, { domains, leafLifetime }, new Date());
-    for (const warning of validatedIssuer?.warnings ?? [formatUnsignedWarning()]) warn(warning);
+    for (const warning of validatedIssuer?.warnings ?? []) warn(warning);
     const description = `${settings.organization}: issuing authority`;
     const mount = chain.add(
         (opts) =>
@@ -104,9 +107,26 @@ export function createAuthority(
     );
     const [currentRequest] = requests;
     if (currentRequest === undefined) throw new Error("the CA has no CSR");
-    const issuerOptions = { settings, requests: requests.map(({ csr }) => csr), retention };
-    const issuer = validatedIssuer && declareSignedIssuer(name, validatedIssuer, issuerOptions, context);
+    const issuerOptions = {
+        settings,
+        requests: validatedIssuer && requests.map(({ csr }) => csr),
+        retention,
+    };
+    const signed =
+        validatedIssuer ?? (signIssuer && describeDevelopmentIssuer(signIssuer(currentRequest.csr)));
+    const issuer = signed && declareSignedIssuer(name, pulumi.output(signed), issuerOptions, context);
     return { request: currentRequest.csr, namespace, issuer };
+}
+
+/** Describes an issuer that is signed for the current request in the same deployment, and so needs no validation. */
+function describeDevelopmentIssuer(certificates: ReturnType<SignIssuer>): pulumi.Output<ValidatedIssuer> {
+    return certificates.apply(({ issuer, ...parents }) => ({
+        certificate: issuer,
+        parents,
+        // Pulumi's plain mocks sign nothing.
+        name: canRunProviders() ? deriveIssuerName(issuer) : "issuer",
+        warnings: [],
+    }));
 }
 
 /** Configures URLs, CRLs and tidying. This precedes any issuance, as URLs cannot be added to a certificate later. */

@@ -11,6 +11,7 @@ import { chooseChains, type IssuerChains } from "./issuer-chains";
 import type { VaultPkiSettings } from "../settings";
 import { LookupGuard } from "../transforms";
 import { loadVault } from "../vault";
+import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { withMockFallback } from "../../../shared/mock-fallback";
 
 /** The issuers' CA chains, and a digest of the mount path and certificates that they were chosen for. */
@@ -28,63 +29,46 @@ export interface SignedIssuer {
 
 export interface SignedIssuerOptions {
     readonly settings: VaultPkiSettings;
-    /** The CSRs in PEM, newest key first. */
-    readonly requests: readonly pulumi.Output<string>[];
+    /** The CSRs in PEM, newest key first. Undefined if the same deployment signs the issuer. */
+    readonly requests: readonly pulumi.Output<string>[] | undefined;
     /** Options that keep a resource in Vault when the stack is destroyed. */
     readonly retention: Retention;
 }
 
 export function declareSignedIssuer(
     name: string,
-    validated: ValidatedIssuer,
+    validated: pulumi.Output<ValidatedIssuer>,
     { settings, requests, retention }: SignedIssuerOptions,
     context: PkiContext,
 ): SignedIssuer {
     const { pkisecret } = loadVault();
     // `resourceSequence.add` declares resources so that Pulumi creates them one at a time.
-    const { chain: resourceSequence, warn } = context;
+    const { chain: resourceSequence } = context;
     const backend = settings.mount;
     const { intermediate, root } = validated.parents;
-    // This check runs before any import, and rejects a certificate that matches none of the CSRs.
-    const certificateCheck = resourceSequence.add(
-        (opts) =>
-            new SignedCertificates(
-                `${name}-certificates`,
-                {
-                    signed: { issuer: validated.certificate, intermediate, root },
-                    requests: { issuer: [...requests] },
-                    issuesFor: { issuer: [...settings.limits.domains] },
-                },
-                opts,
-            ),
-    );
-    // `answered.issuer` is the index of the CSR that the certificate was signed for. Index 0 is the newest CSR.
-    withMockFallback(certificateCheck.answered, {}).apply(({ issuer: requestIndex = 0 }) => {
-        if (requestIndex > 0)
-            warn(
-                "signed.issuer was signed for the previous request. Sign the output `request`, and use its certificate.",
-            );
-    });
+    if (requests !== undefined) checkAgainstRequests(name, validated, requests, settings, context);
     const { SecretBackendIntermediateSetSigned: SetSigned } = pkisecret;
-    const importCertificate = (suffix: string, certificate: string) =>
+    const importCertificate = (suffix: string, certificate: pulumi.Output<string>) =>
         resourceSequence.add(
             (opts) => new SetSigned(`${name}-${suffix}`, { backend, certificate }, opts),
             retention,
         );
     // The CA chain is a separate import, so that renewing the intermediate or root does not replace the issuer.
-    const chainImport = importCertificate("chain", `${intermediate}${root}`);
+    const chainImport = importCertificate("chain", pulumi.concat(intermediate, root));
     const issuerImport = importCertificate("signed", validated.certificate);
     // If the lookup of the chains fails, this guard makes the issuer resource fail with the same error.
     const lookupGuard = new LookupGuard();
     const chosenChains = pulumi
-        .all([chainImport.id, issuerImport.id])
-        .apply(() => lookUpChains(backend, validated, context, lookupGuard));
-    const chainIds = chosenChains.apply(({ chains }) => chains[validated.name]?.ids ?? []);
+        .all([validated, chainImport.id, issuerImport.id])
+        .apply(([current]) => lookUpChains(backend, current, context, lookupGuard));
+    const chainIds = pulumi
+        .all([chosenChains, validated.name])
+        .apply(([{ chains }, issuerName]) => chains[issuerName]?.ids ?? []);
     // Vault returns no id when it imports a certificate that it already has. In that case, use the first id of the
     // issuer's chain, which is the issuer's own id, or else the issuer's name.
     const issuerRef = issuerImport.importedIssuers.apply((importedIds: readonly string[] | undefined) =>
         importedIds?.[0] === undefined
-            ? chainIds.apply(([id]) => id ?? validated.name)
+            ? pulumi.all([chainIds, validated.name]).apply(([[id], issuerName]) => id ?? issuerName)
             : pulumi.output(importedIds[0]),
     );
     const issuer = resourceSequence.add(
@@ -116,6 +100,36 @@ export function declareSignedIssuer(
         path: pulumi.interpolate`${backend}/issuer/${issuer.issuerId}`,
         chains: pulumi.output(formerChainsDeclared.then(() => chosenChains)),
     };
+}
+
+/** Declares the check that runs before any import, and rejects a certificate that matches none of the CSRs. */
+function checkAgainstRequests(
+    name: string,
+    validated: pulumi.Output<ValidatedIssuer>,
+    requests: readonly pulumi.Output<string>[],
+    settings: VaultPkiSettings,
+    { chain: resourceSequence, warn }: PkiContext,
+): void {
+    const { intermediate, root } = validated.parents;
+    const certificateCheck = resourceSequence.add(
+        (opts) =>
+            new SignedCertificates(
+                `${name}-certificates`,
+                {
+                    signed: { issuer: validated.certificate, intermediate, root },
+                    requests: { issuer: [...requests] },
+                    issuesFor: { issuer: [...settings.limits.domains] },
+                },
+                opts,
+            ),
+    );
+    // `answered.issuer` is the index of the CSR that the certificate was signed for. Index 0 is the newest CSR.
+    withMockFallback(certificateCheck.answered, {}).apply(({ issuer: requestIndex = 0 }) => {
+        if (requestIndex > 0)
+            warn(
+                "signed.issuer was signed for the previous request. Sign the output `request`, and use its certificate.",
+            );
+    });
 }
 
 /**
@@ -156,10 +170,11 @@ async function lookUpChains(
 async function declareFormerChains(
     name: string,
     backend: string,
-    currentIssuerName: string,
+    currentName: pulumi.Output<string>,
     chosenChains: pulumi.Output<ChosenChains>,
     { chain: resourceSequence, lastUpdate }: PkiContext,
 ): Promise<void> {
+    const currentIssuerName = await valueIfKnown(currentName);
     let chains = (await lastUpdate).issuerChains?.chains ?? {};
     // `isSecret` is only used to wait for the output: it resolves even if the value is unknown and `apply` never runs.
     await pulumi.isSecret(chosenChains.apply((resolved) => void (chains = resolved.chains)));

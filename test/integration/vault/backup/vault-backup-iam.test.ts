@@ -5,6 +5,7 @@ import { after, before, describe, it } from "mocha";
 import type { PolicyDocument } from "../../../../components/shared/iam-policies";
 import { formatKmsSealBlock } from "../../../../components/vault/vault-backup/jobs/drill";
 import {
+    buildCopyPolicy,
     buildDrillPolicy,
     buildRestorePolicy,
     buildRetentionPolicy,
@@ -19,6 +20,7 @@ import { startSingleNode } from "../../../../tools/services/vault/single-node";
 import { getHealthStatus, initialiseVault } from "../../../../tools/services/vault/vault-calls";
 import { callAws, type AwsCall, type AwsCredentials } from "../../../oracles/aws/boto";
 import { Drills } from "../../../support/vault/snapshot/drills";
+import { createBucket } from "../../../support/vault/snapshot/s3-calls";
 import { snapshotGround, type SnapshotGround } from "../../../support/vault/snapshot/snapshot-ground";
 import {
     snapshotProgram,
@@ -26,6 +28,7 @@ import {
     type SnapshotRun,
 } from "../../../support/vault/snapshot/snapshot-program";
 
+const COPY = { bucketName: "example-copy", region: "eu-central-1" };
 const ACCOUNT = "123456789012";
 /** Of whoever sets up, while nothing is enforced. */
 const ANYBODY: AwsCredentials = { accessKeyId: "test", secretAccessKey: "test" };
@@ -40,7 +43,7 @@ function onTheBucket(policy: PolicyDocument, bucket: string): PolicyDocument {
     return { ...policy, Statement };
 }
 
-const DUTIES = ["save", "prune", "restore", "drill"] as const;
+const DUTIES = ["save", "prune", "restore", "drill", "copy"] as const;
 type Duty = (typeof DUTIES)[number];
 
 describe("the roles of VaultBackup, enforced", function () {
@@ -79,7 +82,11 @@ describe("the roles of VaultBackup, enforced", function () {
             bucketName: found.bucket,
             folder: "vault/main/",
         };
+        await createBucket(found.moto.url, COPY.bucketName, COPY.region);
+        const original = { location: place, kmsKeyArn: found.kmsKeyId };
+        const copy = { location: { ...place, ...COPY }, kmsKeyArn: otherKey };
         const policies: Readonly<Record<Duty, PolicyDocument>> = {
+            copy: onTheBucket(buildCopyPolicy(original, copy), COPY.bucketName),
             save: buildWriterPolicy(place, found.kmsKeyId),
             prune: onTheBucket(buildRetentionPolicy(place), found.bucket),
             restore: buildRestorePolicy(place, found.kmsKeyId),
@@ -188,6 +195,21 @@ describe("the roles of VaultBackup, enforced", function () {
         assert.equal(code, 0, err);
         denied(await as("restore", ["save"]), "CreateMultipartUpload");
         denied(await as("restore", ["prune", "--keep-last", "1"]), "DeleteObjects");
+        assert.equal(await good(), 3);
+    });
+
+    it("the one that copies writes and prunes the copy, and cannot change the first bucket", async () => {
+        const copy = ["copy", "--to-bucket", COPY.bucketName, "--to-region", COPY.region];
+        const copied = await as("copy", copy);
+        assert.equal(copied.code, 0, copied.err);
+        const pruned = await as("copy", [...copy, "--keep-last", "1"]);
+        assert.match(pruned.out, /"kept":1/, pruned.err);
+        denied(await as("copy", ["save"]), "CreateMultipartUpload");
+        denied(await as("copy", ["prune", "--keep-last", "1"]), "DeleteObjects");
+        denied(
+            await as("prune", ["prune", "--bucket", COPY.bucketName, "--region", COPY.region]),
+            "ListObjectsV2",
+        );
         assert.equal(await good(), 3);
     });
 

@@ -255,7 +255,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, ${JSON.stringify(dirname(AGENT))})
 import agent
 
-ask = agent.Cluster.ask
+ask = agent.Cluster.call_signed_in
 
 def asking(self, host, method, path, *rest):
     if path.endswith("remove-peer") and not os.path.exists(${JSON.stringify(mark)}):
@@ -263,7 +263,7 @@ def asking(self, host, method, path, *rest):
         os.kill(os.getpid(), signal.SIGSTOP)
     return ask(self, host, method, path, *rest)
 
-agent.Cluster.ask = asking
+agent.Cluster.call_signed_in = asking
 agent.main()
 `;
 }

@@ -1,18 +1,19 @@
-/** The node service as a program: typed throughout, fit for Python 3.8, and signing as AWS's own library does. */
+/** The node service as a program: typed, fit for Python 3.8, and signing as AWS's own library does. */
 import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import * as fc from "fast-check";
 import { describe, it } from "mocha";
-import { minifyPython } from "../../../../components/vault/vault-cluster/node/minify-python";
 import { findMoto } from "../../../../tools/services/aws/moto";
 import { installPythonPackage } from "../../../../tools/services/shared/python";
 import { AGENT } from "../../../support/vault/cluster/vault-agents";
 import { foundOrSkip } from "../../../support/shared/skip";
 
 const run = promisify(execFile);
+const FOLDER = dirname(AGENT);
+const MODULES = readdirSync(FOLDER).filter((name) => name.endsWith(".py"));
 
 /** The last version whose types of the standard library know Python 3.8. */
 const MYPY_VERSION = "1.14.1";
@@ -22,7 +23,7 @@ const ORACLE = `
 import json, sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, ${JSON.stringify(dirname(AGENT))})
-from agent import signed
+from aws import sign_request
 from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
@@ -39,35 +40,93 @@ answers = []
 for case in json.load(sys.stdin):
     keys = {"AccessKeyId": case["id"], "SecretAccessKey": case["key"], "Token": case["token"]}
     body = case["body"].encode()
-    own = signed(case["region"], case["service"], dict(case["headers"], host=case["host"]), body, keys, case["now"])
+    own = sign_request("POST", "https://" + case["host"], case["headers"], body, case["service"], case["region"], keys, case["now"])
     request = AWSRequest("POST", "https://" + case["host"] + "/", case["headers"], body)
     credentials = Credentials(case["id"], case["key"], case["token"])
     answers.append([own["authorization"], Fixed(credentials, case["service"], case["region"]).add_auth(request, case["now"])])
 json.dump(answers, sys.stdout)
 `;
 
+/** Addresses and signs GetObject as the node does and as botocore does. Nothing is sent. */
+const S3_ORACLE = `
+import json, sys
+sys.dont_write_bytecode = True
+sys.path.insert(0, ${JSON.stringify(FOLDER)})
+import botocore.session
+from botocore.config import Config
+from aws import sign_request
+from download import build_object_url
+
+class Sent(Exception):
+    pass
+
+def stop(request, **_):
+    raise Sent(request)
+
+pairs = []
+for region, bucket, key in json.load(sys.stdin):
+    config = Config(signature_version="s3v4", response_checksum_validation="when_required", s3={"us_east_1_regional_endpoint": "regional"})
+    client = botocore.session.Session().create_client("s3", region, aws_access_key_id="ASIAID", aws_secret_access_key="key", aws_session_token="token", config=config)
+    client.meta.events.register("before-send", stop)
+    try:
+        client.get_object(Bucket=bucket, Key=key)
+    except Sent as sent:
+        theirs = sent.args[0]
+    now, payload, authorization = (theirs.headers[name].decode() for name in ("X-Amz-Date", "X-Amz-Content-SHA256", "Authorization"))
+    url = build_object_url(bucket, key, region)
+    keys = {"AccessKeyId": "ASIAID", "SecretAccessKey": "key", "Token": "token"}
+    own = sign_request("GET", url, {"x-amz-content-sha256": payload}, b"", "s3", region, keys, now)
+    pairs.append([[url, own["authorization"]], [theirs.url, authorization]])
+json.dump(pairs, sys.stdout)
+`;
+
 describe("the node service's program", function () {
     this.timeout(300_000);
 
-    it(`is typed throughout, and uses nothing that Python 3.8 lacks: mypy ${MYPY_VERSION}`, async function () {
+    it(`is typed, and uses nothing that Python 3.8 lacks: mypy ${MYPY_VERSION}`, async function () {
         const environment = foundOrSkip(this, await installPythonPackage("mypy", MYPY_VERSION));
-        const args = ["-m", "mypy", "--strict", "--python-version", "3.8", "--cache-dir", "/dev/null", AGENT];
+        // recover.py has no annotations.
+        const typed = MODULES.filter((name) => name !== "recover.py").map((name) => join(FOLDER, name));
+        const args = [
+            "-m",
+            "mypy",
+            "--strict",
+            "--python-version",
+            "3.8",
+            "--cache-dir",
+            "/dev/null",
+            ...typed,
+        ];
         const { stdout } = await run(environment.python, args).catch(
             (error: unknown) => error as { stdout: string },
         );
-        assert.equal(stdout, "Success: no issues found in 1 source file\n");
+        assert.equal(stdout, `Success: no issues found in ${typed.length} source files\n`);
     });
 
-    it("compiles without a warning, as it is and as it is carried", () => {
-        const text = readFileSync(AGENT, "utf8");
-        for (const program of [text, minifyPython(text)])
-            execFileSync(
-                "python3",
-                ["-W", "error", "-c", "import sys; compile(sys.stdin.read(), 'agent.py', 'exec')"],
-                {
-                    input: program,
-                },
-            );
+    it("compiles without a warning", () => {
+        const program =
+            "import pathlib, sys\nfor name in sys.argv[1:]: compile(pathlib.Path(name).read_text(), name, 'exec')";
+        execFileSync("python3", ["-W", "error", "-c", program, ...MODULES], { cwd: FOLDER });
+    });
+
+    it("addresses and signs a download from S3 as botocore does, in every partition", async function () {
+        const moto = foundOrSkip(this, await findMoto());
+        const cases = [
+            ["eu-west-3", "programs", "openbao/openbao_2.7.2_linux_amd64.tar.gz"],
+            ["us-east-1", "programs.example.org", "vault_2.0.1+ent_linux_arm64.zip"],
+            ["cn-north-1", "programs", "a=b//c@d~e"],
+            ["us-gov-west-1", "programs", "bao"],
+            ["eusc-de-east-1", "programs", "bao"],
+        ];
+        const output = execFileSync(moto.python, ["-W", "ignore", "-c", S3_ORACLE], {
+            input: JSON.stringify(cases),
+            encoding: "utf8",
+            env: { AWS_EC2_METADATA_DISABLED: "true" },
+        });
+        // The program above prints a list of pairs.
+        const pairs = JSON.parse(output) as readonly (readonly [unknown, unknown])[];
+        assert.equal(pairs.length, cases.length);
+        for (const [own, theirs] of pairs) assert.deepEqual(own, theirs);
     });
 
     it("signs any body and headers as botocore does", async function () {

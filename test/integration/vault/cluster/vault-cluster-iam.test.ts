@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
+import { locateServiceSecret, packService } from "../../../../components/vault/vault-cluster/node/service";
 import { JOIN_TAG } from "../../../../components/vault/vault-cluster/node/settings";
 import {
     startInstanceMetadata,
@@ -25,13 +26,14 @@ import {
     type VaultAccount,
 } from "../../../support/vault/vault-account";
 
-const AGENT = join(__dirname, "../../../../workloads/vault/node/agent.py");
+const SERVICE_FOLDER = join(__dirname, "../../../../workloads/vault/node");
 const NODE_ACTIONS = join(__dirname, "../../../oracles/aws/node_actions.py");
 const NODE_CALLS = join(__dirname, "../../../oracles/aws/node_calls.py");
 /** The calls of the node's service, each by its action. */
 const ALL_OK: Readonly<Record<string, string>> = {
     "ec2:DescribeInstances": "ok",
     "secretsmanager:GetSecretValue": "ok",
+    "secretsmanager:ListSecretVersionIds": "ok",
     "autoscaling:RecordLifecycleActionHeartbeat": "ok",
     "autoscaling:CompleteLifecycleAction": "ok",
     "autoscaling:SetInstanceHealth": "ok",
@@ -85,29 +87,37 @@ describe("the nodes' policy, enforced", function () {
         for (const end of ending) await end();
     });
 
-    /** What became of the calls of the node's service, each by its action. */
-    async function nodeCalls(of: ClusterObjects): Promise<Readonly<Record<string, string>>> {
+    /** What became of the calls of the node's service, each by its action; with a digest, of fetching itself. */
+    async function nodeCalls(
+        of: ClusterObjects,
+        serviceSha256?: string,
+    ): Promise<Readonly<Record<string, string>>> {
         const settings = {
             region: REGION,
             clusterName: of.group,
             lifecycleHook: "leave-raft",
             joinHook: "join-raft",
             tlsSecretArn: of.secret,
+            serviceSecret: locateServiceSecret(of.secret).name,
+            serviceSha256,
         };
-        const { stdout, stderr } = await runPython(python, [NODE_CALLS, AGENT, JSON.stringify(settings)], {
-            AWS_EC2_METADATA_SERVICE_ENDPOINT: metadata.url,
-            AWS_ENDPOINT_URL_SECRETS_MANAGER: account.moto.url,
-            AWS_ENDPOINT_URL_AUTO_SCALING: account.moto.url,
-            AWS_ENDPOINT_URL_EC2: account.moto.url,
-            PORTCULLIS_PACE: "1000",
-        });
+        const { stdout, stderr } = await runPython(
+            python,
+            [NODE_CALLS, SERVICE_FOLDER, JSON.stringify(settings)],
+            {
+                AWS_EC2_METADATA_SERVICE_ENDPOINT: metadata.url,
+                AWS_ENDPOINT_URL_SECRETS_MANAGER: account.moto.url,
+                AWS_ENDPOINT_URL_AUTO_SCALING: account.moto.url,
+                AWS_ENDPOINT_URL_EC2: account.moto.url,
+            },
+        );
         assert.notEqual(stdout, "", stderr);
         // node_calls.py prints exactly this.
         return JSON.parse(stdout) as Record<string, string>;
     }
 
     it("is about the calls that the node's service and the server make, and about no other", async () => {
-        const { stdout, stderr } = await runPython(python, [NODE_ACTIONS, AGENT], {});
+        const { stdout, stderr } = await runPython(python, [NODE_ACTIONS, SERVICE_FOLDER], {});
         assert.notEqual(stdout, "", stderr);
         assert.deepEqual(
             JSON.parse(stdout),
@@ -115,13 +125,19 @@ describe("the nodes' policy, enforced", function () {
             "the program's calls are those below",
         );
         assert.deepEqual(
-            account.policy.Statement.flatMap(({ Action }) => Action).sort(),
+            [...new Set(account.policy.Statement.flatMap(({ Action }) => Action))].sort(),
             [...Object.keys(ALL_OK), ...SEAL].sort(),
         );
     });
 
     it("lets the node's service make every call that it makes", async () => {
         assert.deepEqual(await nodeCalls(account.own), ALL_OK);
+    });
+
+    it("lets a node fetch an earlier version of its service, and not another cluster's", async () => {
+        const { sha256 } = packService();
+        assert.deepEqual(await nodeCalls(account.own, sha256), { service: "ok" });
+        assert.match((await nodeCalls(account.other, sha256)).service ?? "", /HTTP 403/);
     });
 
     for (const action of Object.keys(ALL_OK)) {

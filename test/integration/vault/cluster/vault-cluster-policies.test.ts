@@ -10,7 +10,9 @@ import {
     buildSessionManagerPolicy,
     buildNodeTrustPolicy,
 } from "../../../../components/vault/vault-cluster/resources/policies";
+import { buildDownloadPolicy } from "../../../../components/vault/vault-cluster/resources/node-files";
 import { installPythonPackage } from "../../../../tools/services/shared/python";
+import { findSimulator, simulate } from "../../../oracles/aws/iam-simulate";
 import { foundOrSkip } from "../../../support/shared/skip";
 
 const PLACE = {
@@ -80,6 +82,63 @@ describe("the policies of VaultCluster, by AWS's reference of IAM", function () 
                     assert.ok(reference[action]?.conditions.includes(key), `${Sid}: ${action} knows ${key}`);
         }
         assert.ok(KEY.Statement.some(({ Condition }) => Condition?.StringEquals !== undefined));
+    });
+});
+
+describe("what nodes may fetch at boot, by a simulator of IAM", function () {
+    this.timeout(600_000);
+
+    it("is their own service, the declared objects, and KMS only to read those through S3", async function () {
+        const simulator = foundOrSkip(this, await findSimulator());
+        const identityPolicy = {
+            ...NODES,
+            Statement: [...NODES.Statement, ...buildDownloadPolicy(PLACE, ["programs/bao.tar.gz"]).Statement],
+        };
+        const secrets = "arn:aws:secretsmanager:eu-west-3:123456789012:secret";
+        const key = "arn:aws:kms:eu-central-1:123456789012:key/2";
+        const resourcePolicy = {
+            Version: "2012-10-17",
+            Statement: [
+                {
+                    Effect: "Allow",
+                    Principal: { AWS: "arn:aws:iam::123456789012:root" },
+                    Action: "kms:*",
+                    Resource: "*",
+                },
+            ],
+        };
+        const decrypt = (service: string, path: string) => ({
+            action: "kms:Decrypt",
+            resource: key,
+            resourcePolicy,
+            context: {
+                "kms:ViaService": `${service}.eu-central-1.amazonaws.com`,
+                "kms:EncryptionContext:aws:s3:arn": `arn:aws:s3:::${path}`,
+            },
+        });
+        const allowed = [
+            { action: "secretsmanager:ListSecretVersionIds", resource: `${secrets}:tls-service-GhIjKl` },
+            { action: "s3:GetObject", resource: "arn:aws:s3:::programs/bao.tar.gz" },
+            decrypt("s3", "programs/bao.tar.gz"),
+            decrypt("s3", "programs"),
+        ];
+        const denied = [
+            { action: "secretsmanager:GetSecretValue", resource: `${secrets}:tls-service-other-GhIjKl` },
+            { action: "s3:GetObject", resource: "arn:aws:s3:::programs/bao.tar.gz.old" },
+            decrypt("s3", "snapshots"),
+            decrypt("ec2", "programs"),
+        ];
+        const principal = "arn:aws:iam::123456789012:role/vault";
+        const attempts = [...allowed, ...denied].map((call) => ({
+            principal,
+            identityPolicy,
+            context: {},
+            ...call,
+        }));
+        assert.deepEqual(await simulate(simulator, attempts), [
+            ...allowed.map(() => "Allowed"),
+            ...denied.map(() => "ImplicitlyDenied"),
+        ]);
     });
 });
 

@@ -1,10 +1,10 @@
 /** A node's user data, run as an image runs it: by the real cloud-init, under a real systemd, unchanged. */
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
+import { packService, readServiceSources } from "../../../../components/vault/vault-cluster/node/service";
 import { runProgram } from "../../../../tools/pulumi/processes";
 import { findCloudInit, type CloudInit } from "../../../../tools/services/vault/cloud-init";
 import { fetchDebianPackages, buildLibraryEnvironment } from "../../../../tools/services/shared/debian";
@@ -79,8 +79,24 @@ describe("a node's user data", function () {
         assert.equal(await judged(node.told.replace('permissions: "0644"', "permissions: 0644")), 1);
     });
 
-    it("waits for the secret with the TLS files, and starts nothing before", async () => {
+    it("installs no service that has another digest, and says so", async () => {
+        await node.putService(packService({ ...readServiceSources(), "boot.py": "print('another')" }).value);
         await node.cloudInit();
+        await pollUntil("it has refused the service", 60_000, async () =>
+            (await on("journalctl", "-o", "cat", "-u", boot)).includes(
+                `no version has the SHA-256 ${packService().sha256}`,
+            ),
+        );
+        assert.equal(
+            await on("ls", "/usr/local/lib/portcullis"),
+            "aws.py\nbootstrap.py\nplaces.json\nserver.hcl",
+        );
+    });
+
+    it("finds its service behind a newer one, waits for the TLS files, and starts nothing before", async () => {
+        await node.putService(packService().value);
+        await node.putService(packService({ "boot.py": "print('newer')" }).value);
+        await node.putService("not a service");
         await pollUntil("it has asked for the secret", 60_000, async () =>
             (await on("journalctl", "-o", "cat", "-u", boot)).includes("fetching the TLS files failed"),
         );
@@ -157,6 +173,11 @@ describe("a node's user data", function () {
             assert.match(log, /"path":"sys\/storage\/raft\/configuration"/);
     });
 
+    it("serves the web UI", async () => {
+        // A server that was built without the UI's files serves a page that says so.
+        assert.equal((await node.ask("GET", "../ui/")).status, 200);
+    });
+
     it("makes a root token from a recovery share with portcullis-recover, for root only", async () => {
         // Test-only shares may be in arguments.
         const run = await on("sh", "-c", `echo ${share} | portcullis-recover root-token`);
@@ -212,6 +233,21 @@ describe("a node's user data", function () {
         await on("rm", `${log}.1`);
     });
 
+    it("has the system log turned when it is large, though its own rule is weekly", async function () {
+        const packages = foundOrSkip(this, await fetchDebianPackages(["logrotate", "libpopt0"]));
+        const script = [
+            "printf '/var/log/syslog {\\nrotate 4\\nweekly\\n}\\n' > /etc/logrotate.d/rsyslog",
+            "echo 'include /etc/logrotate.d' > /run/logrotate.conf",
+            "truncate -s 300M /var/log/syslog",
+            `${packages.folders[0] ?? ""}/usr/sbin/logrotate --state /run/logrotate.status /run/logrotate.conf`,
+            "ls /var/log/syslog*",
+        ].join("\n");
+        const { stdout, stderr } = await node
+            .machine()
+            .run(["sh", "-c", script], buildLibraryEnvironment(packages.folders));
+        assert.equal(stdout, "/var/log/syslog.1\n", stderr);
+    });
+
     it("is started again and again while the key service is away, and unseals once it is back", async () => {
         node.keys(false);
         await on("systemctl", "restart", "--no-block", server);
@@ -225,7 +261,15 @@ describe("a node's user data", function () {
         await healthy(200);
     });
 
-    it("comes back by itself after the power was cut, with its data", async () => {
+    it("comes back by itself after the power was cut, with its data and its service", async () => {
+        await on(
+            "truncate",
+            "-s",
+            "0",
+            "/usr/local/lib/portcullis/boot.py",
+            "/usr/local/lib/portcullis/group.py",
+        );
+        await on("sync");
         await node.restart();
         await healthy(200);
         assert.equal((await node.ask("GET", "sys/storage/raft/configuration", { token })).status, 200);
@@ -233,6 +277,10 @@ describe("a node's user data", function () {
             "its boot program is done",
             30_000,
             async () => (await show(boot, "ActiveState")) === "active",
+        );
+        assert.equal(
+            await on("cat", "/usr/local/lib/portcullis/group.py"),
+            readServiceSources()["group.py"]?.trim(),
         );
     });
 
@@ -248,101 +296,27 @@ describe("a node's user data", function () {
     });
 });
 
-describe("the boot program, when it fetches the server program", function () {
-    this.timeout(30_000);
-    let folder: string;
-    const driver = join(__dirname, "../../../../workloads/vault/node/boot.py");
-
-    before(() => {
-        folder = mkdtempSync(join(tmpdir(), "portcullis-fetch-"));
-    });
-    after(() => {
-        rmSync(folder, { recursive: true, force: true });
-    });
-
-    /** Calls its function for a file of this machine; gives what it said where it refused. */
-    async function fetchFrom(file: string, sha256: string): Promise<string> {
-        const program = [
-            "import runpy, sys, json",
-            "boot = runpy.run_path(sys.argv[1])",
-            "boot['fetch'].__globals__['LIBRARY'] = sys.argv[2]",
-            "boot['place'].__globals__['os'].fchown = lambda *_: None",
-            "boot['fetch'](json.loads(sys.argv[3]), sys.argv[2] + '/bao')",
-        ].join("\n");
-        const binary = JSON.stringify({ url: `file://${join(folder, file)}`, sha256 });
-        const { stderr } = await runProgram("python3", ["-c", program, driver, folder, binary], {
-            timeoutMs: 20_000,
-        });
-        return stderr.trim().split("\n").at(-1) ?? "";
-    }
-    const digest = (file: string): string =>
-        createHash("sha256")
-            .update(readFileSync(join(folder, file)))
-            .digest("hex");
-    const installed = (): string => readFileSync(join(folder, "bao"), "utf8");
-
-    it("refuses one that is not the declared one, and leaves nothing that could be run", async () => {
-        writeFileSync(join(folder, "plain"), "another program");
-        const said = await fetchFrom("plain", "0".repeat(64));
-        assert.equal(
-            said,
-            `ValueError: the server program has the digest ${digest("plain")}, not the one declared`,
-        );
-        assert.throws(installed, /ENOENT/);
-    });
-
-    it("installs it from a file, a .tar.gz and a .zip, by the digest of what was fetched", async () => {
-        const inner = join(folder, "inner");
-        await runProgram("mkdir", ["-p", inner], { timeoutMs: 5_000 });
-        const packed = [
-            [
-                "one.tar.gz",
-                "from a tar",
-                ["tar", "-czf", join(folder, "one.tar.gz"), "-C", folder, "inner/bao"],
-            ],
-            [
-                "two.zip",
-                "from a zip",
-                ["python3", "-m", "zipfile", "-c", join(folder, "two.zip"), join(inner, "bao")],
-            ],
-        ] as const;
-        for (const [file, text, [command, ...args]] of packed) {
-            writeFileSync(join(inner, "bao"), text);
-            await runProgram(command, args, { timeoutMs: 10_000 });
-            assert.equal(await fetchFrom(file, digest(file)), "");
-            assert.equal(installed(), text);
-        }
-        writeFileSync(join(folder, "plain"), "by itself");
-        assert.equal(await fetchFrom("plain", digest("plain")), "");
-        assert.equal(installed(), "by itself");
-    });
-
-    it("fetches it once, and again where the installed one is no longer it", async () => {
-        const sha256 = digest("plain");
-        writeFileSync(join(folder, "bao"), "changed by somebody");
-        assert.equal(await fetchFrom("plain", sha256), "");
-        assert.equal(installed(), "by itself");
-        rmSync(join(folder, "plain"));
-        assert.equal(await fetchFrom("plain", sha256), "");
-    });
-});
-
 describe("the boot program, when it looks at the server program of the image", function () {
     this.timeout(30_000);
     const folder = mkdtempSync(join(tmpdir(), "portcullis-judge-"));
     after(() => {
         rmSync(folder, { recursive: true, force: true });
     });
-    const driver = join(__dirname, "../../../../workloads/vault/node/boot.py");
+    const driver = join(__dirname, "../../../../workloads/vault/node");
 
     /** What it says of a program that names this version. */
-    async function judged(said: string, product: string, version?: string): Promise<string> {
+    async function judged(
+        said: string,
+        product: string,
+        version?: string,
+        start = "#!/bin/sh",
+    ): Promise<string> {
         const path = join(folder, "program");
-        writeFileSync(path, `#!/bin/sh\necho '${said}'\n`, { mode: 0o755 });
+        writeFileSync(path, `${start}\necho '${said}'\n`, { mode: 0o755 });
         const program =
-            "import runpy, sys, json; runpy.run_path(sys.argv[1])['check_program'](sys.argv[2], json.loads(sys.argv[3]))";
+            "import sys, json; sys.path.insert(0, sys.argv[1]); import boot; boot.check_program(sys.argv[2], json.loads(sys.argv[3]))";
         const settings = JSON.stringify({ product, binary: { path, ...(version && { version }) } });
-        const { stderr } = await runProgram("python3", ["-c", program, driver, path, settings], {
+        const { stderr } = await runProgram("python3", ["-Bc", program, driver, path, settings], {
             timeoutMs: 20_000,
         });
         return stderr.trim();
@@ -353,6 +327,13 @@ describe("the boot program, when it looks at the server program of the image", f
         assert.equal(await judged(bao, "openbao"), "");
         assert.equal(await judged(bao, "openbao", "2.6.2"), "");
         assert.equal(await judged("Vault v1.21.0 (abc)", "vault"), "");
+    });
+
+    it("names the machine's architecture if the program cannot be run", async () => {
+        assert.match(
+            await judged("", "openbao", undefined, "\u007fELF"),
+            /Exec format error\. Declare a `binary` for Linux on \w+$/,
+        );
     });
 
     it("refuses another version, and one without the seal, with what to do", async () => {

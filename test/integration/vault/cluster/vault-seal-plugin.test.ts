@@ -4,6 +4,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
+import { packService } from "../../../../components/vault/vault-cluster/node/service";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { findCloudInit } from "../../../../tools/services/vault/cloud-init";
 import {
@@ -61,6 +62,7 @@ describe("OpenBao's seal plugin", function () {
 
         writeFileSync(join(root, path), "another program");
         await node.putSecret();
+        await node.putService(packService().value);
         await node.cloudInit();
         await pollUntil("the plugin is refused", 90_000, async () =>
             (await output("journalctl -o cat -u portcullis-boot")).includes("the seal plugin has the digest"),

@@ -37,9 +37,9 @@ const SAVED: Readonly<Record<string, (text: string) => string>> = {
 const INSTALL = `
 import json, sys
 sys.path.insert(0, sys.argv[1])
-import agent
+from tls_files import FILE_NAMES, install_files
 secret = json.load(sys.stdin)
-agent.install({file: secret[key] for key, file in agent.FILES.items()}, sys.argv[2])
+install_files({file: secret[key] for key, file in FILE_NAMES.items()}, sys.argv[2])
 `;
 
 describe("the nodes' TLS files", function () {

@@ -1,5 +1,6 @@
 /** `snapshot drill`, as the bundled program, with real servers: what passes, what fails and why, and that nothing stays. */
 import assert from "node:assert/strict";
+import { generateKeyPairSync, sign, type KeyObject } from "node:crypto";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
@@ -263,6 +264,50 @@ describe("a snapshot that is drilled", function () {
                 await new Promise((resolve) => setTimeout(resolve, 50));
             drills.nothingLeft(run);
         }
+    });
+
+    it("signs in by JWT with fixed keys, and says what to do about a key that is newer than the snapshot", async () => {
+        const createKey = () => generateKeyPairSync("rsa", { modulusLength: 2048 });
+        const [known, newer] = [createKey(), createKey()];
+        const write = (path: string, body: object) =>
+            callVaultApi(at.bao.url, "PUT", path, { token: at.rootToken, body });
+        await write("sys/auth/jwt", { type: "jwt" });
+        await write("auth/jwt/config", {
+            jwt_validation_pubkeys: known.publicKey.export({ type: "spki", format: "pem" }),
+        });
+        const role = {
+            role_type: "jwt",
+            user_claim: "sub",
+            bound_audiences: "vault",
+            token_policies: "drill",
+        };
+        await write("auth/jwt/role/drill", role);
+        const { manifest } = await drills.save();
+        const drillWith = async (name: string, key: KeyObject) => {
+            const now = Math.floor(Date.now() / 1_000);
+            const claims = { sub: "drill", aud: "vault", iat: now, nbf: now, exp: now + 600 };
+            const text = [{ alg: "RS256" }, claims]
+                .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))
+                .join(".");
+            const token = `${text}.${sign("sha256", Buffer.from(text), key).toString("base64url")}`;
+            writeFileSync(join(at.directory, name), token);
+            const run = await drills.run({
+                args: [manifest.id, "--jwt-role", "drill", "--jwt-file", join(at.directory, name)],
+                environment: {
+                    PORTCULLIS_SNAPSHOT_ROLE_ID_FILE: undefined,
+                    PORTCULLIS_SNAPSHOT_SECRET_ID_FILE: undefined,
+                },
+            });
+            assert.equal(`${run.out}${run.err}`.includes(token), false);
+            return run;
+        };
+        const [passed, failed] = await Promise.all([
+            drillWith("known.jwt", known.privateKey),
+            drillWith("newer.jwt", newer.privateKey),
+        ]);
+        assert.equal(passed.code, 0, passed.err);
+        drills.refused(failed, /cannot sign in to the restored server.*signature/s);
+        assert.match(failed.err, /the snapshot must be newer than the key/);
     });
 });
 

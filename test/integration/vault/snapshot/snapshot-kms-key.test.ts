@@ -2,11 +2,17 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { after, before, describe, it } from "mocha";
 import { createKey, CREDENTIALS } from "../../../../tools/services/aws/moto-calls";
+import { pollUntil } from "../../../../tools/services/shared/poll";
 import { renderKmsSeal } from "../../../../tools/services/vault/seals";
 import { startSingleNode, type RunningVault } from "../../../../tools/services/vault/single-node";
-import { initialiseVault } from "../../../../tools/services/vault/vault-calls";
+import {
+    getHealthStatus,
+    initialiseVault,
+    sendVaultRequest,
+} from "../../../../tools/services/vault/vault-calls";
 import { Drills } from "../../../support/vault/snapshot/drills";
 import { snapshotGround, type SnapshotGround } from "../../../support/vault/snapshot/snapshot-ground";
 import { snapshotProgram, type SnapshotProgram } from "../../../support/vault/snapshot/snapshot-program";
@@ -63,6 +69,37 @@ describe("a snapshot under a key of AWS KMS", function () {
         assert.match(refused.err, OTHER_KEY);
         const restored = await restoreUnder("same", own());
         assert.equal(restored.code, 0, restored.err);
+    });
+
+    it("is restored to its own cluster after a change of key, which then no longer needs the former key", async () => {
+        assert.equal((await restoreUnder("changed", own())).code, 0);
+        await servers.at(-1)?.end("SIGINT");
+        const directory = join(at.directory, "changed");
+        const server = await startSingleNode({
+            program: at.program,
+            directory,
+            tls: at.certificate,
+            seal: other,
+            environment: CREDENTIALS,
+        });
+        servers.push(server);
+        await pollUntil("it is active", 60_000, async () => (await getHealthStatus(server.url)) === 200);
+        const environment = { ...at.environment, VAULT_ADDR: server.url, VAULT_TOKEN: at.rootToken };
+        const restored = await program.run(["restore", "latest", "--confirm", "main"], environment);
+        assert.equal(restored.code, 0, restored.err);
+        // Each entry that the seal has wrapped names its key.
+        const { bytes } = await sendVaultRequest(`${server.url}/v1/sys/storage/raft/snapshot`, "GET", {
+            token: at.rootToken,
+        });
+        const keys = new Set(
+            gunzipSync(bytes)
+                .toString("latin1")
+                .match(/arn:aws:kms:[\w:-]+\/[\w-]{36}/g),
+        );
+        assert.deepEqual(
+            [...keys].map((key) => other.includes(key)),
+            [true],
+        );
     });
 
     it("passes a drill under that key, and fails one under another", async () => {

@@ -10,10 +10,13 @@ import { sendHttpRequest } from "../../../../provider/shared/https/send-request"
 export async function visit(
     start: URL,
     caPem: string,
-    who: { readonly username: string; readonly password: string },
+    who: { readonly username: string; readonly password: string; readonly otp?: string },
+    /** An origin that the browser does not go to: the result is an empty page with the address there. */
+    stopAt?: string,
 ): Promise<Page> {
     const cookies = new CookieJar();
     const open = async (url: URL, method: "GET" | "POST", body: string): Promise<Page> => {
+        if (url.origin === stopAt) return parsePage(url, 200, "");
         const answer = await sendHttpRequest({
             url,
             method,
@@ -34,7 +37,7 @@ export async function visit(
     };
     const typed = { ...who, accept: "Yes" };
     let page = await open(start, "GET", "");
-    // One to sign in, and one to agree.
+    // One to sign in, and one to agree or to give a code.
     for (let pages = 0; pages < 2; pages += 1) {
         const [form] = page.forms;
         if (form === undefined) break;

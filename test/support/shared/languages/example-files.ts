@@ -10,6 +10,8 @@ export async function writeExampleFiles(folder: string): Promise<void> {
         "root-ca.pem": root.pem,
         "vault.pem": `${server.pem}${intermediate.pem}`,
         "vault-key.pem": server.key,
+        "client-secret.txt": "purple-monkey\n",
+        "bao.sha256": "a1".repeat(32),
         "metadata.xml": metadataOf([{ certificatePem: root.pem }]),
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);

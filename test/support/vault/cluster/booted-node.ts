@@ -25,7 +25,7 @@ import type { NodeRequester } from "../../../../tools/services/vault/vault-node"
 import { createClusterTls, type ClusterTls } from "../../../../tools/services/vault/vault-tls";
 import { forwarder } from "../forwarder";
 import type { WorldOptions } from "./node-world";
-import { createTlsSecret } from "./tls-secret";
+import { createServiceSecret, createTlsSecret } from "./tls-secret";
 
 const ADDRESS = "10.0.0.5";
 const SERVICES = "10.0.0.2";
@@ -47,8 +47,12 @@ export interface BootedNode {
     readonly cloudInit: () => Promise<void>;
     /** Creates the secret with the TLS files. */
     readonly putSecret: () => Promise<void>;
+    /** Stores a new version of the secret with the node's service, which has none at first. */
+    readonly putService: (value: string) => Promise<void>;
     /** Whether the key service answers. */
     readonly keys: (there: boolean) => void;
+    /** Announces that Auto Scaling terminates the instance. */
+    readonly terminate: () => void;
     readonly ask: NodeRequester;
     /** Cuts the power and starts the machine again. */
     readonly restart: () => Promise<void>;
@@ -62,7 +66,8 @@ export interface BootOptions {
     readonly sealPlugin?: SealPlugin;
     /** That of the other tests unless given. */
     readonly region?: "eusc-de-east-1" | "cn-north-1";
-    readonly moto: RunningMoto;
+    readonly moto: Pick<RunningMoto, "url">;
+    readonly changes?: Pick<NodeSettings, "audit" | "nodes">;
     readonly cloudInit: CloudInit;
 }
 
@@ -92,6 +97,8 @@ export async function startNodeMachine(
         joinHook: "join",
         rolling: true,
         telemetry: true,
+        ui: true,
+        ...options.changes,
     };
     const packed = Buffer.from(buildUserData(settings), "base64");
     const id = "i-0123456789abcdef0";
@@ -101,7 +108,7 @@ export async function startNodeMachine(
             writeFileSync(join(root, path), content);
         };
         seedCloudInit(root, id, packed);
-        const names = ["kms", "secretsmanager", "ec2", "autoscaling", "programs"];
+        const names = ["kms", "secretsmanager", "ec2", "autoscaling", "logs", "programs"];
         put(
             "etc/hosts",
             `127.0.0.1 localhost\n${SERVICES} ${names.map((name) => `${name}.${domain}`).join(" ")}\n`,
@@ -126,6 +133,7 @@ export async function startNodeMachine(
         services: SERVICES,
         tls: services.paths,
         noKeys,
+        terminating: join(directory, "terminating"),
         program: program.command,
         moto: socket("moto"),
         api: socket("api"),
@@ -186,9 +194,13 @@ export async function startNodeMachine(
         putSecret: async () => {
             await createTlsSecret(moto.url, "vault-tls", tls);
         },
+        putService: await createServiceSecret(moto.url, secretArn),
         keys: (there) => {
             if (there) rmSync(noKeys, { force: true });
             else writeFileSync(noKeys, "");
+        },
+        terminate: () => {
+            writeFileSync(world.terminating, "");
         },
         ask: (method, path, asked) =>
             sendVaultRequest(`https://${tls.serverName}/v1/${path}`, method, {

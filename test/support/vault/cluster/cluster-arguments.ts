@@ -1,5 +1,5 @@
 /** A cluster as tests declare it, with the values of the reference, and the TLS files of its nodes. */
-import type { VaultClusterArgs } from "../../../../components/vault/vault-cluster/args";
+import type { SubnetArgs, VaultClusterArgs } from "../../../../components/vault/vault-cluster/args";
 import {
     alternativeNames,
     CLIENT_AUTH,
@@ -29,7 +29,7 @@ export async function tlsFiles(wishes: Wishes = {}, ofRoot: Wishes = {}): Promis
 }
 
 /** Arguments in order: five nodes on three types in three zones. */
-export function clusterArgs(tls: VaultClusterArgs["tls"]): VaultClusterArgs {
+export function clusterArgs(tls: VaultClusterArgs["tls"]): VaultClusterArgs & { subnets: SubnetArgs[] } {
     return {
         mode: "ha",
         binary: { path: "/usr/bin/bao" },

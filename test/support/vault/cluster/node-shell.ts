@@ -1,4 +1,4 @@
-/** A root shell on a node of a loopback cluster, with the programs that its user data installs. */
+/** A root shell on a node of a loopback cluster, with the programs that its boot installs. */
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -10,6 +10,7 @@ import {
     getProductNames,
     SETTINGS_FILE,
 } from "../../../../components/vault/vault-cluster/node/settings";
+import { readServiceSources } from "../../../../components/vault/vault-cluster/node/service";
 import { buildNodeFiles } from "../../../../components/vault/vault-cluster/node/user-data";
 import { runProgram, type ProgramResult } from "../../../../tools/pulumi/processes";
 import type { AgentCluster, ServedNode } from "./vault-agents";
@@ -35,6 +36,8 @@ export async function runOnNode(
     mkdirSync(programs, { recursive: true });
     for (const { path, mode, text } of buildNodeFiles(settings))
         writeFileSync(join(programs, basename(path)), relocate(text), { mode: Number.parseInt(mode, 8) });
+    for (const [name, text] of Object.entries(readServiceSources()))
+        writeFileSync(join(programs, name), text);
 
     const socket = join(directory, "systemd.sock");
     const verbs: Readonly<Record<string, () => unknown>> = {

@@ -3,7 +3,7 @@
  * AWS's services under their own names, and the server program to fetch. `tsx node-world.ts <JSON of WorldOptions>`;
  * it says `ready` once all of it listens.
  */
-import { createReadStream, existsSync, readFileSync, rmSync } from "node:fs";
+import { createReadStream, existsSync, readFileSync, rmSync, watchFile } from "node:fs";
 import { request as plainRequest } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { connect } from "node:net";
@@ -26,6 +26,8 @@ export interface WorldOptions {
     readonly program: string;
     /** While this file is there, nothing answers for the key service. */
     readonly noKeys: string;
+    /** Once this file is there, the metadata announces the instance's termination. */
+    readonly terminating: string;
     /** A socket file to make, which leads to the node's API. */
     readonly api: string;
 }
@@ -33,6 +35,9 @@ export interface WorldOptions {
 async function main(options: WorldOptions): Promise<void> {
     const { identity, services, tls, moto, program, noKeys, api } = options;
     const metadata = await startInstanceMetadata(identity);
+    watchFile(options.terminating, { interval: 200 }, ({ mtimeMs }) => {
+        if (mtimeMs > 0) metadata.announce({ targetState: "Terminated" });
+    });
     const port = Number(new URL(metadata.url).port);
     const aws = createSecureServer(
         { cert: readFileSync(tls.certificate), key: readFileSync(tls.privateKey) },

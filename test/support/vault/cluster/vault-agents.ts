@@ -145,7 +145,7 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
             agents.push(
                 await startServer({
                     command: "python3",
-                    args: ["-W", "error::SyntaxWarning", agentProgram, "--settings", settingsFile, "run"],
+                    args: ["-BW", "error::SyntaxWarning", agentProgram, "--settings", settingsFile, "run"],
                     environment,
                     isReady: () =>
                         Promise.resolve(
@@ -252,7 +252,7 @@ function runAgent(
     return new Promise((resolve) => {
         execFile(
             "python3",
-            [AGENT, "--settings", settingsFile, command],
+            ["-B", AGENT, "--settings", settingsFile, command],
             { env, timeout: 30_000 },
             (error, out, err) => {
                 resolve({

@@ -5,12 +5,14 @@ import { join } from "node:path";
 import { z } from "zod";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { issued, type Issued } from "../../kubernetes/cert-manager";
-import { fill } from "../../kubernetes/external-secrets";
-import { BALANCER_ADDRESS } from "./cloud/load-balancer";
-import { block, commandsOf, MINUTES, SERVER_NAME } from "./manual";
+import type { Ground } from "./ground";
+import { block, commandsOf, MINUTES } from "./manual";
 import type { Platform } from "./platform";
+import type { Release } from "./release";
+import { createArtifactBucket, setServerProgram } from "./server-program";
 
 const ROOT_PASSPHRASE = "correct horse battery staple";
+const EXAMPLE_ZONE_ID = "Z0123456789ABCDEFGHIJ";
 const HOLDERS = ["alice", "bob", "carol"];
 const CERTIFICATE = { name: "platform-tls", namespace: "infrastructure" };
 
@@ -21,9 +23,20 @@ const NEW_PASSPHRASE = [
 const PASSPHRASE = ["Passphrase of", ROOT_PASSPHRASE] as const;
 const CONSENT = ["to sign: ", "yes"] as const;
 
-/** The package is linked into the project already, so the first command, `npm install`, is left out. */
-export async function copyExample({ workstation }: Platform): Promise<void> {
-    await workstation.run(commandsOf(block("vault", "1. Requests")).slice(1).join("\n"));
+/**
+ * Copies the example that the guide has under the heading, and sets the user's own zone and server program. The package
+ * is linked into the project already, so `npm install` is left out.
+ */
+export async function copyExample(
+    ground: Ground,
+    heading: "Try it" | "1. Requests",
+    server: Release,
+): Promise<void> {
+    const { workstation, region } = ground;
+    await workstation.run(block("vault", heading));
+    workstation.edit("index.ts", EXAMPLE_ZONE_ID, await region.createPrivateZone("example.org"));
+    await createArtifactBucket(ground);
+    await setServerProgram(ground, server);
 }
 
 export async function requestSignatures({ workstation }: Platform): Promise<void> {
@@ -45,7 +58,7 @@ export async function signOffline(platform: Platform): Promise<void> {
     await signServer(platform);
 }
 
-export async function signServer({ workstation }: Platform): Promise<void> {
+export async function signServer({ workstation }: Ground): Promise<void> {
     await workstation.answer(block("vault", "2. Signatures", 1), [CONSENT]);
 }
 
@@ -58,33 +71,30 @@ export async function signIntermediate({ workstation }: Platform): Promise<void>
     copyFileSync(join(offline, "intermediate-ca.pem"), join(project, "intermediate-ca.pem"));
 }
 
-export async function deployNodes({ workstation, cloud }: Platform): Promise<void> {
-    const name = (await workstation.run(block("vault", "3. Nodes"))).trim().split("\n").at(-1);
-    await pollUntil("the balancer is active", MINUTES, () => cloud.group.balancer !== undefined);
-    assert.equal(name, cloud.group.balancer?.declared.dnsName);
-    cloud.setNames(BALANCER_ADDRESS, [SERVER_NAME]);
-}
-
-/** The operator leaves the VPC, and opens the guide's tunnel. */
-export async function openTunnel({ workstation, places }: Platform): Promise<void> {
-    workstation.network = places.home;
-    await workstation.run(block("vault", "A tunnel"));
-}
-
-export async function closeTunnel({ workstation, places }: Platform): Promise<void> {
-    await workstation.run("pulumi config rm address");
-    workstation.network = places.office;
-}
-
-export async function initialise({ workstation, holders }: Platform): Promise<void> {
+/** The second `pulumi up`, from outside the VPC. The operator opens the tunnel when that run asks for it. */
+export async function deployThroughTunnel({ workstation, holders, home, office }: Platform): Promise<void> {
     for (const [index, { publicKey }] of holders.holders.entries())
         workstation.write(`${HOLDERS[index]}.asc`, publicKey);
-    assert.doesNotMatch(await workstation.run(block("vault", "4. Initialisation")), /\[secret\]"\s*$/);
+    workstation.place = home;
+    await workstation.run(block("vault", "A tunnel"));
+    let hasEnded = false;
+    const isWaiting = () => workstation.printed.includes("No answer from https://127.0.0.1:8200 yet");
+    const openTunnel = async (): Promise<void> => {
+        await pollUntil("the update waits for the tunnel", 20 * MINUTES, () => hasEnded || isWaiting());
+        // The command fails until a node is running.
+        const open = () => workstation.run(block("vault", "A tunnel", 1)).then(() => true);
+        await pollUntil("the tunnel opens", 5 * MINUTES, () => hasEnded || open(), 5_000);
+    };
+    const update = workstation.run(block("vault", "3. Cluster")).finally(() => (hasEnded = true));
+    const [printed] = await Promise.all([update, openTunnel()]);
+    assert.doesNotMatch(printed, /\[secret\]"\s*$/);
+    await workstation.run("pulumi config rm address");
+    workstation.place = office;
 }
 
 /** The recovery shares, as their holders read them. */
 export async function decryptShares({ workstation, holders }: Platform): Promise<readonly string[]> {
-    const printed = await workstation.run(commandsOf(block("vault", "4. Initialisation")).at(-1) ?? "");
+    const printed = await workstation.run(commandsOf(block("vault", "3. Cluster")).at(-1) ?? "");
     const encrypted = z.array(z.string()).parse(JSON.parse(printed));
     return Promise.all(
         holders.holders.map(async ({ decrypt }, index) => (await decrypt(encrypted[index] ?? "")).trim()),
@@ -92,26 +102,10 @@ export async function decryptShares({ workstation, holders }: Platform): Promise
 }
 
 export async function signIssuer({ workstation }: Platform): Promise<void> {
-    const [request = "", sign = "", up = ""] = commandsOf(block("vault", "5. The issuer"));
+    const [request = "", sign = "", up = ""] = commandsOf(block("vault", "4. The issuer"));
     await workstation.run(request);
     await workstation.answer(sign, [CONSENT]);
     await workstation.run(up);
-}
-
-export async function commission({ workstation }: Platform): Promise<void> {
-    await workstation.run(block("vault", "5. The issuer", 1));
-}
-
-/** Runs `deliver.sh`, and then does what External Secrets would. */
-export async function deliverAppRoles({ workstation, kubernetes, cloud }: Platform): Promise<void> {
-    await workstation.run(block("vault", "On to Kubernetes"));
-    const targets = [
-        { name: "vault-approle", namespace: "cert-manager" },
-        { name: "vault-backup-approle", namespace: "vault" },
-        { name: "vault-backup-drill-approle", namespace: "vault" },
-    ];
-    for (const target of targets)
-        await fill(kubernetes.client, target, (key) => cloud.account.secretValue(key));
 }
 
 /** Has cert-manager issue the Gateway's certificate anew, and verifies it against the root with OpenSSL. */

@@ -3,8 +3,9 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } f
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { quoteForShell } from "../../../../tools/pulumi/launchers";
-import type { KubernetesClient } from "../../../../tools/pulumi/plugins/kubernetes/client";
 import { runProgram, type ProgramResult } from "../../../../tools/pulumi/processes";
+import type { KubernetesGround } from "../../kubernetes/kubernetes";
+import { requestToken } from "../../kubernetes/service-accounts";
 import { POD_SETTINGS } from "./cloud/endpoints";
 import type { Permission } from "./cloud/firewall";
 import { IMAGE_PATH, imageRoot } from "./cloud/images";
@@ -56,11 +57,9 @@ const AWS_AUTHORITY = "/etc/mock-aws.pem";
 
 export interface KubeletOptions {
     readonly directory: string;
-    readonly client: KubernetesClient;
+    readonly kubernetes: KubernetesGround;
     readonly namespace: string;
     readonly vpc: Vpc;
-    /** The issuer of the cluster's service account tokens. */
-    readonly issuer: string;
     readonly servers: readonly Release[];
     /** Files: the names of the VPC, and the authority of the mock's certificate. */
     readonly hostsFile: string;
@@ -94,7 +93,7 @@ export class Kubelet {
     }
 
     async #read(apiVersion: string, kind: string, name: string): Promise<unknown> {
-        const found = await this.options.client.read({
+        const found = await this.options.kubernetes.client.read({
             apiVersion,
             kind,
             name,
@@ -106,8 +105,8 @@ export class Kubelet {
 
     /** The pod's network, behind the NetworkPolicy of the job's name if there is one. */
     async #connect(name: string): Promise<Namespace> {
-        const { vpc, client, namespace } = this.options;
-        const policy = await client.read({
+        const { vpc, kubernetes, namespace } = this.options;
+        const policy = await kubernetes.client.read({
             apiVersion: "networking.k8s.io/v1",
             kind: "NetworkPolicy",
             name,
@@ -139,15 +138,11 @@ export class Kubelet {
                 files.set(name, Buffer.from(encoded, "base64"));
         }
         for (const { serviceAccountToken } of projected?.sources ?? []) {
-            const { issuer: iss, namespace } = this.options;
-            const claims = {
-                iss,
-                sub: `system:serviceaccount:${namespace}:${pod.serviceAccountName}`,
-                aud: [serviceAccountToken.audience],
-            };
+            const { kubernetes, namespace } = this.options;
+            const { path, audience } = serviceAccountToken;
             files.set(
-                serviceAccountToken.path,
-                `e30.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.unsigned`,
+                path,
+                await requestToken(kubernetes, { namespace, name: pod.serviceAccountName, audience }),
             );
         }
         mkdirSync(folder, { recursive: true });

@@ -6,10 +6,11 @@ import { callVaultApi } from "../../../../tools/services/vault/vault-calls";
 import { shellBlocks } from "../../shared/pages";
 import type { Instance } from "./cloud/auto-scaling-group";
 import { NODE_SETTINGS } from "./cloud/endpoints";
-import { BALANCER_ADDRESS } from "./cloud/load-balancer";
+import type { Ground } from "./ground";
 import type { Platform } from "./platform";
 
 export const SERVER_NAME = "vault.cloud.example.org";
+export const API_PORT = 8200;
 export const NODES = 5;
 export const MINUTES = 60_000;
 
@@ -31,18 +32,21 @@ export function commandsOf(text: string): readonly string[] {
 
 export type Api = (method: string, path: string, body?: object) => Promise<unknown>;
 
-/** Signs in with the administrator's present certificate. Every call is a new connection through the balancer. */
-export async function signIn({ workstation, places, cloud }: Platform): Promise<Api> {
-    const port = await places.office.exportAddress(
-        BALANCER_ADDRESS,
-        cloud.group.balancer?.declared.listenerPort ?? 0,
-    );
-    const url = `https://127.0.0.1:${port}`;
+/** How the office reaches Vault by its name. Every call is a new connection through the balancer. */
+export async function findRoute({ workstation, office, region }: Ground) {
+    const port = await office.network.exportAddress(region.resolve(SERVER_NAME), API_PORT);
     const connection = {
         ca: workstation.read("root-ca.pem"),
         servername: SERVER_NAME,
         headers: { connection: "close" },
     };
+    return { url: `https://127.0.0.1:${port}`, connection };
+}
+
+/** Signs in with the administrator's present certificate. */
+export async function signIn(ground: Ground): Promise<Api> {
+    const { workstation } = ground;
+    const { url, connection } = await findRoute(ground);
     const identity = {
         cert: workstation.read("administrator.pem"),
         key: workstation.read("administrator-key.pem"),
@@ -61,9 +65,9 @@ export async function signIn({ workstation, places, cloud }: Platform): Promise<
 }
 
 /** Waits until Raft's voters are the group's five instances, and the balancer uses all of them. Gives the active one. */
-export async function waitForFullCluster(platform: Platform, limit = 10 * MINUTES): Promise<Instance> {
-    const { group } = platform.cloud;
-    const api = await signIn(platform);
+export async function waitForFullCluster(ground: Ground, limit = 10 * MINUTES): Promise<Instance> {
+    const { group } = ground.region;
+    const api = await signIn(ground);
     let leader: Instance | undefined;
     const isFull = async (): Promise<boolean> => {
         const { servers } = raftSchema.parse(await api("GET", "sys/storage/raft/configuration")).data.config;
@@ -103,7 +107,10 @@ export async function runOnNode(instance: Instance, commands: string, input = ""
 }
 
 /** Runs a job of `VaultBackup` once, without the retries that Kubernetes would give it. Gives what it printed. */
-export async function runJob({ kubelet }: Platform, duty: "save" | "prune" | "drill"): Promise<string> {
+export async function runJob(
+    { kubelet }: Platform,
+    duty: "save" | "prune" | "drill" | "copy",
+): Promise<string> {
     const { code, stdout, stderr } = await kubelet.runJob(`vault-backup-${duty}`);
     assert.equal(code, 0, stdout + stderr);
     return stdout + stderr;
@@ -119,12 +126,12 @@ export async function listNotes(api: Api): Promise<readonly string[]> {
     return schema.parse(await api("GET", "notes?list=true")).data.keys;
 }
 
-/** Writes a note twice a second during the work, and checks that every acknowledged one is there afterwards. */
+/** Writes a note twice a second during the work. Checks that every acknowledged one is there, and gives their paths. */
 export async function whileWriting(
     platform: Platform,
     prefix: string,
     work: () => Promise<unknown>,
-): Promise<void> {
+): Promise<readonly string[]> {
     const api = await signIn(platform);
     const acknowledged: string[] = [];
     let attempts = 0;
@@ -148,4 +155,5 @@ export async function whileWriting(
     );
     console.log(`      ${written.length} of ${attempts} writes were acknowledged`);
     assert.ok(written.length > attempts / 2);
+    return written.map((name) => `notes/${name}`);
 }

@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
-import { BALANCER_ADDRESS } from "./cloud/load-balancer";
-import { deliverAppRoles, issueCertificate, signIntermediate } from "./deploying";
+import { findUnloggedWrites } from "../cluster/audit-entries";
+import { issueCertificate, signIntermediate } from "./deploying";
 import {
     block,
+    findRoute,
     listNotes,
     MINUTES,
     runJob,
@@ -16,14 +17,16 @@ import {
     waitForFullCluster,
     whileWriting,
 } from "./manual";
-import { OFFICE_ADDRESS, type Platform } from "./platform";
+import { OFFICE_ADDRESS } from "./ground";
+import type { Platform } from "./platform";
 import { SEAL_PLUGIN_PATH, type Release } from "./release";
+import { setServerProgram } from "./server-program";
 
 /** A client in the VPC reaches the nodes' port for metrics, and not their API. */
 export async function scrapeMetrics(platform: Platform): Promise<void> {
     const { address } = await waitForFullCluster(platform);
     const scrape = async (port: number): Promise<string> => {
-        const url = `https://127.0.0.1:${await platform.places.office.exportAddress(address, port)}/v1/sys/metrics?format=prometheus`;
+        const url = `https://127.0.0.1:${await platform.office.network.exportAddress(address, port)}/v1/sys/metrics?format=prometheus`;
         return (
             await sendVaultRequest(url, "GET", {
                 ca: platform.workstation.read("root-ca.pem"),
@@ -37,21 +40,16 @@ export async function scrapeMetrics(platform: Platform): Promise<void> {
 
 /** For each change of `clients`, the preview refuses exactly if the firewall then stops the protected office. */
 export async function changeClients(platform: Platform): Promise<void> {
-    const { workstation, places } = platform;
+    const { workstation } = platform;
     const original = "clients: { cidrs: [network] },";
     const program = workstation.read("index.ts");
     const declare = (cidrs: string, more = ""): void => {
         workstation.write("index.ts", program);
         workstation.edit("index.ts", original, `clients: { cidrs: [${cidrs}] }, ${more}`);
     };
-    const url = `https://127.0.0.1:${await places.office.exportAddress(BALANCER_ADDRESS, 8200)}/v1/sys/health`;
-    const connection = {
-        ca: workstation.read("root-ca.pem"),
-        servername: SERVER_NAME,
-        headers: { connection: "close" },
-    };
+    const { url, connection } = await findRoute(platform);
     const isReachable = () =>
-        sendVaultRequest(url, "GET", connection).then(
+        sendVaultRequest(`${url}/v1/sys/health`, "GET", connection).then(
             () => true,
             () => false,
         );
@@ -74,10 +72,11 @@ export async function changeClients(platform: Platform): Promise<void> {
     }
 }
 
-export async function interruptLeader(platform: Platform): Promise<void> {
+/** Gives the paths of the writes that were acknowledged meanwhile. */
+export async function interruptLeader(platform: Platform): Promise<readonly string[]> {
     const leader = await waitForFullCluster(platform);
-    await whileWriting(platform, "spot", async () => {
-        await platform.cloud.group.interrupt(leader);
+    return whileWriting(platform, "spot", async () => {
+        await platform.region.group.interrupt(leader);
         await pollUntil("the instance is gone", 3 * MINUTES, () => leader.state === "Terminated");
         assert.notEqual((await waitForFullCluster(platform)).id, leader.id);
     });
@@ -99,27 +98,37 @@ export async function renewIntermediate(platform: Platform): Promise<void> {
     );
 }
 
-export async function upgrade(platform: Platform, server: Release): Promise<void> {
-    const { workstation, cloud } = platform;
-    await cloud.publishImage(server);
+/** Gives the paths of the writes that were acknowledged meanwhile. */
+export async function upgrade(platform: Platform, server: Release): Promise<readonly string[]> {
+    const { workstation, region } = platform;
+    const oldNodes = region.group.running;
+    await setServerProgram(platform, server);
     if (server.sealPlugin !== undefined) {
         const plugin = `sealPlugin: { path: "${SEAL_PLUGIN_PATH}", sha256: "${server.sealPlugin.sha256}" }`;
-        workstation.edit(
-            "index.ts",
-            '"/usr/bin/bao"',
-            `"/usr/bin/bao", version: "${server.version}", ${plugin}`,
-        );
         workstation.edit("kubernetes.ts", "openbao:2.6.2", `openbao:${server.version}`);
         workstation.edit("kubernetes.ts", "image: serverImage", `image: serverImage, ${plugin}`);
     }
-    await whileWriting(platform, "upgrade", async () => {
+    const written = await whileWriting(platform, "upgrade", async () => {
         await workstation.run("pulumi up");
         await waitForFullCluster(platform);
     });
-    for (const instance of cloud.group.running)
+    assert.ok(oldNodes.every(({ state }) => state === "Terminated"));
+    for (const instance of region.group.running)
         assert.match(await runOnNode(instance, "bao version"), new RegExp(`v${server.version}`));
     assert.match(await workstation.run("ls snapshots"), /\.snap$/m);
     await runJob(platform, "drill");
+    return written;
+}
+
+/** Waiting only helps the running nodes: what a terminated one has not sent is lost. */
+export async function checkAuditLog({ cloud, region }: Platform, paths: readonly string[]): Promise<void> {
+    assert.notEqual(paths.length, 0);
+    const logGroup = await region.account.logGroup();
+    const isComplete = (): boolean => {
+        assert.deepEqual(findUnloggedWrites(cloud.logs.listMessages(logGroup), paths), []);
+        return true;
+    };
+    await pollUntil("the audit log has every acknowledged write", MINUTES, isComplete, 2_000);
 }
 
 export async function destroyByMistake(platform: Platform): Promise<void> {
@@ -136,7 +145,6 @@ export async function destroyByMistake(platform: Platform): Promise<void> {
         await platform.kubernetes.client.remove({ ...request, namespace: "infrastructure" });
     }
     await workstation.run("pulumi up");
-    await deliverAppRoles(platform);
     assert.equal(await issuerKey(), key);
     await waitForFullCluster(platform);
     assert.deepEqual(await listNotes(await signIn(platform)), notes);

@@ -1,32 +1,31 @@
-/** Everything around the Vault example: AWS, a Kubernetes cluster in the same VPC, an operator, and the holders of shares. */
+/** What the production example needs as well: a Kubernetes cluster in the VPC, Session Manager, and the holders of shares. */
 import assert from "node:assert/strict";
-import { chmodSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Context } from "mocha";
 import { z } from "zod";
-import { choosePlugins, describeSubstitutes } from "../../../../tools/pulumi/plugins";
 import { parseKubeconfig } from "../../../../tools/pulumi/plugins/kubernetes/kubeconfig";
-import { jsonResponse } from "../../../../tools/services/aws/mock/calls";
-import { putAwsCli } from "../../aws/aws-cli";
+import { jsonResponse, parseBody } from "../../../../tools/services/aws/mock/calls";
+import { findCertManager } from "../../../../tools/services/kubernetes/cert-manager";
+import { sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
 import { openCertManager } from "../../kubernetes/cert-manager";
 import { backupDefinitions, certificateDefinitions } from "../../kubernetes/crds";
 import { openKubernetes, type KubernetesGround } from "../../kubernetes/kubernetes";
 import { openTunnel } from "../../kubernetes/tunnel";
 import { makeGpgHolders, type PgpHolders } from "../../pki/pgp-holders";
-import { Cloud } from "./cloud/cloud";
+import { foundOrSkip } from "../../shared/skip";
+import type { Region } from "./cloud/region";
+import { openGround, type Ground } from "./ground";
 import { Kubelet } from "./jobs";
-import { BALANCER_ADDRESS } from "./cloud/load-balancer";
+import { API_PORT, SERVER_NAME } from "./manual";
 import { Namespace, splice } from "./namespace";
-import { findPrograms } from "./programs";
-import { Workstation } from "./workstation";
 import type { Release } from "./release";
+import type { Place } from "./workstation";
 
-const ROOT = resolve(__dirname, "..", "..", "..", "..");
 /** As the example names it. */
 const TOKEN_ISSUER = "https://oidc.eks.eu-west-3.amazonaws.com/id/0123456789ABCDEF0123456789ABCDEF";
-export const OFFICE_ADDRESS = "10.0.200.10";
-const ADDRESSES = { office: OFFICE_ADDRESS, home: "192.0.2.10", certManager: "10.0.101.10" };
+const ISSUER_PATHS = ["/.well-known/openid-configuration", "/openid/v1/jwks"];
+const ADDRESSES = { home: "192.0.2.10", certManager: "10.0.101.10" };
 
 const one = z.tuple([z.string()]).transform(([value]) => value);
 const sessionSchema = z.object({
@@ -34,78 +33,55 @@ const sessionSchema = z.object({
     Parameters: z.object({ host: one, portNumber: one, localPortNumber: one }),
 });
 
-export interface Platform {
-    readonly cloud: Cloud;
+export interface Platform extends Ground {
     readonly kubernetes: KubernetesGround;
     readonly kubelet: Kubelet;
-    readonly workstation: Workstation;
-    /** Where the workstation can be: in the VPC, or where it reaches only AWS's API. */
-    readonly places: Readonly<Record<"office" | "home", Namespace>>;
+    /** A place that reaches only the APIs of AWS and Kubernetes, and knows no private name. */
+    readonly home: Place;
     readonly holders: PgpHolders;
     /** Starts cert-manager's controllers, whose connections come from a pod's address in the VPC. */
     readonly startCertManager: () => Promise<void>;
-    readonly close: () => Promise<void>;
 }
 
-/** @param servers the releases of the server that images exist for. The operator has the command of the first. */
+/** @param servers the releases of the server that container images exist for. The operator has the command of the first. */
 export async function openPlatform(
     hook: Context,
     servers: readonly [Release, ...Release[]],
 ): Promise<Platform> {
-    const programs = await findPrograms(hook);
-    const directory = mkdtempSync(join(tmpdir(), "portcullis-rehearsal-"));
-    chmodSync(directory, 0o755);
-    const closers: (() => unknown)[] = [];
-    const close = async (): Promise<void> => {
-        for (const closer of closers.splice(0).reverse()) await closer();
-        rmSync(directory, { recursive: true, force: true });
-    };
+    foundOrSkip(hook, await findCertManager());
+    const ground = await openGround(hook, servers[0], "kubernetes");
+    const { directory, cloud, region, office, workstation, onClose } = ground;
     try {
-        await putAwsCli(hook, join(directory, "aws-cli"));
-        const cloud = await Cloud.start(join(directory, "cloud"), programs);
-        closers.push(() => cloud.close());
-        const { cli } = programs;
-        const plugins = await choosePlugins(["aws", "kubernetes", "vault"], {
-            cli,
-            workDir: ROOT,
-            awsMock: cloud.mock,
-            realKubernetes: true,
-        });
-        console.log(`    ${describeSubstitutes(plugins) ?? ""}`);
-        const definitions = [await certificateDefinitions(), await backupDefinitions()];
-        const kubernetes = await openKubernetes(hook, join(directory, "kubernetes"), definitions, [
-            "cert-manager",
-            "infrastructure",
-            "vault",
-        ]);
-        closers.push(() => kubernetes.end());
+        const kubernetes = await openKubernetes(
+            hook,
+            join(directory, "kubernetes"),
+            [await certificateDefinitions(), await backupDefinitions()],
+            ["cert-manager", "infrastructure", "vault"],
+            TOKEN_ISSUER,
+        );
+        onClose(() => kubernetes.end());
+        await serveIssuer(region, kubernetes);
+        workstation.useKubeconfig(kubernetes.kubeconfig);
         const holders = await makeGpgHolders(3);
-        closers.push(holders.close);
+        onClose(holders.close);
 
-        const places = {
-            office: await cloud.vpc.addHost(ADDRESSES.office),
-            home: await cloud.vpc.addHost(ADDRESSES.home),
+        const home = {
+            network: await region.vpc.addHost(ADDRESSES.home),
+            hostsFile: join(directory, "hosts"),
         };
-        for (const place of Object.values(places)) {
-            for (const url of [cloud.mock.url, parseKubeconfig(kubernetes.kubeconfig).server])
-                await place.importPort(Number(new URL(url).port));
-        }
-        const workstation = new Workstation(places.office, {
-            directory: join(directory, "workstation"),
-            cli,
-            plugins,
-            hostsFile: cloud.hostsFile,
-            kubeconfig: kubernetes.kubeconfig,
-            path: [join(directory, "aws-cli"), dirname(servers[0].command)],
-        });
+        writeFileSync(home.hostsFile, "127.0.0.1 localhost\n");
+        const portOf = (url: string): number => Number(new URL(url).port);
+        await home.network.importPort(portOf(cloud.mock.url));
+        for (const { network } of [office, home])
+            await network.importPort(portOf(parseKubeconfig(kubernetes.kubeconfig).server));
         cloud.mock.use({
-            "ssm:StartSession": async ({ body }) => {
+            "ssm:StartSession": async (call) => {
                 const node = await forwardPort(
-                    cloud,
-                    workstation.network,
-                    sessionSchema.parse(JSON.parse(body.toString())),
+                    region,
+                    workstation.place.network,
+                    parseBody(call, sessionSchema),
                 );
-                closers.push(() => {
+                onClose(() => {
                     node.close();
                 });
                 return jsonResponse({
@@ -117,46 +93,62 @@ export async function openPlatform(
         });
         const kubelet = new Kubelet({
             directory,
-            client: kubernetes.client,
+            kubernetes,
             namespace: "vault",
-            vpc: cloud.vpc,
-            issuer: TOKEN_ISSUER,
+            vpc: region.vpc,
             servers,
-            hostsFile: cloud.hostsFile,
-            awsAuthorityFile: cloud.authorityFile,
+            hostsFile: region.hostsFile,
+            awsAuthorityFile: cloud.authority.certificate,
         });
         const startCertManager = async (): Promise<void> => {
-            const pod = await cloud.vpc.addHost(ADDRESSES.certManager);
-            const proxy = await openTunnel(
-                await pod.exportAddress(BALANCER_ADDRESS, cloud.group.balancer?.declared.listenerPort ?? 0),
-            );
-            closers.push(proxy.close);
+            const pod = await region.vpc.addHost(ADDRESSES.certManager);
+            const proxy = await openTunnel(await pod.exportAddress(region.resolve(SERVER_NAME), API_PORT));
+            onClose(proxy.close);
             const manager = await openCertManager(hook, kubernetes, join(directory, "cert-manager"), {
                 environment: { HTTPS_PROXY: proxy.url },
             });
-            closers.push(manager.end);
+            onClose(manager.end);
         };
-        return { cloud, kubernetes, kubelet, workstation, places, holders, startCertManager, close };
+        return { ...ground, kubernetes, kubelet, home, holders, startCertManager };
     } catch (error) {
-        await close();
+        await ground.close();
         throw error;
     }
 }
 
+/** Publishes the API server's discovery document and keys at the issuer's URL, as EKS does. */
+async function serveIssuer(region: Region, { kubeconfig }: KubernetesGround): Promise<void> {
+    const { server, caPem: ca, token } = parseKubeconfig(kubeconfig);
+    const { hostname, pathname } = new URL(TOKEN_ISSUER);
+    const documents = new Map<string | undefined, string>();
+    for (const path of ISSUER_PATHS) {
+        const headers = { Authorization: `Bearer ${token}` };
+        const { status, text } = await sendVaultRequest(server + path, "GET", { ca, headers });
+        assert.equal(status, 200, text);
+        documents.set(pathname + path, text);
+    }
+    await region.servePublicly(hostname, ({ url }, response) => {
+        const document = documents.get(url);
+        response
+            .writeHead(document === undefined ? 404 : 200, { "Content-Type": "application/json" })
+            .end(document);
+    });
+}
+
 /** Session Manager's port forwarding: connections to a local port go on from the node, under the node's rules. */
 async function forwardPort(
-    cloud: Cloud,
+    region: Region,
     local: Namespace,
     { Target, Parameters }: z.infer<typeof sessionSchema>,
 ): Promise<Namespace> {
-    const instance = cloud.group.running.find(({ id }) => id === Target);
+    const instance = region.group.running.find(({ id }) => id === Target);
     assert.ok(instance, `${Target} is running`);
-    const role = await cloud.account.roleOfProfile(instance.template.IamInstanceProfile.Arn);
-    assert.match(JSON.stringify(await cloud.account.rolePolicy(role)), /ssmmessages:OpenDataChannel/);
-    assert.equal(Parameters.host, cloud.group.balancer?.declared.dnsName, "the host has an address");
+    const role = await region.account.roleOfProfile(instance.template.IamInstanceProfile.Arn);
+    assert.match(JSON.stringify(await region.account.rolePolicy(role)), /ssmmessages:OpenDataChannel/);
+    const address = region.resolve(Parameters.host);
     const node = new Namespace((await instance.booted).machine().pid);
     await local.listen("127.0.0.1", Number(Parameters.localPortNumber), (socket) => {
-        splice(socket, node.connect(BALANCER_ADDRESS, Number(Parameters.portNumber)));
+        splice(socket, node.connect(address, Number(Parameters.portNumber)));
     });
     return node;
 }

@@ -1,18 +1,23 @@
 /** The runbooks of docs/vault-recovery.md, and the steps after a lost state. */
 import assert from "node:assert/strict";
 import { pollUntil } from "../../../../tools/services/shared/poll";
-import { commission, decryptShares, deliverAppRoles, issueCertificate, signServer } from "./deploying";
+import { decryptShares, issueCertificate, signServer } from "./deploying";
 import {
+    API_PORT,
     block,
     commandsOf,
     listNotes,
     MINUTES,
     runJob,
     runOnNode,
+    SERVER_NAME,
     signIn,
     waitForFullCluster,
 } from "./manual";
+import type { Ground } from "./ground";
 import type { Platform } from "./platform";
+
+export const CONFIRM_REBUILD = ["Type the cluster's name", "example-vault"] as const;
 
 const runbook = (heading: string, index = 0): string => block("vault-recovery", heading, index);
 
@@ -29,7 +34,7 @@ export async function recoverFromTheft(platform: Platform): Promise<void> {
         `${shares.join("\n")}\n`,
     );
     const token = printed.trim().split(/\s/).at(-1) ?? "";
-    const [createCertificate = ""] = commandsOf(block("vault", "4. Initialisation"));
+    const [createCertificate = ""] = commandsOf(block("vault", "3. Cluster"));
     await workstation.run(createCertificate);
     await workstation.run(runbook("Declare a new administrator"), `${token}\n`);
     await assert.rejects(
@@ -38,7 +43,7 @@ export async function recoverFromTheft(platform: Platform): Promise<void> {
     );
     assert.ok((await listNotes(await signIn(platform))).includes("theft"));
     const root = await workstation.attempt(
-        `read -r VAULT_TOKEN; $(command -v bao || command -v vault) token lookup`,
+        `(read -r VAULT_TOKEN; VAULT_ADDR=https://${SERVER_NAME}:${API_PORT} VAULT_CACERT=root-ca.pem $(command -v bao || command -v vault) token lookup)`,
         `${token}\n`,
     );
     assert.match(root.stderr, /Code: 403/);
@@ -46,13 +51,13 @@ export async function recoverFromTheft(platform: Platform): Promise<void> {
 
 /** Three of five instances go at once, the active one among them, after a write that no snapshot has. */
 export async function recoverQuorum(platform: Platform): Promise<void> {
-    const { workstation, cloud } = platform;
+    const { workstation, region } = platform;
     const leader = await waitForFullCluster(platform);
     const api = await signIn(platform);
     await api("POST", "notes/after-the-last-snapshot", { kind: "precious" });
-    const standbys = cloud.group.running.filter((instance) => instance !== leader);
+    const standbys = region.group.running.filter((instance) => instance !== leader);
     const survivors = standbys.slice(2);
-    await Promise.all([leader, ...standbys.slice(0, 2)].map((instance) => cloud.group.terminate(instance)));
+    await Promise.all([leader, ...standbys.slice(0, 2)].map((instance) => region.group.terminate(instance)));
     await pollUntil("the cluster no longer answers", 3 * MINUTES, () =>
         api("GET", "notes?list=true").then(
             () => false,
@@ -79,51 +84,45 @@ export async function recoverQuorum(platform: Platform): Promise<void> {
 }
 
 export async function rebuildFromSnapshot(platform: Platform): Promise<void> {
-    const { workstation, cloud } = platform;
+    const { workstation, region } = platform;
     const api = await signIn(platform);
     const notes = await listNotes(api);
     await runJob(platform, "save");
     await api("POST", "notes/after-the-snapshot", { kind: "lost" });
-    const step = (index: number): string => runbook("Rebuilding a lost cluster", index);
+    const step = (index: number): string => runbook("In the same region", index);
 
-    await workstation.run(step(0));
-    await workstation.run(runbook("List the nodes"));
-    await workstation.run(step(1));
-    let printed = "";
-    const isInitialised = async (): Promise<boolean> => Boolean((printed = await workstation.run(step(2))));
-    await pollUntil("the new node answers", 5 * MINUTES, isInitialised, 5_000);
-    const [, token = ""] = /Initial Root Token: (\S+)/.exec(printed) ?? [];
-    await workstation.run("read -r VAULT_TOKEN", `${token}\n`);
-    await workstation.answer(step(3), [["vault-backup", "vault-backup"]]);
-    await workstation.run("unset VAULT_TOKEN");
-    await workstation.run(runbook("List the nodes"));
-    await workstation.run(step(5));
-    await workstation.run(step(6));
+    const refused = await workstation.attempt(step(0));
+    const [, node] = /--discard (i-\w+)/.exec(refused.stderr) ?? [];
+    assert.ok(node !== undefined, refused.stdout + refused.stderr);
+    await workstation.answer(step(1).replace(/i-0123\w+/, node), [CONFIRM_REBUILD]);
+    await workstation.run(step(3));
     await waitForFullCluster(platform);
-    assert.equal(cloud.group.declared?.DesiredCapacity, 5);
+    assert.equal(region.group.declared?.DesiredCapacity, 5);
     assert.deepEqual(await listNotes(await signIn(platform)), notes);
 }
 
+/** A new stack makes a new key for the server, whose request must be signed. */
+export async function renewServerKey(ground: Ground): Promise<void> {
+    await ground.workstation.run(block("vault-aws", "After a lost state"));
+    await signServer(ground);
+}
+
 export async function recoverLostState(platform: Platform): Promise<void> {
-    const { workstation, cloud } = platform;
-    const step = (index: number): string => block("vault-aws", "After a lost state", index);
-    const nodes = cloud.group.running.map(({ id }) => id);
+    const { workstation, region } = platform;
+    const nodes = region.group.running.map(({ id }) => id);
     const shares = await decryptShares(platform);
     await workstation.run("pulumi stack rm --force --preserve-config\npulumi stack init prod");
 
-    await workstation.run(step(0));
-    await signServer(platform);
-    await workstation.run(step(1));
+    await renewServerKey(platform);
     workstation.edit("index.ts", 'mode: "ha",', 'adopt: true, mode: "ha",');
-    workstation.edit("kubernetes.ts", "oidcProviderArn,", "adopt: true, oidcProviderArn,");
-    await workstation.run(step(2));
+    workstation.edit("kubernetes.ts", "oidcProviderArn:", "adopt: true, oidcProviderArn:");
+    await workstation.run(block("vault-aws", "After a lost state", 1));
     for (const file of ["index.ts", "kubernetes.ts"]) workstation.edit(file, "adopt: true, ", "");
-    await commission(platform);
-    await deliverAppRoles(platform);
+    await workstation.run("pulumi up");
 
     await workstation.run("pulumi preview --expect-no-changes");
     assert.deepEqual(
-        cloud.group.running.map(({ id }) => id),
+        region.group.running.map(({ id }) => id),
         nodes,
     );
     assert.deepEqual(await decryptShares(platform), shares);

@@ -1,4 +1,4 @@
-/** A release of the server, as machine images and container images carry it. */
+/** A release of the server, and its files in a container image. */
 import type { VaultProgram } from "../../../../tools/services/vault/programs";
 
 export interface Release extends VaultProgram {

@@ -1,5 +1,4 @@
 /** The first half of a rehearsal, which is the same for each server: the example is deployed as docs/vault.md says. */
-import assert from "node:assert/strict";
 import { after, afterEach, before, it, type Context, type Suite } from "mocha";
 import { BUILDING } from "../../kubernetes/kubernetes";
 import * as guide from "./deploying";
@@ -9,7 +8,7 @@ import type { Release } from "./release";
 
 export interface Scene {
     readonly platform: Platform;
-    /** The first is on the image that the cluster starts with. */
+    /** The cluster starts with the first. */
     readonly servers: readonly [Release, ...Release[]];
 }
 
@@ -32,35 +31,29 @@ export function deployExample(
         this.timeout(BUILDING);
         scene.servers = await findServers(this);
         scene.platform = await openPlatform(this, scene.servers);
-        await scene.platform.cloud.publishImage(scene.servers[0]);
     });
     afterEach(() => {
-        assert.deepEqual(scene.platform.cloud.errors, []);
-        assert.deepEqual(scene.platform.cloud.rights.denied, []);
+        scene.platform.cloud.assertNoFaults();
     });
     after(() => (scene as Partial<Scene>).platform?.close());
 
     it("has its requests signed offline", async () => {
-        await guide.copyExample(scene.platform);
+        await guide.copyExample(scene.platform, "1. Requests", scene.servers[0]);
         adapt?.(scene.platform);
         await guide.requestSignatures(scene.platform);
         await guide.signOffline(scene.platform);
     });
 
-    it("starts its nodes", () => guide.deployNodes(scene.platform));
-
-    it("is initialised through the tunnel, from outside the VPC", async () => {
-        await guide.openTunnel(scene.platform);
-        await guide.initialise(scene.platform);
-        await guide.closeTunnel(scene.platform);
+    it("is deployed and initialised in one run, through a tunnel from outside the VPC", async () => {
+        await guide.deployThroughTunnel(scene.platform);
         await waitForFullCluster(scene.platform);
         await mountNotes(await signIn(scene.platform));
     });
 
     it("gets its issuer through the balancer, and then shows no change", async () => {
+        // This update waits until cert-manager reports its issuer as ready.
+        await scene.platform.startCertManager();
         await guide.signIssuer(scene.platform);
-        await guide.commission(scene.platform);
-        await guide.deliverAppRoles(scene.platform);
         await scene.platform.workstation.run("pulumi preview --expect-no-changes");
     });
 

@@ -1,6 +1,6 @@
 /** The operator's machine: a host with a project folder and a shell, in which the manual's commands run as printed. */
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import type { PulumiCli } from "../../../../tools/pulumi/cli";
 import { quoteForShell, writeLauncher, writeExecutable } from "../../../../tools/pulumi/launchers";
@@ -16,25 +16,30 @@ const ROOT = resolve(__dirname, "..", "..", "..", "..");
 /** An upgrade of five nodes is the longest command. */
 const LIMIT = 30 * 60_000;
 
+/** A network in which the workstation can be. */
+export interface Place {
+    readonly network: Namespace;
+    /** The names that resolve there, in the form of /etc/hosts. */
+    readonly hostsFile: string;
+}
+
 export interface WorkstationOptions {
     readonly directory: string;
     readonly cli: PulumiCli;
     readonly plugins: Plugins;
-    readonly hostsFile: string;
-    readonly kubeconfig: string;
     /** Folders with more programs. */
     readonly path: readonly string[];
 }
 
 export class Workstation {
     readonly project: string;
-    /** Everything that its commands have printed. */
-    readonly printed: string[] = [];
-    /** The shell's exported variables, which last from one block of commands to the next. */
+    /** The standard output of its commands, as it arrives. */
+    printed = "";
+    /** The shell's exported variables, which last from one block of commands to the next, even if it fails. */
     readonly #exports: string;
 
     constructor(
-        public network: Namespace,
+        public place: Place,
         private readonly options: WorkstationOptions,
     ) {
         const { directory, cli, plugins } = options;
@@ -58,7 +63,6 @@ export class Workstation {
         }
         // The rehearsal opens the tunnel itself, when the session starts.
         writeExecutable(join(directory, "bin", "session-manager-plugin"), "#!/bin/sh\n");
-        writeFileSync(join(directory, "kubeconfig"), options.kubeconfig, { mode: 0o600 });
         const environment = {
             ...buildEngineEnvironment(directory),
             ...buildAwsIsolationEnvironment(plugins, {}),
@@ -77,16 +81,19 @@ export class Workstation {
         );
     }
 
+    useKubeconfig(kubeconfig: string): void {
+        writeFileSync(join(this.options.directory, "kubeconfig"), kubeconfig, { mode: 0o600 });
+    }
+
     /** Runs shell commands in the project's folder, up to the first that fails. */
-    async attempt(commands: string, input?: string): Promise<ProgramResult> {
+    attempt(commands: string, input?: string): Promise<ProgramResult> {
         const [command, ...args] = this.#shell(commands);
-        const end = await runProgram(command, args, {
+        return runProgram(command, args, {
             cwd: this.project,
             timeoutMs: LIMIT,
+            onStdout: (text) => (this.printed += text),
             ...(input !== undefined && { input }),
         });
-        this.printed.push(end.stdout + end.stderr);
-        return end;
     }
 
     /** The same, for commands that must succeed. Gives their standard output. */
@@ -102,13 +109,9 @@ export class Workstation {
             cwd,
             env: process.env,
             answers,
+            timeoutMs: LIMIT,
         });
-        this.printed.push(stdout);
         assert.equal(status, 0, `${command}\n${stdout}`);
-    }
-
-    has(name: string): boolean {
-        return existsSync(join(this.project, name));
     }
 
     read(name: string): string {
@@ -120,24 +123,22 @@ export class Workstation {
     }
 
     /** Changes a file as its user would, and fails if the text is not in it. */
-    edit(name: string, from: string, to: string): void {
-        assert.ok(this.read(name).includes(from), `${name} has ${from}`);
-        this.write(
-            name,
-            this.read(name).replace(from, () => to),
-        );
+    edit(name: string, from: string | RegExp, to: string): void {
+        const edited = this.read(name).replace(from, () => to);
+        assert.ok(edited !== this.read(name), `${name} has ${String(from)}`);
+        this.write(name, edited);
     }
 
     #shell(commands: string): readonly [string, ...string[]] {
         const script = [
             `. ${quoteForShell(this.#exports)}`,
             "set -a",
-            `mount --bind ${quoteForShell(this.options.hostsFile)} /etc/hosts`,
+            `mount --bind ${quoteForShell(this.place.hostsFile)} /etc/hosts`,
+            `trap ${quoteForShell(`export -p | grep -v PWD > ${quoteForShell(this.#exports)}`)} EXIT`,
             commands,
-            `export -p | grep -v PWD > ${quoteForShell(this.#exports)}`,
         ];
         return [
-            ...this.network.enter,
+            ...this.place.network.enter,
             "unshare",
             "--mount",
             "env",

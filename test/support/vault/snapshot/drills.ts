@@ -37,7 +37,8 @@ export interface Drill extends SnapshotRun {
 export interface DrillOptions {
     /** The snapshot's name and flags; the one that was saved at the beginning unless given. */
     readonly args?: readonly string[];
-    readonly environment?: Readonly<Record<string, string>>;
+    /** Variables to add, or to remove if undefined. */
+    readonly environment?: Readonly<Record<string, string | undefined>>;
     readonly watch?: (text: string, child: ChildProcess, work: string) => void;
 }
 

@@ -7,8 +7,9 @@ export async function s3Answer(
     method: string,
     path: string,
     body?: string | Buffer,
+    region = REGION,
 ): Promise<Response> {
-    const scope = `test/20260101/${REGION}/s3/aws4_request`;
+    const scope = `test/20260101/${region}/s3/aws4_request`;
     const answer = await fetch(`${url}${path}`, {
         method,
         headers: {
@@ -30,9 +31,15 @@ export async function s3Call(
     return (await s3Answer(url, method, path, body)).text();
 }
 
-export async function createBucket(url: string, bucket: string): Promise<void> {
-    const place = `<LocationConstraint>${REGION}</LocationConstraint>`;
-    await s3Call(url, "PUT", `/${bucket}`, `<CreateBucketConfiguration>${place}</CreateBucketConfiguration>`);
+export async function createBucket(url: string, bucket: string, region = REGION): Promise<void> {
+    const place = `<LocationConstraint>${region}</LocationConstraint>`;
+    await s3Answer(
+        url,
+        "PUT",
+        `/${bucket}`,
+        `<CreateBucketConfiguration>${place}</CreateBucketConfiguration>`,
+        region,
+    );
 }
 
 /** The keys of every object, page by page. */

@@ -9,7 +9,7 @@ import {
     type RunningMoto,
     type StartMotoOptions,
 } from "../../../../tools/services/aws/moto";
-import { createKey, CREDENTIALS } from "../../../../tools/services/aws/moto-calls";
+import { createKey, createReplicatedKey, CREDENTIALS } from "../../../../tools/services/aws/moto-calls";
 import { findOpenBao, type VaultProgram } from "../../../../tools/services/vault/programs";
 import { startSingleNode, type RunningVault } from "../../../../tools/services/vault/single-node";
 import { callVaultApi, initialiseVault } from "../../../../tools/services/vault/vault-calls";
@@ -55,6 +55,8 @@ export async function snapshotGround(
     options: Pick<StartMotoOptions, "checksResourceArns"> & {
         /** Whether the server seals itself by a key of AWS KMS; by one in a file unless given. */
         readonly kms?: boolean;
+        /** Seals the server by a multi-region key with a replica there. Requires `checksResourceArns`. */
+        readonly replicaRegion?: string;
         /** Default: OpenBao. */
         readonly program?: VaultProgram;
         /** Further top-level HCL of the server. */
@@ -71,7 +73,11 @@ export async function snapshotGround(
     const caFile = join(directory, "ca.pem");
     writeFileSync(caFile, authority.certificatePem);
     const moto = await startMoto(found, options);
-    const sealKeyArn = options.kms === true ? await createKey(moto.url) : undefined;
+    const keys =
+        options.replicaRegion === undefined
+            ? undefined
+            : await createReplicatedKey(moto.url, options.replicaRegion);
+    const sealKeyArn = keys?.primary ?? (options.kms === true ? await createKey(moto.url) : undefined);
     const bao = await startSingleNode({
         program,
         directory: join(directory, "bao"),

@@ -18,7 +18,7 @@ export interface SnapshotProgram {
     /** Runs it to its end; `watch` sees each text that it writes to standard error, `started` its process. */
     readonly run: (
         args: readonly string[],
-        environment: Readonly<Record<string, string>>,
+        environment: Readonly<Record<string, string | undefined>>,
         watch?: (text: string, child: ChildProcess) => void,
         started?: (child: ChildProcess) => void,
     ) => Promise<SnapshotRun>;

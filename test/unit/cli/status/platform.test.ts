@@ -56,7 +56,9 @@ async function exportPlatform(folder: string): Promise<string> {
         ["ssh-key-rotation.ts", "federated-credentials.ts"].map(loadReferenceProgram),
     );
     const program = () => [runPulumiProgram("examples/vault/index.ts"), ...others.map((run) => run())];
-    return exportMockedStack(program, { config: { "project:folder": folder, "aws:region": "eu-west-3" } });
+    const binary = JSON.stringify({ url: "s3://example-artifacts/bao.tar.gz", sha256: "a1".repeat(32) });
+    const config = { "project:folder": folder, "project:binary": binary, "aws:region": "eu-west-3" };
+    return exportMockedStack(program, { config });
 }
 
 function silence(): void {
@@ -85,7 +87,7 @@ describe("the Vault example with SSH and federation", () => {
             expect(lines.filter((line) => line.length > 80)).toEqual([]);
             expect(screen).toMatch(/in 89 days +\S+ the certificate of the administrator "platform"/);
             expect(screen.includes('as "platform-next"')).toBe(days > 90);
-            expect(screen.match(/ opens to \S[^]*?\n {2}way back in {3}\S.*\.$/gm)).toHaveLength(7);
+            expect(screen.match(/ opens to\s\S[^]*?\n {2}way back in {3}\S.*\.$/gm)).toHaveLength(7);
             expect(screen).toContain('The administration of Vault "example-vault" opens to platform.');
         },
     );

@@ -7,7 +7,8 @@ import { z } from "zod";
 import { REGISTRY } from "../../../../provider/registry";
 import type { TypeToken } from "../../../../provider/engine/type-declarations";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
-import { removeMaterial } from "../vault/vault-pki/fixture";
+import { DRILL } from "../../../support/vault/snapshot/backup-arguments";
+import { LEAST, removeMaterial } from "../vault/vault-pki/fixture";
 import { classOf, declareChildren } from "./declare";
 import { programs, type Bag } from "./programs";
 
@@ -71,13 +72,30 @@ function withDefaults(inputs: Readonly<Bag>): Readonly<Bag> {
     return { ...Object.fromEntries(defaults), ...inputs };
 }
 
+/** More programs, for arguments that exclude those in `programs`, or that would slow the other tests down. */
+function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof programs> {
+    const auth = { jwt: { role: "example" } };
+    const caBundle = readFileSync("test/fixtures/released-38d4f59/root.pem", "utf8");
+    const vault = { address: "https://vault.example.org:8200", path: "pki/sign/server", caBundle, auth };
+    return {
+        CertIssuers: [{ vault: { vault } }],
+        VaultBackup: [
+            { ...all.VaultBackup?.[1], auth, drill: { ...DRILL, auth }, copyTo: { region: "eu-west-1" } },
+        ],
+        VaultPki: [
+            { ...LEAST, workloads: { certManager: {}, backup: { name: "backup", namespace: "vault" } } },
+        ],
+    };
+}
+
 const pages = readdirSync(PAGES).filter((file) => file.endsWith(".md") && file !== "README.md");
 test.each(pages)("the defaults on %s are those of the component", async (page) => {
     const name = /^# (\w+)/.exec(readFileSync(join(PAGES, page), "utf8"))?.[1] ?? "";
     const all = defaultsOn(page);
     const untried = new Set(all.map(({ path }) => path));
     const wrong: string[] = [];
-    for (const args of programs(await tlsFiles())[name] ?? []) {
+    const common = programs(await tlsFiles());
+    for (const args of [common, listVariants(common)].flatMap((table) => table[name] ?? [])) {
         const without = await declared(name, args);
         for (const { path, value } of all) {
             const given = withValue(args, path.replaceAll("[]", ".[]").split("."), value);

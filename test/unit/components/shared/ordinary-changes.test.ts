@@ -266,13 +266,21 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
                     continue;
                 // An item of `protect` that does not get in is refused later, as a lock-out.
                 if (top === "protect") continue;
+                // So is a subnet that AWS does not find.
+                if (kind === "DevelopmentVault" && top === "subnetIds") continue;
                 const alone = withValue(program, path, value);
                 if (!topsOf((await run(EMPTY, alone)).refusal).includes(top)) continue;
                 wrong.add(top);
                 args = { ...args, [top]: alone[top] };
             }
             expect(wrong.size).toBeGreaterThan(1);
-            expect(topsOf((await run(EMPTY, args)).refusal)).toEqual(expect.arrayContaining([...wrong]));
+            // An error lists only its first faults, so a component with many arguments gets them in overlapping groups.
+            for (let start = 0; start < wrong.size; start += 7) {
+                const tops = [...wrong].slice(start, start + 14);
+                const group = Object.fromEntries(tops.map((top) => [top, args[top]]));
+                const { refusal } = await run(EMPTY, { ...first, ...group });
+                expect(topsOf(refusal)).toEqual(expect.arrayContaining(tops));
+            }
         },
         TIMEOUT_MS,
     );

@@ -20,6 +20,8 @@ export const UNTRIED: Readonly<Record<string, string>> = {
     "\\.adopt(Arn|KeyArn|Id)?$": "It imports what the simulation does not have.",
     "\\.deletionProtection$": "The rules are about the default protection.",
     "^(OfflineAuthority|VaultPki)\\.signed$": "Certificates must fit a request that only a deployment makes.",
+    "^DevelopmentVault\\.(product|binary|subnetIds|clients|privateZoneId|enableSsm|permissionsBoundary|allowLockout)$":
+        "It is only passed on to VaultCluster, where it is tried.",
     "^OfflineAuthority\\.(mode|intermediate\\.request)$": "It is another PKI, with other keys.",
     "^AccountMfa\\.(authority\\.(certificates|issuer|privateKeyPem|privateKeyFile)|clients\\.\\*\\.\\w+Pem|protect|operator|defaultRule|knownRules|trustedSession\\.remove)$":
         "It names keys or rules of the account, which test/e2e/outscale changes on the real engine.",
@@ -32,6 +34,10 @@ export const REFUSED: Readonly<Record<string, string>> = {
         "A Gateway with a certificate for each listener keeps that, until the program declares `certificates`.",
     "^CertIssuers\\.certManager\\.(namespace|existingVersion)$": "It would uninstall cert-manager.",
     "^HsmCluster\\.activated$": "The HSMs and the key store that it declares hold keys.",
+    "^VaultCluster\\.seal\\.(kmsKeyArn|replicaRegions)$":
+        "A cluster keeps its seal key and the key's replicas.",
+    "^VaultBackup\\.copyTo(\\.(bucketName|kmsKeyArn))?$": "The second bucket and its key are protected.",
+    "^VaultCluster\\.privateZoneId$": "Clients need the record, so it is protected.",
     "^VaultCluster\\.clusterName$": "It names the group of nodes, which hold the data.",
     "^FederatedCredentials\\.(saml\\.name|roles\\.\\*\\.path)$":
         "It is part of an ARN that the identity provider sends.",
@@ -41,6 +47,8 @@ export const REFUSED: Readonly<Record<string, string>> = {
 export const LOCKOUTS: Readonly<Record<string, string>> = {
     "^Ssh\\w+\\.(workerTag|user|callers|readers)$": "They decide who logs in where.",
     "^HsmCluster\\.clientSecurityGroupIds$": "Without it, no client reaches the HSMs.",
+    "^VaultAccess\\.(oidc|groups|workloads)\\b":
+        "They decide where people and workloads sign in, and with what.",
     "^VaultPki\\.(authMount|certManager)": "Every client must be set up again.",
 };
 
@@ -59,9 +67,12 @@ export const DECIDED: Readonly<Record<string, string>> = {
     ": example-access\\.secretRevision is unknown": "It counts the changes of `secretAccess`.",
     "^(FederatedCredentials\\.saml\\.metadata|VaultCluster\\.tls)\\b.*example-access\\.access is unknown":
         "The record has the keys and expiry dates of their certificates.",
+    "^VaultCluster\\.seal(\\.kmsKeyArn)?: ":
+        "The nodes, their role and their secrets name the key, but another key is refused.",
+    "^VaultBackup\\.drill\\.auth\\.jwt\\.discoveryUrl: .*drill-network\\.spec": "The policy allows its port.",
     "^VaultCluster\\.image\\.id: .*(architecture|blockDeviceMappings) is unknown":
         "They are properties of the image.",
-    "^VaultCluster\\.(subnets|image|volumeKeyArn|tags)\\b.*(rolling|refreshes|description|instanceRefresh|waitForCapacityTimeout) is unknown":
+    "^VaultCluster\\.(subnets|subnetIds|image|volumeKeyArn|tags)\\b.*(rolling|refreshes|description|instanceRefresh|waitForCapacityTimeout) is unknown":
         "Whether an upgrade is started, or started again, depends on what running nodes have (docs/adr/0028).",
 };
 
@@ -91,6 +102,37 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
         AccountMfa: {
             programs: [{ clients: { ada: {} }, accessKeys: { ci: { expirationDate: "2030-03-01" } } }],
             options: { isMocked: true, outputs: () => ACCOUNT_OUTPUTS },
+        },
+        CertIssuers: {
+            programs: [
+                {
+                    vault: {
+                        vault: {
+                            address: "https://vault.example.org:8200",
+                            path: "pki/sign/server",
+                            caBundle: tls.authorities,
+                            auth: { jwt: { role: "sign" } },
+                        },
+                    },
+                },
+            ],
+        },
+        DevelopmentVault: {
+            options: {
+                outputs: ({ type }) =>
+                    type.startsWith("aws:")
+                        ? undefined
+                        : {
+                              csr,
+                              certRequestPem: csr,
+                              importedIssuers: ["issuer"],
+                              issuerId: "issuer",
+                              certPem: tls.certificate,
+                              privateKeyPem: tls.privateKey,
+                              privateKeyPemPkcs8: tls.privateKey,
+                              certificates: { root: tls.authorities, server: tls.certificate },
+                          },
+            },
         },
         FederatedCredentials: {
             programs: [
@@ -160,6 +202,11 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
             programs: [
                 {
                     ...all.VaultBackup?.[0],
+                    auth: { jwt: { role: "snapshot" } },
+                    drill: { ...DRILL, auth: { jwt: { role: "drill" } } },
+                },
+                {
+                    ...all.VaultBackup?.[0],
                     oidcProviderArn: undefined,
                     podIdentity: { clusterName: "blue" },
                     auth: existingSecret,
@@ -170,9 +217,29 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
                         sealPlugin: { path: "/plugin", sha256: "a1".repeat(32) },
                     },
                 },
+                {
+                    ...all.VaultBackup?.[0],
+                    copyTo: { region: "eu-west-1", bucketName: "example-copy" },
+                    drill: { ...DRILL, from: "copy" },
+                },
             ],
         },
-        VaultCluster: { others: [{ tls: otherTls }] },
+        VaultCluster: {
+            programs: [
+                { ...all.VaultCluster?.[0], seal: { replicaRegions: ["eu-central-1"] } },
+                {
+                    ...all.VaultCluster?.[0],
+                    subnets: undefined,
+                    subnetIds: ["subnet-a", "subnet-b", "subnet-c"],
+                    image: { ubuntu: "24.04" },
+                    binary: {
+                        url: "https://example.org/bao_2.6.2_Linux_x86_64.tar.gz",
+                        sha256: "a1".repeat(32),
+                    },
+                },
+            ],
+            others: [{ tls: otherTls }, { subnetIds: ["subnet-a", "subnet-b", "subnet-c", "subnet-d"] }],
+        },
         VaultPki: {
             options: {
                 isMocked: true,

@@ -12,6 +12,7 @@ const vpc = { subnetIds: ["subnet-0a1b2c3d"], securityGroupIds: ["sg-0a1b2c3d"] 
 const address = "https://vault.example.org:8200";
 const cidrs = { boundCidrs: ["10.0.0.0/16"] };
 const appRole = { secretStore: { name: "store" }, remoteKey: "platform/vault" };
+const workloadRole = { namespace: "shop", serviceAccount: "api", policies: ["shop"] };
 const privateKeyFile = { path: "key.pem", passphraseVariable: "PASSPHRASE_1" };
 const ofVault = { address, path: "pki/sign/server", caBundle: CA };
 const IRSA = { serviceAccount: "issuer", roleArn: "arn:aws:iam::123456789012:role/vault" };
@@ -78,6 +79,15 @@ export const programs = (tls: TlsFixture): Readonly<Record<string, readonly Bag[
             },
         },
     ],
+    DevelopmentVault: [
+        {
+            serverName: "vault.example.org",
+            subnetIds: ["subnet-0a1b2c3d4e5f60711"],
+            clients: { cidrs: ["10.0.0.0/16"] },
+            binary: { url: "https://example.org/bao.tar.gz", sha256: "a1".repeat(32) },
+            domains: ["apps.example.org"],
+        },
+    ],
     GatewayTls: [
         {
             ...gateway,
@@ -126,6 +136,25 @@ export const programs = (tls: TlsFixture): Readonly<Record<string, readonly Bag[
     ],
     SshCertificates: [{ authorities: ["2026"], principals: ["ops"], callers: { master: "m" }, vpc }],
     SshKeyRotation: [{ user: "ec2-user", readers: { master: "m" }, vpc }],
+    VaultAccess: [
+        {
+            address,
+            oidc: {
+                issuer: "https://login.example.org",
+                clientId: "vault",
+                clientSecret: "purple-monkey",
+                mfa: { values: ["mfa"] },
+            },
+            groups: { developers: { policies: ["reader"] }, platform: { administrators: true } },
+            workloads: { main: { issuer: "https://oidc.example.org/main", roles: { shop: workloadRole } } },
+        },
+        {
+            address,
+            workloads: {
+                main: { issuer: "https://oidc.example.org", publicKeys: [CA], roles: { shop: workloadRole } },
+            },
+        },
+    ],
     VaultBackup: [
         {
             ...backup,
@@ -193,6 +222,7 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
                 auth: { kubernetes: { role: `${key}-role`, serviceAccount: `${key}-account` } },
             })),
         },
+        DevelopmentVault: { clients: { securityGroups: groups } },
         FederatedCredentials: {
             roles: three(() => ({
                 managedPolicies: three((key) => `arn:aws:iam::aws:policy/${key}-rights`),
@@ -235,14 +265,24 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
             alarms: { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops", trailLogGroup: "trail" },
             tags: labels,
         },
+        VaultAccess: {
+            groups: three((key) => ({ name: `${key}-group`, policies: [`${key}-rights`] })),
+            workloads: three((key) => ({
+                issuer: `https://oidc.example.org/${key}`,
+                roles: three((role) => ({ ...workloadRole, serviceAccount: `${role}-account` })),
+            })),
+        },
         VaultBackup: {
             alerts,
+            alarms: { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" },
             tags: labels,
             pod: { annotations: labels, env: labels, labels, nodeSelector: labels },
         },
         VaultCluster: {
             clients: { securityGroups: groups },
             telemetry: { securityGroups: groups },
+            audit: { retention: "400d" },
+            alarms: { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" },
             tags: labels,
         },
         VaultMonitoring: {

@@ -22,6 +22,8 @@ export async function loadReferenceProgram(name: string): Promise<() => object> 
         "root-ca.pem": tls.authorities,
         "vault.pem": tls.certificate,
         "vault-key.pem": tls.privateKey,
+        "client-secret.txt": "purple-monkey\n",
+        "bao.sha256": "a1".repeat(32),
         "metadata.xml": metadataOf([{ certificatePem: tls.certificate }]),
     };
     const modules: Readonly<Record<string, object>> = {

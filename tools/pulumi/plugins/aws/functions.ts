@@ -46,15 +46,20 @@ export const LAMBDA_TYPES: Readonly<Record<string, ResourceType>> = {
         "description",
         "eventPattern",
         "scheduleExpression",
+        "region",
     ]),
     "aws:cloudwatch/eventTarget:EventTarget": {
-        inputs: ["rule", "targetId", "arn", "input"],
+        inputs: ["rule", "targetId", "arn", "input", "roleArn", "region"],
         replaceOnChanges: ["rule", "targetId"],
         create({ urn, inputs: { rule, targetId = generateName(urn, 64) } }) {
             return { id: `${String(rule)}-${String(targetId)}`, outputs: { targetId } };
         },
     },
-    "aws:cloudwatch/logGroup:LogGroup": defineNamedType("logs log-group:", 512, ["retentionInDays"]),
+    "aws:cloudwatch/logGroup:LogGroup": defineNamedType("logs log-group:", 512, [
+        "retentionInDays",
+        "kmsKeyId",
+        "deletionProtectionEnabled",
+    ]),
     "aws:cloudwatch/logMetricFilter:LogMetricFilter": defineNamedType(
         "logs metric-filter:",
         512,

@@ -12,6 +12,7 @@ import {
     unwrapSecrets,
     type Properties,
 } from "../values";
+import { describeSubnet, listOfferings } from "./network";
 import type { ResourceType } from "./resource-type";
 import { RESOURCE_TYPES } from "./resource-types";
 import { ACCOUNT, deriveHex, DNS_SUFFIX, PARTITION } from "./names";
@@ -138,6 +139,14 @@ export function invoke(token: string, inputs: unknown, region: string) {
             const architecture = findFilterValue(args, "architecture") ?? "x86_64";
             return { id, name, rootDeviceName: "/dev/sda1", architecture };
         }
+        case "aws:ec2/getSubnet:getSubnet":
+            return describeSubnet(asProperties(args), region);
+        case "aws:ec2/getInstanceTypeOfferings:getInstanceTypeOfferings":
+            return listOfferings(findFilterValues(args, "instance-type"), findFilterValues(args, "location"));
+        case "aws:route53/getZone:getZone":
+            return { zoneId: asProperties(args).zoneId };
+        case "aws:route53/getRecords:getRecords":
+            return { resourceRecordSets: [] };
         case "aws:index/getDefaultTags:getDefaultTags":
             return { tags: {} };
         // This plugin creates nothing in AWS, so the following lookups find nothing. A test can supply other results
@@ -147,7 +156,7 @@ export function invoke(token: string, inputs: unknown, region: string) {
         case "aws:autoscaling/getGroup:getGroup":
         case "aws:ec2/getInstances:getInstances":
         case "aws:ec2/getLaunchTemplate:getLaunchTemplate":
-        case "aws:ec2/getSubnet:getSubnet":
+        case "aws:kms/getKey:getKey":
         case "aws:lb/getLoadBalancer:getLoadBalancer":
         case "aws:lb/getTargetGroup:getTargetGroup":
             return {};
@@ -164,11 +173,15 @@ export function invoke(token: string, inputs: unknown, region: string) {
 
 /** Returns the first value of the named filter in a lookup's arguments. */
 function findFilterValue(inputs: unknown, filterName: string): string | undefined {
+    return findFilterValues(inputs, filterName)[0];
+}
+
+function findFilterValues(inputs: unknown, filterName: string): readonly string[] {
     const { filters } = asProperties(inputs);
     const filter = Array.isArray(filters)
         ? filters.map(asProperties).find(({ name }) => name === filterName)
         : undefined;
-    return Array.isArray(filter?.values) ? String(filter.values[0]) : undefined;
+    return Array.isArray(filter?.values) ? filter.values.map(String) : [];
 }
 
 /** Derives a P-256 public key from a seed, and returns it as base64-encoded DER. */

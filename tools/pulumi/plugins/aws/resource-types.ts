@@ -3,6 +3,7 @@ import { BUCKET_TYPES } from "./buckets";
 import { LAMBDA_TYPES } from "./functions";
 import { HSM_TYPES } from "./hsms";
 import { IDENTITY_TYPES } from "./identity";
+import { DNS_TYPES } from "./network";
 import type { ResourceType } from "./resource-type";
 import { UNKNOWN } from "../values";
 import {
@@ -48,6 +49,7 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
     ...LAMBDA_TYPES,
     ...HSM_TYPES,
     ...IDENTITY_TYPES,
+    ...DNS_TYPES,
     "aws:autoscaling/group:Group": {
         inputs: [
             "name",
@@ -57,7 +59,7 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
             "vpcZoneIdentifiers",
             "mixedInstancesPolicy",
             ...["availabilityZoneDistribution", "capacityRebalance", "instanceMaintenancePolicy"],
-            ...["instanceRefresh", "waitForCapacityTimeout"],
+            ...["instanceRefresh", "waitForCapacityTimeout", "enabledMetrics"],
             ...["healthCheckType", "healthCheckGracePeriod", "targetGroupArns", "tags"],
         ],
         replaceOnChanges: ["name"],
@@ -120,13 +122,22 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
     "aws:kms/key:Key": {
         inputs: [
             ...["description", "region", "keyUsage", "customerMasterKeySpec", "enableKeyRotation"],
-            ...["deletionWindowInDays", "policy", "tags"],
+            ...["deletionWindowInDays", "multiRegion", "policy", "tags"],
         ],
-        replaceOnChanges: ["region", "keyUsage", "customerMasterKeySpec"],
+        replaceOnChanges: ["region", "keyUsage", "customerMasterKeySpec", "multiRegion"],
         create({ urn, region: providerRegion, inputs }) {
             const region = resolveRegion(inputs, providerRegion);
-            const keyId = deriveUuid(urn);
+            const keyId = inputs.multiRegion === true ? `mrk-${deriveHex(urn, 32)}` : deriveUuid(urn);
             return { id: keyId, outputs: { keyId, arn: formatArn("kms", region, `key/${keyId}`) } };
+        },
+    },
+    "aws:kms/replicaKey:ReplicaKey": {
+        inputs: ["description", "region", "primaryKeyArn", "deletionWindowInDays", "policy", "tags"],
+        replaceOnChanges: ["region", "primaryKeyArn"],
+        create({ region, inputs }) {
+            const keyId = String(inputs.primaryKeyArn).replace(/.*\//, "");
+            const arn = formatArn("kms", resolveRegion(inputs, region), `key/${keyId}`);
+            return { id: keyId, outputs: { keyId, arn } };
         },
     },
     "aws:lb/listener:Listener": {
@@ -160,7 +171,15 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
             const path = `loadbalancer/net/${name}/${suffix}`;
             const id = formatArn("elasticloadbalancing", request.region, path);
             const dnsName = `${name}-${suffix}.elb.${request.region}.${DNS_SUFFIX}`;
-            return { id, outputs: { name, arn: id, dnsName } };
+            return {
+                id,
+                outputs: {
+                    name,
+                    arn: id,
+                    dnsName,
+                    zoneId: `Z${deriveHex(request.region, 13).toUpperCase()}`,
+                },
+            };
         },
     },
     "aws:lb/targetGroup:TargetGroup": {

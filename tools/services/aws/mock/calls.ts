@@ -8,6 +8,8 @@ export interface AwsCall {
     /** For example, "CreateListener". For S3 and other REST APIs, the HTTP method. */
     readonly action: string;
     readonly accessKeyId: string;
+    /** The region in the signature. Absent if the call is not signed. */
+    readonly region?: string | undefined;
     /** The path, including the query string. */
     readonly path: string;
     /** The parameters of a Query API call, such as `{ "Tag.1.Key": "Name" }`. */

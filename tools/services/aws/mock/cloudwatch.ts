@@ -1,13 +1,19 @@
 /** Translates CloudWatch calls from CBOR, which Pulumi's AWS provider sends, to JSON for moto, the AWS mock. */
 import { z } from "zod";
 import { callJson } from "../moto-calls";
-import type { Handlers } from "./calls";
+import { queryResponse, type Handlers } from "./calls";
 import { decodeCbor, encodeCbor } from "./cbor";
 
 const HEADERS = { "content-type": "application/cbor", "smithy-protocol": "rpc-v2-cbor" };
 
 export function createCloudWatchHandlers(motoUrl: string): Handlers {
     return {
+        // moto lacks this action, but enabling no metrics turns all of them off.
+        async "autoscaling:DisableMetricsCollection"(call, next) {
+            const { AutoScalingGroupName = "", Version = "" } = call.form;
+            const response = await next({ Action: "EnableMetricsCollection", AutoScalingGroupName, Version });
+            return response.status === 200 ? queryResponse(call) : response;
+        },
         // Handlers are keyed by service and HTTP method. "monitoring" is CloudWatch's service name in AWS requests.
         async "monitoring:POST"({ path, body }, next) {
             const [, service, action] = /^\/service\/(\w+)\/operation\/(\w+)$/.exec(path) ?? [];

@@ -4,10 +4,12 @@ import { CREDENTIALS } from "../moto-calls";
 import type { Handlers } from "./calls";
 import { createCloudWatchHandlers } from "./cloudwatch";
 import { createEksHandlers } from "./eks";
+import { createImageHandlers, publishUbuntu } from "./images";
 import { MotoProxy, type LoggedCall } from "./moto-proxy";
 import { createMotoFixes } from "./moto-fixes";
 import { createKeyStoreHandlers } from "./key-stores";
 import { createLambdaHandlers } from "./lambda";
+import { createLogGroupHandlers } from "./logs";
 import { createNetwork, registerImage } from "./network";
 import { createSecretRotationHandlers } from "./secrets-manager";
 
@@ -22,6 +24,8 @@ export interface AwsMock {
     readonly calls: readonly LoggedCall[];
     /** Adds handlers that run before all existing ones. Returns a function that removes them. */
     use(handlers: Handlers): () => void;
+    /** Fails every call to the region, in all services. Returns a function that switches it on again. */
+    switchOffRegion(region: string): () => void;
     /** Listens on an additional local address, and returns its URL. */
     listen(host: string, port?: number): Promise<string>;
     /** From now on, requires a valid signature and an allowing policy from every caller but the administrator. */
@@ -31,7 +35,10 @@ export interface AwsMock {
     end(): Promise<void>;
 }
 
-/** Starts the mock. The account initially has one VPC with subnets (see ./network.ts), and one AMI. */
+/**
+ * Starts the mock. The account initially has one VPC with subnets (see ./network.ts), an AMI of its own,
+ * and one of Canonical's.
+ */
 export async function startAwsMock(motoProgram: Moto): Promise<AwsMock> {
     const moto = await startMoto(motoProgram, {
         checksResourceArns: true,
@@ -46,18 +53,22 @@ export async function startAwsMock(motoProgram: Moto): Promise<AwsMock> {
     try {
         proxy.use(await createNetwork(moto.url));
         proxy.use(createMotoFixes());
+        proxy.use(createImageHandlers());
         proxy.use(createEksHandlers());
         proxy.use(createKeyStoreHandlers());
         proxy.use(createLambdaHandlers());
+        proxy.use(createLogGroupHandlers());
         proxy.use(createSecretRotationHandlers());
         proxy.use(createCloudWatchHandlers(moto.url));
         const url = await proxy.listen("127.0.0.1");
+        await publishUbuntu(url, "resolute-26.04", "20261101");
         return {
             url,
             environment: { ...CREDENTIALS, AWS_ENDPOINT_URL: url, AWS_EC2_METADATA_DISABLED: "true" },
             imageId: await registerImage(url, "hardened-ubuntu-24.04"),
             calls: proxy.calls,
             use: (handlers) => proxy.use(handlers),
+            switchOffRegion: (region) => proxy.switchOffRegion(region),
             listen: (host, port) => proxy.listen(host, port),
             enforcePolicies: () => enforcePolicies(moto),
             log: moto.log,

@@ -14,6 +14,7 @@ export class MotoProxy {
     /** The handler layers, in the order in which a call passes through them. */
     private layers: readonly Handlers[] = [];
     private readonly servers: Server[] = [];
+    private readonly offRegions = new Set<string | undefined>();
 
     constructor(private readonly motoUrl: string) {}
 
@@ -23,6 +24,12 @@ export class MotoProxy {
         return () => {
             this.layers = this.layers.filter((layer) => layer !== handlers);
         };
+    }
+
+    /** Answers every call that is signed for the region with HTTP 503. Returns a function that ends the outage. */
+    switchOffRegion(region: string): () => void {
+        this.offRegions.add(region);
+        return () => void this.offRegions.delete(region);
     }
 
     /** Listens on an address and returns its URL. May be called for several addresses. */
@@ -64,6 +71,8 @@ export class MotoProxy {
         call: AwsCall,
         incoming: IncomingMessage,
     ): Promise<AwsResponse> {
+        if (this.offRegions.has(call.region))
+            return errorResponse(call, "ServiceUnavailable", "The region is switched off.", 503);
         if (layer === undefined) return this.forward(call, incoming);
         const next = (form?: Form) => this.dispatch(rest, form ? withForm(call, form) : call, incoming);
         const handler = layer[`${call.service}:${call.action}`] ?? layer[`${call.service}:*`];
@@ -91,15 +100,15 @@ export class MotoProxy {
 }
 
 function parseCall({ method = "", url = "", headers }: IncomingMessage, body: Buffer): AwsCall {
-    const scope = /Credential=([^/]+)\/\d+\/[^/]+\/([^/]+)/.exec(headers.authorization ?? "");
-    const [, accessKeyId = "", service = ""] = scope ?? [];
+    const scope = /Credential=([^/]+)\/\d+\/([^/]+)\/([^/]+)/.exec(headers.authorization ?? "");
+    const [, accessKeyId = "", region, service = ""] = scope ?? [];
     const isForm = service !== "s3" && headers["content-type"]?.includes("x-www-form-urlencoded") === true;
     const form = isForm ? Object.fromEntries(new URLSearchParams(body.toString())) : {};
     // Query APIs name the action in the form, and JSON APIs in "X-Amz-Target: <service>.<action>". For REST APIs such
     // as S3, the HTTP method stands in for the action.
     const action = form.Action ?? headers["x-amz-target"]?.toString().split(".").at(-1) ?? method;
     // Requests to an HTTP proxy carry an absolute URL, so strip the origin.
-    return { service, action, accessKeyId, path: url.replace(/^http:\/\/[^/]+/, ""), form, body };
+    return { service, action, accessKeyId, region, path: url.replace(/^http:\/\/[^/]+/, ""), form, body };
 }
 
 function withForm(call: AwsCall, form: Form): AwsCall {

@@ -38,16 +38,22 @@ export async function createNetwork(url: string): Promise<Handlers> {
 }
 
 /** Registers an x86 AMI that the account owns, and returns its id. */
-export function registerImage(url: string, name: string): Promise<string> {
-    return createEc2Resource(url, "RegisterImage", "imageId", { Name: name });
+export function registerImage(url: string, name: string, region = REGION): Promise<string> {
+    return createEc2Resource(url, "RegisterImage", "imageId", { Name: name }, region);
 }
 
 function replaceIds(text: string, ids: ReadonlyMap<string, string>): string {
     return text.replace(/(?:vpc|subnet)-[0-9a-f]+/g, (id) => ids.get(id) ?? id);
 }
 
-async function createEc2Resource(url: string, action: string, idTag: string, form: Form): Promise<string> {
-    const id = findElementContent(await callEc2(url, action, form), idTag);
+async function createEc2Resource(
+    url: string,
+    action: string,
+    idTag: string,
+    form: Form,
+    region = REGION,
+): Promise<string> {
+    const id = findElementContent(await callEc2(url, action, form, region), idTag);
     if (id === undefined) throw new Error(`moto's response to ${action} has no ${idTag}.`);
     return id;
 }

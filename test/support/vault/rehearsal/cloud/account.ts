@@ -1,4 +1,4 @@
-/** Reads what the deployment has created in the mocked AWS account. The rest of the rehearsal is built from that alone. */
+/** Reads what the deployment has created in one region of the mocked account. The rehearsal is built from that alone. */
 import { z } from "zod";
 import { CREDENTIALS } from "../../../../../tools/services/aws/moto-calls";
 import type { HealthCheck } from "../../../../../tools/services/vault/haproxy";
@@ -9,6 +9,7 @@ export const ACCOUNT = "123456789012";
 
 const anyObject = z.looseObject({});
 const policyText = z.string().transform((text) => anyObject.parse(JSON.parse(text)));
+const tagsSchema = z.array(z.object({ Key: z.string(), Value: z.string() })).default([]);
 const templateReference = z.object({ LaunchTemplateId: z.string(), Version: z.string() });
 const groupSchema = z.object({
     AutoScalingGroupName: z.string(),
@@ -21,6 +22,14 @@ const groupSchema = z.object({
     }),
     SuspendedProcesses: z.array(z.object({ ProcessName: z.string() })).default([]),
     Tags: z.array(z.object({ Key: z.string(), Value: z.string(), PropagateAtLaunch: z.boolean() })),
+});
+const subnetSchema = z
+    .object({ SubnetId: z.string(), AvailabilityZone: z.string() })
+    .transform(({ SubnetId, AvailabilityZone }) => ({ id: SubnetId, availabilityZone: AvailabilityZone }));
+const recordSchema = z.object({
+    Name: z.string(),
+    Type: z.string(),
+    AliasTarget: z.object({ DNSName: z.string() }).optional(),
 });
 const hookSchema = z.object({
     LifecycleHookName: z.string(),
@@ -36,7 +45,7 @@ const templateSchema = z.object({
         .array(
             z.object({
                 ResourceType: z.string(),
-                Tags: z.array(z.object({ Key: z.string(), Value: z.string() })),
+                Tags: tagsSchema,
             }),
         )
         .default([]),
@@ -62,10 +71,12 @@ const targetGroupSchema = z.object({
     Matcher: z.object({ HttpCode: z.string() }),
 });
 
+export type Subnet = z.infer<typeof subnetSchema>;
 export type Hook = z.infer<typeof hookSchema>;
 export type Template = z.infer<typeof templateSchema> & { readonly id: string; readonly version: string };
 export type Group = z.infer<typeof groupSchema> & {
     readonly hooks: readonly Hook[];
+    readonly subnets: readonly Subnet[];
     readonly template: Template;
 };
 
@@ -83,6 +94,7 @@ export class Account {
     constructor(
         private readonly python: string,
         private readonly endpoint: string,
+        readonly region: string,
     ) {}
 
     /** One field of an answer, by the names of the SDK for Python: `get("ec2.describe_images", {}, "Images", …)`. */
@@ -98,13 +110,13 @@ export class Account {
             secretAccessKey: CREDENTIALS.AWS_SECRET_ACCESS_KEY,
         };
         const [result] = await callAws(this.python, this.endpoint, credentials, [
-            { service, operation, parameters },
+            { service, operation, parameters, region: this.region },
         ]);
         if (result?.code !== "ok") throw new Error(`${call}: ${result?.code ?? "no answer"}`);
         return schema.parse(result.answer?.[field]);
     }
 
-    /** The account's only Auto Scaling group, if there is one. */
+    /** The region's only Auto Scaling group, if there is one. */
     async group(): Promise<Group | undefined> {
         const [group] = await this.get(
             "autoscaling.describe_auto_scaling_groups",
@@ -122,7 +134,9 @@ export class Account {
         );
         const { LaunchTemplateId, Version } =
             group.MixedInstancesPolicy.LaunchTemplate.LaunchTemplateSpecification;
-        return { ...group, hooks, template: await this.#template(LaunchTemplateId, Version) };
+        const ids = { SubnetIds: group.VPCZoneIdentifier.split(",") };
+        const subnets = await this.get("ec2.describe_subnets", ids, "Subnets", z.array(subnetSchema));
+        return { ...group, hooks, subnets, template: await this.#template(LaunchTemplateId, Version) };
     }
 
     async #template(id: string, version: string): Promise<Template> {
@@ -133,6 +147,47 @@ export class Account {
             z.tuple([z.object({ LaunchTemplateData: templateSchema })]),
         );
         return { ...LaunchTemplateData, id, version };
+    }
+
+    async image(id: string): Promise<{ readonly OwnerId: string; readonly Name: string }> {
+        const schema = z.tuple([z.object({ OwnerId: z.string(), Name: z.string() })]);
+        return (await this.get("ec2.describe_images", { ImageIds: [id] }, "Images", schema))[0];
+    }
+
+    /** The targets of the alias records in the VPC's private zones, by their names. */
+    async aliases(VPCId: string): Promise<ReadonlyMap<string, string>> {
+        const zones = await this.get(
+            "route53.list_hosted_zones_by_vpc",
+            { VPCId, VPCRegion: this.region },
+            "HostedZoneSummaries",
+            z.array(z.object({ HostedZoneId: z.string() })).default([]),
+        );
+        const records = await Promise.all(
+            zones.map((zone) =>
+                this.get(
+                    "route53.list_resource_record_sets",
+                    zone,
+                    "ResourceRecordSets",
+                    z.array(recordSchema),
+                ),
+            ),
+        );
+        const normalize = (name: string): string => name.toLowerCase().replace(/\.$/, "");
+        return new Map(
+            records
+                .flat()
+                .flatMap(({ Name, Type, AliasTarget }) =>
+                    Type === "A" && AliasTarget
+                        ? [[normalize(Name), normalize(AliasTarget.DNSName)] as const]
+                        : [],
+                ),
+        );
+    }
+
+    /** The name of the region's only log group. */
+    async logGroup(): Promise<string> {
+        const schema = z.tuple([z.object({ logGroupName: z.string() })]);
+        return (await this.get("logs.describe_log_groups", {}, "logGroups", schema))[0].logGroupName;
     }
 
     async roleOfProfile(arn: string): Promise<string> {
@@ -159,6 +214,10 @@ export class Account {
         return { Version: "2012-10-17", Statement: policies.flatMap(({ Statement }) => Statement) };
     }
 
+    roleTags(RoleName: string): Promise<z.infer<typeof tagsSchema>> {
+        return this.get("iam.list_role_tags", { RoleName }, "Tags", tagsSchema);
+    }
+
     async trustPolicy(RoleName: string): Promise<object> {
         const schema = z.object({ AssumeRolePolicyDocument: anyObject });
         return (await this.get("iam.get_role", { RoleName }, "Role", schema)).AssumeRolePolicyDocument;
@@ -168,12 +227,15 @@ export class Account {
         return this.get("kms.get_key_policy", { KeyId, PolicyName: "default" }, "Policy", policyText);
     }
 
-    bucketPolicy(Bucket: string): Promise<object> {
-        return this.get("s3.get_bucket_policy", { Bucket }, "Policy", policyText);
+    bucketPolicy(Bucket: string): Promise<object | undefined> {
+        return this.get("s3.get_bucket_policy", { Bucket }, "Policy", policyText).catch((error: unknown) => {
+            if (!String(error).endsWith("NoSuchBucketPolicy")) throw error;
+            return undefined;
+        });
     }
 
-    secretValue(SecretId: string): Promise<string> {
-        return this.get("secretsmanager.get_secret_value", { SecretId }, "SecretString", z.string());
+    secretArn(SecretId: string): Promise<string> {
+        return this.get("secretsmanager.describe_secret", { SecretId }, "ARN", z.string());
     }
 
     async securityGroups(): Promise<ReadonlyMap<string, SecurityGroup>> {

@@ -1,7 +1,6 @@
 /** What Auto Scaling does with a declared group: launches and terminates instances, with hooks, refreshes and spot notices. */
 import { randomBytes, randomUUID } from "node:crypto";
-import { NETWORK } from "../../../../../tools/services/aws/mock/network";
-import type { Group, Hook, Template } from "./account";
+import type { Group, Hook, Subnet, Template } from "./account";
 import type { BootedInstance } from "./instance";
 import { INSTANCE_ADDRESSES, type LoadBalancer } from "./load-balancer";
 
@@ -16,7 +15,7 @@ export type LifecycleState =
 export interface Instance {
     readonly id: string;
     readonly address: string;
-    readonly subnet: { readonly id: string; readonly availabilityZone: string };
+    readonly subnet: Subnet;
     readonly template: Template;
     readonly tags: Readonly<Record<string, string>>;
     readonly launchTime: Date;
@@ -154,10 +153,9 @@ export class AutoScalingGroup {
         else next.isOutgoing = true;
     }
 
-    #launch({ AutoScalingGroupName, VPCZoneIdentifier, Tags, template }: Group): void {
+    #launch({ AutoScalingGroupName, subnets, Tags, template }: Group): void {
         const count = this.instances.length;
         const address = INSTANCE_ADDRESSES[count];
-        const subnets = NETWORK.subnets.filter(({ id }) => VPCZoneIdentifier.includes(id));
         const subnet = subnets[count % subnets.length];
         if (address === undefined || subnet === undefined)
             throw new Error(`There is no address for instance ${count + 1}.`);

@@ -1,5 +1,4 @@
 /** How nodes and pods find the mocks of AWS and of the instance metadata. */
-import { REGION } from "../../../../../tools/services/aws/moto-calls";
 import { AWS_ADDRESS, METADATA_ADDRESS } from "./vpc";
 
 const AWS_URL = `https://${AWS_ADDRESS}`;
@@ -14,6 +13,8 @@ const ENDPOINTS = {
 
 export const NODE_SETTINGS = {
     ...ENDPOINTS,
+    AWS_ENDPOINT_URL_CLOUDWATCH_LOGS: AWS_URL,
+    AWS_ENDPOINT_URL_S3: AWS_URL,
     AWS_EC2_METADATA_SERVICE_ENDPOINT: `http://${METADATA_ADDRESS}`,
     // The SDK of the servers' built-in seal ignores the setting above. This one gives it the same session of the role.
     AWS_CONTAINER_CREDENTIALS_FULL_URI: `https://${METADATA_ADDRESS}/`,
@@ -22,7 +23,6 @@ export const NODE_SETTINGS = {
 export const POD_SETTINGS = { ...ENDPOINTS, AWS_EC2_METADATA_DISABLED: "true" };
 
 /** The servers do not take a setting for these two services, so their names lead to the mock. */
-export const AWS_NAMES = ["ec2", "sts"].map((service) => `${service}.${REGION}.amazonaws.com`);
-
-/** A line of /etc/hosts. */
-export const AWS_HOSTS = `${AWS_ADDRESS} ${AWS_NAMES.join(" ")}\n`;
+export function listAwsNames(region: string): readonly string[] {
+    return ["ec2", "sts"].map((service) => `${service}.${region}.amazonaws.com`);
+}

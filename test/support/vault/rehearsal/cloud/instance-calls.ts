@@ -7,9 +7,10 @@ import {
     type Handlers,
 } from "../../../../../tools/services/aws/mock/calls";
 import type { AutoScalingGroup, Instance } from "./auto-scaling-group";
-import { listOf, success, toXml } from "./xml";
+import { listOf, success, toXml, type XmlValue } from "./xml";
 
 export function instanceHandlers(group: AutoScalingGroup): Handlers {
+    const volumeSnapshots: XmlValue[] = [];
     const named = (ids: readonly (string | undefined)[]) =>
         group.running.filter(({ id }) => ids.includes(id));
     const onHeldInstance =
@@ -43,10 +44,33 @@ export function instanceHandlers(group: AutoScalingGroup): Handlers {
             return success(call);
         },
         // Volumes are not copied: no step reads such a snapshot.
-        "ec2:CreateSnapshots": (call) =>
-            named([call.form["InstanceSpecification.InstanceId"]]).length === 0
-                ? errorResponse(call, "InvalidInstanceID.NotFound", "The instance does not exist")
-                : success(call, { snapshotSet: [] }),
+        "ec2:CreateSnapshots": (call) => {
+            if (named([call.form["InstanceSpecification.InstanceId"]]).length === 0)
+                return errorResponse(call, "InvalidInstanceID.NotFound", "The instance does not exist");
+            const snapshotId = `snap-${String(volumeSnapshots.length).padStart(17, "0")}`;
+            volumeSnapshots.push({
+                snapshotId,
+                status: "completed",
+                tagSet: listTags(call, "TagSpecification.1.Tag"),
+            });
+            return success(call, { snapshotSet: [] });
+        },
+        "ec2:DescribeSnapshots": (call) => success(call, { snapshotSet: volumeSnapshots }),
+        "ec2:CreateTags": (call, next) => {
+            const instances = named(listOf(call, "ResourceId"));
+            for (const { tags } of instances)
+                for (const { key, value } of listTags(call, "Tag")) Object.assign(tags, { [key]: value });
+            return instances.length === 0 ? next() : success(call);
+        },
+        "elasticloadbalancing:DescribeTargetHealth": async (call) => {
+            const healthy = (await group.balancer?.healthyTargets()) ?? [];
+            return success(call, {
+                TargetHealthDescriptions: group.inService.map(({ id, address }) => ({
+                    Target: { Id: id },
+                    TargetHealth: { State: healthy.includes(address) ? "healthy" : "unhealthy" },
+                })),
+            });
+        },
         "autoscaling:DescribeAutoScalingGroups": async (_call, next) =>
             editResponse(await next(), (text) =>
                 text.replace(
@@ -103,6 +127,12 @@ export function instanceHandlers(group: AutoScalingGroup): Handlers {
             });
         },
     };
+}
+
+function listTags({ form }: AwsCall, prefix: string): readonly { key: string; value: string }[] {
+    return Object.entries(form)
+        .filter(([name]) => name.startsWith(`${prefix}.`) && name.endsWith(".Key"))
+        .map(([name, key]) => ({ key, value: form[name.replace(/Key$/, "Value")] ?? "" }));
 }
 
 function matchesFilters(instance: Instance, call: AwsCall): boolean {

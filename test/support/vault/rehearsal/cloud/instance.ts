@@ -1,5 +1,5 @@
-/** An EC2 instance: a machine with systemd that boots from its image and the launch template's user data. */
-import { appendFileSync, copyFileSync, linkSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+/** An EC2 instance: a machine with systemd that boots from a stock image and the launch template's user data. */
+import { appendFileSync, copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
     startInstanceMetadata,
@@ -8,9 +8,8 @@ import {
 } from "../../../../../tools/services/aws/instance-metadata";
 import { runCloudInit, seedCloudInit, type CloudInit } from "../../../../../tools/services/vault/cloud-init";
 import { startMachine, type Machine } from "../../../../../tools/services/vault/machine";
-import { AWS_HOSTS, NODE_SETTINGS } from "./endpoints";
+import { NODE_SETTINGS } from "./endpoints";
 import type { Vpc } from "./vpc";
-import { filesOf, type Release } from "../release";
 
 const TRUSTED_AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt";
 
@@ -20,8 +19,6 @@ export interface InstanceSpec {
     readonly securityGroups: readonly string[];
     readonly userData: Buffer;
     readonly credentials: RoleCredentials;
-    /** The server on the image. */
-    readonly program: Release;
 }
 
 export interface InstanceHost {
@@ -30,6 +27,8 @@ export interface InstanceHost {
     readonly cloudInit: CloudInit;
     /** The authority of the mock's certificate, PEM. An image trusts Amazon's. */
     readonly awsAuthority: string;
+    /** The public names, as lines of /etc/hosts. */
+    readonly hosts: string;
 }
 
 export interface BootedInstance {
@@ -49,7 +48,7 @@ export async function bootInstance(
     const directory = join(host.directory, spec.id);
     const metadata = await startInstanceMetadata(spec);
     const prepare = (root: string): void => {
-        writeImage(root, spec.program, host.awsAuthority);
+        writeImage(root, host);
         seedCloudInit(root, spec.id, spec.userData);
     };
     const powerOn = async (): Promise<Machine> => {
@@ -76,23 +75,15 @@ export async function bootInstance(
     return { machine: () => machine, metadata, credentials: spec.credentials, reboot, destroy };
 }
 
-/** What the guide asks of an image beyond this machine's own files, and the way to the mocks. */
-function writeImage(root: string, program: Release, awsAuthority: string): void {
+/** Adds only the way to the mocks to this machine's own files. The image has no server. */
+function writeImage(root: string, { awsAuthority, hosts }: InstanceHost): void {
     const place = (path: string): string => {
         mkdirSync(dirname(join(root, path)), { recursive: true });
         return join(root, path);
     };
-    for (const [path, source] of Object.entries(filesOf(program))) {
-        try {
-            linkSync(source, place(path));
-        } catch {
-            // On another file system.
-            copyFileSync(source, place(path));
-        }
-    }
     copyFileSync(TRUSTED_AUTHORITIES, place(TRUSTED_AUTHORITIES));
     appendFileSync(place(TRUSTED_AUTHORITIES), awsAuthority);
-    writeFileSync(place("etc/hosts"), `127.0.0.1 localhost machine\n${AWS_HOSTS}`);
+    writeFileSync(place("etc/hosts"), `127.0.0.1 localhost machine\n${hosts}`);
     const settings = Object.entries(NODE_SETTINGS).map(([name, value]) => `${name}=${value}`);
     writeFileSync(
         place("etc/systemd/system.conf.d/mocks.conf"),

@@ -11,15 +11,27 @@ import {
     type Handlers,
 } from "../../../../../tools/services/aws/mock/calls";
 import { CREDENTIALS, REGION } from "../../../../../tools/services/aws/moto-calls";
-import { simulate, type Attempt, type Simulator } from "../../../../oracles/aws/iam-simulate";
+import { simulate, type Attempt, type Simulator, type Verdict } from "../../../../oracles/aws/iam-simulate";
 import { ACCOUNT, type Account } from "./account";
 import { success } from "./xml";
 
 type Request = Pick<Attempt, "action" | "resource" | "context">;
 
+/** The region that a call is for. */
+export interface Scope {
+    readonly account: Account;
+    readonly groupArn: string;
+}
+
 const claimsSchema = z.object({ iss: z.string(), sub: z.string(), aud: z.array(z.string()) });
 const bodySchema = z
-    .object({ KeyId: z.string(), CiphertextBlob: z.string(), SecretId: z.string() })
+    .object({
+        KeyId: z.string(),
+        CiphertextBlob: z.string(),
+        SecretId: z.string(),
+        logGroupName: z.string(),
+        logStreamName: z.string(),
+    })
     .partial();
 const SERVICES = [
     "autoscaling",
@@ -27,6 +39,8 @@ const SERVICES = [
     "elasticloadbalancing",
     "iam",
     "kms",
+    "logs",
+    "route53",
     "s3",
     "secretsmanager",
     "ssm",
@@ -40,11 +54,12 @@ export class Rights {
     readonly denied: string[] = [];
     readonly #roles = new Map<string, string>();
     readonly #verdicts = new Map<string, Promise<boolean>>();
+    /** By the whole attempt, with its policies. Each simulation starts a process, and most changes alter no policy. */
+    readonly #simulations = new Map<string, Promise<readonly Verdict[]>>();
 
     constructor(
-        private readonly account: Account,
         private readonly simulator: Simulator,
-        private readonly groupArn: () => string,
+        private readonly findScope: (region: string) => Scope,
     ) {}
 
     startSession(role: string): RoleCredentials {
@@ -75,9 +90,10 @@ export class Rights {
         const role = this.#roles.get(call.accessKeyId);
         if (role === undefined)
             return errorResponse(call, "InvalidClientTokenId", "The access key is unknown.", 403);
-        const request = requestOf(call, this.groupArn());
+        const scope = this.findScope(call.region ?? REGION);
+        const request = await resolveSecretName(scope.account, requestOf(call, scope));
         const key = JSON.stringify([role, request]);
-        const verdict = this.#verdicts.get(key) ?? this.#isAllowed(role, request);
+        const verdict = this.#verdicts.get(key) ?? this.#isAllowed(scope.account, role, request);
         this.#verdicts.set(key, verdict);
         if (await verdict) return undefined;
         const denial = `${role} may not ${request.action} on ${request.resource}`;
@@ -92,7 +108,8 @@ export class Rights {
             JSON.parse(Buffer.from(payload, "base64url").toString()),
         );
         const issuer = iss.replace("https://", "");
-        const { allowed } = evaluateTrustPolicy(parseTrustPolicy(await this.account.trustPolicy(role)), {
+        const policy = await this.findScope(REGION).account.trustPolicy(role);
+        const { allowed } = evaluateTrustPolicy(parseTrustPolicy(policy), {
             provider: `arn:aws:iam::${ACCOUNT}:oidc-provider/${issuer}`,
             action: "sts:AssumeRoleWithWebIdentity",
             context: new Map([
@@ -120,37 +137,55 @@ export class Rights {
         });
     }
 
-    async #isAllowed(role: string, request: Request): Promise<boolean> {
+    async #isAllowed(account: Account, role: string, request: Request): Promise<boolean> {
         if (request.action === "sts:GetCallerIdentity") return true;
         const principal = `arn:aws:iam::${ACCOUNT}:role/${role}`;
-        const [, , service, , , path = ""] = request.resource.split(":");
-        const [verdict] = await simulate(this.simulator, [
-            {
-                ...request,
-                principal,
-                context: { ...request.context, "aws:PrincipalArn": principal },
-                identityPolicy: await this.account.rolePolicy(role),
-                ...(service === "kms" && { resourcePolicy: await this.account.keyPolicy(request.resource) }),
-                ...(service === "s3" && {
-                    resourcePolicy: await this.account.bucketPolicy(path.split("/")[0] ?? ""),
-                }),
-            },
-        ]);
+        const tags = (await account.roleTags(role)).map(
+            ({ Key, Value }) => [`aws:PrincipalTag/${Key}`, Value] as const,
+        );
+        const resourcePolicy = await readResourcePolicy(account, request.resource);
+        const attempt: Attempt = {
+            ...request,
+            principal,
+            context: { ...request.context, ...Object.fromEntries(tags), "aws:PrincipalArn": principal },
+            identityPolicy: await account.rolePolicy(role),
+            ...(resourcePolicy && { resourcePolicy }),
+        };
+        const key = JSON.stringify(attempt);
+        const simulation = this.#simulations.get(key) ?? simulate(this.simulator, [attempt]);
+        this.#simulations.set(key, simulation);
+        const [verdict] = await simulation;
         if (verdict?.startsWith("no such attempt") === true) throw new Error(verdict);
         return verdict === "Allowed";
     }
 }
 
-function requestOf(call: AwsCall, groupArn: string): Request {
+async function readResourcePolicy(account: Account, arn: string): Promise<object | undefined> {
+    const [, , service, , , path = ""] = arn.split(":");
+    if (service === "kms") return account.keyPolicy(arn);
+    return service === "s3" ? account.bucketPolicy(path.split("/")[0] ?? "") : undefined;
+}
+
+/** AWS authorises a call that gives a secret's name against that secret's ARN. */
+async function resolveSecretName(account: Account, request: Request): Promise<Request> {
+    const { action, resource } = request;
+    if (!action.startsWith("secretsmanager:") || resource.startsWith("arn:")) return request;
+    return { ...request, resource: await account.secretArn(resource).catch(() => resource) };
+}
+
+function requestOf(call: AwsCall, { account: { region }, groupArn }: Scope): Request {
     if (call.service === "s3") return s3RequestOf(call);
     const {
         KeyId,
         CiphertextBlob = "",
         SecretId = "",
+        logGroupName = "",
+        logStreamName = "",
     } = bodySchema.parse("Action" in call.form ? {} : JSON.parse(call.body.toString()));
     const key = KeyId ?? Buffer.from(CiphertextBlob, "base64").subarray(0, KEY_ID_LENGTH).toString();
     const resources: Record<string, string> = {
-        kms: key.startsWith("arn:") ? key : `arn:aws:kms:${REGION}:${ACCOUNT}:key/${key}`,
+        kms: key.startsWith("arn:") ? key : `arn:aws:kms:${region}:${ACCOUNT}:key/${key}`,
+        logs: `arn:aws:logs:${region}:${ACCOUNT}:log-group:${logGroupName}:log-stream:${logStreamName}`,
         secretsmanager: SecretId,
         autoscaling: groupArn,
     };

@@ -11,6 +11,8 @@ import { Namespace, runIn } from "../namespace";
 /** The mocks, which listen on the router. */
 export const AWS_ADDRESS = "198.51.100.10";
 export const METADATA_ADDRESS = "198.51.100.11";
+/** A server on the internet, outside AWS's APIs. */
+export const PUBLIC_ADDRESS = "198.51.100.12";
 const GATEWAY = "10.0.0.1";
 
 const NFTABLES = [
@@ -57,7 +59,7 @@ export class Vpc {
         const vpc = new Vpc(await Namespace.create(), nft);
         const { pid } = vpc.router;
         runIn(pid, ["sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"]);
-        for (const address of [GATEWAY, AWS_ADDRESS, METADATA_ADDRESS])
+        for (const address of [GATEWAY, AWS_ADDRESS, METADATA_ADDRESS, PUBLIC_ADDRESS])
             runIn(pid, ["ip", "address", "add", `${address}/32`, "dev", "lo"]);
         // An address without a host is silent, like that of a terminated instance.
         runIn(pid, ["ip", "route", "add", "blackhole", "10.0.0.0/16"]);

@@ -111,12 +111,12 @@ describe("refused, with what to do", () => {
         [
             "two ways to sign in",
             vault({ auth: { ...VAULT.auth, kubernetes: { role: "a", serviceAccount: "b" } } }),
-            'vault["vault"].auth: Set exactly one of appRole, kubernetes and aws: cert-manager silently uses only the first.',
+            'vault["vault"].auth: Set exactly one of jwt, appRole, kubernetes and aws: cert-manager silently uses only the first.',
         ],
         [
             "no way to sign in",
             vault({ auth: {} }),
-            'vault["vault"].auth: Set exactly one of appRole, kubernetes and aws: cert-manager silently uses only the first.',
+            'vault["vault"].auth: Set exactly one of jwt, appRole, kubernetes and aws: cert-manager silently uses only the first.',
         ],
         [
             "the API as mount",
@@ -151,7 +151,7 @@ describe("refused, with what to do", () => {
         [
             "AWS before cert-manager knows it",
             { ...aws({}), certManager: { existingVersion: "v1.20.3" } },
-            'vault["vault"].auth.aws: cert-manager 1.20 cannot sign in with aws. Use appRole or kubernetes, or version 1.21 or later.',
+            'vault["vault"].auth.aws: cert-manager 1.20 cannot sign in with aws. Use jwt, appRole or kubernetes, or version 1.21 or later.',
         ],
         [
             "the controller's AWS rights for an Issuer",

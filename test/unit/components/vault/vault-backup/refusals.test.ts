@@ -78,12 +78,12 @@ describe("VaultBackup", () => {
         [
             "no way to sign in",
             { auth: {} },
-            "auth: It is incomplete. Give the login for Vault: { appRole } or { kubernetes }.",
+            "auth: It is incomplete. Give the login for Vault: { jwt }, { appRole } or { kubernetes }.",
         ],
         [
             "two ways to sign in",
             { auth: { ...APP_ROLE, kubernetes: { role: "snapshot" } } },
-            "auth: Two ways to sign in to Vault. Give exactly one of appRole and kubernetes.",
+            "auth: Two ways to sign in to Vault. Give exactly one of jwt, appRole and kubernetes.",
         ],
         [
             "a mount with auth before it",

@@ -37,7 +37,12 @@ async function run(state: State, changes: Changes | (() => Changes), isPreview =
     );
     const program = (): void => {
         const changed = typeof changes === "function" ? changes() : changes;
-        new VaultCluster(CLUSTER, { ...clusterArgs(tls), ...TODAY, ...changed });
+        new VaultCluster(CLUSTER, {
+            ...clusterArgs(tls),
+            audit: { retention: "400d" },
+            ...TODAY,
+            ...changed,
+        });
     };
     const result = await simulate(state, program, { isPreview });
     for (const spy of spies) spy.mockRestore();

@@ -251,7 +251,7 @@ test("nothing starts before what it needs, and nothing that it needs goes before
         [
             ...["balancer-from-10.0.0.0/16", "balancer-to-node", "node-api-from-balancer"],
             ...["node-api-from-node", "node-api-to-node", "node-cluster-from-node", "node-cluster-to-node"],
-            ...["node-https-to-0.0.0.0/0", "role-policy", "tls-version"],
+            ...["node-https-to-0.0.0.0/0", "role-policy", "service-version", "tls-version"],
         ].map((suffix) => `${CLUSTER}-${suffix}`),
     );
 });

@@ -51,7 +51,7 @@ test("the key, the group that holds the data, and what leads to it are protected
     expect(isProtected(await declare(tls, { deletionProtection: false }))).toEqual([]);
 });
 
-test("the nodes' rights are one policy on one key, one secret and one group", async () => {
+test("the nodes' rights are one policy on one key, two secrets and one group", async () => {
     const { policy, role } = declared.inputs("role-policy");
     expect(role).toBe("example-vault-role");
     const { Statement } = JSON.parse(String(policy)) as {
@@ -61,6 +61,10 @@ test("the nodes' rights are one policy on one key, one secret and one group", as
         ["ec2:DescribeInstances", "*"],
         ["kms:Decrypt kms:DescribeKey kms:Encrypt", KEY_ARN],
         ["secretsmanager:GetSecretValue", SECRET_ARN],
+        [
+            "secretsmanager:GetSecretValue secretsmanager:ListSecretVersionIds",
+            SECRET_ARN.replace("-AbCdEf", "-service-??????"),
+        ],
         [
             "autoscaling:CompleteLifecycleAction autoscaling:RecordLifecycleActionHeartbeat autoscaling:SetInstanceHealth autoscaling:SetInstanceProtection",
             `arn:aws:autoscaling:eu-west-3:${ACCOUNT}:autoScalingGroup:*:autoScalingGroupName/${CLUSTER}`,

@@ -45,7 +45,6 @@ test("what follows from arguments in order", () => {
             binary: { path: "/usr/bin/bao" },
             clusterName: CLUSTER,
             nodes: 5,
-            region: "eu-west-3",
             serverName: SERVER_NAME,
             lifecycleHook: "leave-raft",
             joinHook: "join-raft",
@@ -77,7 +76,7 @@ test("what follows from arguments in order", () => {
 test("all faults are said at once", () => {
     const error = refusal({
         nodes: 4,
-        subnets: args.subnets.slice(0, 2),
+        subnets: clusterArgs(args.tls).subnets.slice(0, 2),
         instanceTypes: ["m6i.large", "m5.large"],
         clients: { cidrs: ["0.0.0.0/0"] },
         autopilot: { deadServerLastContactThreshold: "10s" },
@@ -138,12 +137,10 @@ describe("programs without types", () => {
         ],
         ["binary", "/usr/bin/bao", "It has the wrong type. Give the location of the server program"],
         ["serverName", undefined, "Give the DNS name that clients connect to"],
-        ["vpcId", undefined, "Give the id of the VPC"],
-        ["subnets", undefined, "Give a list of { id, availabilityZone }"],
+        ["subnets", "subnet-1", "give only the ids in `subnetIds`"],
         ["clients", undefined, "Give the networks or security groups that may call the API"],
-        ["instanceTypes", undefined, "Give a list of instance types"],
         ["instanceTypes", "m5.large", "Give a list of instance types"],
-        ["image", null, "Give the machine image"],
+        ["image", "ami-1", "Give the machine image"],
         ["tls", undefined, "Give the nodes' TLS files: { certificate, privateKey, authorities }"],
         ["product", "consul", 'Give "openbao" or "vault".'],
     ])("%s: %j", (property, value, remedy) => {
@@ -156,7 +153,7 @@ describe("programs without types", () => {
     test("with nothing but a name are told everything at once", () => {
         const none = Object.fromEntries(Object.keys(args).map((key) => [key, undefined]));
         const error = untyped(none);
-        expect(error.problem).toContain("is refused for 9 reasons:");
+        expect(error.problem).toContain("is refused for 6 reasons:");
     });
 
     test("a digest that was left out", () => {

@@ -50,6 +50,8 @@ test("every resource is a child of the component, and there is no other", () => 
         ["release", "pulumi-nodejs:dynamic/vault:NodeRelease"],
         ["role", "aws:iam/role:Role"],
         ["role-policy", "aws:iam/rolePolicy:RolePolicy"],
+        ["service", "aws:secretsmanager/secret:Secret"],
+        ["service-version", "aws:secretsmanager/secretVersion:SecretVersion"],
         ["template", "aws:ec2/launchTemplate:LaunchTemplate"],
         ["tls", "aws:secretsmanager/secret:Secret"],
         ["tls-check", "pulumi-nodejs:dynamic/vault:TlsFilesCheck"],
@@ -74,6 +76,7 @@ test("tags are on everything that takes them, and on the instances", async () =>
         "record",
         "release",
         "role-policy",
+        "service-version",
         "tls-check",
         "tls-version",
     ]);

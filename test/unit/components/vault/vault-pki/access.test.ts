@@ -142,6 +142,66 @@ describe.each([
     });
 });
 
+describe("the move from AppRoles to JWT", () => {
+    const workloads = { backup: { name: "backup", namespace: "vault" } };
+    const NO_APP_ROLES = { certManager: undefined, snapshot: undefined, drill: undefined };
+    const deploy = async (change: Change): Promise<State> => (await run(new Map(), () => change)).state;
+
+    test("takes two deployments, and the second only removes what belongs to the AppRoles", async () => {
+        const both = await run(await deploy({}), () => ({ workloads }));
+        const { refusal, printed, state, steps } = await run(both.state, () => ({
+            ...NO_APP_ROLES,
+            workloads,
+        }));
+        expect(refusal).toBeUndefined();
+        expect(printed).toMatch(/no longer to:\s+cert-manager /);
+        expect(new Set(steps.map(({ operation }) => operation))).not.toContain("create");
+        const names = [...state.values()].map(({ name }) => name);
+        expect(
+            names.filter((name) => /auth|cert-manager|snapshot|drill|sign|canary/.test(name)).sort(),
+        ).toEqual(["pki-canary", ...["drill", "sign", "snapshot"].map((role) => `pki-jwt-${role}-policy`)]);
+    });
+
+    test.each<[string, Change, Change, RegExp]>([
+        ["in one deployment", {}, { workloads }, /lock out everybody.*deploy `workloads` first/],
+        ["without a role for snapshots", { workloads }, { workloads: {} }, /lock out everybody/],
+        [
+            "of a protected AppRole",
+            { workloads },
+            { workloads, protect: ["snapshot"] },
+            /leave snapshot out of `protect`/,
+        ],
+    ])("is refused %s", async (_name, before, after, reason) => {
+        const { refusal } = await run(await deploy(before), () => ({ ...NO_APP_ROLES, ...after }), true);
+        expect(refusal).toMatch(reason);
+    });
+
+    test.each<[Change, RegExp]>([
+        [NO_APP_ROLES, /certManager: It is missing\. Give `workloads: \{\}`/],
+        [
+            { workloads: { backup: { name: "Backup", namespace: "vault" } } },
+            /workloads\.backup\.name: Invalid/,
+        ],
+        [{ workloads, drill: { name: "jwt-sign" } }, /drill\.name: Its policy/],
+        [
+            {
+                workloads: { backup: { ...workloads.backup, canaryMount: "one" } },
+                snapshot: { ...boundTo("10.1.0.0/16"), canaryMount: "other" },
+            },
+            /only one canary/,
+        ],
+    ])("refuses %j", async (change, reason) => {
+        expect((await run(new Map(), () => change, true)).refusal).toMatch(reason);
+    });
+
+    test("names the argument for a role that the program reads but did not ask for", async () => {
+        const { pki } = await declare(made, { certManager: undefined, workloads: {} });
+        expect(Object.keys(pki.workloadRoles)).toEqual(["sign"]);
+        expect(() => pki.workloadRoles.drill).toThrow("`workloads.backup`");
+        expect(() => pki.approles.certManager).toThrow("`certManager`");
+    });
+});
+
 test("a secret range is neither printed nor stored in plain text", async () => {
     const { state, printed } = await run(new Map(), () => ({
         certManager: boundTo(pulumi.secret("10.7.0.0/16")),

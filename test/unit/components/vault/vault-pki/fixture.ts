@@ -3,12 +3,12 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
+import type { AppRoleArgs, VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
 import { offlineTiers, type OfflineTiers } from "../../../../support/pki/openssl-tiers";
 
 export const DOMAIN = "priv.example.org";
 
-export const LEAST: VaultPkiArgs = {
+export const LEAST: VaultPkiArgs & { certManager: AppRoleArgs } = {
     address: "https://vault.example.org:8200/",
     commonName: "Example Vault Issuer",
     organization: "Example",

@@ -302,3 +302,42 @@ describe("diff", () => {
         expect(changed({ nodes: 3 })).toEqual({ changed: ["nodes"], replaces: [] });
     });
 });
+
+describe("development", () => {
+    const inDevelopment = (more: object = {}) => {
+        const { certificatePem, privateKeyPem } = holders.alice;
+        return given({
+            pgpKeys: undefined,
+            nodes: 1,
+            development: { certificatePem, privateKeyPem },
+            ...more,
+        });
+    };
+    const listProperties = (inputs: object, last?: object) =>
+        check(inputs, last).failures.map(({ property }) => property);
+
+    test("needs no holders, also while its key is unknown", () => {
+        expect(listProperties(inDevelopment())).toEqual([]);
+        expect(listProperties(inDevelopment({ development: UNKNOWN }))).toEqual([]);
+    });
+
+    test.each([{ nodes: 3 }, { nodes: undefined }, { adopt: true }, { pgpKeys: KEYS }, inSecrets()])(
+        "is refused with anything that suggests production: %#",
+        (more) => {
+            expect(listProperties(inDevelopment(more))).toEqual(["development"]);
+        },
+    );
+
+    test("refuses the key of another certificate, without quoting it", () => {
+        const development = { ...holders.alice, privateKeyPem: holders.bob.privateKeyPem };
+        const { failures } = check(inDevelopment({ development }));
+        expect(failures.map(({ property }) => property)).toEqual(["development"]);
+        expect(JSON.stringify(failures)).not.toContain("PRIVATE KEY");
+    });
+
+    test("cannot be added to a deployed cluster, or removed from one", () => {
+        const [production, development] = [given({ nodes: 1 }), inDevelopment()];
+        expect(listProperties(development, check(production).inputs)).toContain("pgpKeys");
+        expect(listProperties(production, check(development).inputs)).toContain("pgpKeys");
+    });
+});

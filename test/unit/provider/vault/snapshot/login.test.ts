@@ -30,9 +30,7 @@ test("an AppRole signs in at its mount, by two secrets", async () => {
 });
 
 test("a service account signs in as a role, by its token", async () => {
-    await expect(asked({ by: "kubernetes", mount: "eks", role: "snapshot", jwt: "j" })).resolves.toEqual([
-        "POST",
-        "auth/eks/login",
-        { body: { role: "snapshot", jwt: "j" }, secrets: ["j"] },
-    ]);
+    await expect(
+        asked({ by: "kubernetes", mount: "eks", role: "snapshot", readJwt: () => "j" }),
+    ).resolves.toEqual(["POST", "auth/eks/login", { body: { role: "snapshot", jwt: "j" }, secrets: ["j"] }]);
 });

@@ -33,15 +33,15 @@ const ASK = `
 import json, sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, ${JSON.stringify(FOLDER)})
-from agent import View, is_lost, led_for, next_turn, refusal
+from decisions import View, is_lost, get_leader_age, get_next_turn, find_reason_to_stay
 asked = json.load(sys.stdin)
 def view(members, alive):
     return View("host", "", "", frozenset(members), frozenset(members), frozenset(alive))
 json.dump([
-    [refusal(frozenset(c["voters"]), frozenset(c["alive"]), c["node"], c["nodes"]) for c in asked["leave"]],
+    [find_reason_to_stay(frozenset(c["voters"]), frozenset(c["alive"]), c["node"], c["nodes"]) for c in asked["leave"]],
     [is_lost(c["server"], c["joined"], view(c["members"], c["alive"]) if "members" in c else None, "me") for c in asked["lost"]],
-    [next_turn(c["voters"], c["node"], c["now"], c["length"]) for c in asked["turns"]],
-    [str(led_for(since, now)) for since, now in asked["leads"]],
+    [get_next_turn(c["voters"], c["node"], c["now"], c["length"]) for c in asked["turns"]],
+    [str(get_leader_age(since, now)) for since, now in asked["leads"]],
 ], sys.stdout)
 `;
 
@@ -236,8 +236,8 @@ describe("whether an active node is replaced by a newer release", () => {
 import json, sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, ${JSON.stringify(FOLDER)})
-from agent import is_due
-json.dump([is_due(*(frozenset(each) for each in case[:3]), case[3]) for case in json.load(sys.stdin)], sys.stdout)
+from decisions import is_replacement_due
+json.dump([is_replacement_due(*(frozenset(each) for each in case[:3]), case[3]) for case in json.load(sys.stdin)], sys.stdout)
 `;
     // Other instances, those of them that are newer, those that vote, and whether a newer one has led before.
     const cases: readonly (readonly [
@@ -276,7 +276,7 @@ it("takes a later version of its template for a newer release, unless only its t
 import json, sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, ${JSON.stringify(FOLDER)})
-from agent import find_newer
+from decisions import find_newer
 json.dump(sorted(find_newer(json.load(sys.stdin), "own")), sys.stdout)
 `;
     const input = JSON.stringify({

@@ -12,7 +12,7 @@ const TIME = 'drill.timeout: Give a duration from "1m" to "1d", for example "2h"
 const MEMORY = 'drill.memory: Give a whole number of Mi or Gi, at least 512Mi, for example "1Gi".';
 const STORAGE = 'drill.storage: Give a whole number of Mi or Gi, at least 1024Mi, for example "8Gi".';
 const WAY =
-    "drill.auth: A restored server cannot reach a Kubernetes cluster to verify tokens. Use only appRole.";
+    "drill.auth: A restored server cannot reach a Kubernetes cluster to verify tokens. Use jwt or appRole.";
 const network = (text: unknown): string =>
     `drill.egressCidrs[0]: Invalid network ${JSON.stringify(text)}. Use the form "10.0.0.0/16", with the network's first address before the slash.`;
 
@@ -41,7 +41,7 @@ describe("a drill", () => {
         [
             "a token of Kubernetes",
             { auth: { kubernetes: { role: "drill" } } },
-            "drill.auth.appRole: It is missing. Give { secretStore, remoteKey } or { secretName } of an AppRole such as VaultPki's drill: there is no other way to sign in to a restored server.",
+            "drill.auth: It is incomplete. Give the login for a restored server: { jwt } or { appRole }, with a role such as VaultPki's drill.",
         ],
         ["two ways", { auth: { ...DRILL.auth, kubernetes: { role: "drill" } } }, WAY],
         [

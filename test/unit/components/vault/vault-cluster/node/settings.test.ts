@@ -14,6 +14,7 @@ test.each<Partial<NodeSettings>>([
     { lifecycleHook: "leave_it.now" },
     { region: "us-gov-west-1" },
     { binary: { url: "https://releases.example.com/bao_2.6.2_linux.tar.gz", sha256: "a".repeat(64) } },
+    { binary: { url: "s3://my.programs/vault/vault_2.0.1+ent_linux_arm64.zip", sha256: "a".repeat(64) } },
     { kmsKeyArn: "arn:aws-cn:kms:cn-north-1:123456789012:key/mrk-1234abcd" },
     { tlsSecretArn: "arn:aws:secretsmanager:eu-west-3:123456789012:secret:vault/tls-AbCdEf" },
 ])("takes %j", (changes) => {
@@ -45,6 +46,14 @@ test.each<readonly [string, Partial<NodeSettings>]>([
         "binary.url",
         { binary: { url: "https://releases.example.com/bao?key=secret", sha256: "a".repeat(64) } },
     ],
+    ...[
+        "s3://programs",
+        "s3://programs/bao/",
+        "s3://programs/*",
+        "s3://programs/ba?",
+        "s3://programs/${aws:userid}",
+        "s3://Programs/bao",
+    ].map((url) => ["binary.url", { binary: { url, sha256: "a".repeat(64) } }] as const),
     ["binary.sha256", { binary: { url: "https://releases.example.com/bao", sha256: "A".repeat(64) } }],
 ])("refuses a %s such as %j, and says what to give", (property, changes) => {
     expect(() => {

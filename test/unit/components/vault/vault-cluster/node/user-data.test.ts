@@ -1,11 +1,12 @@
 /** A node's user data: small enough, the same wherever it is made, and whole when it is unpacked by others. */
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "@jest/globals";
 import { parse } from "yaml";
-import { minifyPython } from "../../../../../../components/vault/vault-cluster/node/minify-python";
+import { packService } from "../../../../../../components/vault/vault-cluster/node/service";
 import {
     renderCloudConfig,
     buildNodeFiles,
@@ -22,6 +23,7 @@ interface CloudConfig {
     }[];
     readonly runcmd: readonly (readonly string[])[];
 }
+const SECRETS = "arn:aws:secretsmanager:eu-west-3:123456789012:secret";
 const NODE = join(__dirname, "../../../../../../workloads/vault/node");
 
 test("is a cloud-config with every file as it is", () => {
@@ -76,25 +78,27 @@ test("refuses what a node cannot be told", () => {
     expect(() => buildUserData(settings({ clusterName: "a b" }))).toThrow(/clusterName/);
 });
 
-test.each(["boot.py", "recover.py", "agent.py"])(
-    "carries %s without comments, and it is the same program",
-    (file) => {
-        const whole = readFileSync(join(NODE, file), "utf8");
-        const small = minifyPython(whole);
-        expect(small.length).toBeLessThan(whole.length);
-        expect(small).not.toMatch(/^\s*#|"""|^\s*$(?!\n*$)/m);
-        // What Python makes of each, without the docstrings.
-        const tree = (program: string): string =>
-            execFileSync("python3", ["-c", TREE], { input: program, encoding: "utf8", maxBuffer: 1 << 24 });
-        expect(tree(small)).toBe(tree(whole));
-    },
-);
+test("names the service's secret and digest, and carries only what fetches it", () => {
+    const text = renderCloudConfig(settings({ tlsSecretArn: `${SECRETS}:vault-tls-1a2b3c4-AbCdEf` }));
+    expect(text).toContain(`bootstrap.py eu-west-3 vault-tls-1a2b3c4-service ${packService().sha256}\n`);
+    expect(text.match(/(?<=path: \S+\/)\w+\.py/g)).toEqual(["aws.py", "bootstrap.py"]);
+});
 
-const TREE = `
-import ast, sys
-tree = ast.parse(sys.stdin.read())
-for node in ast.walk(tree):
-    if isinstance(node, (ast.Module, ast.ClassDef, ast.FunctionDef)) and ast.get_docstring(node) is not None:
-        node.body = node.body[1:]
-print(ast.dump(tree))
-`;
+test("the service has every other module as it is, and fits a secret with room to spare", () => {
+    const { value, sha256 } = packService();
+    const json = gunzipSync(Buffer.from(value, "base64"));
+    expect(createHash("sha256").update(json).digest("hex")).toBe(sha256);
+    const names = readdirSync(NODE).filter((name) => /^(?!aws\.|bootstrap\.).*\.py$/.test(name));
+    expect(JSON.parse(json.toString())).toEqual(
+        Object.fromEntries(names.map((name) => [name, readFileSync(join(NODE, name), "utf8")])),
+    );
+    // Secrets Manager allows 65,536 bytes. Beyond them, the service needs a second secret (docs/adr/0044).
+    expect(value.length).toBeLessThan(60_000);
+});
+
+test("keeps needrestart from restarting the server, in Perl that it can read", () => {
+    const file = buildNodeFiles(settings()).find(({ path }) => path.startsWith("/etc/needrestart/conf.d/"));
+    const program = `${file?.text ?? ""} while (($re, $restart) = each %{$nrconf{override_rc}}) { print "$_=$restart" for grep /$re/, @ARGV }`;
+    const units = ["openbao.service", "portcullis-agent.service"];
+    expect(execFileSync("perl", ["-e", program, ...units], { encoding: "utf8" })).toBe("openbao.service=0");
+});

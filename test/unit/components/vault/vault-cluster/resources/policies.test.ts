@@ -17,7 +17,7 @@ const KEY = "arn:aws:kms:eu-west-3:123456789012:key/1";
 const SECRET = "arn:aws:secretsmanager:eu-west-3:123456789012:secret:tls-AbCdEf";
 const ROLE = "arn:aws:iam::123456789012:role/vault";
 
-test("the nodes' role: four of the server, four of the service beside it", () => {
+test("the nodes' role: what the server needs, and what the service beside it needs", () => {
     const objects = { kmsKeyArn: KEY, tlsSecretArn: SECRET, autoScalingGroupName: "example-vault" };
     expect(buildNodePolicy(place, objects)).toEqual({
         Version: "2012-10-17",
@@ -34,6 +34,12 @@ test("the nodes' role: four of the server, four of the service beside it", () =>
                 Effect: "Allow",
                 Action: ["secretsmanager:GetSecretValue"],
                 Resource: [SECRET],
+            },
+            {
+                Sid: "NodeService",
+                Effect: "Allow",
+                Action: ["secretsmanager:GetSecretValue", "secretsmanager:ListSecretVersionIds"],
+                Resource: ["arn:aws:secretsmanager:eu-west-3:123456789012:secret:tls-service-??????"],
             },
             {
                 Sid: "LeaveAndBeReplaced",

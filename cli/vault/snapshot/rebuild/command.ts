@@ -1,0 +1,42 @@
+/** Defines `portcullis snapshot rebuild`, which replaces the nodes of a VaultCluster with ones that have a snapshot. */
+import { Command } from "commander";
+import { withExamples } from "../../../shared/help";
+import { addBucketOptions, addVaultOptions } from "../command";
+import type { RebuildFlags } from "./action";
+
+export function rebuildCommand(): Command {
+    const command = new Command("rebuild")
+        .summary("rebuild a VaultCluster from a snapshot")
+        .description(
+            "Replace all nodes of a VaultCluster, and restore a snapshot from S3 or from a file to the new ones. The snapshot " +
+                "and the seal key are checked first, and the old nodes' volumes are kept as snapshots. After an interruption, " +
+                "run the same command again.",
+        )
+        .argument("[snapshot]", "name of the snapshot in the bucket, or latest")
+        .option("--file <file>", "restore this file, without a bucket")
+        .requiredOption("--group <name>", "Auto Scaling group: the cluster's clusterName")
+        .option("--group-region <region>", "region of the group (default: AWS_REGION)")
+        .option(
+            "--discard <instance>",
+            "rebuild although nodes may have data; give the ID of any current node",
+        )
+        .option("--confirm <group>", "name of the group (default: prompt)");
+    addVaultOptions(addBucketOptions(command, false)).action(
+        async (name: string | undefined, flags: RebuildFlags) => {
+            const { bucket, cluster, file } = flags;
+            // The clients for AWS and Vault are large, so they are loaded only when the command runs.
+            if (name === undefined && file !== undefined)
+                return (await import("./action.js")).rebuild({ file }, flags);
+            if (name !== undefined && file === undefined && bucket !== undefined && cluster !== undefined)
+                return (await import("./action.js")).rebuild({ name, bucket, cluster }, flags);
+            command.error(
+                "error: give either --file <file>, or a snapshot's name with --bucket and --cluster",
+            );
+        },
+    );
+    return withExamples(
+        command,
+        "portcullis snapshot rebuild latest --group vault \\\n--bucket backups --cluster main",
+        "portcullis snapshot rebuild --file before-upgrade.snap --group vault \\\n--discard i-0123456789abcdef0",
+    );
+}

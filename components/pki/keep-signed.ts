@@ -1,0 +1,41 @@
+/** Implements the argument `keepSigned`, which refuses to drop a certificate that is already deployed. */
+import { throwIfFailures } from "../../provider/shared/invalid-args";
+import { isObject } from "../shared/arguments/type-guards";
+import type { DeployedContext } from "../shared/labels";
+
+interface SignedArgs {
+    readonly keepSigned?: boolean;
+    readonly signed?: object;
+}
+
+/**
+ * Calls `onPass` unless `keepSigned` refuses the deployment. Without `keepSigned`, the call is synchronous.
+ * @param suffix the name suffix of the component's SignedCertificates, which has the deployed certificates
+ * @returns a promise that resolves once the check has passed
+ */
+export function checkStillSigned(
+    { kind, name, guard, readChildren }: DeployedContext,
+    suffix: string,
+    { keepSigned = false, signed }: SignedArgs,
+    onPass: () => void,
+): Promise<void> {
+    if (!keepSigned) {
+        onPass();
+        return Promise.resolve();
+    }
+    return guard(async () => {
+        const deployed = (await readChildren()).find((child) => child.suffix === suffix)?.outputs.signed;
+        const declared = listTiers(signed);
+        const reason =
+            "It is missing, but the last deployment had it. Without it, everything that needs it would be deleted. Restore the certificate or its file. To remove it on purpose, set `keepSigned: false` for one deployment.";
+        const failures = listTiers(deployed)
+            .filter((tier) => !declared.includes(tier))
+            .map((tier) => ({ property: `signed.${tier}`, reason }));
+        throwIfFailures(kind, name, failures);
+        onPass();
+    });
+}
+
+function listTiers(signed: unknown): readonly string[] {
+    return isObject(signed) ? Object.keys(signed).filter((tier) => typeof signed[tier] === "string") : [];
+}

@@ -1,0 +1,78 @@
+/** Creates the CloudWatch alarms and EventBridge rules with which components notify an SNS topic. */
+import type * as pulumi from "@pulumi/pulumi";
+import type { createAwsLoader } from "./aws";
+import type { ComponentContext } from "./component-context";
+
+/** The retention periods that CloudWatch Logs offers. */
+export const RETENTION_DAYS: readonly number[] = [
+    1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653,
+];
+
+/** Matches the ARN of a standard SNS topic, and captures its region. */
+export const TOPIC_ARN = /^arn:aws[a-z-]*:sns:([a-z0-9-]+):[0-9]{12}:[\w-]{1,256}$/;
+
+export interface AlarmContext extends Omit<ComponentContext, "protection"> {
+    readonly aws: ReturnType<typeof createAwsLoader>;
+    readonly topicArn: pulumi.Output<string>;
+    /** The region of EventBridge rules. Default: the provider's. */
+    readonly region?: string;
+}
+
+/** By default, an alarm is active while its metric is at least 1. */
+export interface Alarm {
+    readonly nameSuffix: string;
+    readonly alarmDescription: string;
+    readonly namespace: string;
+    readonly metricName: pulumi.Input<string>;
+    readonly statistic: "Minimum" | "Maximum" | "Sum";
+    readonly dimensions?: Record<string, pulumi.Input<string>>;
+    /** The evaluation period in seconds. Default: 300. */
+    readonly period?: number;
+    /** For how many periods in a row the condition must hold. Default: 1. */
+    readonly evaluationPeriods?: number;
+    readonly threshold?: number;
+    readonly comparisonOperator?: "LessThanThreshold";
+    /** With "ignore", missing data keeps the alarm's state. By default, missing data counts as OK. */
+    readonly treatMissingData?: "ignore" | "breaching";
+}
+
+export function createAlarm(
+    { aws, name, parent, tags, topicArn }: AlarmContext,
+    { nameSuffix, ...alarm }: Alarm,
+): pulumi.Resource {
+    return new (aws("cloudwatch/metricAlarm").MetricAlarm)(
+        `${name}-${nameSuffix}`,
+        {
+            period: 300,
+            evaluationPeriods: 1,
+            threshold: 1,
+            comparisonOperator: "GreaterThanOrEqualToThreshold",
+            treatMissingData: "notBreaching",
+            ...alarm,
+            alarmActions: [topicArn],
+            okActions: [topicArn],
+            tags,
+        },
+        { parent },
+    );
+}
+
+/** Creates a rule that publishes matching events to the topic. Returns its target, which depends on it. */
+export function forwardEventsToTopic(
+    { aws, name, parent, tags, topicArn, region }: AlarmContext,
+    nameSuffix: string,
+    description: string,
+    pattern: pulumi.Output<object>,
+): pulumi.Resource {
+    const place = region === undefined ? {} : { region };
+    const rule = new (aws("cloudwatch/eventRule").EventRule)(
+        `${name}-${nameSuffix}`,
+        { ...place, description, eventPattern: pattern.apply((value) => JSON.stringify(value)), tags },
+        { parent },
+    );
+    return new (aws("cloudwatch/eventTarget").EventTarget)(
+        `${name}-${nameSuffix}-target`,
+        { ...place, rule: rule.name, arn: topicArn },
+        { parent },
+    );
+}

@@ -1,0 +1,54 @@
+/** Declares and validates a workload's sign-in to Vault's JWT auth method, with the token of its service account. */
+import type * as pulumi from "@pulumi/pulumi";
+import type { CheckFailure } from "../../provider/engine/resource";
+import { isAuthMount, isRoleName } from "./connection-validation";
+
+/** A role of Vault's JWT auth method. Give one of VaultAccess's `workloads.<label>.roles`, as it is. */
+export interface JwtAuthArgs {
+    /** The auth method's path. Default: "jwt". */
+    mount?: pulumi.Input<string>;
+    /** @remedy Give the role in Vault's JWT auth method, such as one of VaultAccess's workloads. */
+    role: pulumi.Input<string>;
+    /** The audience that the role requires of a token. Default: "vault". */
+    audience?: pulumi.Input<string>;
+    /** The Kubernetes namespace that the role is bound to. A preview fails if the workload is in another. */
+    namespace?: string;
+    /**
+     * The service account that the role is bound to. CertIssuers creates it, by default as "vault-issuer". VaultBackup's
+     * preview fails if the job runs as another.
+     */
+    serviceAccount?: string;
+    /** The URL from which Vault fetches the keys that verify tokens, if it does. Only a drill uses it, for its network. */
+    discoveryUrl?: pulumi.Input<string | undefined>;
+}
+
+export const DEFAULT_JWT_MOUNT = "jwt";
+export const DEFAULT_JWT_AUDIENCE = "vault";
+/** The service account whose tokens cert-manager signs in with. */
+export const DEFAULT_ISSUER_ACCOUNT = "vault-issuer";
+
+/** Validates the values that are plain strings. `path` is the argument's name in error messages. */
+export function validateJwtAuth(args: JwtAuthArgs, path: string): readonly CheckFailure[] {
+    const rules = [
+        [
+            "mount",
+            isAuthMount,
+            'Invalid path of an auth method. Leave out "auth/" and slashes at either end, for example "jwt".',
+        ],
+        ["role", isRoleName, "Invalid Vault role. Use letters, digits, hyphens, dots and underscores."],
+        [
+            "audience",
+            (text: string) => text !== "",
+            'Must not be empty: the token would be valid for the API server. Use an audience such as "vault".',
+        ],
+        [
+            "discoveryUrl",
+            (text: string) => URL.canParse(text) && new URL(text).protocol === "https:",
+            "Give the https:// URL of the cluster's token issuer, or leave it out.",
+        ],
+    ] as const;
+    return rules.flatMap(([field, isValid, reason]) => {
+        const value = args[field];
+        return typeof value !== "string" || isValid(value) ? [] : [{ property: `${path}.${field}`, reason }];
+    });
+}

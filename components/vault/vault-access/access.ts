@@ -1,0 +1,152 @@
+/** Describes VaultAccess's two gates: the people who sign in by OpenID Connect, and the workloads that do by JWT. */
+import { hasUnknown } from "../../../provider/engine/inputs";
+import { UNKNOWN } from "../../../provider/engine/resource";
+import type { Entry, Gate } from "../../../provider/shared/access/gate";
+import { containsRange, parseRange } from "../../../provider/shared/ranges";
+import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
+import { DRILL_CIDRS, normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
+import {
+    listKnown,
+    type PlannedCluster,
+    type PlannedPeople,
+    type PlannedRole,
+    type PlannedSettings,
+} from "./planned";
+import { parseSigningKeys } from "./public-keys";
+import { normalizePolicies } from "./settings";
+
+export const PEOPLE_GATE = "people";
+export const WORKLOADS_GATE = "workloads";
+
+const RECOVERY = {
+    briefRecovery: "Deploy the last arguments with an administrator's certificate.",
+    recovery:
+        "The certificates of VaultInitialization's administrators still work: restore the arguments, and run `pulumi up` with one of them.",
+};
+
+/** @param namespace the Vault provider's namespace, "" for the root */
+export function describeGates(
+    name: string,
+    { people, clusters }: PlannedSettings,
+    namespace: string,
+): Gate[] {
+    return [
+        ...(people ? [describePeople(name, people, namespace)] : []),
+        ...(clusters.length > 0 ? [describeWorkloads(name, clusters, namespace)] : []),
+    ];
+}
+
+/**
+ * Marks today's people as signing in without a second factor, for a change that begins to require one. Nobody has seen
+ * the identity provider send that claim, and most do not unless they are told to. So the change counts as a lock-out.
+ */
+export function assumeNoSecondFactor(gates: readonly Gate[]): Gate[] {
+    const revise = (entry: Entry): Entry => ({
+        ...entry,
+        conditions: { mfa: { equals: "" }, ...entry.conditions },
+    });
+    return gates.map((gate) =>
+        gate.id === PEOPLE_GATE ? { ...gate, entries: gate.entries.map(revise) } : gate,
+    );
+}
+
+function describePeople(name: string, people: PlannedPeople, namespace: string): Gate {
+    const { mount, issuer, clientId, groupsClaim, mfa, groups } = people;
+    const factors = mfa?.values.map((value) => ({ mfa: `${mfa.claim}=${value}` })) ?? [{}];
+    const entries = groups.flatMap(({ label, name: group, administrators, policies }) => {
+        if (issuer === UNKNOWN || clientId === UNKNOWN || group === UNKNOWN) return [];
+        const client = { namespace, authMount: mount, issuer, clientId, groupsClaim };
+        return normalizePolicies(listKnown(policies), administrators).flatMap((policy) =>
+            factors.map((factor) => ({
+                who: label,
+                how: `${describePolicy(policy)}, ${mfa ? "with MFA" : "MFA not checked"}`,
+                groups: [policy],
+                conditions: requireValues({ ...client, group, policy, ...factor }),
+            })),
+        );
+    });
+    return {
+        id: PEOPLE_GATE,
+        title: `the people's sign-in of VaultAccess "${name}"`,
+        entries,
+        protectBy: ["group"],
+        unknown: [
+            ...listUnknown("oidc", { issuer, clientId }),
+            ...groups.flatMap((group) =>
+                listUnknown(`groups["${group.label}"]`, { name: group.name, policies: group.policies }),
+            ),
+        ],
+        unchecked: [
+            "who is in the groups, which claims the identity provider sends, or whether the client's secret is right",
+        ],
+        fix: "add the new group, policy or value of `mfa`, deploy, sign in with it, and then remove the old one. Try another issuer or client, or a first `mfa`, in a second VaultAccess with its own `oidc.mount`",
+        ...RECOVERY,
+    };
+}
+
+function describeWorkloads(name: string, clusters: readonly PlannedCluster[], namespace: string): Gate {
+    return {
+        id: WORKLOADS_GATE,
+        title: `the workloads' sign-in of VaultAccess "${name}"`,
+        entries: clusters.flatMap((cluster) =>
+            cluster.roles.flatMap((role) => listRoleEntries(cluster, role, namespace)),
+        ),
+        protectBy: ["address"],
+        unknown: clusters.flatMap(({ label, issuer, publicKeys, roles }) => [
+            ...listUnknown(`workloads["${label}"]`, { issuer, publicKeys }),
+            ...roles.flatMap(({ role, audience, policies, boundCidrs }) =>
+                listUnknown(`workloads["${label}"].roles["${role}"]`, { audience, policies, boundCidrs }),
+            ),
+        ]),
+        unchecked: ["who may use the service accounts, or which address Vault sees behind a proxy"],
+        fix: "add the new cluster, role, key, policy or range, deploy, and remove the old one once the workloads have moved",
+        ...RECOVERY,
+    };
+}
+
+function listRoleEntries(cluster: PlannedCluster, settings: PlannedRole, namespace: string): Entry[] {
+    const { label, mount, issuer, publicKeys } = cluster;
+    const { role, audience, policies, boundCidrs } = settings;
+    if (issuer === UNKNOWN || audience === UNKNOWN) return [];
+    const serviceAccount = `${settings.namespace}/${settings.serviceAccount}`;
+    const login = { namespace, authMount: mount, role, issuer, serviceAccount, audience };
+    const keyIds = listKnown(publicKeys).flatMap((text) =>
+        parseSigningKeys(text, "publicKeys").map(({ id }) => id),
+    );
+    const keys = publicKeys === undefined ? [{}] : [...new Set(keyIds)].sort().map((key) => ({ key }));
+    const ranges = listKnown(boundCidrs).flatMap(
+        (cidr) => normalizeBoundCidrs([cidr], "boundCidrs").forSecretIds,
+    );
+    const sources = boundCidrs === undefined ? [undefined] : [...new Set(ranges)].sort();
+    return normalizePolicies(listKnown(policies)).flatMap((policy) =>
+        keys.flatMap((key) =>
+            sources.map((range) => ({
+                who: serviceAccount,
+                how: `of ${label}, ${describePolicy(policy)}${range === undefined ? "" : `, from ${range}`}`,
+                groups: [label, role, policy],
+                conditions: {
+                    ...requireValues({ ...login, policy, ...key }),
+                    ...(range !== undefined && { address: { within: range } }),
+                },
+                // Such a role only signs in to a restored copy, so it is of no use to the clients of the live server.
+                ...(range !== undefined && isDrillRange(range) && { isAuxiliary: true }),
+            })),
+        ),
+    );
+}
+
+function isDrillRange(range: string): boolean {
+    return DRILL_CIDRS.some((loopback) => containsRange(parseRange(loopback), parseRange(range)));
+}
+
+function describePolicy(policy: string): string {
+    return policy === ADMINISTRATOR_POLICY ? "as administrators" : `with the policy ${policy}`;
+}
+
+function requireValues(values: Readonly<Record<string, string>>): Entry["conditions"] {
+    return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { equals: value }]));
+}
+
+function listUnknown(property: string, values: Readonly<Record<string, unknown>>): string[] {
+    return Object.keys(values).flatMap((name) => (hasUnknown(values[name]) ? [`${property}.${name}`] : []));
+}

@@ -1,0 +1,158 @@
+/** Defines the arguments of the VaultAccess component. */
+import type * as pulumi from "@pulumi/pulumi";
+import type { LockoutArgs } from "../../shared/access/args";
+
+/** The claim by which the identity provider says that a person used a second factor. */
+export interface VaultMfaArgs {
+    /** The claim's name, such as "amr" or "acr". Default: "amr". */
+    claim?: string;
+    /**
+     * The claim must have one of these values. List only values that your identity provider never sends after a
+     * password alone.
+     *
+     * @remedy Give the values that stand for a second factor, for example ["mfa"].
+     */
+    values: string[];
+}
+
+/** The OpenID Connect client through which people sign in. */
+export interface VaultOidcArgs {
+    /**
+     * The issuer's URL, exactly as in its tokens. Vault must reach it: VaultCluster's nodes only connect to port 443,
+     * within `egressCidrs`.
+     *
+     * @remedy Give the issuer's URL, for example "https://sso.example.org/realms/staff".
+     */
+    issuer: pulumi.Input<string>;
+    /**
+     * The id of a confidential client that uses the authorization code flow, and accepts the output `redirectUris`.
+     *
+     * @remedy Give the id of Vault's client at the identity provider.
+     */
+    clientId: pulumi.Input<string>;
+    /**
+     * The client's secret. Encrypted in state, even if you give it as plain text.
+     *
+     * @remedy Give the client's secret, for example config.requireSecret("oidcClientSecret").
+     */
+    clientSecret: pulumi.Input<string>;
+    /** The certificates that verify the issuer's server, PEM. Default: those that Vault's machine trusts. */
+    caBundle?: pulumi.Input<string>;
+    /** The claim that lists a person's groups: a name, or a JSON pointer such as "/realm_access/roles". Default: "groups". */
+    groupsClaim?: string;
+    /** Scopes to request besides "openid" and "profile". Okta needs "groups". Default: none. */
+    scopes?: string[];
+    /** Refuses everyone who did not use a second factor. Default: Vault does not check this. */
+    mfa?: VaultMfaArgs;
+    /**
+     * How long a token is valid, "5m" to "12h". Renewing does not extend it, so someone who is removed from a group
+     * keeps its policies for at most this long. Default: "1h".
+     */
+    tokenTtl?: string;
+    /** Path of the auth method. With another path, people add `-path` to `bao login`. Default: "oidc". */
+    mount?: string;
+}
+
+/** A group of the identity provider, and what its members may do. */
+export interface VaultGroupArgs {
+    /** The group as the token lists it. Entra ID lists object ids. Default: the group's label. */
+    name?: pulumi.Input<string>;
+    /** Whether members get the policy of VaultInitialization's administrators, which allows everything. Default: false. */
+    administrators?: boolean;
+    /** Names of the policies that members get, such as VaultPki's `adminPolicy`. Default: none. */
+    policies?: pulumi.Input<pulumi.Input<string>[]>;
+}
+
+/** A role for the pods of one Kubernetes service account. */
+export interface VaultWorkloadRoleArgs {
+    /**
+     * The service account's Kubernetes namespace.
+     *
+     * @remedy Give the service account's namespace as a plain string, for example "cert-manager".
+     */
+    namespace: string;
+    /**
+     * The service account's name.
+     *
+     * @remedy Give the name of one service account as a plain string.
+     */
+    serviceAccount: string;
+    /**
+     * The audience that the service account's token must have. If two Vault clusters trust the same service account,
+     * give each its own audience, so that neither can use a token at the other. Default: "vault".
+     */
+    audience?: pulumi.Input<string>;
+    /**
+     * Names of the policies that its tokens get. They do not get Vault's `default` policy.
+     *
+     * @remedy Give the names of the role's policies.
+     */
+    policies: pulumi.Input<pulumi.Input<string>[]>;
+    /**
+     * Addresses and CIDR ranges from which the role and its tokens may be used, as Vault sees them. No range may be
+     * broader than /8 (IPv6: /32). Default: any address.
+     */
+    boundCidrs?: pulumi.Input<pulumi.Input<string>[]>;
+    /** How long a token is valid, "1m" to "1h". It is a batch token, which cannot be renewed. Default: "10m". */
+    tokenTtl?: string;
+}
+
+/** A Kubernetes cluster whose service accounts sign in. */
+export interface VaultWorkloadsArgs {
+    /**
+     * The issuer in the cluster's service account tokens. Without `publicKeys`, Vault fetches the keys from this URL,
+     * and must reach it: VaultCluster's nodes only connect to port 443, within `egressCidrs`.
+     *
+     * @remedy Give the `issuer` that `kubectl get --raw /.well-known/openid-configuration` prints.
+     */
+    issuer: pulumi.Input<string>;
+    /** The certificates that verify the issuer's server, PEM. Default: those that Vault's machine trusts. */
+    caBundle?: pulumi.Input<string>;
+    /**
+     * The keys that sign the tokens, for an issuer that Vault cannot reach. Each item is a public key in PEM, or what
+     * `kubectl get --raw /openid/v1/jwks` prints. Add a new key here before the cluster uses it. Default: Vault fetches
+     * the keys.
+     */
+    publicKeys?: pulumi.Input<pulumi.Input<string>[]>;
+    /**
+     * The roles by name: lower-case letters, digits, "_" and "-".
+     *
+     * @remedy Give a role for each service account: { app: { namespace, serviceAccount, policies } }.
+     */
+    roles: Record<string, VaultWorkloadRoleArgs>;
+    /** Path of the auth method. To rename the label, set this to the deployed path. Default: the label after "jwt-". */
+    mount?: string;
+}
+
+/** Kubernetes clusters by label. */
+export type WorkloadsByLabel = Record<string, VaultWorkloadsArgs>;
+
+/** The people and workloads that sign in to Vault, and their policies. `Workloads` types the output `workloads`. */
+export interface VaultAccessArgs<Workloads extends WorkloadsByLabel = WorkloadsByLabel> extends LockoutArgs {
+    /**
+     * Vault's URL as people's browsers see it. The web UI's redirect URI is derived from it.
+     *
+     * @remedy Give Vault's address, for example "https://vault.example.org:8200".
+     */
+    address: pulumi.Input<string>;
+    /** The identity provider through which people sign in. It requires `groups`. Default: none. */
+    oidc?: VaultOidcArgs;
+    /** The groups whose members may sign in, by label. Someone who is in none of them gets no token. Default: none. */
+    groups?: Record<string, VaultGroupArgs>;
+    /** The Kubernetes clusters whose service accounts sign in, by label. Default: none. */
+    workloads?: Workloads;
+    /**
+     * Who must keep signing in: labels of groups and clusters, names of roles and policies, service accounts as
+     * "namespace/name", and addresses of workloads. Default: none, and only a change that locks out all people or all
+     * workloads is refused.
+     */
+    protect?: pulumi.Input<string>[];
+    /** Whether the auth methods are protected against `destroy`, and against removing the component. Default: true. */
+    deletionProtection?: boolean;
+    /**
+     * Whether to import auth methods and groups that already exist at this component's paths. They get the program's
+     * settings, and `destroy` deletes them. Other roles in such an auth method stay, and the lock-out check does not
+     * know them. Objects that this component created are imported even without this option. Default: false.
+     */
+    adopt?: boolean;
+}

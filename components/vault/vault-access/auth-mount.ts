@@ -1,0 +1,55 @@
+/** Declares an auth method of VaultAccess and its configuration. */
+import * as pulumi from "@pulumi/pulumi";
+import type * as Vault from "@pulumi/vault";
+import type { ResourceChain } from "../../shared/chain";
+import type { DeployedContext } from "../../shared/labels";
+import { markDescription } from "../vault-pki/ownership";
+import { loadVault } from "../vault-pki/vault";
+import { SIGNING_ALGORITHMS } from "./settings";
+import type { Takeover } from "./takeover";
+
+export interface AccessContext extends DeployedContext {
+    /** Declares resources so that Pulumi creates them one at a time, once the lock-out check has passed. */
+    readonly chain: ResourceChain;
+    readonly takeover: Takeover;
+    /** The component's URN, with which it marks what it owns. */
+    readonly owner: Promise<string>;
+    /** Delays work on the arguments until they are validated. */
+    readonly whenValid: <T>(input: T) => pulumi.Output<pulumi.Unwrap<T>>;
+}
+
+interface AuthMountOptions {
+    readonly type: "jwt" | "oidc";
+    readonly path: string;
+    /** The argument that sets the path. */
+    readonly property: string;
+    readonly description: string;
+    /** The fields of Vault's `auth/<path>/config`. Vault resets those that are left out. */
+    readonly config: Readonly<Record<string, pulumi.Input<string | string[]> | undefined>>;
+}
+
+/**
+ * The children are named after the path, so that a renamed label keeps them. The provider's `jwt.AuthBackend` is not
+ * used: if Vault cannot reach the issuer, it leaves a mount behind that it can neither import nor create again.
+ */
+export function createAuthMount(
+    { name, chain, takeover, owner }: AccessContext,
+    { type, path, property, description, config }: AuthMountOptions,
+): Vault.AuthBackend {
+    const { AuthBackend, generic } = loadVault("VaultAccess");
+    const mountArgs = { type, path, description: owner.then((urn) => markDescription(description, urn)) };
+    const mount = chain.add(
+        (opts) => new AuthBackend(`${name}-auth-${path}`, mountArgs, opts),
+        takeover.mountOptions(path, type, property),
+    );
+    const configArgs = {
+        path: `auth/${path}/config`,
+        dataJson: pulumi.jsonStringify({ ...config, jwt_supported_algs: SIGNING_ALGORITHMS }),
+        // Vault does not return the client's secret, and adds defaults.
+        ignoreAbsentFields: true,
+        // Vault has no call for it. The configuration goes with the mount.
+        disableDelete: true,
+    };
+    chain.add((opts) => new generic.Endpoint(`${name}-config-${path}`, configArgs, opts));
+    return mount;
+}

@@ -1,0 +1,127 @@
+/** Declares the OpenID Connect auth method through which people sign in, its role, and a Vault group for each group. */
+import { createHash } from "node:crypto";
+import * as pulumi from "@pulumi/pulumi";
+import { normaliseBundleForGo } from "../../../provider/pki/x509/pem";
+import { isObject } from "../../shared/arguments/type-guards";
+import { createLabelAliases } from "../../shared/labels";
+import { parseOrigin } from "../vault-pki/settings";
+import { loadVault } from "../vault-pki/vault";
+import { createAuthMount, type AccessContext } from "./auth-mount";
+import { normalizePolicies, PEOPLE_ROLE, toSeconds, type PeopleSettings } from "./settings";
+import { checkClientSecret } from "./validation";
+
+/** Where `bao login` and `vault login` listen for the browser. */
+const CLI_REDIRECT_URI = "http://localhost:8250/oidc/callback";
+
+/** Lists the redirect URIs of the CLI and the web UI. OpenBao's UI has the same path as Vault's. */
+export function listRedirectUris(address: string, mount: string): string[] {
+    return [CLI_REDIRECT_URI, `${parseOrigin(address)}/ui/vault/auth/${mount}/oidc/callback`];
+}
+
+export function createPeople(
+    context: AccessContext,
+    people: PeopleSettings,
+    clientSecret: pulumi.Input<string>,
+    redirectUris: pulumi.Output<string[]>,
+): void {
+    const { name, chain, takeover, guard, whenValid } = context;
+    const { mount: path, groupsClaim, mfa, groups } = people;
+    const mount = createAuthMount(context, {
+        type: "oidc",
+        path,
+        property: "oidc.mount",
+        description: "People, by OpenID Connect",
+        config: {
+            oidc_discovery_url: people.issuer,
+            oidc_discovery_ca_pem: whenValid(people.caBundle).apply((pem) => normaliseBundleForGo(pem ?? "")),
+            oidc_client_id: people.clientId,
+            oidc_client_secret: pulumi
+                .secret(clientSecret)
+                .apply((secret) => guard(() => checkClientSecret(secret))),
+            default_role: PEOPLE_ROLE,
+        },
+    });
+    const ttl = toSeconds(people.tokenTtl);
+    const roleArgs = {
+        backend: path,
+        roleName: PEOPLE_ROLE,
+        roleType: "oidc",
+        allowedRedirectUris: redirectUris,
+        // Never empty: the provider would then leave the last scopes in place.
+        oidcScopes: [...new Set(["profile", ...people.scopes])].filter((scope) => scope !== "openid"),
+        boundAudiences: [people.clientId],
+        // Unlike a name or an e-mail address, the subject cannot pass to another person.
+        userClaim: "sub",
+        // Shows the person's name in the audit log.
+        claimMappings: { preferred_username: "username" },
+        groupsClaim,
+        // Without this, everyone at the identity provider would get a token with the `default` policy.
+        boundClaims: {
+            [groupsClaim]: whenValid(groups.map((group) => group.name)).apply((names) =>
+                [...names].sort().join(","),
+            ),
+            ...(mfa && { [mfa.claim]: mfa.values.join(",") }),
+        },
+        boundClaimsType: "string",
+        tokenType: "service",
+        tokenTtl: ttl,
+        tokenMaxTtl: ttl,
+        // A renewal does not ask the identity provider, and would otherwise follow a later, longer `tokenTtl`.
+        tokenExplicitMaxTtl: ttl,
+    };
+    const { jwt } = loadVault("VaultAccess");
+    // The role comes before the groups: an update that requires MFA and grants more must not grant it without MFA first.
+    chain.add(
+        (opts) => new jwt.AuthBackendRole(`${name}-role-${path}.${PEOPLE_ROLE}`, roleArgs, opts),
+        takeover.roleOptions(path, PEOPLE_ROLE),
+    );
+    createGroups(context, people, mount.accessor);
+}
+
+/** The policies are on groups and not on tokens, so a change applies at once, also to those who are signed in. */
+function createGroups(
+    context: AccessContext,
+    { mount, groups }: PeopleSettings,
+    mountAccessor: pulumi.Output<string>,
+): void {
+    const { name, chain, takeover, owner, whenValid } = context;
+    const { identity } = loadVault("VaultAccess");
+    const followRenames = (kind: string, read: (outputs: Readonly<Record<string, unknown>>) => unknown) =>
+        createLabelAliases(context, {
+            property: "groups",
+            values: Object.fromEntries(groups.map((group) => [`${kind}-${group.label}`, group.name])),
+            readValue: ({ suffix, outputs }) => (suffix.startsWith(`${kind}-`) ? read(outputs) : undefined),
+        });
+    const groupAliases = followRenames("group", ({ metadata }) => isObject(metadata) && metadata.group);
+    const memberAliases = followRenames("members", (outputs) => outputs.name);
+    for (const { label, name: claimValue, administrators, policies } of groups) {
+        const groupName = whenValid(claimValue).apply((value) => deriveGroupName(mount, value));
+        const groupArgs = {
+            name: groupName,
+            type: "external",
+            policies: whenValid(policies).apply((names) => normalizePolicies(names, administrators)),
+            metadata: { owner, group: claimValue },
+        };
+        const group = chain.add((opts) => new identity.Group(`${name}-group-${label}`, groupArgs, opts), {
+            ...takeover.groupOptions(groupName),
+            aliases: groupAliases(`group-${label}`),
+            // Vault remembers a group's members until they sign in again. They must not pass to another group.
+            replaceOnChanges: ["name"],
+        });
+        const aliasArgs = { name: claimValue, mountAccessor, canonicalId: group.id };
+        chain.add((opts) => new identity.GroupAlias(`${name}-members-${label}`, aliasArgs, opts), {
+            ...takeover.aliasOptions(groupName),
+            aliases: memberAliases(`members-${label}`),
+            // An alias goes with its group, and Vault allows each name only once.
+            replaceOnChanges: ["name", "canonicalId"],
+            deleteBeforeReplace: true,
+        });
+    }
+}
+
+/** Names Vault's group after the identity provider's. The digest keeps "/a/b" and "a-b" apart. */
+function deriveGroupName(mount: string, claimValue: string): string {
+    const words = claimValue.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+    const digest = createHash("sha256").update(claimValue).digest("hex").slice(0, 8);
+    return [mount, ...words, digest].join("-");
+}

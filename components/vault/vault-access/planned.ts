@@ -1,0 +1,44 @@
+/** Describes VaultAccess's settings as far as a run knows them, for validation and for the lock-out check. */
+import type * as pulumi from "@pulumi/pulumi";
+import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
+import { isDeferred, isObject } from "../../shared/arguments/type-guards";
+import type {
+    AccessSettings,
+    ClusterSettings,
+    GroupSettings,
+    PeopleSettings,
+    RoleSettings,
+} from "./settings";
+
+/** Replaces the type of each input with that of its value, or `UNKNOWN`. Plain settings are always known. */
+type AsPlanned<Settings> = { readonly [Key in keyof Settings]: PlannedValue<Settings[Key]> };
+type PlannedValue<Value> =
+    Value extends Promise<infer Resolved>
+        ? Planned<pulumi.Unwrap<Resolved>>
+        : Value extends pulumi.OutputInstance<unknown> | pulumi.Input<string>[]
+          ? never
+          : Value extends object
+            ? AsPlanned<Value>
+            : Value;
+
+export type PlannedSettings = AsPlanned<AccessSettings>;
+export type PlannedPeople = AsPlanned<PeopleSettings>;
+export type PlannedGroup = AsPlanned<GroupSettings>;
+export type PlannedCluster = AsPlanned<ClusterSettings>;
+export type PlannedRole = AsPlanned<RoleSettings>;
+
+/** Returns the settings as they are known while the constructor runs: with `UNKNOWN` for each output and promise. */
+export function planImmediately(settings: AccessSettings): PlannedSettings {
+    const plan = (value: unknown): unknown => {
+        if (isDeferred(value)) return UNKNOWN;
+        if (Array.isArray(value)) return value.map(plan);
+        if (!isObject(value)) return value;
+        return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, plan(part)]));
+    };
+    // The cast is safe: `plan` keeps the shape, and only replaces inputs.
+    return plan(settings) as PlannedSettings;
+}
+
+export function listKnown(list: Planned<string[]> | undefined): readonly string[] {
+    return list === UNKNOWN || list === undefined ? [] : list.filter((item) => item !== UNKNOWN);
+}

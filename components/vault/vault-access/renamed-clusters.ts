@@ -1,0 +1,37 @@
+/** Refuses to move a cluster's auth method by accident, when its label is renamed. */
+import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import { tryParseJson } from "../../../provider/shared/json";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
+import type { DeployedContext } from "../../shared/labels";
+import type { ClusterSettings } from "./settings";
+
+const configSchema = z.object({ bound_issuer: z.string() });
+
+/** A label counts as renamed if its default path is new, and a deployed path with the same issuer goes away. */
+export async function assertMountsKept(
+    { kind, name, guard, readChildren }: DeployedContext,
+    clusters: readonly ClusterSettings[],
+): Promise<void> {
+    const deployed = (await readChildren()).flatMap(({ suffix, outputs: { dataJson } }) => {
+        const config =
+            typeof dataJson === "string" ? configSchema.safeParse(tryParseJson(dataJson)).data : undefined;
+        return config ? [{ path: suffix.replace(/^config-/, ""), issuer: config.bound_issuer }] : [];
+    });
+    const removed = deployed.filter(({ path }) => clusters.every(({ mount }) => mount !== path));
+    const added = clusters.filter(
+        ({ mount, hasDefaultMount }) => hasDefaultMount && deployed.every(({ path }) => path !== mount),
+    );
+    if (removed.length === 0) return;
+    const issuers = await Promise.all(added.map(({ issuer }) => valueIfKnown(pulumi.output(issuer))));
+    const failures = added.flatMap(({ label, mount }, index) => {
+        const former = removed.find(({ issuer }) => issuer === issuers[index]);
+        if (former === undefined) return [];
+        const reason = `This cluster signs in at "${former.path}" today, and the default follows its label. Set it to "${former.path}". To move the workloads, set it to "${mount}".`;
+        return [{ property: `workloads["${label}"].mount`, reason }];
+    });
+    await guard(() => {
+        throwIfFailures(kind, name, failures);
+    });
+}

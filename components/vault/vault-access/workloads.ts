@@ -1,0 +1,110 @@
+/** Declares the JWT auth method of a Kubernetes cluster, and a role for each of its service accounts. */
+import * as pulumi from "@pulumi/pulumi";
+import { normaliseBundleForGo } from "../../../provider/pki/x509/pem";
+import { normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
+import { loadVault } from "../vault-pki/vault";
+import type { WorkloadsByLabel } from "./args";
+import { createAuthMount, type AccessContext } from "./auth-mount";
+import { parseSigningKeys } from "./public-keys";
+import {
+    formatSubject,
+    normalizePolicies,
+    toSeconds,
+    type ClusterSettings,
+    type RoleSettings,
+} from "./settings";
+
+/** What a workload needs to sign in. Pass it to CertIssuers or VaultBackup as `auth: { jwt }`. */
+export interface WorkloadRoleAccess {
+    /** Path of the auth method, for example "jwt-main". */
+    readonly mount: string;
+    /** The role's name. Resources that use it wait until the role works. */
+    readonly role: pulumi.Output<string>;
+    /** The audience that the service account's token must have. */
+    readonly audience: pulumi.Output<string>;
+    /** The service account's Kubernetes namespace. */
+    readonly namespace: string;
+    /** The service account's name. */
+    readonly serviceAccount: string;
+    /** The URL from which Vault fetches the cluster's keys; undefined with `publicKeys`. */
+    readonly discoveryUrl: pulumi.Output<string | undefined>;
+}
+
+/** The sign-in of one Kubernetes cluster. */
+export interface WorkloadsAccess {
+    /** Path of the auth method. */
+    readonly mount: string;
+    /** The roles by name. */
+    readonly roles: Record<string, WorkloadRoleAccess>;
+}
+
+/** The clusters and roles that the argument `workloads` names, so that the compiler knows that they exist. */
+export type DeclaredWorkloads<Workloads extends WorkloadsByLabel> = {
+    readonly [Label in keyof Workloads]: WorkloadsAccess & {
+        readonly roles: Record<keyof Workloads[Label]["roles"], WorkloadRoleAccess>;
+    };
+};
+
+export function createWorkloads(context: AccessContext, cluster: ClusterSettings): WorkloadsAccess {
+    const { label, mount, issuer, caBundle, publicKeys, roles } = cluster;
+    const config = context.whenValid({ issuer, caBundle, publicKeys });
+    const keySource =
+        publicKeys === undefined
+            ? {
+                  oidc_discovery_url: issuer,
+                  oidc_discovery_ca_pem: config.apply((values) =>
+                      normaliseBundleForGo(values.caBundle ?? ""),
+                  ),
+              }
+            : { jwt_validation_pubkeys: config.apply((values) => listKeyPems(values.publicKeys ?? [])) };
+    createAuthMount(context, {
+        type: "jwt",
+        path: mount,
+        property: `workloads["${label}"].mount`,
+        description: "Service accounts of a Kubernetes cluster",
+        config: { bound_issuer: issuer, ...keySource },
+    });
+    const discoveryUrl = pulumi.output(publicKeys === undefined ? issuer : undefined);
+    const entries = roles.map((settings): [string, WorkloadRoleAccess] => {
+        const { namespace, serviceAccount } = settings;
+        const role = createRole(context, mount, settings);
+        const audience = pulumi.output(settings.audience);
+        return [settings.role, { mount, role, audience, namespace, serviceAccount, discoveryUrl }];
+    });
+    return { mount, roles: Object.fromEntries(entries) };
+}
+
+function listKeyPems(texts: readonly string[]): string[] {
+    const keys = texts.flatMap((text) => parseSigningKeys(text, "publicKeys"));
+    return [...new Set(keys.map(({ pem }) => pem))].sort();
+}
+
+function createRole(
+    { name, chain, takeover, whenValid }: AccessContext,
+    mount: string,
+    settings: RoleSettings,
+): pulumi.Output<string> {
+    const { jwt } = loadVault("VaultAccess");
+    const ttl = toSeconds(settings.tokenTtl);
+    const args = {
+        backend: mount,
+        roleName: settings.role,
+        roleType: "jwt",
+        userClaim: "sub",
+        boundSubject: formatSubject(settings),
+        boundAudiences: [settings.audience],
+        // Batch tokens use no storage, however many are issued.
+        tokenType: "batch",
+        tokenTtl: ttl,
+        tokenMaxTtl: ttl,
+        tokenBoundCidrs: whenValid(settings.boundCidrs).apply((cidrs) =>
+            cidrs === undefined ? [] : [...normalizeBoundCidrs(cidrs, "boundCidrs").forTokens],
+        ),
+        tokenPolicies: whenValid(settings.policies).apply((policies) => normalizePolicies(policies)),
+        tokenNoDefaultPolicy: true,
+    };
+    return chain.add(
+        (opts) => new jwt.AuthBackendRole(`${name}-role-${mount}.${settings.role}`, args, opts),
+        takeover.roleOptions(mount, settings.role),
+    ).roleName;
+}

@@ -1,0 +1,32 @@
+/** Creates the second bucket of a VaultBackup with `copyTo`, or refers to the existing one. */
+import type * as pulumi from "@pulumi/pulumi";
+import type { ComponentContext } from "../../../shared/component-context";
+import type { InputGate } from "../../../shared/guard";
+import type { BackupCopyArgs } from "../args";
+import type { CopySettings } from "../settings";
+import { createBackupStorage } from "../storage/bucket";
+import type { BackupLocation } from "../storage/policies";
+
+export interface CopyStorage {
+    readonly settings: CopySettings;
+    readonly location: pulumi.Output<BackupLocation>;
+    readonly kmsKeyArn: pulumi.Output<string>;
+    /** The resources that must exist before anything is written. */
+    readonly bucketConfig: readonly pulumi.Resource[];
+}
+
+/** @param original the first bucket's location. The copy has the same folder. */
+export function createCopyStorage(
+    context: ComponentContext,
+    { kmsKeyArn, objectLock }: BackupCopyArgs,
+    settings: CopySettings,
+    original: pulumi.Output<BackupLocation>,
+    gate: InputGate,
+): CopyStorage {
+    const { bucketName, region } = settings;
+    const location = original.apply((first) => ({ ...first, bucketName, region }));
+    if (kmsKeyArn !== undefined) return { settings, location, kmsKeyArn: gate(kmsKeyArn), bucketConfig: [] };
+    const copyContext = { ...context, name: `${context.name}-copy` };
+    const { key, bucketConfig } = createBackupStorage(copyContext, location, settings, objectLock);
+    return { settings, location, kmsKeyArn: key.arn, bucketConfig };
+}

@@ -1,0 +1,18 @@
+/** Defines VaultCluster's `audit` argument. */
+import type * as pulumi from "@pulumi/pulumi";
+
+/** Sends every node's audit log to a new log group in CloudWatch Logs. Pulumi never deletes that group. */
+export interface AuditLogArgs {
+    /**
+     * How long entries are kept: one of the periods that CloudWatch Logs offers, such as "90d", "365d", "400d", "731d"
+     * or "3653d". Shortening it deletes older entries.
+     *
+     * @remedy Give how long entries are kept, for example "400d".
+     */
+    retention: string;
+    /**
+     * ARN of a KMS key that encrypts new entries, in the cluster's region. Its policy must allow CloudWatch Logs to use
+     * it. Default: the service's own encryption.
+     */
+    kmsKeyArn?: pulumi.Input<string>;
+}

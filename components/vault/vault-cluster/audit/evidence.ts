@@ -1,0 +1,91 @@
+/** Puts together what VaultCluster's `audit` and `alarms` declare. */
+import * as pulumi from "@pulumi/pulumi";
+import type { Role } from "@pulumi/aws/iam/role";
+import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import type { ArnScope } from "../../../shared/iam-policies";
+import { checkWhenKnown, createInputGate } from "../../../shared/guard";
+import { withMockFallback } from "../../../shared/mock-fallback";
+import { warn } from "../../../shared/warn";
+import { createKeyAlarms } from "../../key-alarms";
+import type { VaultClusterArgs } from "../args";
+import { aws } from "../aws";
+import type { ClusterContext } from "../context";
+import { getNodePaths, type NodeSettings } from "../node/settings";
+import type { PlannedSettings } from "../validate-args";
+import { createAuditAlarms, createUpgradeAlarms, GROUP_METRICS, type GroupMetric } from "./alarms";
+import { createAuditLog } from "./log-group";
+import { validateAuditArgs } from "./validate";
+
+export interface Evidence {
+    readonly logGroupName: pulumi.Output<string | undefined>;
+    /** What the nodes' settings gain. */
+    readonly nodeSettings: pulumi.Output<Pick<NodeSettings, "audit">>;
+    /** The metrics that the Auto Scaling group must publish. */
+    readonly groupMetrics: readonly GroupMetric[];
+    /** What must exist for as long as any node does. */
+    readonly resources: readonly pulumi.Resource[];
+}
+
+interface ClusterParts {
+    readonly settings: PlannedSettings;
+    readonly arnScope: pulumi.Output<ArnScope>;
+    readonly role: Role;
+    readonly kmsKeyArn: pulumi.Output<string>;
+}
+
+export function createEvidence(
+    context: ClusterContext,
+    args: VaultClusterArgs,
+    parts: ClusterParts,
+): Evidence {
+    const { audit, alarms } = args;
+    const { settings, role, kmsKeyArn } = parts;
+    if (audit === undefined && args.mode === "ha") {
+        warn(
+            'VaultCluster: the audit log stays on each node, and is deleted with its instance. Set audit: { retention: "400d" } to keep it in CloudWatch Logs.',
+            context.parent,
+        );
+    }
+    const scope = verifyArgs(context, args, parts.arnScope);
+    const log = audit && createAuditLog(context, audit, scope, role);
+    const resources = log ? [log.policy] : [];
+    if (alarms !== undefined) {
+        const alarmContext = { ...context, aws, topicArn: scope.apply(() => pulumi.output(alarms.topicArn)) };
+        const otherRegions = args.seal?.replicaRegions ?? [];
+        // The ARNs are derived, so that no alarm depends on a replica, which may have to be dropped from the state.
+        const replicaArns = otherRegions.map((region) =>
+            withMockFallback(kmsKeyArn, "").apply((arn) => arn.replace(/:kms:[^:]+:/, `:kms:${region}:`)),
+        );
+        resources.push(
+            ...createKeyAlarms(alarmContext, "The seal key of a Vault cluster is disabled or to be deleted", {
+                scope,
+                arns: [kmsKeyArn, ...replicaArns],
+                otherRegions,
+                permissionsBoundary: args.permissionsBoundary,
+            }),
+            ...createUpgradeAlarms(alarmContext, settings),
+            ...(log ? createAuditAlarms(alarmContext, settings, log.groupName) : []),
+        );
+    }
+    const file = getNodePaths(settings).audit;
+    return {
+        logGroupName: pulumi.output(log?.groupName),
+        nodeSettings:
+            log?.groupName.apply((logGroup) => ({ audit: { logGroup, file } })) ?? pulumi.output({}),
+        groupMetrics: alarms === undefined ? [] : Object.values(GROUP_METRICS),
+        resources,
+    };
+}
+
+/** Returns the scope once the ARNs were checked against its region. An unknown or secret ARN does not rub off on it. */
+function verifyArgs(
+    { name, guard }: ClusterContext,
+    { audit, alarms }: VaultClusterArgs,
+    scope: pulumi.Output<ArnScope>,
+): pulumi.Output<ArnScope> {
+    const given = { ...(audit && { audit }), ...(alarms && { alarms }) };
+    const checked = checkWhenKnown(guard, { given, region: scope.region }, (known) => {
+        throwIfFailures("VaultCluster", name, validateAuditArgs(known.given, known.region));
+    });
+    return createInputGate(checked)(scope);
+}

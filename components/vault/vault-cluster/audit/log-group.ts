@@ -1,0 +1,66 @@
+/** Creates the log group for VaultCluster's audit log, and lets the nodes append to it. */
+import * as pulumi from "@pulumi/pulumi";
+import type { Role } from "@pulumi/aws/iam/role";
+import { isAwsVersionAtLeast } from "../../../shared/aws";
+import type { ComponentContext } from "../../../shared/component-context";
+import { policyDocument, type ArnScope, type PolicyDocument } from "../../../shared/iam-policies";
+import { withMockFallback } from "../../../shared/mock-fallback";
+import { aws } from "../aws";
+import type { AuditLogArgs } from "./args";
+import { parseRetentionDays } from "./validate";
+
+export interface AuditLog {
+    readonly groupName: pulumi.Output<string>;
+    /** The nodes' permission, which depends on the group. */
+    readonly policy: pulumi.Resource;
+}
+
+/** Lets a node create streams and append to them. It cannot read, change or delete anything. */
+export function buildAuditPolicy(
+    { partition, region, account }: ArnScope,
+    groupName: string,
+): PolicyDocument {
+    return policyDocument([
+        {
+            Sid: "AppendToAuditLog",
+            Effect: "Allow",
+            Action: ["logs:CreateLogStream", "logs:PutLogEvents"],
+            Resource: [`arn:${partition}:logs:${region}:${account}:log-group:${groupName}:log-stream:*`],
+        },
+    ]);
+}
+
+/**
+ * The evidence must outlive the cluster, so the group is retained. Its generated name keeps it out of the way of a
+ * later cluster of the same name.
+ * @param scope resolves once the arguments were checked
+ */
+export function createAuditLog(
+    { name, parent, tags, protection }: ComponentContext,
+    { retention, kmsKeyArn }: AuditLogArgs,
+    scope: pulumi.Output<ArnScope>,
+    role: Role,
+): AuditLog {
+    const group = new (aws("cloudwatch/logGroup").LogGroup)(
+        `${name}-audit`,
+        {
+            retentionInDays: scope.apply(() => parseRetentionDays(retention)),
+            ...(kmsKeyArn !== undefined && { kmsKeyId: kmsKeyArn }),
+            ...(isAwsVersionAtLeast(14, "VaultCluster") && {
+                deletionProtectionEnabled: protection.protect === true,
+            }),
+            tags,
+        },
+        { parent, retainOnDelete: true },
+    );
+    const groupName = withMockFallback(group.name, `${name}-audit`);
+    const document = pulumi
+        .all([scope, groupName])
+        .apply(([known, knownName]) => JSON.stringify(buildAuditPolicy(known, knownName)));
+    const policy = new (aws("iam/rolePolicy").RolePolicy)(
+        `${name}-role-audit`,
+        { role: role.name, policy: document },
+        { parent },
+    );
+    return { groupName, policy };
+}

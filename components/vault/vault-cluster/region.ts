@@ -1,0 +1,40 @@
+/** Finds the region, account and partition of a VaultCluster. */
+import * as pulumi from "@pulumi/pulumi";
+import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import type { ArnScope } from "../../shared/iam-policies";
+import type { VaultClusterArgs } from "./args";
+import { aws } from "./aws";
+import { orUnknown } from "./aws-lookups";
+import type { ClusterContext } from "./context";
+import { validateKeyArns } from "./resources/keys";
+import { getDeclaredRegion } from "./subnets";
+
+/**
+ * Returns the region of the zones that the program states, or else the AWS provider's. It does not wait for the
+ * subnets, so a preview knows it even if they do not exist yet.
+ */
+export function findRegion(
+    { name, parent, guard }: ClusterContext,
+    args: VaultClusterArgs,
+): pulumi.Output<string> {
+    const declared = getDeclaredRegion(args.subnets);
+    if (declared !== undefined) return pulumi.output(declared);
+    return orUnknown(aws("getRegion").getRegionOutput({}, { parent }).region).apply((region) =>
+        guard(() => {
+            throwIfFailures("VaultCluster", name, validateKeyArns(args, region));
+            return region;
+        }),
+    );
+}
+
+/** Looks up the provider's account and partition, which policies need for their ARNs. */
+export function lookUpArnScope(
+    clusterRegion: pulumi.Output<string>,
+    parent: pulumi.Resource,
+): pulumi.Output<ArnScope> {
+    const { getCallerIdentityOutput } = aws("getCallerIdentity");
+    const { getPartitionOutput } = aws("getPartition");
+    return pulumi
+        .all([getCallerIdentityOutput({}, { parent }), getPartitionOutput({}, { parent }), clusterRegion])
+        .apply(([{ accountId }, { partition }, region]) => ({ account: accountId, partition, region }));
+}

@@ -1,0 +1,190 @@
+/** Creates the alias record that points VaultCluster's `serverName` at its load balancer, in a private hosted zone. */
+import * as pulumi from "@pulumi/pulumi";
+import type { GetZoneResult } from "@pulumi/aws/route53/getZone";
+import type { CheckFailure } from "../../../../provider/engine/resource";
+import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { ignoreNotFound } from "../../../shared/adoption";
+import { valueIfKnown } from "../../../shared/arguments/plain-values";
+import { warn } from "../../../shared/warn";
+import type { VaultClusterArgs } from "../args";
+import { aws } from "../aws";
+import { readBalancer, withPermissionHint } from "../aws-lookups";
+import type { ClusterContext } from "../context";
+import type { ExistingCluster } from "../existing-cluster";
+import type { Balancer } from "./balancer";
+
+const RECORD_SUFFIX = "dns";
+const ZONE_PERMISSIONS = "route53:ListHostedZones, route53:GetHostedZone and route53:ListTagsForResource";
+
+export interface RecordSources {
+    readonly existing: pulumi.Output<ExistingCluster>;
+    readonly vpcId: pulumi.Output<string>;
+    readonly balancer: Balancer;
+}
+
+interface RecordName {
+    readonly zoneId: string;
+    readonly serverName: string;
+}
+
+/** Validates the zone's id if it is a plain string. AWS's API writes it with the prefix "/hostedzone/". */
+export function validateZoneId(id: VaultClusterArgs["privateZoneId"]): readonly CheckFailure[] {
+    if (typeof id !== "string" || /^(?:\/hostedzone\/)?[\w-]+$/.test(id)) return [];
+    const reason = 'Give the id of a hosted zone, for example "Z0123456789ABCDEFGHIJ", not its name.';
+    return [{ property: "privateZoneId", reason }];
+}
+
+/** Returns the record, or nothing without `privateZoneId`, as a list of dependencies. */
+export function createDnsRecords(
+    context: ClusterContext,
+    { privateZoneId, serverName }: VaultClusterArgs,
+    { existing, vpcId, balancer: { loadBalancer } }: RecordSources,
+): readonly pulumi.Resource[] {
+    void context.guard(() => warnIfRecordIsDropped(context, { privateZoneId, serverName }));
+    if (privateZoneId === undefined) return [];
+    const checkedZoneId = pulumi.all([privateZoneId, existing]).apply(([id, cluster]) =>
+        context.guard(async () => {
+            const record = { zoneId: normalizeZoneId(id), serverName };
+            const zoneName = await verifyZone(context, record);
+            if (zoneName === undefined) return record.zoneId;
+            await assertNameIsFree(context, record, cluster);
+            await warnIfNotAssociated(context, record, zoneName, await valueIfKnown(vpcId));
+            return record.zoneId;
+        }),
+    );
+    const alias = new (aws("route53/record").Record)(
+        `${context.name}-${RECORD_SUFFIX}`,
+        {
+            zoneId: checkedZoneId,
+            name: serverName,
+            type: "A",
+            // Nodes are unhealthy until they are initialised, which needs this name.
+            aliases: [
+                { name: loadBalancer.dnsName, zoneId: loadBalancer.zoneId, evaluateTargetHealth: false },
+            ],
+            // `assertNameIsFree` only lets an alias of this cluster's own balancer pass.
+            allowOverwrite: true,
+        },
+        { parent: context.parent, ...context.protection },
+    );
+    return [alias];
+}
+
+/**
+ * Explains what happens to a deployed record that the program no longer declares. The refusal is left to Pulumi's
+ * protection, because only the engine knows whether another resource takes the record over with an alias.
+ */
+async function warnIfRecordIsDropped(
+    { parent, protection, readChildren }: ClusterContext,
+    declared: { readonly privateZoneId: pulumi.Input<string> | undefined; readonly serverName: string },
+): Promise<void> {
+    const deployed = (await readChildren()).find(({ suffix }) => suffix === RECORD_SUFFIX);
+    const name = deployed?.outputs.name;
+    if (deployed === undefined || typeof name !== "string") return;
+    if (declared.privateZoneId !== undefined && normalizeDnsName(name) === declared.serverName) {
+        const zoneId = await valueIfKnown(pulumi.output(declared.privateZoneId));
+        if (zoneId === undefined || normalizeZoneId(zoneId) === deployed.outputs.zoneId) return;
+    }
+    const advice = [
+        `VaultCluster: the arguments no longer declare the deployed DNS record of ${name}. Deleting it cuts off every client that resolves the name in that zone.`,
+        declared.privateZoneId === undefined &&
+            `To keep it, declare it yourself with the alias "${deployed.urn}", as "Handing the record over" in docs/vault-aws.md shows.`,
+        protection.protect === true &&
+            "To delete it, first deploy with `deletionProtection: false` and the former `privateZoneId` and `serverName`.",
+    ];
+    warn(advice.filter((sentence) => sentence !== false).join(" "), parent);
+}
+
+/** Returns the zone's name, or undefined in a preview in which the provider's configuration is unknown. */
+async function verifyZone(
+    context: ClusterContext,
+    { zoneId, serverName }: RecordName,
+): Promise<string | undefined> {
+    throwIfFailures("VaultCluster", context.name, validateZoneId(zoneId));
+    const lookup = ignoreNotFound(aws("route53/getZone").getZone({ zoneId }, { parent: context.parent }));
+    const zone: Partial<GetZoneResult> | undefined = await withPermissionHint(ZONE_PERMISSIONS, lookup);
+    if (zone === undefined) {
+        refuse(
+            context,
+            `The AWS provider's account has no hosted zone ${zoneId}. Correct the id. For a zone in another account, leave this out, and point a record at \`loadBalancerDnsName\` there.`,
+        );
+    }
+    if (zone.name === undefined) return undefined;
+    const zoneName = normalizeDnsName(zone.name);
+    if (zone.privateZone !== true) {
+        refuse(
+            context,
+            `The zone ${zoneName} is public, and would publish the cluster's private addresses. Give a private hosted zone.`,
+        );
+    }
+    if (!`.${serverName}`.endsWith(`.${zoneName}`)) {
+        refuse(
+            context,
+            `The zone ${zoneName} cannot contain ${serverName}. Give the zone of \`serverName\`, or choose a name that ends in .${zoneName}.`,
+        );
+    }
+    return zoneName;
+}
+
+/** Refuses to take a name from another record. An alias of the cluster's balancer, as after a lost state, is kept. */
+async function assertNameIsFree(
+    context: ClusterContext,
+    { zoneId, serverName }: RecordName,
+    { group }: ExistingCluster,
+): Promise<void> {
+    const { parent } = context;
+    const children = await context.readChildren();
+    const deployed = children.find(({ suffix }) => suffix === RECORD_SUFFIX)?.outputs;
+    if (deployed?.zoneId === zoneId && deployed.name === serverName) return;
+    const query = { zoneId, nameRegex: `^${serverName.replaceAll(".", "\\.")}\\.?$` };
+    const { resourceRecordSets } = await withPermissionHint(
+        "route53:ListResourceRecordSets",
+        aws("route53/getRecords").getRecords(query, { parent }),
+    );
+    // The provider leaves out an empty list, and the alias target of other records, although its types have them.
+    const records = (resourceRecordSets as typeof resourceRecordSets | undefined) ?? [];
+    const record = records.find(({ type }) => type === "A" || type === "CNAME");
+    if (record === undefined) return;
+    const target = (record.aliasTarget as typeof record.aliasTarget | undefined)?.dnsName;
+    const balancer = group && (await readBalancer(parent, group));
+    const isOwnAlias =
+        record.type === "A" &&
+        target !== undefined &&
+        balancer !== undefined &&
+        normalizeDnsName(target).replace(/^dualstack\./, "") === normalizeDnsName(balancer.dnsName);
+    if (isOwnAlias) return;
+    refuse(
+        context,
+        `The zone already has ${record.type === "A" ? "an A" : "a CNAME"} record for ${serverName}. If it leads to this cluster, turn it into an alias of the load balancer, as "From a record of your own" in docs/vault-aws.md shows. Otherwise delete it, or choose another \`serverName\`.`,
+    );
+}
+
+/** This is only a warning: clients may be in another VPC, or the same deployment may add the association. */
+async function warnIfNotAssociated(
+    { parent }: ClusterContext,
+    { zoneId, serverName }: RecordName,
+    zoneName: string,
+    vpcId: string | undefined,
+): Promise<void> {
+    if (vpcId === undefined) return;
+    // A lookup by id ignores `vpcId`. A VPC can be associated with only one zone of a name.
+    const lookup = aws("route53/getZone").getZone({ name: zoneName, privateZone: true, vpcId }, { parent });
+    const associated = await withPermissionHint(ZONE_PERMISSIONS, ignoreNotFound(lookup));
+    if (associated?.zoneId === zoneId) return;
+    warn(
+        `VaultCluster: the zone of \`privateZoneId\` is not associated with the cluster's VPC, so clients there cannot resolve ${serverName}. Associate it with every VPC that has clients.`,
+        parent,
+    );
+}
+
+function normalizeZoneId(id: string): string {
+    return id.replace(/^\/hostedzone\//, "");
+}
+
+function normalizeDnsName(name: string): string {
+    return name.toLowerCase().replace(/\.$/, "");
+}
+
+function refuse({ name }: ClusterContext, reason: string): never {
+    throw invalidArgsError("VaultCluster", name, [{ property: "privateZoneId", reason }]);
+}

@@ -1,0 +1,92 @@
+/** Provides what VaultCluster's nodes fetch at boot: their service in a secret, and access to their server in S3. */
+import * as pulumi from "@pulumi/pulumi";
+import type { Role } from "@pulumi/aws/iam/role";
+import type { Secret } from "@pulumi/aws/secretsmanager/secret";
+import type { ComponentContext } from "../../../shared/component-context";
+import { policyDocument, type ArnScope, type PolicyDocument } from "../../../shared/iam-policies";
+import { withMockFallback } from "../../../shared/mock-fallback";
+import { aws } from "../aws";
+import { locateServiceSecret, packService } from "../node/service";
+import type { NodeSettings } from "../node/settings";
+import { shortDigest } from "../upgrade/node-release";
+
+const S3_SCHEME = "s3://";
+
+export interface NodeFilesArgs {
+    readonly tlsSecret: Secret;
+    readonly binary: NodeSettings["binary"];
+    readonly role: Role;
+    readonly arnScope: pulumi.Output<ArnScope>;
+}
+
+/** Returns the resources that must exist before a node of this release starts. */
+export function provideNodeFiles(context: ComponentContext, args: NodeFilesArgs): readonly pulumi.Resource[] {
+    return [storeService(context, args.tlsSecret), ...allowDownloads(context, args)];
+}
+
+/** Secrets Manager keeps replaced versions, and a node picks the one with the digest in its user data. */
+function storeService({ name, parent, tags }: ComponentContext, tlsSecret: Secret): pulumi.Resource {
+    const secret = new (aws("secretsmanager/secret").Secret)(
+        `${name}-service`,
+        {
+            name: withMockFallback(tlsSecret.arn, "").apply((arn) => locateServiceSecret(arn).name),
+            description: "The programs that the Vault cluster's nodes fetch at boot",
+            kmsKeyId: tlsSecret.kmsKeyId,
+            // Nothing is lost with it. A recovery window would block the name after a downgrade of this package.
+            recoveryWindowInDays: 0,
+            tags,
+        },
+        { parent },
+    );
+    return new (aws("secretsmanager/secretVersion").SecretVersion)(
+        `${name}-service-version`,
+        // The value is public. Marking it as a secret keeps it out of previews.
+        { secretId: secret.arn, secretString: pulumi.secret(packService().value) },
+        { parent },
+    );
+}
+
+/**
+ * Other objects get a new policy, because Pulumi deletes the old one only at the end of a successful deployment. Until
+ * then, the group may still launch nodes that need the old objects.
+ */
+function allowDownloads(
+    { name, parent }: ComponentContext,
+    { binary, role, arnScope }: NodeFilesArgs,
+): readonly pulumi.Resource[] {
+    const objects = listS3Objects(binary);
+    if (objects.length === 0) return [];
+    const policy = arnScope.apply((scope) => JSON.stringify(buildDownloadPolicy(scope, objects)));
+    const childName = `${name}-role-download-${shortDigest(objects).slice(0, 8)}`;
+    return [new (aws("iam/rolePolicy").RolePolicy)(childName, { role: role.name, policy }, { parent })];
+}
+
+/** Returns the objects as `<bucket>/<key>`. */
+function listS3Objects(binary: NodeSettings["binary"]): readonly string[] {
+    return [binary, binary.sealPlugin].flatMap((file) =>
+        file && "url" in file && file.url.startsWith(S3_SCHEME) ? [file.url.slice(S3_SCHEME.length)] : [],
+    );
+}
+
+/** Allows reading exactly these objects, in whatever region they are, and whichever KMS key encrypts them. */
+export function buildDownloadPolicy(
+    { partition }: Pick<ArnScope, "partition">,
+    objects: readonly string[],
+): PolicyDocument {
+    const toArn = (path: string): string => `arn:${partition}:s3:::${path}`;
+    const buckets = new Set(objects.map((path) => path.slice(0, path.indexOf("/"))));
+    return policyDocument([
+        { Sid: "Download", Effect: "Allow", Action: ["s3:GetObject"], Resource: objects.map(toArn) },
+        {
+            Sid: "DecryptDownloads",
+            Effect: "Allow",
+            Action: ["kms:Decrypt"],
+            Resource: ["*"],
+            Condition: {
+                StringLike: { "kms:ViaService": "s3.*.amazonaws.com" },
+                // With an S3 Bucket Key, the context is the bucket instead of the object.
+                StringEquals: { "kms:EncryptionContext:aws:s3:arn": [...objects, ...buckets].map(toArn) },
+            },
+        },
+    ]);
+}

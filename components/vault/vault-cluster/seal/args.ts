@@ -1,0 +1,19 @@
+/** Defines VaultCluster's `seal` argument. */
+import type * as pulumi from "@pulumi/pulumi";
+
+/** The KMS key that unseals the nodes. Set either `kmsKeyArn` or `replicaRegions`. */
+export interface SealArgs {
+    /**
+     * ARN of an existing key in the cluster's region: your own, or a replica from another cluster's `kmsReplicaArns`.
+     * It must be symmetric, enabled and customer managed. It also encrypts the TLS secret. The component never changes
+     * or deletes it; docs/vault-region.md shows what its policy must allow.
+     */
+    kmsKeyArn?: pulumi.Input<string>;
+    /**
+     * Creates a multi-region key, with a replica in each of these regions. The list may be empty, and regions can be
+     * added later.
+     */
+    replicaRegions?: string[];
+    /** Ids of other AWS accounts in which a cluster may be sealed by a replica. Default: none. */
+    recoveryAccounts?: string[];
+}

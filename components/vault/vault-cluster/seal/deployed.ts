@@ -1,0 +1,52 @@
+/** Finds the key that a deployed cluster is bound to, and refuses a `seal` argument that would change it. */
+import * as pulumi from "@pulumi/pulumi";
+import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { valueIfKnown } from "../../../shared/arguments/plain-values";
+import { isObject } from "../../../shared/arguments/type-guards";
+import type { DeployedChild } from "../../../shared/deployed-children";
+import { warn } from "../../../shared/warn";
+import type { VaultClusterArgs } from "../args";
+import type { ClusterContext } from "../context";
+import type { ExistingCluster } from "../existing-cluster";
+import { SEAL_KEY_TAG } from "./policies";
+import { checkSealChange, type DeployedSeal } from "./rules";
+
+/** @param otherArn the key of the running nodes, or the one to adopt, for a stack that has none */
+export function findDeployedSeal(
+    children: readonly DeployedChild[],
+    otherArn: string | undefined,
+): DeployedSeal | undefined {
+    const readOutputs = (name: string) => children.find(({ suffix }) => suffix === name)?.outputs ?? {};
+    const replicas = children.flatMap(({ type, suffix, urn }) =>
+        type === "aws:kms/replicaKey:ReplicaKey" ? [{ region: suffix.replace(/^key-/, ""), urn }] : [],
+    );
+    const [{ arn }, { kmsKeyId }, { tags }] = [readOutputs("key"), readOutputs("tls"), readOutputs("role")];
+    if (typeof arn === "string") return { arn, manager: "component", replicas };
+    // The user's key is no child, but the role's tag shows that there is one, and the TLS secret names it.
+    if (isObject(tags) && SEAL_KEY_TAG in tags && typeof kmsKeyId === "string")
+        return { arn: kmsKeyId, manager: "user", replicas };
+    return otherArn === undefined ? undefined : { arn: otherArn, manager: "unknown", replicas };
+}
+
+/**
+ * Returns the key that the cluster already has, if any.
+ * @throws PortcullisError `InvalidInput` if `seal` would replace it, or delete a replica
+ */
+export async function inspectSeal(
+    { name, parent, readChildren }: ClusterContext,
+    { seal = {}, adoptKeyArn }: VaultClusterArgs,
+    { group }: ExistingCluster,
+): Promise<DeployedSeal | undefined> {
+    const deployed = findDeployedSeal(await readChildren(), adoptKeyArn ?? group?.settings?.kmsKeyArn);
+    if (deployed === undefined) return undefined;
+    const { kmsKeyArn, replicaRegions } = seal;
+    const givenKey =
+        kmsKeyArn === undefined ? undefined : { arn: await valueIfKnown(pulumi.output(kmsKeyArn)) };
+    throwIfFailures("VaultCluster", name, checkSealChange(deployed, { givenKey, replicaRegions }));
+    if (givenKey !== undefined && givenKey.arn === undefined)
+        warn(
+            "VaultCluster: seal.kmsKeyArn is not known yet. If it is another key, `pulumi up` will refuse it.",
+            parent,
+        );
+    return deployed;
+}

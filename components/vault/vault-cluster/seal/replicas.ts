@@ -1,0 +1,58 @@
+/** Creates the replicas of a multi-region seal key, and finds those to import. */
+import * as pulumi from "@pulumi/pulumi";
+import type { Key } from "@pulumi/aws/kms/key";
+import { ignoreNotFound, parseKmsKeyId } from "../../../shared/adoption";
+import type { ArnScope } from "../../../shared/iam-policies";
+import { withMockFallback } from "../../../shared/mock-fallback";
+import type { VaultClusterArgs } from "../args";
+import { aws } from "../aws";
+import type { ClusterContext } from "../context";
+import { buildReplicaPolicy } from "./policies";
+
+/** The longest waiting period that KMS allows before it deletes a key. */
+export const DELETION_WINDOW_DAYS = 30;
+
+/** Returns the replicas' ARNs by region. */
+export function createReplicas(
+    { name, parent, tags, protection }: ClusterContext,
+    { seal = {}, sealUsers = [] }: VaultClusterArgs,
+    arnScope: pulumi.Output<ArnScope>,
+    primary: Key,
+): pulumi.Output<Record<string, string>> {
+    const { replicaRegions = [], recoveryAccounts = [] } = seal;
+    const createReplica = (region: string): pulumi.Output<string> => {
+        const policy = pulumi
+            .all([arnScope, withMockFallback(primary.arn, ""), pulumi.all([...sealUsers])])
+            .apply(([scope, arn, roles]) => {
+                const users = { keyId: parseKmsKeyId(arn), sealUsers: roles, recoveryAccounts };
+                return JSON.stringify(buildReplicaPolicy({ ...scope, region }, users));
+            });
+        return new (aws("kms/replicaKey").ReplicaKey)(
+            `${name}-key-${region}`,
+            {
+                description:
+                    "Opens the Vault cluster's snapshots in this region, even if the first region is lost.",
+                region,
+                primaryKeyArn: primary.arn,
+                deletionWindowInDays: DELETION_WINDOW_DAYS,
+                policy,
+                tags,
+            },
+            { parent, ...protection },
+        ).arn;
+    };
+    return pulumi.output(Object.fromEntries(replicaRegions.map((region) => [region, createReplica(region)])));
+}
+
+/** Returns the import id of the key's replica in the region, if KMS has one and the stack does not. */
+export async function findReplicaId(
+    { parent, readChildren }: ClusterContext,
+    primaryArn: string,
+    region: string,
+): Promise<string | undefined> {
+    // The stored id has no region. Pulumi would take the import id for another key, and delete the stored one.
+    if ((await readChildren()).some(({ suffix }) => suffix === `key-${region}`)) return undefined;
+    const keyId = parseKmsKeyId(primaryArn);
+    const replica = await ignoreNotFound(aws("kms/getKey").getKey({ keyId, region }, { parent }));
+    return replica && `${keyId}@${region}`;
+}

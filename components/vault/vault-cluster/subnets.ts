@@ -1,0 +1,178 @@
+/** Validates VaultCluster's subnets, and looks up the zones and the VPC that the program leaves out. */
+import * as pulumi from "@pulumi/pulumi";
+import type { CheckFailure } from "../../../provider/engine/resource";
+import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
+import { ignoreNotFound } from "../../shared/adoption";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
+import { isDeferred } from "../../shared/arguments/type-guards";
+import type { SubnetArgs, VaultClusterArgs } from "./args";
+import { aws } from "./aws";
+import { orUnknown, withPermissionHint } from "./aws-lookups";
+import type { ClusterContext } from "./context";
+import type { ExistingCluster } from "./existing-cluster";
+import {
+    getZoneRegion,
+    validateSubnetCount,
+    validateZones,
+    type Mode,
+    type SubnetProperty,
+} from "./placement";
+
+export type Subnet = pulumi.Unwrap<SubnetArgs>;
+
+/** `vpcId` is only set if the subnet was looked up. */
+type FoundSubnet = Subnet & { readonly vpcId?: string };
+
+export interface Placement {
+    readonly subnets: pulumi.Output<Subnet[]>;
+    readonly vpcId: pulumi.Output<string>;
+}
+
+type SubnetChoice = Pick<VaultClusterArgs, "subnets" | "subnetIds">;
+
+/** Returns the argument in which the program lists its subnets. */
+export function getSubnetProperty({ subnets }: SubnetChoice): SubnetProperty {
+    return subnets === undefined ? "subnetIds" : "subnets";
+}
+
+/** Returns the region of the zones that the program states, or undefined if it states none. */
+export function getDeclaredRegion(subnets: readonly SubnetArgs[] | undefined): string | undefined {
+    const zone = subnets?.[0]?.availabilityZone;
+    return typeof zone === "string" ? getZoneRegion(zone) : undefined;
+}
+
+export function validateSubnetChoice({ subnets, subnetIds }: SubnetChoice): readonly CheckFailure[] {
+    if ((subnets === undefined) !== (subnetIds === undefined)) return [];
+    const reason =
+        subnets === undefined
+            ? "It is missing. Give a list of subnet ids, one for each zone."
+            : "`subnets` is set too. Remove one of the two.";
+    return [{ property: "subnetIds", reason }];
+}
+
+/** Checks what needs no lookup. Outputs are checked once they are known. */
+export function validateSubnets(mode: Mode, { subnets, subnetIds }: SubnetChoice): readonly CheckFailure[] {
+    if (subnets === undefined) return subnetIds === undefined ? [] : validateSubnetIds(mode, subnetIds);
+    const zones = subnets.map(({ availabilityZone }) => availabilityZone);
+    return validateZones(mode, zones);
+}
+
+function validateSubnetIds(mode: Mode, ids: unknown): readonly CheckFailure[] {
+    if (isDeferred(ids)) return [];
+    if (!Array.isArray(ids)) return [{ property: "subnetIds", reason: "Give a list of subnet ids." }];
+    const failures = ids.flatMap((id, index) => {
+        if (isDeferred(id) || (typeof id === "string" && id !== "")) return [];
+        const reason = 'Give the id of a subnet, for example "subnet-0a1b2c3d4e5f60711".';
+        return [{ property: `subnetIds[${index}]`, reason }];
+    });
+    if (failures.length > 0) return failures;
+    if (new Set(ids).size < ids.length)
+        return [{ property: "subnetIds", reason: "Contains a duplicate. List each only once." }];
+    return validateSubnetCount(mode, ids.length);
+}
+
+/** Returns the subnets with their zones, and their VPC. A program that states all of these makes no lookup. */
+export function resolvePlacement(
+    context: ClusterContext,
+    args: VaultClusterArgs,
+    existing: pulumi.Output<ExistingCluster>,
+): Placement {
+    const { name, guard } = context;
+    const { mode, subnets, subnetIds, vpcId } = args;
+    const property = getSubnetProperty(args);
+    const checkedMode = mode === "ha" ? mode : "development";
+    const listed: pulumi.Output<(string | Subnet)[]> =
+        subnets === undefined ? pulumi.output(subnetIds ?? []) : pulumi.output(subnets);
+    const found = pulumi.all([listed, existing]).apply(([declared]) =>
+        guard(async () => {
+            if (property === "subnetIds")
+                throwIfFailures("VaultCluster", name, validateSubnetIds(checkedMode, declared));
+            const declaredVpcId = await valueIfKnown(pulumi.output(vpcId));
+            const results = await Promise.all(
+                declared.map(async (subnet) =>
+                    typeof subnet === "string" || vpcId === undefined
+                        ? readSubnet(context, property, subnet, declaredVpcId)
+                        : subnet,
+                ),
+            );
+            if (!results.every((subnet) => subnet !== undefined)) return undefined;
+            throwIfFailures("VaultCluster", name, validateFoundSubnets(checkedMode, property, results));
+            return results;
+        }),
+    );
+    const checked = orUnknown<FoundSubnet[]>(found);
+    return {
+        subnets: checked,
+        vpcId:
+            vpcId === undefined
+                ? findVpcId(context, property, checked, existing)
+                : existing.apply(() => pulumi.output(vpcId)),
+    };
+}
+
+/** Looks up a subnet. Returns undefined in a preview in which the provider's configuration is unknown. */
+async function readSubnet(
+    { name, parent }: ClusterContext,
+    property: SubnetProperty,
+    subnet: string | Subnet,
+    declaredVpcId?: string,
+): Promise<FoundSubnet | undefined> {
+    const [id, zone] = typeof subnet === "string" ? [subnet] : [subnet.id, subnet.availabilityZone];
+    const query = {
+        id,
+        ...(zone !== undefined && { availabilityZone: zone }),
+        ...(declaredVpcId !== undefined && { vpcId: declaredVpcId }),
+    };
+    const lookup = ignoreNotFound(aws("ec2/getSubnet").getSubnet(query, { parent }));
+    const result: Partial<FoundSubnet> | undefined = await withPermissionHint("ec2:DescribeSubnets", lookup);
+    if (result === undefined) {
+        const place = [zone, declaredVpcId]
+            .flatMap((part) => (part === undefined ? [] : ` in ${part}`))
+            .join("");
+        const reason = `The AWS provider's account and region have no subnet ${id}${place}. Correct the program, or set \`aws:region\` to the subnet's region.`;
+        throw invalidArgsError("VaultCluster", name, [{ property, reason }]);
+    }
+    const { availabilityZone, vpcId } = result;
+    return availabilityZone === undefined || vpcId === undefined
+        ? undefined
+        : { id, availabilityZone, vpcId };
+}
+
+function validateFoundSubnets(
+    mode: Mode,
+    property: SubnetProperty,
+    found: readonly FoundSubnet[],
+): readonly CheckFailure[] {
+    const first = found.find(({ vpcId }) => vpcId !== undefined);
+    const failures = found.flatMap(({ id, availabilityZone: zone, vpcId }, index): CheckFailure[] => {
+        const refuse = (reason: string) => [{ property: `${property}[${index}]`, reason }];
+        if (getZoneRegion(zone) === undefined)
+            return refuse(`${id} is in ${zone}. Give a subnet of a standard availability zone.`);
+        if (vpcId === undefined || first === undefined || vpcId === first.vpcId) return [];
+        return refuse(`${id} is in another VPC than ${first.id}. Give subnets of one VPC.`);
+    });
+    const zones = found.map(({ availabilityZone }) => availabilityZone);
+    return failures.length > 0 ? failures : validateZones(mode, zones, property);
+}
+
+/**
+ * Returns the subnets' VPC. If a preview does not know a new subnet yet, a deployed cluster is taken to stay in its
+ * VPC: an unknown id would show its security groups and its target group as replaced.
+ */
+function findVpcId(
+    context: ClusterContext,
+    property: SubnetProperty,
+    subnets: pulumi.Output<FoundSubnet[]>,
+    existing: pulumi.Output<ExistingCluster>,
+): pulumi.Output<string> {
+    const vpcId = orUnknown(subnets.apply(([first]) => first?.vpcId));
+    if (!pulumi.runtime.isDryRun()) return vpcId;
+    return existing
+        .apply(async ({ group }) => {
+            const deployedId = group?.subnetIds[0];
+            if (deployedId === undefined || (await valueIfKnown(vpcId)) !== undefined) return vpcId;
+            const deployed = await context.guard(() => readSubnet(context, property, deployedId));
+            return pulumi.output(deployed?.vpcId ?? vpcId);
+        })
+        .apply((id) => id);
+}

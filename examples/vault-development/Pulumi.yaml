@@ -1,0 +1,11 @@
+name: example-vault-development
+description: A Vault that issues certificates, to try things out
+runtime:
+  name: nodejs
+  options:
+    typescript: false
+    nodeargs: "--import tsx"
+main: index.ts
+config:
+  aws:region:
+    value: eu-west-3

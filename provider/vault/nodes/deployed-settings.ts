@@ -1,0 +1,24 @@
+/** Says how the nodes of a deployed VaultCluster are recognised on AWS, and reads their settings from user data. */
+import { gunzipSync } from "node:zlib";
+import { z } from "zod";
+import { parseYaml } from "../../shared/input/yaml";
+
+/** Key of the tag by which nodes find one another; its value is the cluster's name. */
+export const JOIN_TAG = "portcullis:vault-cluster";
+export const SETTINGS_FILE = "/etc/portcullis/node.json";
+
+const cloudConfigSchema = z.object({
+    write_files: z.array(z.object({ path: z.string(), content: z.string() })),
+});
+
+/** Parses the settings file in plain or gzipped user data. Returns undefined if the user data has none. */
+export function readSettingsFile(userData: string): unknown {
+    try {
+        const bytes = Buffer.from(userData, "base64");
+        const text = (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes).toString();
+        const files = cloudConfigSchema.parse(parseYaml(text, "The user data")).write_files;
+        return JSON.parse(files.find(({ path }) => path === SETTINGS_FILE)?.content ?? "");
+    } catch {
+        return undefined;
+    }
+}

@@ -1,0 +1,64 @@
+/** Answers lookups of subnets and hosted zones: as the program declared them, or else with values that fit. */
+import { asList, asProperties, asText, type Properties } from "../values";
+import { deriveHex } from "./mocked-resource";
+
+const ZONE_LETTERS = "abcdefghijklmnopqrstuvwxyz";
+
+export class MockNetwork {
+    /** The inputs of the program's subnets and hosted zones, by id. */
+    readonly #declared = new Map<string, Properties>();
+    /** The subnets that were looked up. Each gets a zone of its own. */
+    readonly #subnetIds: string[] = [];
+
+    remember(type: string, id: string, inputs: Properties): void {
+        if (type === "aws:ec2/subnet:Subnet" || type === "aws:route53/zone:Zone")
+            this.#declared.set(id, inputs);
+    }
+
+    /** Returns undefined for other functions. */
+    call(token: string, inputs: Properties, region: string): Properties | undefined {
+        switch (token) {
+            case "aws:ec2/getSubnet:getSubnet":
+                return this.#describeSubnet(inputs, region);
+            case "aws:ec2/getInstanceTypeOfferings:getInstanceTypeOfferings": {
+                const [types, zones] = [readFilter(inputs, "instance-type"), readFilter(inputs, "location")];
+                return {
+                    instanceTypes: zones.flatMap(() => types),
+                    locations: zones.flatMap((zone) => types.map(() => zone)),
+                };
+            }
+            case "aws:route53/getZone:getZone":
+                return this.#describeZone(inputs);
+            case "aws:route53/getRecords:getRecords":
+                return { resourceRecordSets: [] };
+            default:
+                return undefined;
+        }
+    }
+
+    #describeSubnet(inputs: Properties, region: string): Properties {
+        const id = asText(inputs.id) ?? "";
+        if (!this.#subnetIds.includes(id)) this.#subnetIds.push(id);
+        const letter = ZONE_LETTERS.charAt(this.#subnetIds.indexOf(id) % ZONE_LETTERS.length);
+        const { availabilityZone = `${region}${letter}`, vpcId = `vpc-${deriveHex(region, 17)}` } = {
+            ...inputs,
+            ...this.#declared.get(id),
+        };
+        return { id, availabilityZone, vpcId };
+    }
+
+    /** A zone that the program does not declare has no name, and components then skip their checks of it. */
+    #describeZone({ zoneId, name }: Properties): Properties {
+        const [id, zone] =
+            [...this.#declared].find(([key, inputs]) =>
+                zoneId === undefined ? name !== undefined && inputs.name === name : key === zoneId,
+            ) ?? [];
+        if (zone === undefined)
+            return { zoneId: zoneId ?? `Z${deriveHex(asText(name) ?? "", 13).toUpperCase()}` };
+        return { zoneId: id, name: zone.name, privateZone: asList(zone.vpcs).length > 0 };
+    }
+}
+
+function readFilter({ filters }: Properties, name: string): readonly unknown[] {
+    return asList(asProperties(asList(filters).find((item) => asProperties(item).name === name)).values);
+}

@@ -1,0 +1,218 @@
+/** Workloads sign in through VaultAccess, on the real engine and provider, through changes, a lost state and a destroy. */
+import assert from "node:assert/strict";
+import type { Server } from "node:https";
+import { after, before, describe, it } from "mocha";
+import type { VaultAccessArgs, VaultWorkloadRoleArgs, VaultWorkloadsArgs } from "../../../sdk/vault";
+import type { EngineStack } from "../../../tools/pulumi/engine";
+import { findOpenBao, findVault } from "../../../tools/services/vault/programs";
+import { requireProviders } from "../../support/shared/providers";
+import { failureOf } from "../../support/shared/secrets";
+import { foundOrSkip } from "../../support/shared/skip";
+import {
+    createSigningKey,
+    loseState,
+    readDrift,
+    startIssuer,
+    vaultAccessProgram,
+    type AccessOptions,
+} from "../../support/vault/vault-access-program";
+import { VaultApi } from "../../support/vault/vault-api";
+import { readLockoutToken } from "../../support/vault/vault-pki-program";
+import { openVault, openVaultStack, type RunningSingle } from "../../support/vault/vault-stack";
+
+const SHOP = { namespace: "shop", serviceAccount: "api", policies: ["shop"] };
+const PRIVATE_ISSUER = "https://kubernetes.default.svc.cluster.local";
+const [key, privateClusterKey, nextKey] = [createSigningKey(), createSigningKey("ec"), createSigningKey()];
+const refusalOf = async (run: Promise<unknown>) => (await failureOf(run)).message.replace(/\s+/g, " ");
+
+for (const [product, findProgram] of [
+    ["OpenBao", findOpenBao],
+    ["HashiCorp Vault", findVault],
+] as const) {
+    describe(`workloads' sign-in through VaultAccess on ${product}`, function () {
+        this.timeout(600_000);
+        let vault: RunningSingle;
+        let stack: EngineStack;
+        let api: VaultApi;
+        let discovery: Server;
+        let main: VaultWorkloadsArgs & { issuer: string };
+        let isIssuerDown = true;
+
+        const edge = (
+            role: Partial<VaultWorkloadRoleArgs> = {},
+            publicKeys = [privateClusterKey.keySet],
+        ) => ({
+            issuer: PRIVATE_ISSUER,
+            publicKeys,
+            roles: { shop: { ...SHOP, boundCidrs: ["127.0.1.0/24"], ...role } },
+        });
+        const declare = (args: Partial<VaultAccessArgs> = {}, options?: AccessOptions) =>
+            vaultAccessProgram(vault, { workloads: { main, edge: edge() }, ...args }, options);
+        const signsIn = async (mount: string, jwt: string, from = "127.0.1.5", prefix = "") =>
+            (await api.statusFrom(from, `${prefix}auth/${mount}/login`, { role: "shop", jwt })) === 200;
+        const edgeToken = () => privateClusterKey.signToken(PRIVATE_ISSUER, "shop:api");
+
+        before(async function () {
+            await requireProviders(this, "vault");
+            vault = await openVault(foundOrSkip(this, await findProgram()));
+            api = new VaultApi(vault.server.url, vault.token);
+            const { server, trust } = await startIssuer(key.keySet, () => isIssuerDown);
+            discovery = server;
+            main = { ...trust, roles: { shop: SHOP } };
+            stack = await openVaultStack(declare().program, vault);
+        });
+        after(async () => {
+            await (vault as RunningSingle | undefined)?.close();
+            (discovery as Server | undefined)?.close();
+        });
+
+        it("finishes a first deployment that failed because Vault could not reach the issuer", async () => {
+            assert.match(await refusalOf(stack.up()), /error checking oidc discovery URL/);
+            isIssuerDown = false;
+            await stack.up({ refresh: true });
+            await stack.up({ refresh: true, expectNoChanges: true, outputs: false });
+            assert.match(await readDrift(stack, api), /as deployed/);
+        });
+
+        it("admits one service account, with one audience, of one cluster", async () => {
+            const login = { role: "shop", jwt: key.signToken(main.issuer, "shop:api") };
+            const { token = "" } = await api.call("POST", "auth/jwt-main/login", login);
+            const {
+                policies,
+                type,
+                creation_ttl: ttl,
+            } = await api.ok("POST", "auth/token/lookup", { token });
+            assert.deepEqual({ policies, type, ttl }, { policies: ["shop"], type: "batch", ttl: 600 });
+            const attempts = {
+                "given keys": await signsIn("jwt-edge", edgeToken()),
+                "another address": await signsIn("jwt-edge", edgeToken(), "127.0.2.5"),
+                "another issuer": await signsIn(
+                    "jwt-edge",
+                    privateClusterKey.signToken(main.issuer, "shop:api"),
+                ),
+                "another account": await signsIn("jwt-main", key.signToken(main.issuer, "shop:web")),
+                "another namespace": await signsIn("jwt-main", key.signToken(main.issuer, "other:api")),
+                "another audience": await signsIn("jwt-main", key.signToken(main.issuer, "shop:api", "sts")),
+                "another key": await signsIn("jwt-main", nextKey.signToken(main.issuer, "shop:api")),
+            };
+            assert.deepEqual(
+                Object.entries(attempts).filter(([, isAdmitted]) => isAdmitted),
+                [["given keys", true]],
+            );
+        });
+
+        if (product !== "OpenBao") return;
+
+        it("refuses to replace a protected cluster's key, and lets it rotate in two steps", async () => {
+            const withKeys = (...keys: string[]) =>
+                declare({ workloads: { main, edge: edge({}, keys) }, protect: ["edge"] });
+            const tryKeys = async () => [
+                await signsIn("jwt-edge", edgeToken()),
+                await signsIn("jwt-edge", nextKey.signToken(PRIVATE_ISSUER, "shop:api")),
+            ];
+            assert.match(await refusalOf(stack.up(withKeys(nextKey.pem))), /would lock out edge/);
+            assert.deepEqual(await tryKeys(), [true, false]);
+            await stack.up(withKeys(privateClusterKey.pem, nextKey.pem));
+            assert.deepEqual(await tryKeys(), [true, true]);
+            await stack.up(withKeys(nextKey.pem));
+            assert.deepEqual(await tryKeys(), [false, true]);
+            await stack.up(declare());
+        });
+
+        it("reports changes that were made by hand, and undoes them", async () => {
+            await api.ok("POST", "auth/jwt-edge/config", {
+                bound_issuer: PRIVATE_ISSUER,
+                jwt_validation_pubkeys: [nextKey.pem],
+            });
+            const role = {
+                role_type: "jwt",
+                user_claim: "sub",
+                bound_subject: "someone",
+                bound_audiences: ["vault"],
+            };
+            for (const name of ["shop", "extra"]) await api.ok("POST", `auth/jwt-main/role/${name}`, role);
+            assert.match(
+                await readDrift(stack, api),
+                /jwt-edge has gained \S+, and lost \S+ in jwt_validation_pubkeys\..*role\/extra is not in the program\..*role\/shop has gained someone/,
+            );
+            await api.ok("DELETE", "auth/jwt-main/role/extra");
+            await stack.up({ refresh: true });
+            assert.match(await readDrift(stack, api), /as deployed/);
+        });
+
+        it("keeps the auth method of a renamed label", async () => {
+            const renamed = (more = {}) => declare({ workloads: { main, border: { ...edge(), ...more } } });
+            assert.match(
+                await refusalOf(stack.up(renamed())),
+                /workloads\["border"\]\.mount: .*Set it to "jwt-edge"/,
+            );
+            await stack.up(renamed({ mount: "jwt-edge" }));
+            assert.ok(await signsIn("jwt-edge", edgeToken()));
+        });
+
+        it("keeps its auth methods when it is renamed with an alias", async () => {
+            const readAccessors = async () =>
+                JSON.stringify(await api.ok("GET", "sys/auth")).match(/auth_jwt_\w+/g);
+            const accessors = await readAccessors();
+            await stack.up(declare({}, { name: "renamed", aliases: [{ name: "access" }] }));
+            await stack.up(declare({}, { aliases: [{ name: "renamed" }] }));
+            assert.deepEqual(await readAccessors(), accessors);
+        });
+
+        it("leaves the auth methods of others alone", async () => {
+            await api.ok("POST", "sys/auth/theirs", { type: "jwt" });
+            await api.ok("POST", "sys/auth/roles", { type: "approle" });
+            const at = (mount: string, adopt = false) =>
+                declare({ workloads: { main, edge: edge(), more: { ...edge(), mount } }, adopt });
+            assert.match(await refusalOf(stack.up(at("roles", true))), /is of type "approle", not "jwt"/);
+            assert.match(await refusalOf(stack.up(at("theirs"))), /was not created by VaultAccess/);
+            assert.equal((await api.call("GET", "auth/theirs/config")).status, 404);
+            await stack.up(at("theirs", true));
+            assert.ok(await signsIn("theirs", edgeToken()));
+            await stack.up(declare());
+        });
+
+        it("takes its auth methods over after the state was lost, but not under another name", async () => {
+            const mounts = await api.ok("GET", "sys/auth");
+            await loseState(stack);
+            assert.match(
+                await refusalOf(stack.up(declare({}, { name: "other" }))),
+                /another component of this stack/,
+            );
+            await stack.up(declare({ workloads: { main, edge: edge({ boundCidrs: ["127.0.2.0/24"] }) } }));
+            assert.deepEqual(await api.ok("GET", "sys/auth"), mounts);
+            assert.deepEqual(
+                [await signsIn("jwt-edge", edgeToken()), await signsIn("jwt-edge", edgeToken(), "127.0.2.5")],
+                [false, true],
+            );
+        });
+
+        it("declares again what an older snapshot lacks", async () => {
+            await api.ok("DELETE", "sys/auth/jwt-edge");
+            await stack.up({ ...declare(), refresh: true });
+            assert.ok(await signsIn("jwt-edge", edgeToken()));
+        });
+
+        it("is protected against destroy, until that is switched off", async () => {
+            assert.match(await refusalOf(stack.destroy()), /protected/);
+            assert.ok(await signsIn("jwt-edge", edgeToken()));
+            await readLockoutToken(stack.preview(declare({ workloads: {} })));
+            await stack.up(declare({ deletionProtection: false }));
+            await stack.destroy();
+            assert.deepEqual(Object.keys(await api.ok("GET", "sys/auth")).sort(), ["roles/", "token/"]);
+        });
+
+        it("works in a namespace", async () => {
+            await api.ok("POST", "sys/namespaces/team", {});
+            await stack.up(declare({}, { namespace: "team" }));
+            assert.deepEqual(
+                [
+                    await signsIn("jwt-edge", edgeToken(), undefined, "team/"),
+                    await signsIn("jwt-edge", edgeToken()),
+                ],
+                [true, false],
+            );
+            await readLockoutToken(stack.preview(declare()));
+        });
+    });
+}

@@ -1,0 +1,42 @@
+/** The operator keeps the makers' archive of the server in S3, from where the nodes download it. */
+import { basename, dirname } from "node:path";
+import { quoteForShell } from "../../../../tools/pulumi/launchers";
+import type { Ground } from "./ground";
+import { block } from "./manual";
+import type { Release } from "./release";
+
+/** As the guide names it. */
+const GUIDE_BUCKET = "example-artifacts";
+
+export async function createArtifactBucket({ workstation }: Ground, bucket = GUIDE_BUCKET): Promise<void> {
+    await workstation.run(`aws s3 mb s3://${bucket}`);
+}
+
+/** Follows "The server program" in the guide, for the selected stack. */
+export async function setServerProgram(
+    { workstation }: Ground,
+    server: Release,
+    bucket = GUIDE_BUCKET,
+): Promise<void> {
+    await workstation.run(packArchive(server));
+    await workstation.run(block("vault", "The server program").replaceAll(GUIDE_BUCKET, bucket));
+    if (server.sealPlugin === undefined) return;
+    const url = `s3://${bucket}/openbao-plugin-kms-aws`;
+    await workstation.run(`aws s3 cp ${quoteForShell(server.sealPlugin.path)} ${url}
+        pulumi config set --path binary.sealPlugin.url ${url}
+        pulumi config set --path binary.sealPlugin.sha256 ${server.sealPlugin.sha256}`);
+}
+
+/** Commands that stand in for the download: they pack the program under its makers' file name and format. */
+function packArchive({ product, version, command }: Release): string {
+    const [format, pack] =
+        product === "vault"
+            ? ["zip", `python3 -m zipfile -c "$ARCHIVE" ${quoteForShell(command)}`]
+            : [
+                  "tar.gz",
+                  `tar -chf - -C ${quoteForShell(dirname(command))} ${basename(command)} | gzip -1 > "$ARCHIVE"`,
+              ];
+    return `ARCHIVE=${product}_${version}_linux_amd64.${format}
+        ${pack}
+        SHA256=$(sha256sum "$ARCHIVE" | cut -d " " -f 1)`;
+}

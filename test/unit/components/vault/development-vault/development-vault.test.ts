@@ -1,0 +1,42 @@
+/** DevelopmentVault and its example, under `pulumi-portcullis/testing`. */
+import { existsSync, readFileSync } from "node:fs";
+import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
+import { deploy } from "../../../../../sdk/testing";
+import { DevelopmentVault } from "../../../../../sdk/vault";
+
+const ARGS = {
+    serverName: "vault.example.org",
+    subnetIds: ["subnet-0a1b2c3d4e5f60711"],
+    clients: { cidrs: ["10.0.0.0/16"] },
+    binary: { url: "https://example.org/bao.tar.gz", sha256: "a1".repeat(32) },
+    domains: ["apps.example.org"],
+};
+
+beforeEach(() => {
+    for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();
+});
+afterEach(() => void jest.restoreAllMocks());
+
+test("the example has at most 25 lines, and reads no file and no environment variable", () => {
+    const source = readFileSync("examples/vault-development/index.ts", "utf8");
+    expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(25);
+    expect(source).not.toMatch(/node:fs|process\.env|from "\./);
+});
+
+test("refuses domains for which a client could get a certificate with Vault's own name", async () => {
+    const program = () => ({ url: new DevelopmentVault("dev", { ...ARGS, domains: ["example.org"] }).url });
+    await expect(deploy(program)).rejects.toThrow(/domains: .*"vault\.example\.org", a reserved name/);
+});
+
+test("stays one on-demand node, even if an untyped program asks for a production cluster", async () => {
+    const args = { ...ARGS, mode: "ha", nodes: 5, adopt: true, onDemandBase: 0 };
+    const { resources } = await deploy(() => ({ url: new DevelopmentVault("dev", args).url }));
+    const findInputs = (name: string) => resources.find((resource) => resource.name === name)?.inputs;
+    expect(findInputs("dev-group")).toMatchObject({
+        minSize: 1,
+        mixedInstancesPolicy: { instancesDistribution: { onDemandBaseCapacity: 1 } },
+    });
+    expect(findInputs("dev-initialization")).toMatchObject({ nodes: 1 });
+    expect(findInputs("dev-pki-issuer")?.issuerName).toMatch(/^issuer-[0-9a-f]{16}$/);
+    expect(existsSync(".vault")).toBe(false);
+}, 60_000);

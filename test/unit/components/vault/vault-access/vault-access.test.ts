@@ -1,0 +1,222 @@
+/** Tests VaultAccess's refusals and gates under `pulumi-portcullis/testing`. The rehearsal compares them with real servers. */
+import { generateKeyPairSync } from "node:crypto";
+import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
+import { assertMayImport } from "../../../../../components/vault/vault-access/takeover";
+import { deploy } from "../../../../../sdk/testing";
+import { VaultAccess, type VaultAccessArgs } from "../../../../../sdk/vault";
+import { simulate } from "../../../../support/shared/ordinary/engine";
+
+const OIDC = { issuer: "https://login.example.org", clientId: "vault", clientSecret: "purple-monkey" };
+const SHOP = { namespace: "shop", serviceAccount: "api", policies: ["shop"] };
+const GROUPS = { platform: { administrators: true }, developers: { policies: ["reader"] } };
+const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+const KEY = publicKey.export({ type: "spki", format: "pem" }).toString();
+
+type Change = Partial<VaultAccessArgs>;
+const withOidc = (change: object): Change => ({ oidc: { ...OIDC, ...change } });
+const withGroup = (group: object): Change => ({ groups: { ...GROUPS, more: group } });
+const withCluster = (change: object): Change => ({
+    workloads: { main: { issuer: "https://oidc.example.org", roles: { shop: SHOP }, ...change } },
+});
+const withRole = (change: object): Change => withCluster({ roles: { shop: { ...SHOP, ...change } } });
+const program =
+    (change: Change | (() => Change) = {}) =>
+    () => {
+        const base = {
+            address: "https://vault.example.org:8200",
+            oidc: OIDC,
+            groups: GROUPS,
+            ...withCluster({}),
+        };
+        const { workloads, redirectUris } = new VaultAccess("access", {
+            ...base,
+            ...(typeof change === "function" ? change() : change),
+        });
+        return { workloads, redirectUris };
+    };
+const readRefusal = (run: Promise<unknown>): Promise<string> =>
+    run.then(
+        () => "",
+        (error: unknown) => String(error).replace(/\s+/g, " "),
+    );
+
+let printed: string[];
+beforeEach(() => {
+    printed = [];
+    for (const level of ["log", "warn", "error"] as const)
+        jest.spyOn(console, level).mockImplementation((text) => printed.push(String(text)));
+});
+afterEach(() => {
+    jest.restoreAllMocks();
+});
+
+test("says who gets in, and how workloads sign in", async () => {
+    const stack = await deploy(program());
+    expect(stack.outputs).toMatchObject({
+        workloads: {
+            main: {
+                roles: {
+                    shop: {
+                        mount: "jwt-main",
+                        role: "shop",
+                        audience: "vault",
+                        discoveryUrl: "https://oidc.example.org",
+                    },
+                },
+            },
+        },
+    });
+    expect(stack.admits("access", { group: "platform", policy: "portcullis-administrator" })).toBe(true);
+    expect(stack.admits("access", { group: "developers", policy: "portcullis-administrator" })).toBe(false);
+    expect(stack.admits("access", { serviceAccount: "shop/api" })).toBe(true);
+    expect(stack.admits("access", { serviceAccount: "shop/web" })).toBe(false);
+    expect(stack.resources.filter(({ type }) => type.endsWith(":Policy"))).toEqual([]);
+});
+
+test("binds the people's role to the groups and to the second factor", async () => {
+    const { resources } = await deploy(
+        program(withOidc({ groupsClaim: "roles", mfa: { claim: "acr", values: ["2", "gold"] } })),
+    );
+    expect(resources.find(({ name }) => name === "access-role-oidc.people")?.inputs.boundClaims).toEqual({
+        roles: "developers,platform",
+        acr: "2,gold",
+    });
+});
+
+test.each<[Change, string]>([
+    [withOidc({ mount: "cert" }), 'oidc.mount: "cert" is taken'],
+    [withOidc({ mount: "cert/people" }), "oidc.mount:"],
+    [withCluster({ mount: "approle" }), "VaultPki's `authMount`"],
+    [withCluster({ mount: "oidc" }), "It is the same as oidc.mount"],
+    [withOidc({ issuer: "http://login.example.org" }), "oidc.issuer: Invalid issuer"],
+    [withOidc({ issuer: `${OIDC.issuer}/.well-known/openid-configuration` }), "oidc.issuer: Invalid issuer"],
+    [withOidc({ clientSecret: "purple-monkey\n" }), "oidc.clientSecret: It is empty, or"],
+    [withOidc({ mfa: { values: ["otp", "pwd"] } }), 'A password alone gives "pwd"'],
+    [withOidc({ mfa: { claim: "acr", values: ["1"] } }), 'A password alone gives "1"'],
+    [withOidc({ mfa: { values: ["otp,pwd"] } }), "without commas"],
+    [withOidc({ mfa: { values: [] } }), "oidc.mfa.values: Nobody"],
+    [withOidc({ mfa: { claim: "groups", values: ["mfa"] } }), "It is the claim of the groups"],
+    [withOidc({ caBundle: "ca.pem" }), "not a list of certificates"],
+    [{ groups: {} }, "groups: Nobody could sign in"],
+    [withGroup({ name: "CN=ops,OU=staff", policies: ["ops"] }), "without commas"],
+    [withGroup({ name: "Platform", policies: ["ops"] }), 'It is the same as groups["more"].name'],
+    [withGroup({}), "It grants nothing"],
+    [withGroup({ policies: ["Root"] }), 'Vault grants "root" at no sign-in'],
+    [withRole({ policies: ["portcullis-node"] }), "is for the cluster's nodes"],
+    [withRole({ policies: ['path "*" {}'] }), "not its text"],
+    [withRole({ serviceAccount: "*" }), "one service account"],
+    [withRole({ boundCidrs: [] }), "Must not be empty"],
+    [withRole({ tokenTtl: "2h" }), "out of range"],
+    [withCluster({ publicKeys: [] }), "publicKeys: It is empty"],
+    [withCluster({ publicKeys: ["sa.pub"] }), "It contains no key"],
+    [withCluster({ publicKeys: [privateKey.export({ type: "pkcs8", format: "pem" })] }), "private key"],
+    [
+        withCluster({ publicKeys: [JSON.stringify({ keys: [privateKey.export({ format: "jwk" })] })] }),
+        "private key",
+    ],
+])("refuses invalid arguments (%#)", async (change, reason) => {
+    const refusal = await readRefusal(deploy(program(change)));
+    expect(refusal).toContain(reason);
+    expect(refusal).not.toContain(OIDC.clientSecret);
+});
+
+test("validates outputs too, without quoting secrets", async () => {
+    const refusal = await readRefusal(
+        deploy(program(() => withGroup({ name: pulumi.secret("hidden,group"), policies: ["ops"] }))),
+    );
+    expect(refusal).toContain("without commas");
+    expect(refusal).not.toContain("hidden");
+    const unset = program(() => withOidc({ clientSecret: pulumi.secret("") }));
+    expect(await readRefusal(deploy(unset))).toContain("oidc.clientSecret");
+});
+
+test("refuses the administrators' policy in a namespace, which does not have it", async () => {
+    const functions = { "vault:index/getNamespace:getNamespace": { id: "team/" } };
+    const { refusal } = await simulate(new Map(), () => void program()(), { functions });
+    expect(refusal).toContain("is in the root namespace");
+});
+
+describe("a change of a deployed stack", () => {
+    const drill = { ...SHOP, serviceAccount: "drill", boundCidrs: ["127.0.0.0/31"] };
+    const mfa = (...values: string[]) => withOidc({ mfa: { values } });
+
+    test.each<[string, Change, Change]>([
+        ["another issuer", {}, withOidc({ issuer: "https://other.example.org" })],
+        ["another client", {}, withOidc({ clientId: "other" })],
+        ["another claim for the groups", {}, withOidc({ groupsClaim: "roles" })],
+        ["only new groups", {}, { groups: { ops: { administrators: true } } }],
+        ["a first second factor", {}, mfa("otp")],
+        ["another second factor", mfa("otp"), mfa("hwk")],
+        [
+            "a protected group that is no longer an administrator",
+            {},
+            { groups: { ...GROUPS, platform: GROUPS.developers }, protect: ["platform"] },
+        ],
+        ["another service account", {}, withRole({ serviceAccount: "web" })],
+        ["another audience", {}, withRole({ audience: "other" })],
+        ["another cluster", {}, withCluster({ issuer: "https://other.example.org" })],
+        [
+            "a first range for a protected account",
+            {},
+            { ...withRole({ boundCidrs: ["10.0.0.0/16"] }), protect: ["shop/api"] },
+        ],
+        ["only the drill", withCluster({ roles: { shop: SHOP, drill } }), withCluster({ roles: { drill } })],
+    ])("is refused until it is confirmed: %s", async (_what, before, after) => {
+        const stack = await deploy(program(before));
+        const refusal = await readRefusal(stack.update(program(after)));
+        expect(refusal).toContain("would lock out");
+        const allowLockout = /allowLockout: "(.+?)"/.exec(refusal)?.[1] ?? "";
+        await stack.update(program({ ...after, allowLockout }));
+    });
+
+    test.each<[string, Change, Change]>([
+        ["a new client secret", {}, withOidc({ clientSecret: "other" })],
+        ["one group less", {}, { groups: { platform: GROUPS.platform }, protect: ["platform", "shop/api"] }],
+        ["one more second factor", mfa("otp"), mfa("hwk", "otp")],
+        ["no second factor", mfa("otp"), {}],
+        [
+            "a key as a key set",
+            withCluster({ publicKeys: [KEY] }),
+            withCluster({ publicKeys: [JSON.stringify({ keys: [publicKey.export({ format: "jwk" })] })] }),
+        ],
+    ])("passes: %s", async (_what, before, after) => {
+        const stack = await deploy(program(before));
+        expect(await readRefusal(stack.update(program(after)))).toBe("");
+    });
+
+    test("shows a group that becomes an administrator", async () => {
+        const stack = await deploy(program());
+        printed = [];
+        await stack.update(
+            program({ groups: { ...GROUPS, developers: { ...GROUPS.developers, administrators: true } } }),
+        );
+        expect(printed.join("\n")).toMatch(
+            /newly or more widely to:\s+developers +as administrators, MFA not checked/,
+        );
+    });
+
+    test("says how to keep the auth method of a renamed cluster", async () => {
+        const stack = await deploy(program());
+        const renamed = (more = {}) =>
+            program({
+                workloads: { blue: { issuer: "https://oidc.example.org", roles: { shop: SHOP }, ...more } },
+            });
+        expect(await readRefusal(stack.update(renamed()))).toContain('Set it to "jwt-main"');
+        await stack.update(renamed({ mount: "jwt-main" }));
+    });
+});
+
+test("imports only its own objects, or with `adopt` those that no component of the stack has", () => {
+    const urn = (stack: string, name: string) =>
+        `urn:pulumi:${stack}::project::portcullis:index:VaultAccess::${name}`;
+    const tryImport = (owner: string | undefined, adopt: boolean) => () => {
+        assertMayImport({ what: "It", property: "oidc.mount", owner }, urn("live", "access"), adopt);
+    };
+    expect(tryImport(urn("live", "access"), false)).not.toThrow();
+    expect(tryImport(urn("live", "other"), true)).toThrow("aliases");
+    for (const owner of [undefined, urn("test", "access")]) {
+        expect(tryImport(owner, false)).toThrow("adopt: true");
+        expect(tryImport(owner, true)).not.toThrow();
+    }
+});

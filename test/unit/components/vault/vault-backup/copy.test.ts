@@ -1,0 +1,68 @@
+/** VaultBackup's `copyTo` under mocks: the second bucket, who reaches it, and the drill from it. */
+import { beforeAll, expect, test } from "@jest/globals";
+import { tlsFiles } from "../../../../support/vault/cluster/cluster-arguments";
+import { backup, DRILL, refusals } from "../../../../support/vault/snapshot/backup-arguments";
+import { declare, inputsOf } from "./declare";
+
+const region = "eu-central-1";
+const EXISTING = { region, bucketName: "elsewhere", kmsKeyArn: `arn:aws:kms:${region}:210987654321:key/k` };
+
+let caBundle: string;
+beforeAll(async () => {
+    caBundle = (await tlsFiles()).authorities;
+}, 60_000);
+
+async function declareWith(changes: object) {
+    const { found } = await declare(backup(caBundle, changes));
+    return { found, textOf: (suffix: string) => JSON.stringify(inputsOf(found, `backup-${suffix}`)) };
+}
+
+test("creates a protected bucket and key in the second region, with their own retention and an alert", async () => {
+    const copyTo = { region, keepLast: 90, noncurrentDays: 7 };
+    const { found, textOf } = await declareWith({ copyTo, alerts: {} });
+    for (const name of ["backup-copy-bucket", "backup-copy-key"])
+        expect(found.find((child) => child.name === name)).toMatchObject({
+            isProtected: true,
+            inputs: { region },
+        });
+    expect(textOf("copy-lifecycle")).toContain('"noncurrentDays":7');
+    expect(textOf("copy-key")).toContain(`s3.${region}.amazonaws.com`);
+    expect(textOf("copy-job")).toContain('TO_BUCKET","value":"example-vault-backup-copy"');
+    expect(textOf("copy-job")).toContain('KEEP_LAST","value":"90"');
+    expect(textOf("alerts")).toContain("VaultBackupCopyTooOld");
+});
+
+test("gives only the copy role and the restore role access to the copy", async () => {
+    const { found, textOf } = await declareWith({ copyTo: EXISTING, drill: DRILL });
+    const roles = ["save", "prune", "restore", "copy", "drill"];
+    expect(roles.filter((role) => textOf(`${role}-policy`).includes("elsewhere"))).toEqual([
+        "restore",
+        "copy",
+    ]);
+    expect(found.filter(({ inputs }) => inputs.region === region)).toEqual([]);
+    expect(textOf("copy-job")).toContain(EXISTING.kmsKeyArn);
+});
+
+test("names nothing of the first region in a drill from the copy", async () => {
+    const { textOf } = await declareWith({ copyTo: EXISTING, drill: { ...DRILL, from: "copy" } });
+    for (const child of ["drill-job", "drill-policy", "drill-seal"]) {
+        expect(textOf(child)).toContain(region);
+        expect(textOf(child)).not.toMatch(/eu-west-3|example-vault-backup/);
+    }
+});
+
+test.each<[object, RegExp]>([
+    [{ copyTo: { region: "eu-west-3" } }, /same region and account/],
+    [{ copyTo: { region: "cn-north-1" } }, /another partition/],
+    [{ copyTo: { region, bucketName: "example-vault-backup" } }, /first bucket/],
+    [{ copyTo: { region }, bucketName: "b".repeat(60) }, /copyTo.bucketName.*Invalid bucket name/],
+    [{ copyTo: { region, keepLast: 0 } }, /copyTo.keepLast/],
+    [{ copyTo: { region, schedule: "never" } }, /copyTo.schedule/],
+    [{ copyTo: { ...EXISTING, region: "eu-west-1" } }, /copyTo.kmsKeyArn/],
+    [{ copyTo: { region, kmsKeyArn: EXISTING.kmsKeyArn } }, /name of the existing bucket/],
+    [{ copyTo: { ...EXISTING, noncurrentDays: 7 } }, /does not configure the bucket/],
+    [{ drill: { ...DRILL, from: "copy" } }, /no copy to restore from/],
+    [{ region, copyTo: { region: "eu-west-1" }, drill: { ...DRILL, from: "copy" } }, /Give a replica/],
+])("refuses %j", (changes, reason) => {
+    expect(refusals(backup(caBundle, changes))).toEqual([expect.stringMatching(reason)]);
+});
