@@ -33,6 +33,8 @@ function chooseRemedy(operation: string, reason: string): string {
     }
     if (/^(SlowDown|ServiceUnavailable|InternalError|Throttling|TimeoutError)/.test(reason))
         return "S3 is unavailable. Run again in a minute.";
+    if (/\b(ECONNREFUSED|ECONNRESET|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN)\b/.test(reason))
+        return "Check the region, the endpoint and the network path to S3, and run again.";
     switch (operation) {
         case "ListObjectsV2":
             return "Give the role s3:ListBucket on the bucket, and check the bucket's name and region. Nothing was deleted.";

@@ -34,11 +34,13 @@ export function resolveSealPlugin(
         (plugin?.command && resolve(dirname(flags.sealFile), pluginDirectory, plugin.command)) ??
         "";
     const isUrl = source.includes("://");
-    if (source === "" || (isUrl && !(source.startsWith("https://") && URL.canParse(source)))) {
+    const [, bucket, key] = /^s3:\/\/([^/]+)\/(.+)$/.exec(source) ?? [];
+    const isHttps = source.startsWith("https://") && URL.canParse(source);
+    if (source === "" || (isUrl && !isHttps && key === undefined)) {
         throw invalidSettingError(
             "--seal-plugin",
-            "Neither a file nor an https:// address is given for the seal's plugin.",
-            "Set --seal-plugin to a file or an https:// address. A drill does not download a plugin's container image.",
+            "Neither a file nor an address is given for the seal's plugin.",
+            "Set --seal-plugin to a file, an https:// address or s3://<bucket>/<key>. A drill does not download a plugin's container image.",
         );
     }
     const sha256 = (flags.sealPluginSha256 ?? plugin?.sha256 ?? "").toLowerCase();
@@ -49,6 +51,8 @@ export function resolveSealPlugin(
             "Set --seal-plugin-sha256 to the 64 hexadecimal digits that the cluster's nodes have as `sha256sum`.",
         );
     }
+    if (bucket !== undefined && key !== undefined)
+        return { location: { bucket, region: flags.region, endpoint: flags.s3Endpoint }, key, sha256 };
     return isUrl ? { url: source, sha256 } : { path: source, sha256 };
 }
 

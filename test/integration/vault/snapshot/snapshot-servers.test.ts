@@ -1,6 +1,7 @@
 /** Save, drill and restore from a file on each supported server, sealed by a KMS that the machine does not trust. */
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { execSync } from "node:child_process";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { createServer } from "node:https";
 import { basename, dirname, join } from "node:path";
@@ -15,6 +16,7 @@ import { callVaultApi, sendVaultRequest } from "../../../../tools/services/vault
 import { foundOrSkip } from "../../../support/shared/skip";
 import { Drills, eventsOf } from "../../../support/vault/snapshot/drills";
 import { AGENT_KEY_ID, startPodIdentityAgent } from "../../../support/vault/snapshot/pod-identity-agent";
+import { createBucket, s3Call } from "../../../support/vault/snapshot/s3-calls";
 import { InterceptingProxy } from "../../../support/vault/proxy";
 import { snapshotGround, type SnapshotGround } from "../../../support/vault/snapshot/snapshot-ground";
 import { snapshotProgram, type SnapshotProgram } from "../../../support/vault/snapshot/snapshot-program";
@@ -162,6 +164,29 @@ for (const { title, find, needsPlugin } of SERVERS) {
             } finally {
                 await mirror.close();
             }
+        });
+
+        it("pass a drill with the published archive in S3, and say why another object is of no use", async () => {
+            const { path = "", sha256 = "" } = plugin ?? {};
+            copyFileSync(path, join(at.directory, "openbao-plugin-kms-aws_linux_amd64_v1"));
+            writeFileSync(join(at.directory, "LICENSE"), "MPL");
+            const pack = (files: string) =>
+                execSync(`tar -c ${files} | gzip -1`, { cwd: at.directory, maxBuffer: Infinity });
+            const objects = {
+                "plugin.tar.gz": pack("LICENSE openbao-plugin-*"),
+                "other.tar.gz": pack("LICENSE"),
+                "page.tar.gz": "<html>",
+            };
+            await createBucket(at.moto.url, "programs");
+            for (const [key, body] of Object.entries(objects))
+                await s3Call(at.moto.url, "PUT", `/programs/${key}`, body);
+            const withObject = (key: string) =>
+                drill("", ["--seal-plugin", `s3://programs/${key}`, "--seal-plugin-sha256", sha256]);
+            const passed = await withObject("plugin.tar.gz");
+            assert.equal(passed.code, 0, passed.err);
+            drills.refused(await withObject("other.tar.gz"), /has no file named openbao-plugin-kms-aws/);
+            drills.refused(await withObject("page.tar.gz"), /cannot be unpacked \(Z_DATA_ERROR\)/);
+            drills.refused(await withObject("missing"), /plugin cannot be downloaded\..*NoSuchKey/);
         });
     });
 }

@@ -7,6 +7,7 @@ test.each([
     ["CredentialsProviderError: Could not load credentials from any providers", /^Sign in to AWS /],
     ["PreconditionFailed: At least one of the preconditions", /^An object with this name already exists/],
     ["SlowDown: Please reduce your request rate.", /^S3 is unavailable/],
+    ["Error: connect ECONNREFUSED 127.0.0.1:443", /network path to S3/],
     ["AccessDenied: Access Denied", /^Give the role s3:ListBucket /],
 ])("%s", (why, remedy) => {
     const failed = new StoreFailed("ListObjectsV2", "bucket/", why);
