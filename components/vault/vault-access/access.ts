@@ -13,7 +13,7 @@ import {
     type PlannedSettings,
 } from "./planned";
 import { parseSigningKeys } from "./public-keys";
-import { normalizePolicies } from "./settings";
+import { listScopes, normalizePolicies } from "./settings";
 
 export const PEOPLE_GATE = "people";
 export const WORKLOADS_GATE = "workloads";
@@ -52,10 +52,12 @@ export function assumeNoSecondFactor(gates: readonly Gate[]): Gate[] {
 
 function describePeople(name: string, people: PlannedPeople, namespace: string): Gate {
     const { mount, issuer, clientId, groupsClaim, mfa, groups } = people;
+    // A removed scope may take the groups with it, and an identity provider may refuse a new one.
+    const scopes = listScopes(people.scopes).sort().join(" ");
     const factors = mfa?.values.map((value) => ({ mfa: `${mfa.claim}=${value}` })) ?? [{}];
     const entries = groups.flatMap(({ label, name: group, administrators, policies }) => {
         if (issuer === UNKNOWN || clientId === UNKNOWN || group === UNKNOWN) return [];
-        const client = { namespace, authMount: mount, issuer, clientId, groupsClaim };
+        const client = { namespace, authMount: mount, issuer, clientId, groupsClaim, scopes };
         return normalizePolicies(listKnown(policies), administrators).flatMap((policy) =>
             factors.map((factor) => ({
                 who: label,
@@ -79,7 +81,7 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
         unchecked: [
             "who is in the groups, which claims the identity provider sends, or whether the client's secret is right",
         ],
-        fix: "add the new group, policy or value of `mfa`, deploy, sign in with it, and then remove the old one. Try another issuer or client, or a first `mfa`, in a second VaultAccess with its own `oidc.mount`",
+        fix: "add the new group, policy or value of `mfa`, deploy, sign in with it, and then remove the old one. Try another issuer, client or scope, or a first `mfa`, in a second VaultAccess with its own `oidc.mount`",
         ...RECOVERY,
     };
 }

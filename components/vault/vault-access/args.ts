@@ -55,7 +55,7 @@ export interface VaultOidcArgs {
 
 /** A group of the identity provider, and what its members may do. */
 export interface VaultGroupArgs {
-    /** The group as the token lists it. Entra ID lists object ids. Default: the group's label. */
+    /** The group as the token lists it. Entra ID lists object ids. It cannot contain a comma. Default: the group's label. */
     name?: pulumi.Input<string>;
     /** Whether members get the policy of VaultInitialization's administrators, which allows everything. Default: false. */
     administrators?: boolean;
@@ -120,7 +120,7 @@ export interface VaultWorkloadsArgs {
      * @remedy Give a role for each service account: { app: { namespace, serviceAccount, policies } }.
      */
     roles: Record<string, VaultWorkloadRoleArgs>;
-    /** Path of the auth method. To rename the label, set this to the deployed path. Default: the label after "jwt-". */
+    /** Path of the auth method. To rename the label, set this to the deployed path. Default: the label in lower case, after "jwt-". */
     mount?: string;
 }
 

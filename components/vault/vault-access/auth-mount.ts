@@ -50,6 +50,10 @@ export function createAuthMount(
         // Vault has no call for it. The configuration goes with the mount.
         disableDelete: true,
     };
-    chain.add((opts) => new generic.Endpoint(`${name}-config-${path}`, configArgs, opts));
+    chain.add(
+        (opts) => new generic.Endpoint(`${name}-config-${path}`, configArgs, opts),
+        // The provider records a failed update as done, whereas a failed creation is tried again.
+        { replaceOnChanges: ["dataJson"] },
+    );
     return mount;
 }

@@ -7,7 +7,7 @@ import { createLabelAliases } from "../../shared/labels";
 import { parseOrigin } from "../vault-pki/settings";
 import { loadVault } from "../vault-pki/vault";
 import { createAuthMount, type AccessContext } from "./auth-mount";
-import { normalizePolicies, PEOPLE_ROLE, toSeconds, type PeopleSettings } from "./settings";
+import { listScopes, normalizePolicies, PEOPLE_ROLE, toSeconds, type PeopleSettings } from "./settings";
 import { checkClientSecret } from "./validation";
 
 /** Where `bao login` and `vault login` listen for the browser. */
@@ -48,7 +48,7 @@ export function createPeople(
         roleType: "oidc",
         allowedRedirectUris: redirectUris,
         // Never empty: the provider would then leave the last scopes in place.
-        oidcScopes: [...new Set(["profile", ...people.scopes])].filter((scope) => scope !== "openid"),
+        oidcScopes: listScopes(people.scopes),
         boundAudiences: [people.clientId],
         // Unlike a name or an e-mail address, the subject cannot pass to another person.
         userClaim: "sub",
@@ -86,11 +86,16 @@ function createGroups(
 ): void {
     const { name, chain, takeover, owner, whenValid } = context;
     const { identity } = loadVault("VaultAccess");
+    // Vault ignores the case of an alias's name, so it would refuse a new one before the old one is gone.
+    const foldCase = (value: unknown): string => (typeof value === "string" ? value.toLowerCase() : "");
     const followRenames = (kind: string, read: (outputs: Readonly<Record<string, unknown>>) => unknown) =>
         createLabelAliases(context, {
             property: "groups",
-            values: Object.fromEntries(groups.map((group) => [`${kind}-${group.label}`, group.name])),
-            readValue: ({ suffix, outputs }) => (suffix.startsWith(`${kind}-`) ? read(outputs) : undefined),
+            values: Object.fromEntries(
+                groups.map((group) => [`${kind}-${group.label}`, pulumi.output(group.name).apply(foldCase)]),
+            ),
+            readValue: ({ suffix, outputs }) =>
+                suffix.startsWith(`${kind}-`) ? foldCase(read(outputs)) : undefined,
         });
     const groupAliases = followRenames("group", ({ metadata }) => isObject(metadata) && metadata.group);
     const memberAliases = followRenames("members", (outputs) => outputs.name);

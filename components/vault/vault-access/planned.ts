@@ -40,5 +40,8 @@ export function planImmediately(settings: AccessSettings): PlannedSettings {
 }
 
 export function listKnown(list: Planned<string[]> | undefined): readonly string[] {
-    return list === UNKNOWN || list === undefined ? [] : list.filter((item) => item !== UNKNOWN);
+    // An output may resolve to something other than a list, which the validation reports.
+    const isList: boolean = Array.isArray(list);
+    if (list === UNKNOWN || list === undefined || !isList) return [];
+    return list.filter((item) => item !== UNKNOWN);
 }

@@ -22,7 +22,7 @@ const REMEDY = "Give a public key in PEM, or what `kubectl get --raw /openid/v1/
  */
 export function parseSigningKeys(text: string, property: string): readonly SigningKey[] {
     assertNoPrivateKey(text, property);
-    const webKeys = keySetSchema.safeParse(tryParseJson(text)).data?.keys;
+    const webKeys = keySetSchema.safeParse(tryParseJson(text.trim())).data?.keys;
     if (webKeys?.some((key) => "d" in key) === true)
         throw invalidInput(property, "It contains a private key.", REMEDY);
     let keys: readonly KeyObject[];

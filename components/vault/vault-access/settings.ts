@@ -80,7 +80,7 @@ function resolvePeople(oidc: VaultOidcArgs, groups: VaultAccessArgs["groups"]): 
             label,
             name: withDefault(group.name, label),
             administrators: group.administrators ?? false,
-            policies: group.policies ?? [],
+            policies: orEmpty(group.policies ?? []),
         })),
     };
 }
@@ -88,17 +88,17 @@ function resolvePeople(oidc: VaultOidcArgs, groups: VaultAccessArgs["groups"]): 
 function resolveCluster(label: string, cluster: VaultWorkloadsArgs): ClusterSettings {
     return {
         label,
-        mount: cluster.mount ?? `jwt-${label}`,
+        mount: cluster.mount ?? `jwt-${label.toLowerCase()}`,
         hasDefaultMount: cluster.mount === undefined,
         issuer: cluster.issuer,
         caBundle: cluster.caBundle ?? undefined,
-        publicKeys: cluster.publicKeys,
+        publicKeys: cluster.publicKeys && orEmpty(cluster.publicKeys),
         roles: sortEntries(cluster.roles).map(([role, args]) => ({
             role,
             namespace: args.namespace,
             serviceAccount: args.serviceAccount,
             audience: withDefault(args.audience, "vault"),
-            policies: args.policies,
+            policies: orEmpty(args.policies),
             boundCidrs: args.boundCidrs,
             tokenTtl: args.tokenTtl ?? "10m",
         })),
@@ -112,6 +112,11 @@ function withDefault(value: pulumi.Input<string | undefined>, fallback: string):
         : pulumi.output(value).apply((text) => text ?? fallback);
 }
 
+/** Turns an output without a value into an empty list. */
+function orEmpty(list: TextList): TextList {
+    return Array.isArray(list) ? list : pulumi.output<Text[] | undefined>(list).apply((items) => items ?? []);
+}
+
 /** Sorts by key, so that reordering a map in the program changes nothing. */
 function sortEntries<Value>(map: Readonly<Record<string, Value>> = {}): [string, Value][] {
     return Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -121,6 +126,11 @@ function sortEntries<Value>(map: Readonly<Record<string, Value>> = {}): [string,
 export function normalizePolicies(policies: readonly string[], administrators = false): string[] {
     const names = [...policies, ...(administrators ? [ADMINISTRATOR_POLICY] : [])];
     return [...new Set(names.map((name) => name.toLowerCase()))].sort();
+}
+
+/** Returns the scopes that Vault requests besides "openid". */
+export function listScopes(scopes: readonly string[]): string[] {
+    return [...new Set(["profile", ...scopes])].filter((scope) => scope !== "openid");
 }
 
 export function toSeconds(duration: string): number {

@@ -30,7 +30,7 @@ const WORD: Format = [/^[^\s\p{C}]+$/u, "Give it without spaces and line breaks.
 /** The Vault provider splits bound claims at commas, and trims the parts. Each part would then be admitted. */
 const CLAIM_VALUE: Format = [
     /^(?!\s)[^,\p{C}]+(?<!\s)$/u,
-    "Give one value as the token has it, without commas and without spaces at either end.",
+    "Give one value as the token has it, without spaces at either end. The Vault provider only takes values without commas: in place of a distinguished name, have the identity provider send a plain name or an id.",
 ];
 const POLICY: Format = [/^[^\s,\p{C}]+$/u, "Give the name of one policy, not its text."];
 const NAMESPACE: Format = [
@@ -81,11 +81,11 @@ export function validateSettings(name: string, settings: PlannedSettings, namesp
 }
 
 /** Returns the secret. The error does not quote it. */
-export function checkClientSecret(secret: string | undefined): string {
-    if (secret !== undefined && secret !== "" && secret.trim() === secret) return secret;
+export function checkClientSecret(secret: unknown): string {
+    if (typeof secret === "string" && secret !== "" && secret.trim() === secret) return secret;
     throw invalidInput(
         "oidc.clientSecret",
-        "It is empty, or begins or ends with a space or line break.",
+        "It is empty, is not text, or begins or ends with a space or line break.",
         "Give the secret exactly as the identity provider shows it.",
     );
 }
@@ -168,6 +168,7 @@ function checkGroups({ groups }: PlannedPeople, namespace: string): Failures {
                     property,
                     "It grants nothing. Give `policies`, or `administrators: true`.",
                 ),
+                ...checkList(policies, `${property}.policies`),
                 ...checkPolicies(listKnown(policies), `${property}.policies`, namespace),
                 ...checkPolicies(
                     normalizePolicies([], administrators),
@@ -201,8 +202,9 @@ function checkCluster(cluster: PlannedCluster, namespace: string): Failures {
                       `${property}.publicKeys`,
                       "It is empty. Give a key, or leave it out so that Vault fetches the keys.",
                   ),
-                  ...listKnown(publicKeys).flatMap((text) =>
-                      collectFailures(() => parseSigningKeys(text, `${property}.publicKeys`)),
+                  ...checkList(publicKeys, `${property}.publicKeys`),
+                  ...listKnown(publicKeys).flatMap((text: unknown) =>
+                      collectFailures(() => parseSigningKeys(String(text), `${property}.publicKeys`)),
                   ),
               ];
     return [
@@ -214,7 +216,9 @@ function checkCluster(cluster: PlannedCluster, namespace: string): Failures {
 
 function checkRole(role: PlannedRole, property: string, vaultNamespace: string): Failures {
     const { policies, boundCidrs, tokenTtl } = role;
-    const cidrLists = isEmpty(boundCidrs) ? [[]] : listKnown(boundCidrs).map((cidr) => [cidr]);
+    const cidrLists = isEmpty(boundCidrs)
+        ? [[]]
+        : listKnown(boundCidrs).map((cidr: unknown) => [String(cidr)]);
     return [
         ...checkFormat(role.role, property, PATH),
         ...checkFormat(role.namespace, `${property}.namespace`, NAMESPACE),
@@ -225,6 +229,8 @@ function checkRole(role: PlannedRole, property: string, vaultNamespace: string):
             `${property}.policies`,
             "Its tokens could do nothing. Give at least one.",
         ),
+        ...checkList(policies, `${property}.policies`),
+        ...checkList(boundCidrs ?? [], `${property}.boundCidrs`),
         ...checkPolicies(listKnown(policies), `${property}.policies`, vaultNamespace),
         ...cidrLists.flatMap((cidrs) =>
             collectFailures(() => normalizeBoundCidrs(cidrs, `${property}.boundCidrs`)),
@@ -300,8 +306,23 @@ function findDuplicates(items: readonly { property: string; value: string }[], r
 /** Also refuses an output that resolves to something other than text. */
 function checkFormat(text: unknown, property: string, [pattern, remedy]: Format): Failures {
     if (text === UNKNOWN) return [];
-    if (typeof text !== "string") return [{ property, reason: `It is not text. ${remedy}` }];
+    if (typeof text !== "string")
+        return [
+            {
+                property,
+                reason: `It is not text. ${typeof text === "number" ? "Put it in quotes." : remedy}`,
+            },
+        ];
     return failIf(!pattern.test(text), property, `${JSON.stringify(text)} is not valid. ${remedy}`);
+}
+
+/** Refuses an output that resolves to something other than a list. */
+function checkList(list: unknown, property: string): Failures {
+    return failIf(
+        list !== UNKNOWN && !Array.isArray(list),
+        property,
+        "It is not a list. Give a list, even of one item.",
+    );
 }
 
 function isEmpty(list: Planned<string[]> | undefined): boolean {

@@ -99,6 +99,10 @@ describe("people's sign-in through VaultAccess", function () {
                 assert.equal(token, undefined);
                 assert.match(errors.join(), reason);
             }
+            async function listGroups() {
+                const { keys } = await api.ok("GET", "identity/group/name?list=true");
+                return z.array(z.string()).parse(keys).sort();
+            }
             async function isRecorded(caller: Record<string, string>) {
                 const record = (await exportResources(stack)).find(({ name }) => name === "access-access");
                 const { gates } = accessRecordSchema.parse(record?.outputs).access;
@@ -203,6 +207,13 @@ describe("people's sign-in through VaultAccess", function () {
                 await assertRefused("eve", /claim "groups" does not match/);
             });
 
+            it("follows a label whose case changes, and with it the group's name", async () => {
+                for (const label of ["Ops", "ops"])
+                    await stack.up(declare(MFA, { groups: { ...GROUPS, [label]: { policies: ["ops"] } } }));
+                assert.equal((await listGroups()).length, 3);
+                await stack.up(declare(MFA));
+            });
+
             it("takes its objects over after the state was lost", async () => {
                 const { token } = await signIn("ada");
                 await loseState(stack);
@@ -217,9 +228,7 @@ describe("people's sign-in through VaultAccess", function () {
 
             it("reports a group that was changed by hand", async () => {
                 assert.match(await readDrift(stack, api), /as deployed/);
-                const [name = ""] = z
-                    .array(z.string())
-                    .parse((await api.ok("GET", "identity/group/name?list=true")).keys);
+                const [name = ""] = await listGroups();
                 await api.ok("POST", `identity/group/name/${name}`, { policies: ["reader", "writer"] });
                 assert.match(
                     await readDrift(stack, api),
@@ -242,7 +251,12 @@ describe("people's sign-in through VaultAccess", function () {
                 assert.deepEqual(await listPolicies(token), ["reader"]);
                 await stack.up(declare(MFA, { groups: { platform: GROUPS.platform } }));
                 assert.deepEqual(await listPolicies(token), []);
-                await api.ok("PUT", "sys/leases/revoke-prefix/auth/oidc/", { sync: true });
+                const env = { VAULT_ADDR: vault.server.url, VAULT_TOKEN: vault.token };
+                await promisify(execFile)(
+                    program.command,
+                    ["lease", "revoke", "-sync", "-prefix", "auth/oidc/"],
+                    { env },
+                );
                 assert.equal((await api.as(token ?? "").call("GET", "auth/token/lookup-self")).status, 403);
             });
 
@@ -253,12 +267,9 @@ describe("people's sign-in through VaultAccess", function () {
                     .record(z.string(), z.object({ accessor: z.string() }))
                     .parse(await api.ok("GET", "sys/auth"));
                 assert.deepEqual(Object.keys(auth).sort(), ["staff/", "token/"]);
-                const { keys } = await api.ok("GET", "identity/group/name?list=true");
-                assert.match(String(keys), /^staff-developers-\w+,staff-platform-\w+$/);
-                const { alias } = await api.ok(
-                    "GET",
-                    `identity/group/name/${String(keys).replace(/.*,/, "")}`,
-                );
+                const groups = await listGroups();
+                assert.match(groups.join(), /^staff-developers-\w+,staff-platform-\w+$/);
+                const { alias } = await api.ok("GET", `identity/group/name/${groups[1] ?? ""}`);
                 assert.equal(
                     z.object({ mount_accessor: z.string() }).parse(alias).mount_accessor,
                     auth["staff/"]?.accessor,

@@ -74,6 +74,14 @@ for (const [product, findProgram] of [
             assert.match(await readDrift(stack, api), /as deployed/);
         });
 
+        it("does not take a failed change of the configuration for done", async () => {
+            const change = declare({ workloads: { main: { ...main, caBundle: undefined }, edge: edge() } });
+            for (let run = 0; run < 2; run++)
+                assert.match(await refusalOf(stack.up(change)), /error checking oidc discovery URL/);
+            await stack.up(declare());
+            assert.match(await readDrift(stack, api), /as deployed/);
+        });
+
         it("admits one service account, with one audience, of one cluster", async () => {
             const login = { role: "shop", jwt: key.signToken(main.issuer, "shop:api") };
             const { token = "" } = await api.call("POST", "auth/jwt-main/login", login);

@@ -91,13 +91,14 @@ test.each<[Change, string]>([
     [withCluster({ mount: "oidc" }), "It is the same as oidc.mount"],
     [withOidc({ issuer: "http://login.example.org" }), "oidc.issuer: Invalid issuer"],
     [withOidc({ issuer: `${OIDC.issuer}/.well-known/openid-configuration` }), "oidc.issuer: Invalid issuer"],
-    [withOidc({ clientSecret: "purple-monkey\n" }), "oidc.clientSecret: It is empty, or"],
+    [withOidc({ clientSecret: "purple-monkey\n" }), "oidc.clientSecret: It is empty"],
     [withOidc({ mfa: { values: ["otp", "pwd"] } }), 'A password alone gives "pwd"'],
     [withOidc({ mfa: { claim: "acr", values: ["1"] } }), 'A password alone gives "1"'],
     [withOidc({ mfa: { values: ["otp,pwd"] } }), "without commas"],
     [withOidc({ mfa: { values: [] } }), "oidc.mfa.values: Nobody"],
     [withOidc({ mfa: { claim: "groups", values: ["mfa"] } }), "It is the claim of the groups"],
     [withOidc({ caBundle: "ca.pem" }), "not a list of certificates"],
+    [withOidc({ clientId: 123456789 }), "Put it in quotes"],
     [{ groups: {} }, "groups: Nobody could sign in"],
     [withGroup({ name: "CN=ops,OU=staff", policies: ["ops"] }), "without commas"],
     [withGroup({ name: "Platform", policies: ["ops"] }), 'It is the same as groups["more"].name'],
@@ -131,6 +132,28 @@ test("validates outputs too, without quoting secrets", async () => {
     expect(await readRefusal(deploy(unset))).toContain("oidc.clientSecret");
 });
 
+test.each<[() => Change, string]>([
+    [() => withOidc({ clientSecret: pulumi.output(12345) }), "oidc.clientSecret: It is empty, is not text"],
+    [() => withGroup({ policies: pulumi.output("read") }), "policies: It is not a list"],
+    [() => withGroup({ policies: pulumi.output(undefined) }), "It grants nothing"],
+    [() => withRole({ policies: pulumi.output(undefined) }), "Its tokens could do nothing"],
+    [() => withRole({ boundCidrs: pulumi.output("10.0.0.0/16") }), "boundCidrs: It is not a list"],
+    [() => withRole({ boundCidrs: [pulumi.output(undefined)] }), "boundCidrs"],
+    [() => withCluster({ publicKeys: pulumi.output(undefined) }), "publicKeys: It is empty"],
+    [() => withCluster({ publicKeys: [pulumi.output(undefined)] }), "It contains no key"],
+    [() => withCluster({ issuer: pulumi.output(undefined) }), "Invalid issuer"],
+    [() => ({ address: pulumi.output<string>(undefined as never) }), "address"],
+])("refuses an output without a value, or of another type (%#)", async (change, reason) => {
+    expect(await readRefusal(deploy(program(change)))).toContain(reason);
+});
+
+test("takes a key set with a byte order mark, and a label with capitals", async () => {
+    const publicKeys = [`\uFEFF${JSON.stringify({ keys: [publicKey.export({ format: "jwk" })] })}\r\n`];
+    const prodEu = { issuer: "https://oidc.example.org", publicKeys, roles: { shop: SHOP } };
+    const { outputs } = await deploy(program({ workloads: { prodEu } }));
+    expect(outputs).toMatchObject({ workloads: { prodEu: { mount: "jwt-prodeu" } } });
+});
+
 test("refuses the administrators' policy in a namespace, which does not have it", async () => {
     const functions = { "vault:index/getNamespace:getNamespace": { id: "team/" } };
     const { refusal } = await simulate(new Map(), () => void program()(), { functions });
@@ -145,6 +168,7 @@ describe("a change of a deployed stack", () => {
         ["another issuer", {}, withOidc({ issuer: "https://other.example.org" })],
         ["another client", {}, withOidc({ clientId: "other" })],
         ["another claim for the groups", {}, withOidc({ groupsClaim: "roles" })],
+        ["a scope less", withOidc({ scopes: ["groups"] }), {}],
         ["only new groups", {}, { groups: { ops: { administrators: true } } }],
         ["a first second factor", {}, mfa("otp")],
         ["another second factor", mfa("otp"), mfa("hwk")],
@@ -172,6 +196,7 @@ describe("a change of a deployed stack", () => {
 
     test.each<[string, Change, Change]>([
         ["a new client secret", {}, withOidc({ clientSecret: "other" })],
+        ["scopes that are requested anyway", {}, withOidc({ scopes: ["openid", "profile"] })],
         ["one group less", {}, { groups: { platform: GROUPS.platform }, protect: ["platform", "shop/api"] }],
         ["one more second factor", mfa("otp"), mfa("hwk", "otp")],
         ["no second factor", mfa("otp"), {}],
@@ -183,6 +208,12 @@ describe("a change of a deployed stack", () => {
     ])("passes: %s", async (_what, before, after) => {
         const stack = await deploy(program(before));
         expect(await readRefusal(stack.update(program(after)))).toBe("");
+    });
+
+    test("names what differs, where the lost and the remaining ways in read the same", async () => {
+        const stack = await deploy(program());
+        const refusal = await readRefusal(stack.update(program(withOidc({ issuer: `${OIDC.issuer}/` }))));
+        expect(refusal).toContain("What differs: issuer To fix it");
     });
 
     test("shows a group that becomes an administrator", async () => {
