@@ -1,6 +1,6 @@
 // Builds dist/. esbuild transpiles each source file separately; the libraries, a few programs and the type declarations
 // are bundled. Python scripts and shell scripts are copied.
-import { build, transformSync } from "esbuild";
+import { build } from "esbuild";
 import {
     appendFileSync,
     chmodSync,
@@ -13,7 +13,7 @@ import {
     symlinkSync,
     writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import {
     bundleProgram,
     bundledPackages,
@@ -23,6 +23,7 @@ import {
 } from "./bundle-common.mjs";
 import { bundleFunction } from "./bundle-function.mjs";
 import { bundleVendor, useVendorFiles, redirectToVendor, requireVendorFiles } from "./bundle-vendor.mjs";
+import { pruneDist } from "./prune-dist.mjs";
 
 const quiet = process.argv.includes("--quiet");
 const cliEntry = "dist/sdk/cli/main.js";
@@ -48,15 +49,24 @@ function listSources(extension) {
         .map((entry) => join(entry.parentPath, entry.name));
 }
 
-const minifiedHelpers = new Map();
+/** The files in dist/vendor/ that have esbuild's CommonJS helpers, by their text. */
+const helperFiles = new Map();
 
-/** Minifies the CommonJS helpers that esbuild repeats at the top of a thousand files. The file's own code stays as it is. */
-function minifyHelpers(text) {
-    return text.replace(/^var __(create|defProp) = [^]*?^var __toCommonJS = .*\n/m, (helpers) => {
-        if (!minifiedHelpers.has(helpers))
-            minifiedHelpers.set(helpers, transformSync(helpers, { minify: true }).code);
-        return minifiedHelpers.get(helpers);
-    });
+/** Replaces the helpers that esbuild repeats at the top of a thousand files with an import. The rest stays as it is. */
+function shareHelpers(path, text) {
+    const [helpers] = /^var __(create|defProp) = [^]*?^var __toCommonJS = .*\n/m.exec(text) ?? [];
+    if (helpers === undefined) return text;
+    const names = [...helpers.matchAll(/^var (\w+)/gm)].map(([, name]) => name);
+    if (!helperFiles.has(helpers)) {
+        const file = `dist/vendor/esbuild-helpers-${helperFiles.size + 1}.js`;
+        mkdirSync(dirname(file), { recursive: true });
+        writeFileSync(file, `"use strict";\n${helpers}module.exports = { ${names.join(", ")} };\n`);
+        helperFiles.set(helpers, file);
+    }
+    const rest = text.replace(helpers, "");
+    const used = names.filter((name) => rest.includes(`${name}(`));
+    const from = relative(dirname(path), helperFiles.get(helpers)).replaceAll("\\", "/");
+    return text.replace(helpers, `var { ${used.join(", ")} } = require("${from}");\n`);
 }
 
 rmSync("dist", { recursive: true, force: true });
@@ -74,7 +84,7 @@ const { outputFiles } = await build({
 });
 for (const { path, text } of outputFiles) {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, minifyHelpers(requireVendorFiles(text)));
+    writeFileSync(path, shareHelpers(path, requireVendorFiles(text)));
 }
 // Pulumi's provider process loads sdk/serving.ts in every run, so that module and its imports, including zod, are
 // bundled into one file. Resolving 150 small files takes three times as long as reading the bundle.
@@ -174,6 +184,7 @@ writeFileSync("dist/vendor/versions.txt", `${[...bundledPackages].sort().join("\
 // Emulated CloudHSM clusters that were created by version 0.1.0 still run `cloudhsm-cli` from this path.
 mkdirSync("dist/emulators/cloudhsm-cli", { recursive: true });
 writeFileSync("dist/emulators/cloudhsm-cli/main.js", 'require("../cloudhsm/main.js");\n');
+pruneDist();
 if (existsSync(cliEntry)) chmodSync(cliEntry, 0o755);
 // npm links commands at install time, before dist/ exists. This link makes `npx portcullis` work in a clone.
 const commandLink = "node_modules/.bin/portcullis";
