@@ -430,6 +430,8 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                             allowWildcards: { plain: true, kind: "boolean" },
                             allowBareDomains: { plain: true, kind: "boolean" },
                             leafLifetime: { plain: true, kind: "text" },
+                            shortestLifetime: { plain: true, kind: "text" },
+                            allowClientAuth: { plain: true, kind: "boolean" },
                         },
                     },
                     certificateDefaults: {
@@ -511,6 +513,27 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             },
             either: [{ path: true }, { url: true, sha256: true }],
         },
+        image: {
+            plain: true,
+            remedy: "Give the machine image: { ubuntu, serial } for Canonical's, { owner, name } to search for it, or { id }.",
+            kind: "object",
+            of: {
+                owner: { plain: true, kind: "text" },
+                name: { plain: true, kind: "text" },
+                architecture: { plain: true, kind: "text", values: ["x86_64", "arm64"] },
+                id: { kind: "text" },
+                ubuntu: { plain: true, kind: "text" },
+                serial: { plain: true, kind: "text" },
+            },
+            either: [{ owner: true, name: true }, { id: true }, { ubuntu: true }],
+        },
+        instanceTypes: {
+            plain: true,
+            remedy: 'Give a list of instance types, for example ["m6i.large", "m6a.large", "m5.large"].',
+            kind: "list",
+            each: { kind: "text", plain: true },
+        },
+        ui: { plain: true, kind: "boolean" },
         clusterName: { plain: true, kind: "text" },
         clients: {
             required: true,
@@ -1380,6 +1403,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             },
             either: [{ jwt: true }, { appRole: true }, { kubernetes: true }],
         },
+        permissionsBoundary: { kind: "text" },
         schedule: { plain: true, kind: "text" },
         timeout: { plain: true, kind: "text" },
         retention: {
@@ -1526,7 +1550,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         },
                     },
                 },
-                from: { plain: true, kind: "text", values: ["original", "copy"] },
+                source: { plain: true, kind: "text", values: ["original", "copy"] },
                 sealPlugin: {
                     plain: true,
                     kind: "object",

@@ -1,17 +1,19 @@
 /** Reports to an SNS topic that a KMS key of VaultCluster or VaultBackup is disabled or to be deleted. */
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../provider/engine/resource";
+import { isDeferred } from "../shared/arguments/type-guards";
 import { forwardEventsToTopic, TOPIC_ARN, type AlarmContext } from "../shared/cloudwatch";
 import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam-policies";
 import type { VaultAlarmsArgs } from "./alarm-args";
 
-/** Validates a topic's ARN if it is a plain string, and its region if the component's is known. */
+/** Validates a topic's ARN unless it is an output, and its region if the component's is known. */
 export function validateAlarms(
     alarms: VaultAlarmsArgs | undefined,
     region: string | undefined,
 ): readonly CheckFailure[] {
-    if (typeof alarms?.topicArn !== "string") return [];
-    const topicRegion = TOPIC_ARN.exec(alarms.topicArn)?.[1];
+    if (alarms === undefined || isDeferred(alarms.topicArn)) return [];
+    const topicRegion =
+        typeof alarms.topicArn === "string" ? TOPIC_ARN.exec(alarms.topicArn)?.[1] : undefined;
     if (topicRegion !== undefined && (region ?? topicRegion) === topicRegion) return [];
     const reason =
         topicRegion === undefined

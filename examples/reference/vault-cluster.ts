@@ -11,6 +11,7 @@ const cluster = new VaultCluster("vault", {
         availabilityZone: `eu-west-3${zone}`,
     })),
     clients: { cidrs: ["10.0.0.0/16"] },
+    audit: { retention: "400d" },
     instanceTypes: ["m7i-flex.large", "m6i.large", "m6a.large", "m5.large"],
     image: { owner: "123456789012", name: "*hardened-ubuntu-*" },
     tls: {

@@ -14,7 +14,7 @@ import {
     type AuthorityTls,
     type VaultAccessArgs,
 } from "pulumi-portcullis/vault";
-import { account, bucketName, oidcIssuer, onKubernetes, workloads } from "./kubernetes";
+import { account, alarms, bucketName, oidcIssuer, onKubernetes, secondRegion, workloads } from "./kubernetes";
 
 const domain = "priv.cloud.example.org";
 // Keep this name outside the domains that Vault issues for, or a client could get a certificate to impersonate Vault.
@@ -25,6 +25,8 @@ const subject = { organization: "Example", country: "FR" };
 const config = new pulumi.Config();
 /** The local address of a tunnel to the cluster, if you use one. */
 const tunnel = config.get("address") ?? "";
+/** Only during a rebuild in another region: see docs/vault-recovery.md. */
+const rebuild = config.get("rebuild", { allowedValues: ["nodes", "adopt"] });
 const path = (name: string): string => join(config.get("folder") ?? ".", name);
 const readIfExists = (name: string): string | undefined =>
     existsSync(path(name)) ? readFileSync(path(name), "utf8") : undefined;
@@ -59,22 +61,22 @@ const authority = new OfflineAuthority("example", {
 export const requests = authority.requests;
 
 // The second run: everything else. The third adds the issuer's certificate, and what needs it.
-const platform = authority.whenSigned(declarePlatform);
+const platform = authority.whenSigned((files, tls) => {
+    const cluster = declareCluster(tls);
+    return { cluster, ...(rebuild !== "nodes" && configureCluster(cluster, files)) };
+});
 // Outputs are empty until their run, because Pulumi warns about each one that is undefined.
 export const loadBalancer = platform?.cluster.loadBalancerDnsName ?? "";
+/** Keep these where you can read them while the first region is down. */
+export const sealKeyReplicas = platform?.cluster.kmsReplicaArns ?? {};
 /** The recovery shares, each encrypted to its holder's PGP key. */
-export const shares = platform?.initialization.encryptedShares ?? [];
-export const issuerRequest = platform?.issuer.request ?? "";
-export const backups = platform?.kubernetes.backup.bucketName ?? "";
-export const hostNames = platform?.kubernetes.gateway?.hostNames ?? [];
+export const shares = platform?.initialization?.encryptedShares ?? [];
+export const issuerRequest = platform?.issuer?.request ?? "";
+export const backups = platform?.kubernetes?.backup.bucketName ?? "";
+export const hostNames = platform?.kubernetes?.gateway?.hostNames ?? [];
 
-function declarePlatform(files: AuthorityFiles, tls: AuthorityTls) {
-    const administrator = readRequired("administrator.pem");
-    /** The administrator's next certificate. Both can sign in during the rotation. */
-    const nextAdministrator = readIfExists("administrator-next.pem");
-    const pgpKeys = ["alice.asc", "bob.asc", "carol.asc"].map(readRequired);
-
-    const cluster = new VaultCluster("example-vault", {
+function declareCluster(tls: AuthorityTls): VaultCluster {
+    return new VaultCluster("example-vault", {
         mode: "ha",
         binary: config.requireObject("binary"),
         serverName,
@@ -84,14 +86,23 @@ function declarePlatform(files: AuthorityFiles, tls: AuthorityTls) {
         telemetry: { cidrs: [network] },
         tls,
         // Choose this before the second run: KMS cannot make a key multi-region later.
-        seal: { replicaRegions: ["eu-central-1"] },
+        seal: { replicaRegions: [secondRegion] },
         // The weekly drill unseals a restored snapshot with the same key.
         sealUsers: [VaultBackup.drillRoleArnOf({ account, bucketName })],
         audit: { retention: "400d" },
-        alarms: { topicArn: `arn:aws:sns:eu-west-3:${account}:alarms` },
+        alarms,
         upgrades: { snapshotFolder: path("snapshots"), ...(tunnel !== "" && { address: tunnel }) },
         enableSsm: config.getBoolean("enableSsm") ?? false,
     });
+}
+
+function configureCluster(cluster: VaultCluster, files: AuthorityFiles) {
+    const administrator = readRequired("administrator.pem");
+    /** The administrator's next certificate. Both can sign in during the rotation. */
+    const nextAdministrator = readIfExists("administrator-next.pem");
+    const pgpKeys = ["alice.asc", "bob.asc", "carol.asc"].map(readRequired);
+    const adopt = rebuild === "adopt";
+
     const address = tunnel === "" ? cluster.url : tunnel;
     const initialization = new VaultInitialization(
         "example-vault",
@@ -109,6 +120,7 @@ function declarePlatform(files: AuthorityFiles, tls: AuthorityTls) {
             node: { authorityPem: files["root-ca.pem"], dnsNames: [serverName] },
             // A preview refuses any change after which either of these cannot sign in.
             protect: ["platform", "nodes"],
+            adopt,
         },
         { dependsOn: cluster },
     );
@@ -116,6 +128,7 @@ function declarePlatform(files: AuthorityFiles, tls: AuthorityTls) {
         // The address is unknown until Vault is initialised, so that a preview before then does not connect.
         address: initialization.id.apply(() => pulumi.output(address)),
         caCertFile: path("root-ca.pem"),
+        tlsServerName: serverName,
         authLoginCert: {
             name: "administrator-platform",
             certFile: path("administrator.pem"),
@@ -135,6 +148,7 @@ function declarePlatform(files: AuthorityFiles, tls: AuthorityTls) {
                     ? { issuer: issuerCertificate, intermediate, root }
                     : undefined,
             keepSigned: true,
+            adopt,
         },
         { provider, dependsOn: initialization },
     );
@@ -145,6 +159,7 @@ function declarePlatform(files: AuthorityFiles, tls: AuthorityTls) {
             workloads: { eks: { issuer: oidcIssuer, roles: issuer.workloadRoles } },
             // Optional: `oidc` and `groups`, for people who sign in with your identity provider.
             ...config.getObject<Pick<VaultAccessArgs, "oidc" | "groups">>("people"),
+            adopt,
         },
         { provider, dependsOn: issuer },
     );
@@ -161,5 +176,5 @@ function declarePlatform(files: AuthorityFiles, tls: AuthorityTls) {
             ...(issuerCertificate !== undefined && { issuer: issuerCertificate }),
         },
     });
-    return { cluster, initialization, issuer, kubernetes };
+    return { initialization, issuer, kubernetes };
 }

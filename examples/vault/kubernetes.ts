@@ -27,6 +27,10 @@ export interface Vault {
 }
 
 export const account = "123456789012";
+const region = new pulumi.Config("aws").require("region");
+/** Has a replica of the seal key and a copy of the snapshots. */
+export const secondRegion = "eu-central-1";
+export const alarms = { topicArn: `arn:aws:sns:${region}:${account}:alarms` };
 export const bucketName = "example-vault-backup";
 /** The image of the release that the nodes run. The drill copies the server out of it. */
 const serverImage = "docker.io/openbao/openbao:2.6.2";
@@ -48,13 +52,15 @@ export function onKubernetes({ cluster, issuer, roles, authorities, certificates
     });
     const backup = new VaultBackup(workloads.backup.name, {
         bucketName,
-        region: new pulumi.Config("aws").require("region"),
+        region,
+        copyTo: { region: secondRegion },
         namespace: workloads.backup.namespace,
         oidcProviderArn: `arn:aws:iam::${account}:oidc-provider/${oidcIssuer.replace("https://", "")}`,
         vault: { address: cluster.url, caBundle: authorities },
         auth: { jwt: roles.snapshot },
         drill: { image: serverImage, seal: { kmsKeyArn: cluster.kmsKeyArn }, auth: { jwt: roles.drill } },
         alerts,
+        alarms,
     });
     const gateway = issuer.whenSigned(() => {
         const issuers = new CertIssuers("certs", {

@@ -13,10 +13,6 @@ export interface IssuerLimits {
     readonly allowBareDomains?: boolean;
     /** The longest validity of the issuer's certificates, such as "90d". */
     readonly leafLifetime?: string;
-}
-
-/** Adds the limits that a public CA has but a Vault role does not. */
-export interface AuthorityLimits extends IssuerLimits {
     /**
      * The shortest validity that the CA may grant, such as "45d". A request for a longer validity may get only this
      * much.
@@ -34,7 +30,7 @@ export interface Issuer {
     readonly group?: string;
     /** The namespace of an Issuer; a ClusterIssuer has none. */
     readonly namespace?: string;
-    readonly limits?: AuthorityLimits;
+    readonly limits?: IssuerLimits;
     readonly certificateDefaults?: CertificateDefaults;
     /**
      * Whether a new Gateway can wait for its certificates. This is true if the issuer is ready and needs no Gateway in

@@ -1,7 +1,7 @@
 /** Declares one cert-manager issuer, and waits until cert-manager reports it as ready. */
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
-import type { AuthorityLimits, CertificateDefaults } from "../api/issuer";
+import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
 import type { KubernetesObject } from "../api/object";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
@@ -25,7 +25,7 @@ export interface IssuerHandle {
     /** The namespace of an Issuer; a ClusterIssuer has none. */
     readonly namespace?: string;
     /** The host names and lifetimes that the issuer allows. */
-    readonly limits?: AuthorityLimits;
+    readonly limits?: IssuerLimits;
     readonly certificateDefaults?: CertificateDefaults;
     /** True if the deployment waits until the issuer can issue. A new Gateway can then wait for its certificates. */
     readonly waitForCertificates?: boolean;

@@ -1,5 +1,5 @@
 /** Derives an ACME issuer's limits and defaults from its certificate profile (letsencrypt.org/docs/profiles). */
-import type { AuthorityLimits, CertificateDefaults } from "../api/issuer";
+import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
 import { tryParseDuration } from "../../../provider/shared/duration";
 import type { LetsEncryptArgs } from "./args";
 import type { CertManagerSettings } from "./cert-manager-settings";
@@ -23,7 +23,7 @@ export function isLetsEncrypt(server: string | undefined): boolean {
 export function getAcmeLimits(
     { zones, profile = "classic", leafLifetime }: ProfileArgs & Pick<LetsEncryptArgs, "zones">,
     server: string | undefined,
-): AuthorityLimits {
+): IssuerLimits {
     const nameLimits = { domains: zones, allowWildcards: true, allowBareDomains: true };
     if (!isLetsEncrypt(server)) return { ...nameLimits, leafLifetime: leafLifetime ?? "90d" };
     const lifetimes = PROFILE_LIFETIMES.get(profile);
@@ -43,7 +43,7 @@ export function getAcmeLimits(
  * `renewBeforePercentage`.
  */
 export function getAcmeCertificateDefaults(
-    { leafLifetime }: AuthorityLimits,
+    { leafLifetime }: IssuerLimits,
     { minor }: Pick<CertManagerSettings, "minor">,
 ): CertificateDefaults | undefined {
     if (minor < 17) return undefined;

@@ -61,9 +61,11 @@ export function validateVaultIssuer(
     const pathProblem = findSignPathProblem(args.path);
     if (pathProblem !== undefined) addFailure(".path", pathProblem);
     failures.push(...validateCaBundle(args, property, now), ...validateAuth(args, property, manager));
-    const { leafLifetime } = args.limits ?? {};
-    if (leafLifetime !== undefined && tryParseDuration(leafLifetime) === undefined)
-        addFailure(".limits.leafLifetime", 'Invalid duration. Use a value such as "90d".');
+    for (const limit of ["leafLifetime", "shortestLifetime"] as const) {
+        const duration = args.limits?.[limit];
+        if (duration !== undefined && tryParseDuration(duration) === undefined)
+            addFailure(`.limits.${limit}`, 'Invalid duration. Use a value such as "90d".');
+    }
     return failures;
 }
 

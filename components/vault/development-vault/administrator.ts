@@ -76,7 +76,7 @@ function writeText(path: string, text: string): Promise<void> {
 export function formatEnvironment(address: string, serverName: string, files: SignInFiles): string {
     const variables = Object.entries({
         VAULT_ADDR: address,
-        VAULT_TLS_SERVER_NAME: serverName,
+        ...(!address.startsWith(`https://${serverName}:`) && { VAULT_TLS_SERVER_NAME: serverName }),
         VAULT_CACERT: files.caCertFile,
         VAULT_CLIENT_CERT: files.certFile,
         VAULT_CLIENT_KEY: files.keyFile,

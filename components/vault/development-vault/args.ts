@@ -7,6 +7,9 @@ import type { VaultPkiArgs } from "../vault-pki/args";
 export const CLUSTER_ARGS = [
     "product",
     "binary",
+    "image",
+    "instanceTypes",
+    "ui",
     "clusterName",
     "serverName",
     "subnetIds",

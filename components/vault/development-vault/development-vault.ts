@@ -26,6 +26,8 @@ import { buildClusterArgs, buildPkiArgs, listChecks } from "./parts";
 export class DevelopmentVault extends pulumi.ComponentResource {
     /** `https://<serverName>:8200`. */
     public readonly url: pulumi.Output<string>;
+    /** The load balancer's DNS name. Without `privateZoneId`, point `serverName` at it in the same program. */
+    public readonly loadBalancerDnsName: pulumi.Output<string>;
     /** The root's certificate, PEM, which verifies the server and every certificate that it issues. */
     public readonly caBundle: pulumi.Output<string>;
     /** The path that signs certificate requests: `<mount>/sign/<role>`. */
@@ -99,6 +101,7 @@ export class DevelopmentVault extends pulumi.ComponentResource {
         );
 
         this.url = cluster.url;
+        this.loadBalancerDnsName = cluster.loadBalancerDnsName;
         this.caBundle = tls.authorities;
         this.signPath = pki.signPath;
         this.environment = pulumi
@@ -106,6 +109,7 @@ export class DevelopmentVault extends pulumi.ComponentResource {
             .apply(([url, paths]) => formatEnvironment(url, serverName, paths));
         this.registerOutputs({
             url: this.url,
+            loadBalancerDnsName: this.loadBalancerDnsName,
             caBundle: this.caBundle,
             signPath: this.signPath,
             environment: this.environment,

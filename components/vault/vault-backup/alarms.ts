@@ -1,4 +1,5 @@
 /** Creates VaultBackup's alarms, which watch the KMS keys of the snapshots and of their copies. */
+import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ComponentContext } from "../../shared/component-context";
 import type { ArnScope } from "../../shared/iam-policies";
@@ -6,23 +7,39 @@ import { createKeyAlarms } from "../key-alarms";
 import type { CopyStorage } from "./copy/storage";
 import { aws } from "./storage/aws";
 
+/** EventBridge's names have at most 64 characters, and those of the children add a suffix, a region and a random part. */
+const MAX_NAME_LENGTH = 22;
+const DIGEST_LENGTH = 8;
+
 interface BackupKeys {
     /** The first bucket's region, which need not be the provider's. */
     readonly region: string;
     readonly location: pulumi.Output<ArnScope>;
     readonly keyArn: pulumi.Output<string>;
     readonly copy: CopyStorage | undefined;
+    readonly permissionsBoundary: pulumi.Input<string> | undefined;
 }
 
 export function createBackupAlarms(
     context: ComponentContext,
     topicArn: pulumi.Output<string>,
-    { region, location, keyArn, copy }: BackupKeys,
+    { region, location, keyArn, copy, permissionsBoundary }: BackupKeys,
 ): readonly pulumi.Resource[] {
     const description = "A key of Vault's snapshots is disabled or to be deleted";
-    return createKeyAlarms({ ...context, aws, region, topicArn }, description, {
-        scope: location,
-        arns: copy === undefined ? [keyArn] : [keyArn, copy.kmsKeyArn],
-        otherRegions: copy === undefined || copy.settings.region === region ? [] : [copy.settings.region],
-    });
+    return createKeyAlarms(
+        { ...context, name: shortenName(context.name), aws, region, topicArn },
+        description,
+        {
+            scope: location,
+            permissionsBoundary,
+            arns: copy === undefined ? [keyArn] : [keyArn, copy.kmsKeyArn],
+            otherRegions: copy === undefined || copy.settings.region === region ? [] : [copy.settings.region],
+        },
+    );
+}
+
+function shortenName(name: string): string {
+    if (name.length <= MAX_NAME_LENGTH) return name;
+    const digest = createHash("sha256").update(name).digest("hex").slice(0, DIGEST_LENGTH);
+    return `${name.slice(0, MAX_NAME_LENGTH - DIGEST_LENGTH - 1)}-${digest}`;
 }

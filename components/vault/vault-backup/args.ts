@@ -179,10 +179,13 @@ export interface DrillSealArgs {
 export interface DrillSealPluginArgs {
     /** The plugin's absolute path inside `drill.image`. */
     path?: string;
-    /** An https:// URL on port 443, from which each drill downloads the plugin. `drill.egressCidrs` must allow it. */
+    /**
+     * From where each drill downloads the plugin, or its `.tar.gz` archive: `s3://<bucket>/<key>` in the region of the
+     * snapshots that it restores, or an https:// URL on port 443 that `drill.egressCidrs` allows.
+     */
     url?: string;
     /**
-     * The plugin's SHA-256, in hexadecimal. A file with another digest is never run.
+     * The SHA-256 of the plugin itself, not of its archive, in hexadecimal. A file with another digest is never run.
      *
      * @remedy Give the SHA-256 of the plugin's program, as in `binary.sealPlugin` of VaultCluster.
      */
@@ -211,7 +214,7 @@ export interface DrillArgs {
      * The bucket to restore from. With "copy", the drill reads the bucket of `copyTo`, and `seal.kmsKeyArn` is a replica
      * from VaultCluster's `kmsReplicaArns`. It then calls no AWS service in `region`. Default: "original".
      */
-    from?: "original" | "copy";
+    source?: "original" | "copy";
     /** The seal plugin that the cluster's nodes use. OpenBao needs it from 2.7 on. Default: none. */
     sealPlugin?: DrillSealPluginArgs;
     /**
@@ -285,6 +288,11 @@ export interface VaultBackupArgs {
     vault: BackupVaultArgs;
     /** @remedy Give the login for Vault: { jwt }, { appRole } or { kubernetes }. */
     auth: BackupAuthArgs;
+    /**
+     * The ARN of a managed policy that limits the permissions of the component's IAM roles. It must allow all that their
+     * own policies allow. Default: none.
+     */
+    permissionsBoundary?: pulumi.Input<string>;
     /** The cron schedule for saving snapshots, in UTC, at most every ten minutes. Default: "17 1 * * *". */
     schedule?: string;
     /** How long one run may take, including pulling its image and two retries, from "1m" to "1d". Default: "1h". */

@@ -25,6 +25,7 @@ import { validateDrillSettings, validateDrillInputs, resolveDrillSettings } from
 import { validateJwtAccounts } from "./jobs/jwt-rules";
 import { validatePodArgs } from "./jobs/pod-rules";
 import { validateAlarms } from "../key-alarms";
+import { validateBoundary } from "../permissions-boundary";
 import { listUnmetRules, passesIfKnown, toPlainString } from "./rules";
 import {
     validateAlertAge,
@@ -99,6 +100,7 @@ export function validateBackupValues(name: string, args: VaultBackupArgs, now: D
         ...(args.drill === undefined ? [] : validateDrillInputs(args.drill)),
         ...validateAlerts(args, settings),
         ...validateAlarms(args.alarms, args.region),
+        ...validateBoundary(args.permissionsBoundary),
     ];
     throwIfFailures("VaultBackup", name, failures);
 }

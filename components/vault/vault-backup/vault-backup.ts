@@ -87,7 +87,11 @@ export class VaultBackup extends pulumi.ComponentResource {
         // The context for comparing the arguments with the last deployment.
         const deployed = createDeployedContext(this, "VaultBackup", name, opts);
         const validation = checkWhenKnown(deployed.guard, args, (resolvedArgs) => {
-            validateResolvedBackupArgs(name, resolvedArgs, new Date());
+            // An output without a value still names an existing bucket, and must not pass as a missing argument.
+            const { copyTo } = resolvedArgs;
+            const isKeyGiven = copyTo !== undefined && args.copyTo?.kmsKeyArn !== undefined;
+            const keyAsText = isKeyGiven && { copyTo: { ...copyTo, kmsKeyArn: copyTo.kmsKeyArn ?? "" } };
+            validateResolvedBackupArgs(name, { ...resolvedArgs, ...keyAsText }, new Date());
         });
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
         const gate = createInputGate(validation.then(() => checkAgainstDeployed(deployed, args)));
@@ -105,7 +109,7 @@ export class VaultBackup extends pulumi.ComponentResource {
             args.copyTo &&
             settings.copy &&
             createCopyStorage(context, args.copyTo, settings.copy, location, gate);
-        const drillCopy = args.drill?.from === "copy" ? copy : undefined;
+        const drillCopy = args.drill?.source === "copy" ? copy : undefined;
         const createRole = (purpose: RolePurpose) => {
             const source = (purpose === "drill" ? drillCopy : undefined) ?? { location, kmsKeyArn: key.arn };
             const usesBoth = copy !== undefined && (purpose === "restore" || purpose === "copy");
@@ -153,7 +157,13 @@ export class VaultBackup extends pulumi.ComponentResource {
             this.drillRoleArn = drillRole.role.arn;
         }
         workloads.createAlerts();
-        const keys = { region: settings.region, location, keyArn: key.arn, copy };
+        const keys = {
+            region: settings.region,
+            location,
+            keyArn: key.arn,
+            copy,
+            permissionsBoundary: args.permissionsBoundary,
+        };
         const alarms = args.alarms ? createBackupAlarms(context, gate(args.alarms.topicArn), keys) : [];
         // An Anchor is an empty resource that depends on the jobs. With deletion protection, it is protected, which
         // keeps `destroy` from deleting the jobs and their dependencies.

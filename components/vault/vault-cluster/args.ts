@@ -120,7 +120,7 @@ export interface VaultClusterArgs extends LockoutArgs {
      * https:// address or from s3://bucket/key, which the nodes' role may then read. `version` is optional but
      * recommended: previews and nodes check it. OpenBao must be 2.6 or later, and Vault 1.19 or later. From 2.7 on,
      * OpenBao also needs its AWS KMS plugin in `sealPlugin`, as { path, sha256 } on the image or { url, sha256 }.
-     * Example: { path: "/usr/bin/bao", version: "2.7.2", sealPlugin }.
+     * Example: { url: "s3://programs/openbao_2.7.2_linux_amd64.tar.gz", sha256, sealPlugin }.
      *
      * @remedy Give the location of the server program: { path: "/usr/bin/bao" } on the image, or { url, sha256 }.
      */

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../provider/engine/resource";
-import type { PlannedSettings } from "./validate-args";
+import type { PlannedSettings } from "./node/settings";
 import { readGroup, partitionInstances, type DeployedGroup, type Filters } from "./aws-lookups";
 import type { ClusterContext } from "./context";
 import type { ClusterRecord, ClusterHistory } from "./upgrade/record";

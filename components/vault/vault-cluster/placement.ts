@@ -82,7 +82,7 @@ export function validateInstanceTypes(mode: Mode, types: readonly unknown[]): re
         addFailure(
             minimum === 1
                 ? "Must not be empty. Give an instance type."
-                : `There ${distinctTypes.size === 1 ? "is only one" : `are only ${distinctTypes.size}`}. With fewer than ${minimum} different types, a single exhausted spot pool can break the quorum. Give at least ${minimum}, preferably ten.`,
+                : `There ${["are none", "is only one"][distinctTypes.size] ?? `are only ${distinctTypes.size}`}. With fewer than ${minimum} different types, a single exhausted spot pool can break the quorum. Give at least ${minimum}, preferably ten.`,
         );
     }
     if (distinctTypes.size < types.length) addFailure("Contains a duplicate. List each only once.");

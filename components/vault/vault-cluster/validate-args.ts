@@ -5,17 +5,19 @@ import { PortcullisError } from "../../../provider/shared/errors";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { resolveAutopilot, type AutopilotResult } from "../../../provider/vault/initialization/autopilot";
+import { getArchitecture } from "../../../provider/vault/nodes/instance-types";
 import { derivePublicKeyPem, validateTlsFiles } from "../../../provider/vault/nodes/tls-files";
 import type { SourcesArgs, VaultClusterArgs } from "./args";
 import { validateAuditArgs } from "./audit/validate";
 import { buildInitializationArgs, type ClusterInitialization } from "./initialization";
 import { validateKeyArns } from "./resources/keys";
-import { JOIN_TAG, validateNodeSettings, type NodeSettings } from "./node/settings";
+import { JOIN_TAG, validateNodeSettings, type PlannedSettings } from "./node/settings";
+import { validateDownloadArchitecture, validateDownloadKind } from "./node/download-names";
 import { buildUserData } from "./node/user-data";
 import { isStockImage, validateStockImage } from "./defaults/ubuntu";
 import { validateInstanceTypes, validateOneArchitecture } from "./placement";
 import { validateZoneId } from "./resources/dns-record";
-import { validateBoundary } from "./resources/node-role";
+import { validateBoundary } from "../permissions-boundary";
 import { getDeclaredRegion, validateSubnetChoice, validateSubnets } from "./subnets";
 import { UNSUPPORTED_ARCHIVE, validateServerRelease } from "./upgrade/server-versions";
 import { RELEASE_TAG, VERSION_TAG } from "./upgrade/rollout";
@@ -24,9 +26,6 @@ import { validateSealUsers } from "./resources/seal-users";
 import { validateSeal } from "./seal/rules";
 import { decideSize, MAX_NODES, type Size } from "./size";
 import { validateCidrs, validatePrivateCidrs } from "./resources/cidrs";
-
-/** A node's settings without the region and the two ARNs, which are only known during deployment. */
-export type PlannedSettings = Omit<NodeSettings, "region" | "kmsKeyArn" | "tlsSecretArn">;
 
 /** The cluster's configuration, derived from valid arguments. */
 export interface ClusterPlan extends Size {
@@ -154,7 +153,7 @@ function validateBinary({ product = "openbao", binary }: Partial<VaultClusterArg
             "Nodes can only unpack .zip, .tar.gz and .tgz. Use one of these formats, or the uncompressed executable.";
         return [{ property: "binary.url", reason }];
     }
-    return validateServerRelease(product, binary);
+    return [...validateDownloadKind(product, binary), ...validateServerRelease(product, binary)];
 }
 
 function validateSources(property: "clients" | "telemetry", sources?: SourcesArgs): readonly CheckFailure[] {
@@ -180,8 +179,11 @@ function validateImage({
         return [...validateStockImage(image, binary), ...validateOneArchitecture(instanceTypes)];
     if ("serial" in image)
         return [{ property: "image.serial", reason: "It belongs to { ubuntu, serial }. Leave it out." }];
-    if ("id" in image) return [];
-    const failures: CheckFailure[] = [];
+    const [type] = instanceTypes;
+    const declared = typeof type === "string" ? getArchitecture(type) : undefined;
+    const architecture = "id" in image ? declared : (image.architecture ?? "x86_64");
+    const failures = binary && architecture ? [...validateDownloadArchitecture(binary, architecture)] : [];
+    if ("id" in image) return failures;
     if (!IMAGE_OWNER_PATTERN.test(image.owner)) {
         failures.push({
             property: "image.owner",

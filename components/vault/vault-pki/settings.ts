@@ -39,7 +39,7 @@ export interface VaultPkiSettings {
     /** The number of the CA's current key, followed by that of the previous key if there is one. */
     readonly generations: readonly number[];
     /** The limits on the certificates that the role issues. */
-    readonly limits: Required<IssuerLimits>;
+    readonly limits: Required<Omit<IssuerLimits, "shortestLifetime" | "allowClientAuth">>;
     readonly role: string;
     /** `limits.leafLifetime` in seconds. */
     readonly leafLifetime: number;

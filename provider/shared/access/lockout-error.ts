@@ -1,4 +1,5 @@
 /** Builds the error for a change that is refused because it would lock callers out of a gate. */
+import { canonicalJson } from "../canonical-json";
 import { PortcullisError } from "../errors";
 import { joinNamesTruncated } from "../text/join-names";
 import { toShortLine } from "../text/one-line";
@@ -43,6 +44,7 @@ export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAcc
                     "What would remain:",
                     change.after.length === 0 ? ["nobody"] : formatEntries(change.after),
                 ),
+                ...formatHiddenDifferences(change),
             ];
         }),
         ...(unmatched.length === 0
@@ -90,6 +92,20 @@ function formatEntries(entries: readonly Entry[]): readonly string[] {
     });
     const omittedCount = lines.length - MAX_ENTRIES;
     return [...lines.slice(0, MAX_ENTRIES), ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])];
+}
+
+/** Names the attributes in which a lost entry differs from a remaining one that is printed in the same words. */
+function formatHiddenDifferences({ lost, after }: GateChange): readonly string[] {
+    const names = lost.slice(0, MAX_ENTRIES).flatMap((entry) => {
+        const row = canonicalJson(toRow(entry));
+        const twin = after.find((other) => canonicalJson(toRow(other)) === row);
+        if (twin === undefined) return [];
+        const read = ({ conditions }: Entry, name: string): string => canonicalJson(conditions[name] ?? null);
+        return Object.keys({ ...entry.conditions, ...twin.conditions }).filter(
+            (name) => read(entry, name) !== read(twin, name),
+        );
+    });
+    return names.length === 0 ? [] : formatField("What differs:", [[...new Set(names)].join(", ")]);
 }
 
 function suggestItem(item: string, entries: readonly Entry[]): string {

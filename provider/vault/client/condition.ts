@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { PortcullisError, type ErrorParts } from "../../shared/errors";
 import { VaultRefusal, VaultUnreachable } from "./errors";
-import type { VaultServer } from "./client";
+import type { CallOptions, VaultServer } from "./client";
 
 /**
  * The condition of the node at the cluster's address. The values are stored in the Pulumi state.
@@ -142,8 +142,8 @@ const leaderSchema = z.object({
 });
 
 /** Checks whether the node knows an active node. Needs no token. */
-export async function hasKnownLeader(server: VaultServer): Promise<boolean> {
-    return (await server.call("GET", "sys/leader", leaderSchema)).data.leader_address !== "";
+export async function hasKnownLeader(server: VaultServer, options?: CallOptions): Promise<boolean> {
+    return (await server.call("GET", "sys/leader", leaderSchema, options)).data.leader_address !== "";
 }
 
 /** Reads the index of the last Raft log entry that the node has applied, if it reports one. Needs no token. */

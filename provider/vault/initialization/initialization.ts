@@ -25,8 +25,8 @@ import { detectDrift } from "./configure";
 import type { VaultAccess } from "../client/connect";
 import { withDevelopmentIdentity } from "./development";
 import { finishInitialization, updateCluster, type FinishOptions, type InitProgress } from "./finish";
-import { VaultUnreachable } from "../client/errors";
 import { initialiseCluster, isUninitialised } from "./init-call";
+import { waitForRouting, waitForSealStatus } from "./routing";
 import {
     validateInitialization,
     initializationSchema,
@@ -38,7 +38,6 @@ import {
 import type { VaultInitializationState } from "./state";
 import { pickShareDelivery } from "./record";
 import { openRecoverySession } from "./recovery-token";
-import { isPermanentFailure } from "../../shared/https/failure";
 import {
     requireCurrentAdministrator,
     isLoginRejected,
@@ -52,8 +51,6 @@ export type { VaultInitializationInputs, VaultInitializationState };
 
 /** How long a newly initialised cluster may take to unseal and elect a leader. */
 const STARTUP_TIMEOUT_MS = 120_000;
-/** How long a cluster created in the same deployment may take to boot and register with its load balancer. */
-const FIRST_RESPONSE_TIMEOUT_MS = 10 * 60_000;
 
 export const vaultInitialization: ResourceType<
     VaultInitializationInputs,
@@ -118,15 +115,16 @@ export const vaultInitialization: ResourceType<
         try {
             const id = inputs.address;
             assertAutoUnseal(await waitForSealStatus(server, id, log), inputs.address);
-            if (await isUninitialised(server, inputs.nodes))
-                return { id, state: await initialiseAndFinish(id, server, inputs, client, now()) };
-            const state = await finishInitialization({
-                server: server.withRetryWindow(STARTUP_TIMEOUT_MS),
-                inputs,
-                admin,
-                recoveryToken: client.recoveryToken,
-                warn: log,
-            });
+            const state = (await isUninitialised(server, inputs.nodes))
+                ? await initialiseAndFinish(id, server, inputs, client, now())
+                : await finishInitialization({
+                      server: server.withRetryWindow(STARTUP_TIMEOUT_MS),
+                      inputs,
+                      admin,
+                      recoveryToken: client.recoveryToken,
+                      warn: log,
+                  });
+            await waitForRouting(server, inputs, { log });
             return { id, state };
         } finally {
             server.close();
@@ -166,12 +164,14 @@ export const vaultInitialization: ResourceType<
             if (unfinished !== undefined) {
                 const admin = requireAdmin();
                 if (!isSameCluster) assertSameAddress(state, inputs.address);
-                if (!status.initialized && (await isUninitialised(server, inputs.nodes))) {
-                    assertNoEarlierInitialisation(state);
-                    return await initialiseAndFinish(id, server, inputs, client, now(), state);
-                }
+                const isEmpty = !status.initialized && (await isUninitialised(server, inputs.nodes));
+                if (isEmpty) assertNoEarlierInitialisation(state);
                 const savedProgress: InitProgress = { ...unfinished, ...progress, clusterId };
-                return await finishOrSaveProgress(id, savedProgress, { ...sharedOptions, server, admin });
+                const finished = isEmpty
+                    ? await initialiseAndFinish(id, server, inputs, client, now(), state)
+                    : await finishOrSaveProgress(id, savedProgress, { ...sharedOptions, server, admin });
+                await waitForRouting(server, inputs, { log });
+                return finished;
             }
             const { session, ...health } = await observeNode(server, state, client, now(), status, inputs);
             const condition = determineCondition(health);
@@ -207,23 +207,6 @@ export const vaultInitialization: ResourceType<
     // Deleting only removes the resource from the state. The component that runs the nodes destroys the cluster.
     delete: () => Promise.resolve(),
 };
-
-/** Reads the seal status. If the cluster does not respond yet, logs a message and keeps waiting. */
-async function waitForSealStatus(
-    server: VaultServer,
-    address: string,
-    log: ((message: string) => void) | undefined,
-): Promise<SealStatus> {
-    try {
-        return await readSealStatus(server);
-    } catch (error) {
-        if (!(error instanceof VaultUnreachable) || isPermanentFailure(error.reason)) throw error;
-        log?.(
-            `No answer from ${address} yet. New nodes and their load balancer take a few minutes: waiting for up to ${FIRST_RESPONSE_TIMEOUT_MS / 60_000} minutes. If you need a tunnel, open it now.`,
-        );
-        return readSealStatus(server.withRetryWindow(FIRST_RESPONSE_TIMEOUT_MS));
-    }
-}
 
 /** Calls `sys/init` and finishes the initialisation. If a later step fails, the progress is saved in the state. */
 async function initialiseAndFinish(

@@ -29,7 +29,7 @@ describe("the reference", function () {
             pages.map((path) => path.slice(15)).sort(),
         );
         const resources = pages.filter((path) => path.startsWith("docs/reference/resources/"));
-        assert.equal(pages.length - resources.length, 13);
+        assert.equal(pages.length - resources.length, 15);
         // All but TlsFilesCheck, NodeRelease, Refusal and AccessRecord, which programs cannot import.
         assert.equal(resources.length, Object.keys(RESOURCE_TYPES).length - 4);
     });
@@ -74,7 +74,7 @@ describe("the reference", function () {
             );
             assert.equal(status, 0, stderr);
             const [development, authority, issuer, ...others] = stderr.split(/^warning: /m).slice(1);
-            assert.match(development ?? "", /^For development only/);
+            assert.match(development ?? "", /For development only: the keys of the root CA/);
             assert.match(authority ?? "", /To be signed, away from the platform/);
             assert.match(issuer ?? "", /its issuer is not signed/);
             assert.deepEqual(others, []);

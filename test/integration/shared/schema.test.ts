@@ -36,9 +36,6 @@ const form = z.looseObject({
 /** Where the program gives what the arguments leave out; the provider cannot do without. */
 const GIVEN_BY_CLASS = ["vault:VaultInitialization.owner"];
 
-/** An output whose type has another name than in 0.2.0. The new type has every property of the old one. */
-const RENAMED_TYPE = "index:IssuerHandle has limits: kubernetes:IssuerLimits";
-
 describe("the schema for other languages", () => {
     const { resources } = form.parse(JSON.parse(readFileSync(FILE, "utf8")));
     const tokens = Object.keys(RESOURCE_TYPES) as TypeToken[];
@@ -80,7 +77,7 @@ describe("the schema for other languages", () => {
             const today = new Set(listPropertyTypes(readGeneratedSchema()));
             assert.ok(released.length > 500);
             assert.deepEqual(
-                released.filter((line) => !today.has(line) && line !== RENAMED_TYPE),
+                released.filter((line) => !today.has(line)),
                 [],
             );
         });

@@ -183,7 +183,7 @@ describe("the live status of components on AWS", function () {
         const changes = {
             bucketName: "copied",
             copyTo: { region: "eu-central-1" },
-            drill: { ...DRILL, from: "copy" },
+            drill: { ...DRILL, source: "copy" },
         };
         const deployed = await deployToMoto(() => {
             new VaultBackup("two", backup(authorities, changes));

@@ -37,6 +37,8 @@ describe("VaultInitialization, cut off", function () {
         const own = scene.beside();
         try {
             const gate = await own.gate("");
+            // The probes of the balancer's routing come after the last change, and their failure is only logged.
+            gate.ignoredPath = "/v1/sys/leader";
             const wipe = async (): Promise<void> => {
                 gate.target = (await own.emptyNode()).server.url;
             };

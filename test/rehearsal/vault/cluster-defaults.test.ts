@@ -1,5 +1,10 @@
 /** A VaultCluster that leaves out what it can, on the real AWS provider and a mock of AWS. No node boots here. */
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
 import { Subnet } from "@pulumi/aws/ec2/subnet";
 import { Vpc } from "@pulumi/aws/ec2/vpc";
 import { Policy } from "@pulumi/aws/iam/policy";
@@ -16,8 +21,10 @@ import { publishUbuntu } from "../../../tools/services/aws/mock/images";
 import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { findMoto } from "../../../tools/services/aws/moto";
 import { callEc2 } from "../../../tools/services/aws/moto-calls";
+import { putAwsCli } from "../../support/aws/aws-cli";
 import { awsStacks } from "../../support/aws/aws-stacks";
 import { changesOf, OPENING } from "../../support/shared/deployment";
+import { shellBlocks } from "../../support/shared/pages";
 import { requireProviders } from "../../support/shared/providers";
 import { failureOf, toldBy } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -116,9 +123,9 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
     const refusalOf = async (changes: Partial<VaultClusterArgs>): Promise<string> =>
         (await failureOf(stack.preview({ program: program(changes, ownRecord) }))).message;
     const lastForm = (action: string) => aws.calls.findLast((call) => call.action === action)?.form ?? {};
-    const readRecords = async (): Promise<string> =>
+    const readRecords = async (zone = "privateZoneId"): Promise<string> =>
         (
-            await fetch(`${aws.url}/2013-04-01/hostedzone/${await output("privateZoneId")}/rrset`, {
+            await fetch(`${aws.url}/2013-04-01/hostedzone/${await output(zone)}/rrset`, {
                 headers: {
                     authorization: "AWS4-HMAC-SHA256 Credential=test/20260101/us-east-1/route53/aws4_request",
                 },
@@ -196,6 +203,26 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
         assert.match(await refusalOf({ privateZoneId: await output("taken") }), /already has a CNAME/);
         const elsewhere = program({ privateZoneId: await output("elsewhere"), deletionProtection: false });
         assert.match(toldBy(await stack.preview({ program: elsewhere })), /not associated/);
+    });
+
+    it("accepts the taken name once the page's commands have turned its CNAME into an alias", async function () {
+        const directory = mkdtempSync(join(tmpdir(), "portcullis-cname-"));
+        await putAwsCli(this, directory);
+        const env = {
+            ...aws.environment,
+            AWS_DEFAULT_REGION: "eu-west-3",
+            HOME: directory,
+            PATH: `${directory}:${process.env.PATH ?? ""}`,
+            ZONE_ID: await output("taken"),
+            SERVER_NAME,
+            BALANCER: await output("balancer"),
+        };
+        const [commands = ""] = shellBlocks("docs/vault-aws.md", "From a record of your own");
+        await promisify(execFile)("bash", ["-ec", commands], { env });
+        rmSync(directory, { recursive: true });
+        assert.doesNotMatch(await readRecords("taken"), /CNAME/);
+        assert.ok((await readRecords("taken")).includes(env.BALANCER));
+        await stack.preview({ program: program({ privateZoneId: env.ZONE_ID, deletionProtection: false }) });
     });
 
     it("refuses subnets of two VPCs", async () => {

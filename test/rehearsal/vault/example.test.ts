@@ -320,7 +320,7 @@ describe("the Vault example on the real engine", function () {
             assert.ok(names.includes(name), `${name} is protected`);
         const { message } = await failureOf(platform.stack.destroy());
         // Of what hangs together, the engine names what would have gone first.
-        for (const name of ["example-vault-leave", "example-vault-access", "vault-backup-anchor"])
+        for (const name of ["example-vault-record", "sign-in-access", "vault-backup-anchor"])
             assert.match(message, new RegExp(`::${name}" cannot be deleted\\s+because it is protected`));
         assert.deepEqual(await guarded(), before);
     });

@@ -22,13 +22,18 @@ import {
     scrapeMetrics,
     upgrade,
 } from "../../support/vault/rehearsal/operating";
+import type { Platform } from "../../support/vault/rehearsal/platform";
 import {
     rebuildFromSnapshot,
     recoverFromTheft,
     recoverLostState,
     recoverQuorum,
 } from "../../support/vault/rehearsal/recovering";
-import { copySnapshots, moveToSecondRegion } from "../../support/vault/rehearsal/second-region";
+import {
+    copySnapshots,
+    moveToSecondRegion,
+    takeOverSecondRegion,
+} from "../../support/vault/rehearsal/second-region";
 import { deployExample, type Scene } from "../../support/vault/rehearsal/suite";
 
 /** The upgrade goes from 2.6 to 2.7 if PORTCULLIS_SEAL_PLUGIN names the real seal plugin, which is in no registry. */
@@ -46,6 +51,7 @@ describe("the Vault platform on OpenBao", function () {
     const scene = deployExample(this, findReleases);
     /** The paths of the writes that were acknowledged while nodes were replaced. */
     const written: string[] = [];
+    let second: Platform;
 
     it("has cert-manager issue a certificate below the offline root", async () => {
         await issueCertificate(scene.platform);
@@ -96,6 +102,10 @@ describe("the Vault platform on OpenBao", function () {
 
     it("copies its snapshots to a second region", () => copySnapshots(scene.platform));
 
-    it("is rebuilt there by a second stack, while the first region is switched off", () =>
-        moveToSecondRegion(scene.platform, scene.servers[1] ?? scene.servers[0]));
+    it("is rebuilt there by a second stack, while the first region is switched off", async function () {
+        second = await moveToSecondRegion(this, scene.platform, scene.servers[1] ?? scene.servers[0]);
+    });
+
+    it("is taken over by that stack, and issues certificates and saves snapshots there", () =>
+        takeOverSecondRegion(second));
 });

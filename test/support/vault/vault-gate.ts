@@ -22,6 +22,8 @@ export interface GateCall {
 export class VaultGate extends InterceptingProxy {
     /** It also shuts, for good, before the first call of this path. */
     public shutBefore: string | undefined;
+    /** Calls of this path always pass, and are not counted. */
+    public ignoredPath: string | undefined;
     public calls: GateCall[] = [];
     #fall: Fall | undefined;
     #isShut = false;
@@ -39,6 +41,7 @@ export class VaultGate extends InterceptingProxy {
     }
 
     #decide({ method = "", url = "" }: IncomingMessage): ReturnType<Interceptor> {
+        if (url === this.ignoredPath) return undefined;
         const call: GateCall = { method, path: url, answer: "" };
         const fall = this.#fall?.at === this.calls.length ? this.#fall : undefined;
         this.calls.push(call);

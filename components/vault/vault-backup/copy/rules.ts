@@ -25,8 +25,8 @@ export function validateCopyArgs(args: VaultBackupArgs): readonly CheckFailure[]
     const { copyTo, drill } = args;
     const copy = resolveCopySettings(args);
     if (copyTo === undefined || copy === undefined) {
-        if (drill?.from !== "copy") return [];
-        return singleFailure("drill.from", "There is no copy to restore from. Set copyTo, or remove this.");
+        if (drill?.source !== "copy") return [];
+        return singleFailure("drill.source", "There is no copy to restore from. Set copyTo, or remove this.");
     }
     const { region, kmsKeyArn, keepLast = 1 } = copyTo;
     const isCreated = kmsKeyArn === undefined;
@@ -75,11 +75,11 @@ export function validateCopyArgs(args: VaultBackupArgs): readonly CheckFailure[]
         ),
         ...listUnmetRules([
             [
-                drill?.from !== "copy" ||
+                drill?.source !== "copy" ||
                     region === args.region ||
                     passesIfKnown(drill.seal.kmsKeyArn, (arn) => parseKmsKeyRegion(arn) !== args.region),
                 "drill.seal.kmsKeyArn",
-                `With a key in ${args.region}, the drill would not show that the copy opens without that region. Give a replica, such as cluster.kmsReplicaArns["${region}"], or remove drill.from.`,
+                `With a key in ${args.region}, the drill would not show that the copy opens without that region. Give a replica, such as cluster.kmsReplicaArns["${region}"], or remove drill.source.`,
             ],
         ]),
     ];

@@ -1,6 +1,7 @@
 /** Checks the server image and the seal plugin of VaultBackup's drill (test restore). */
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { untestedVersionWarning } from "../../../../provider/vault/nodes/tested-versions";
+import { S3_URL_HINT, S3_URL_PATTERN } from "../../s3-downloads";
 import type { DrillArgs, DrillSealPluginArgs } from "../args";
 import { listUnmetRules, singleFailure, type Rule } from "../rules";
 
@@ -51,9 +52,9 @@ function validatePluginSource({ path, url, sha256 }: DrillSealPluginArgs): reado
             "Give an absolute path in drill.image, of letters, digits and . _ + -",
         ],
         [
-            url === undefined || isHttpsOn443,
+            url === undefined || isHttpsOn443 || S3_URL_PATTERN.test(url),
             ".url",
-            "Give an https:// address without a port or credentials: the drill's NetworkPolicy only allows port 443.",
+            `Give ${S3_URL_HINT}, or an https:// address without a port or credentials: the drill's NetworkPolicy only allows port 443.`,
         ],
         [
             /^[0-9a-f]{64}$/i.test(sha256),

@@ -103,7 +103,7 @@ export class Workloads {
     createDrill(args: DrillArgs, drill: DrillSettings, identity: Identity, dependsOn: Resources): void {
         const { context, settings, names, gate, opts } = this;
         // The job also calls STS in the bucket's region, so a drill from the copy needs nothing of the first region.
-        const { bucketName, region } = (args.from === "copy" ? settings.copy : undefined) ?? settings;
+        const { bucketName, region } = (args.source === "copy" ? settings.copy : undefined) ?? settings;
         const bucket = { bucketName, region };
         const seal = new (kubernetes("core/v1/configMap").ConfigMap)(
             `${context.name}-drill-seal`,

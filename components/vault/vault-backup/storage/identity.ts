@@ -1,9 +1,17 @@
 /** Creates VaultBackup's IAM roles. Exactly one Kubernetes service account can assume each role. */
 import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
-import { irsaTrustPolicy, podIdentityTrustPolicy, type PolicyDocument } from "../../../shared/iam-policies";
+import {
+    irsaTrustPolicy,
+    podIdentityTrustPolicy,
+    policyDocument,
+    type PolicyDocument,
+} from "../../../shared/iam-policies";
+import { parseKmsKeyId } from "../../../shared/adoption";
 import type { ComponentContext } from "../../../shared/component-context";
 import type { InputGate } from "../../../shared/guard";
+import { buildDownloadPolicy, listS3Objects } from "../../s3-downloads";
+import { isMultiRegionKey, SEAL_KEY_TAG } from "../../seal-key-tag";
 import type { VaultBackupArgs } from "../args";
 import { aws } from "./aws";
 import {
@@ -63,7 +71,7 @@ export function createIdentity(
     purpose: RolePurpose,
     { args, settings, gate, location, kmsKeyArn, copy }: RoleArgs,
 ): Identity {
-    const { oidcProviderArn = "", podIdentity, drill } = args;
+    const { oidcProviderArn = "", podIdentity, drill, permissionsBoundary } = args;
     const serviceAccount = { namespace: settings.namespace, name: `${settings.name}-${purpose}` };
     const trustPolicy =
         podIdentity === undefined
@@ -71,6 +79,7 @@ export function createIdentity(
             : gate(podIdentity.clusterName).apply((cluster) =>
                   podIdentityTrustPolicy(cluster, serviceAccount),
               );
+    const sealKeyArn = gate(purpose === "drill" && drill !== undefined ? drill.seal.kmsKeyArn : "");
     const role = new (aws("iam/role").Role)(
         `${name}-${purpose}-role`,
         {
@@ -78,14 +87,17 @@ export function createIdentity(
             ...(purpose === "drill" && { name: drillRoleName(settings.bucketName) }),
             description: DESCRIPTIONS[purpose],
             assumeRolePolicy: trustPolicy.apply((document) => JSON.stringify(document)),
-            tags,
+            ...(permissionsBoundary !== undefined && { permissionsBoundary: gate(permissionsBoundary) }),
+            tags: purpose === "drill" ? addSealKeyTag(tags, sealKeyArn) : tags,
         },
         { parent },
     );
-    const sealKeyArn = gate(purpose === "drill" && drill !== undefined ? drill.seal.kmsKeyArn : "");
-    const policy = pulumi
-        .all([location, kmsKeyArn, sealKeyArn, copy])
-        .apply((inputs) => JSON.stringify(buildRolePolicy(purpose, ...inputs)));
+    const downloads = purpose === "drill" ? listS3Objects([drill?.sealPlugin?.url]) : [];
+    const policy = pulumi.all([location, kmsKeyArn, sealKeyArn, copy]).apply((inputs) => {
+        const own = buildRolePolicy(purpose, ...inputs).Statement;
+        const plugin = downloads.length === 0 ? [] : buildDownloadPolicy(inputs[0], downloads).Statement;
+        return JSON.stringify(policyDocument([...own, ...plugin]));
+    });
     const rolePolicy = new (aws("iam/rolePolicy").RolePolicy)(
         `${name}-${purpose}-policy`,
         { role: role.name, policy },
@@ -105,6 +117,18 @@ export function createIdentity(
         { parent },
     );
     return { role, grants: [rolePolicy, association] };
+}
+
+/** A second stack cannot change the policy of a replica, which admits the drill by this tag. */
+function addSealKeyTag(
+    tags: ComponentContext["tags"],
+    sealKeyArn: pulumi.Output<string>,
+): ComponentContext["tags"] {
+    return pulumi
+        .all([tags, sealKeyArn])
+        .apply(([common, arn]) =>
+            isMultiRegionKey(arn) ? { ...common, [SEAL_KEY_TAG]: parseKmsKeyId(arn) } : common,
+        );
 }
 
 function buildRolePolicy(

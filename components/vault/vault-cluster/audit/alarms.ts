@@ -1,7 +1,7 @@
 /** Creates VaultCluster's alarms for upgrades and for the audit log. */
 import * as pulumi from "@pulumi/pulumi";
 import { createAlarm, forwardEventsToTopic, type Alarm, type AlarmContext } from "../../../shared/cloudwatch";
-import type { PlannedSettings } from "../validate-args";
+import type { PlannedSettings } from "../node/settings";
 
 type Cluster = Pick<PlannedSettings, "clusterName" | "nodes">;
 

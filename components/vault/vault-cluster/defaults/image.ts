@@ -11,6 +11,7 @@ import { aws } from "../aws";
 import { orUnknown, partitionInstances, withPermissionHint, type DeployedGroup } from "../aws-lookups";
 import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
+import { validateDownloadArchitecture } from "../node/download-names";
 import {
     buildNameFilter,
     CANONICAL_ACCOUNTS,
@@ -19,7 +20,6 @@ import {
     isNewerBuild,
     isStockImage,
     LTS_RELEASES,
-    validateDownloadArchitecture,
 } from "./ubuntu";
 
 /** Where to look for Canonical's images. */

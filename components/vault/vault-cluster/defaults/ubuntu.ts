@@ -76,20 +76,3 @@ export function validateStockImage(
     }
     return failures;
 }
-
-/** Refuses downloads whose file name says that they are for another architecture than the nodes'. */
-export function validateDownloadArchitecture(
-    binary: VaultClusterArgs["binary"],
-    architecture: string,
-): readonly CheckFailure[] {
-    const [other, pattern] =
-        architecture === "arm64" ? ["x86_64", /amd64|x86_64/i] : ["arm64", /arm64|aarch64/i];
-    return Object.entries({ "binary.url": binary, "binary.sealPlugin.url": binary.sealPlugin }).flatMap(
-        ([property, file]) => {
-            if (file === undefined || !("url" in file) || !pattern.test(file.url.replace(/^.*\//, "")))
-                return [];
-            const reason = `The file's name says ${other}, but the nodes are ${architecture}. Give the file for ${architecture}, or \`instanceTypes\` for ${other}.`;
-            return [{ property, reason }];
-        },
-    );
-}

@@ -2,6 +2,7 @@
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { REGION_PATTERN } from "../../../../provider/shared/region";
 import type { CheckFailure } from "../../../../provider/engine/resource";
+import { S3_URL_HINT, S3_URL_PATTERN } from "../../s3-downloads";
 
 /** OpenBao's AWS KMS plugin: its path on the machine image or its https:// or s3:// URL, and the program's SHA-256. */
 export type SealPlugin =
@@ -52,6 +53,9 @@ export interface NodeSettings {
     /** Whether the API port also serves the web UI. */
     readonly ui?: boolean;
 }
+
+/** A node's settings without the region and the two ARNs, which are only known during deployment. */
+export type PlannedSettings = Omit<NodeSettings, "region" | "kmsKeyArn" | "tlsSecretArn">;
 
 /** The ports that a node listens on, only at its private address. */
 export const PORTS = {
@@ -126,11 +130,10 @@ interface Format {
 const ARN_HINT = "the ARN in the resource's `arn` output";
 
 const PATH_FORMAT: Format = { pattern: /^(\/[A-Za-z0-9._-]+)+$/, hint: "an absolute path without spaces" };
+const HTTPS_URL_PATTERN = /^https:\/\/[A-Za-z0-9.-]+(:\d+)?\/[A-Za-z0-9._~/%+-]+$/;
 const URL_FORMAT: Format = {
-    // An object's key goes into an IAM policy, so it must have no wildcard or policy variable.
-    pattern:
-        /^(https:\/\/[A-Za-z0-9.-]+(:\d+)?\/[A-Za-z0-9._~/%+-]+|s3:\/\/[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\/[A-Za-z0-9._~/+=@-]*[A-Za-z0-9._~+=@-])$/,
-    hint: "an https:// address, without user, query or fragment, or s3://<bucket>/<key> with a key of letters, digits and ._~/+=@-",
+    pattern: new RegExp(`${HTTPS_URL_PATTERN.source}|${S3_URL_PATTERN.source}`),
+    hint: `an https:// address, without user, query or fragment, or ${S3_URL_HINT}`,
 };
 
 function sha256Format(fileDescription: string): Format {

@@ -42,16 +42,20 @@ export function createDnsRecords(
 ): readonly pulumi.Resource[] {
     void context.guard(() => warnIfRecordIsDropped(context, { privateZoneId, serverName }));
     if (privateZoneId === undefined) return [];
-    const checkedZoneId = pulumi.all([privateZoneId, existing]).apply(([id, cluster]) =>
-        context.guard(async () => {
-            const record = { zoneId: normalizeZoneId(id), serverName };
-            const zoneName = await verifyZone(context, record);
-            if (zoneName === undefined) return record.zoneId;
-            await assertNameIsFree(context, record, cluster);
-            await warnIfNotAssociated(context, record, zoneName, await valueIfKnown(vpcId));
-            return record.zoneId;
-        }),
-    );
+    const checkedZoneId = pulumi
+        .all([privateZoneId, existing])
+        .apply(([id, cluster]: [unknown, ExistingCluster]) =>
+            context.guard(async () => {
+                if (typeof id !== "string")
+                    refuse(context, "The output has no zone's id. Correct it, or leave this out.");
+                const record = { zoneId: normalizeZoneId(id), serverName };
+                const zoneName = await verifyZone(context, record);
+                if (zoneName === undefined) return record.zoneId;
+                await assertNameIsFree(context, record, cluster);
+                await warnIfNotAssociated(context, record, zoneName, await valueIfKnown(vpcId));
+                return record.zoneId;
+            }),
+        );
     const alias = new (aws("route53/record").Record)(
         `${context.name}-${RECORD_SUFFIX}`,
         {

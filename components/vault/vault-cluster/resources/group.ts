@@ -4,7 +4,8 @@ import type { Group } from "@pulumi/aws/autoscaling/group";
 import type { LaunchTemplate } from "@pulumi/aws/ec2/launchTemplate";
 import type { GroupMetric } from "../audit/alarms";
 import { aws } from "../aws";
-import type { ClusterPlan, PlannedSettings } from "../validate-args";
+import type { PlannedSettings } from "../node/settings";
+import type { ClusterPlan } from "../validate-args";
 import type { Rollout } from "../upgrade/rollout";
 import type { TaggedContext } from "../../../shared/component-context";
 

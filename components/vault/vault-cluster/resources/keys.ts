@@ -9,7 +9,8 @@ import type { ArnScope } from "../../../shared/iam-policies";
 import { verifyGivenKey } from "../seal/given-key";
 import { allowReplication } from "../seal/policies";
 import { createReplicas, DELETION_WINDOW_DAYS } from "../seal/replicas";
-import { isMultiRegionKey, validateKeyArn, validateReplicaRegions } from "../seal/rules";
+import { isMultiRegionKey } from "../../seal-key-tag";
+import { validateKeyArn, validateReplicaRegions } from "../seal/rules";
 import { buildSealKeyPolicy } from "./policies";
 import { requireValidSealUsers } from "./seal-users";
 

@@ -3,14 +3,13 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import type { ComponentContext } from "../../../shared/component-context";
-import { policyDocument, type ArnScope, type PolicyDocument } from "../../../shared/iam-policies";
+import type { ArnScope } from "../../../shared/iam-policies";
 import { withMockFallback } from "../../../shared/mock-fallback";
+import { buildDownloadPolicy, listS3Objects } from "../../s3-downloads";
 import { aws } from "../aws";
 import { locateServiceSecret, packService } from "../node/service";
 import type { NodeSettings } from "../node/settings";
 import { shortDigest } from "../upgrade/node-release";
-
-const S3_SCHEME = "s3://";
 
 export interface NodeFilesArgs {
     readonly tlsSecret: Secret;
@@ -54,39 +53,11 @@ function allowDownloads(
     { name, parent }: ComponentContext,
     { binary, role, arnScope }: NodeFilesArgs,
 ): readonly pulumi.Resource[] {
-    const objects = listS3Objects(binary);
+    const objects = listS3Objects(
+        [binary, binary.sealPlugin].map((file) => (file && "url" in file ? file.url : undefined)),
+    );
     if (objects.length === 0) return [];
     const policy = arnScope.apply((scope) => JSON.stringify(buildDownloadPolicy(scope, objects)));
     const childName = `${name}-role-download-${shortDigest(objects).slice(0, 8)}`;
     return [new (aws("iam/rolePolicy").RolePolicy)(childName, { role: role.name, policy }, { parent })];
-}
-
-/** Returns the objects as `<bucket>/<key>`. */
-function listS3Objects(binary: NodeSettings["binary"]): readonly string[] {
-    return [binary, binary.sealPlugin].flatMap((file) =>
-        file && "url" in file && file.url.startsWith(S3_SCHEME) ? [file.url.slice(S3_SCHEME.length)] : [],
-    );
-}
-
-/** Allows reading exactly these objects, in whatever region they are, and whichever KMS key encrypts them. */
-export function buildDownloadPolicy(
-    { partition }: Pick<ArnScope, "partition">,
-    objects: readonly string[],
-): PolicyDocument {
-    const toArn = (path: string): string => `arn:${partition}:s3:::${path}`;
-    const buckets = new Set(objects.map((path) => path.slice(0, path.indexOf("/"))));
-    return policyDocument([
-        { Sid: "Download", Effect: "Allow", Action: ["s3:GetObject"], Resource: objects.map(toArn) },
-        {
-            Sid: "DecryptDownloads",
-            Effect: "Allow",
-            Action: ["kms:Decrypt"],
-            Resource: ["*"],
-            Condition: {
-                StringLike: { "kms:ViaService": "s3.*.amazonaws.com" },
-                // With an S3 Bucket Key, the context is the bucket instead of the object.
-                StringEquals: { "kms:EncryptionContext:aws:s3:arn": [...objects, ...buckets].map(toArn) },
-            },
-        },
-    ]);
 }

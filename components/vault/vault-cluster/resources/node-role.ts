@@ -2,23 +2,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { InstanceProfile } from "@pulumi/aws/iam/instanceProfile";
 import type { Role } from "@pulumi/aws/iam/role";
-import type { CheckFailure } from "../../../../provider/engine/resource";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { validateBoundary } from "../../permissions-boundary";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import type { ArnScope } from "../../../shared/iam-policies";
 import { buildNodePolicy, buildSessionManagerPolicy, buildNodeTrustPolicy } from "./policies";
 import type { ComponentContext } from "../../../shared/component-context";
-
-const POLICY_ARN_PATTERN = /^arn:aws[a-z-]*:iam::(?:\d{12}|aws):policy\/\S+$/;
-
-/** Validates the boundary's ARN if it is a plain string. */
-export function validateBoundary(arn: pulumi.Input<string> | undefined): readonly CheckFailure[] {
-    if (typeof arn !== "string" || POLICY_ARN_PATTERN.test(arn)) return [];
-    const reason =
-        'Not the ARN of a managed policy. Use the form "arn:aws:iam::123456789012:policy/boundary".';
-    return [{ property: "permissionsBoundary", reason }];
-}
 
 /** Creates the role without permissions: they need the KMS key's ARN, and the key's policy needs the role's ARN. */
 export function createNodeRole(

@@ -8,7 +8,7 @@ import { warn } from "../../../shared/warn";
 import type { VaultClusterArgs } from "../args";
 import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
-import { SEAL_KEY_TAG } from "./policies";
+import { SEAL_KEY_TAG } from "../../seal-key-tag";
 import { checkSealChange, type DeployedSeal } from "./rules";
 
 /** @param otherArn the key of the running nodes, or the one to adopt, for a stack that has none */

@@ -6,7 +6,7 @@ import type { ArnScope } from "../../../shared/iam-policies";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
-import { SEAL_KEY_TAG } from "./policies";
+import { SEAL_KEY_TAG } from "../../seal-key-tag";
 import { validateKeyArn, validateKeyMetadata } from "./rules";
 
 const PROPERTY = "seal.kmsKeyArn";

@@ -9,9 +9,7 @@ import {
     type PolicyDocument,
     type Statement,
 } from "../../../shared/iam-policies";
-
-/** The tag of the nodes' role in a cluster with `seal.kmsKeyArn`. Its value is the key's id. */
-export const SEAL_KEY_TAG = "portcullis:seal-key";
+import { SEAL_KEY_TAG } from "../../seal-key-tag";
 
 /** Lets the account's administrators replicate the key as well. */
 export function allowReplication({ Statement: statements }: PolicyDocument, scope: ArnScope): PolicyDocument {

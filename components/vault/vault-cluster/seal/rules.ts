@@ -3,6 +3,7 @@ import type { GetKeyResult } from "@pulumi/aws/kms/getKey";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { isRegion, isSamePartition } from "../../../../provider/shared/region";
 import { shellQuote } from "../../../../provider/shared/text/shell-quote";
+import { isMultiRegionKey } from "../../seal-key-tag";
 import type { VaultClusterArgs } from "../args";
 
 const KEY_ARN_PATTERN = /^arn:aws[a-z-]*:kms:([a-z0-9-]+):\d{12}:key\/[A-Za-z0-9-]+$/;
@@ -16,10 +17,6 @@ export function validateKeyArn(property: string, arn: unknown, region?: string):
             ? 'Not the ARN of a KMS key. Use the form "arn:aws:kms:eu-west-3:123456789012:key/…", not an id or an alias.'
             : `The key is in ${keyRegion}, and the cluster in ${region ?? ""}. Give a key of the cluster's region.`;
     return [{ property, reason }];
-}
-
-export function isMultiRegionKey(arn: string): boolean {
-    return arn.includes(":key/mrk-");
 }
 
 /** Validates all that needs neither the cluster's region nor a Pulumi output. */

@@ -48,6 +48,13 @@ export async function planUpgrade(
         const warning = describeOutdated(clusterName, observed, allowsRollingUpgrades);
         if (warning !== undefined) warn(warning, parent);
     }
+    const isChanged = history.rollout !== undefined && !isSameRelease;
+    if (nodeCount === 1 && isChanged && (observed?.current.length ?? 0) === 0) {
+        warn(
+            `The node of ${clusterName} keeps its image, program and settings: replacing the only node would lose the data. To get the new ones, destroy the cluster and deploy it again.`,
+            parent,
+        );
+    }
     return { rollout, refreshesGroup: startsRefresh && group !== undefined };
 }
 

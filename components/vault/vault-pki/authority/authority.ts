@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../../provider/engine/classes/engine";
 import type { KeyAlgorithm } from "../../../../provider/pki/x509/keys";
 import type { SignIssuer } from "../../../pki/offline-authority/development";
-import type { ResourceChain } from "../../../shared/chain";
+import { withoutDependencies, type ResourceChain } from "../../../shared/chain";
 import type { VaultPkiArgs } from "../args";
 import type { PkiContext, Retention } from "../context";
 import { deriveIssuerName, validateIssuer, type ValidatedIssuer } from "./issuer";
@@ -75,7 +75,7 @@ export function createAuthority(
         .apply((text) => context.guard(() => parseVaultAddress(text, settings.limits)));
     const namespace = mount.urn.apply(() => context.namespace.path);
     const mountUrl = pulumi
-        .all([address, namespace])
+        .all([address, withoutDependencies(namespace)])
         .apply(([origin, namespacePath]) =>
             [origin, "v1", namespacePath, mountPath].filter((part) => part !== "").join("/"),
         );

@@ -12,6 +12,7 @@ import type { VaultPkiSettings } from "../settings";
 import { LookupGuard } from "../transforms";
 import { loadVault } from "../vault";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
+import { withoutDependencies } from "../../../shared/chain";
 import { withMockFallback } from "../../../shared/mock-fallback";
 
 /** The issuers' CA chains, and a digest of the mount path and certificates that they were chosen for. */
@@ -77,9 +78,9 @@ export function declareSignedIssuer(
                 `${name}-issuer`,
                 {
                     backend,
-                    issuerRef,
+                    issuerRef: withoutDependencies(issuerRef),
                     issuerName: validated.name,
-                    manualChains: chainIds,
+                    manualChains: withoutDependencies(chainIds),
                     // Refuse a leaf certificate that would outlive the issuer, rather than shorten it. Once the issuer
                     // has expired, a shortened leaf would be expired too, and cert-manager would renew it in a loop.
                     leafNotAfterBehavior: "err",
@@ -90,7 +91,11 @@ export function declareSignedIssuer(
         // The provider cannot change `issuerRef` in place. The former issuer is retained for its revocation list.
         { retainOnDelete: true, replaceOnChanges: ["issuerRef"], ...lookupGuard.options },
     );
-    const defaultArgs = { backend, default: issuer.issuerId, defaultFollowsLatestIssuer: false };
+    const defaultArgs = {
+        backend,
+        default: withoutDependencies(issuer.issuerId),
+        defaultFollowsLatestIssuer: false,
+    };
     resourceSequence.add(
         (opts) => new pkisecret.SecretBackendConfigIssuers(`${name}-issuers`, defaultArgs, opts),
         retention,
@@ -117,7 +122,7 @@ function checkAgainstRequests(
                 `${name}-certificates`,
                 {
                     signed: { issuer: validated.certificate, intermediate, root },
-                    requests: { issuer: [...requests] },
+                    requests: { issuer: requests.map(withoutDependencies) },
                     issuesFor: { issuer: [...settings.limits.domains] },
                 },
                 opts,
@@ -194,7 +199,7 @@ async function declareFormerChains(
             (opts) =>
                 new (loadVault().generic.Endpoint)(
                     `${name}-${issuerName}-chain`,
-                    { path, dataJson, disableRead: true, disableDelete: true },
+                    { path, dataJson: withoutDependencies(dataJson), disableRead: true, disableDelete: true },
                     opts,
                 ),
             // Replace rather than update: the provider records a failed update as done, and a refresh cannot read the

@@ -30,7 +30,7 @@ import {
     listNotes,
     matchesFilter,
 } from "../../../support/vault/cluster/audit-entries";
-import { settings } from "../../../unit/components/vault/vault-cluster/node/settings";
+import { settings } from "../../../support/vault/cluster/node-settings";
 
 const SHIPPER = join(__dirname, "../../../../workloads/vault/node/audit.py");
 const GROUP = "vault-audit";

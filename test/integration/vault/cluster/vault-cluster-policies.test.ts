@@ -10,7 +10,7 @@ import {
     buildSessionManagerPolicy,
     buildNodeTrustPolicy,
 } from "../../../../components/vault/vault-cluster/resources/policies";
-import { buildDownloadPolicy } from "../../../../components/vault/vault-cluster/resources/node-files";
+import { buildDownloadPolicy } from "../../../../components/vault/s3-downloads";
 import { installPythonPackage } from "../../../../tools/services/shared/python";
 import { findSimulator, simulate } from "../../../oracles/aws/iam-simulate";
 import { foundOrSkip } from "../../../support/shared/skip";

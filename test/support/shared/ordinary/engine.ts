@@ -11,7 +11,7 @@ import type {
     ResourceInvokeRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { isSameValue, unwrapSecrets, type Properties } from "../../../../tools/pulumi/plugins/values";
-import { apply, findFaults, invoke, isReplaced, type Resource } from "./providers";
+import { apply, findFaults, invoke, isReplaced, writeOnlyInputs, type Resource } from "./providers";
 
 const load = createRequire(require.resolve("@pulumi/pulumi/package.json"));
 // Parts of the SDK that its types leave out.
@@ -194,8 +194,16 @@ class Monitor {
         const changed = Object.keys({ ...old?.inputs, ...inputs }).filter(
             (key) => !isSameValue(unwrapSecrets(old?.inputs[key]), unwrapSecrets(inputs[key])),
         );
+        // `replaceOnChanges` is only followed where it keeps a failed update from counting as done.
+        const isForced = writeOnlyInputs(type).some(
+            (key) => changed.includes(key) && request.getReplaceonchangesList().includes(key),
+        );
         const operation =
-            old === undefined ? "create" : !isComponent && isReplaced(resource, old) ? "replace" : "update";
+            old === undefined
+                ? "create"
+                : !isComponent && (isForced || isReplaced(resource, old))
+                  ? "replace"
+                  : "update";
         const isSame = old !== undefined && changed.length === 0;
         const result = isSame
             ? old

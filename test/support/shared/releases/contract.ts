@@ -144,12 +144,15 @@ function partsOf(type: ts.Type, checker: ts.TypeChecker): string[] {
     const kinds = type.isUnion() ? type.types : [type];
     const parts = kinds.flatMap((kind) => {
         if (kind.isStringLiteral()) return [`"${kind.value}"`];
+        // The only property of an alternative, as in `{ jwt } | { appRole }`, is a choice: a new one breaks nobody.
+        const isChoice = kinds.length > 1 && kind.getProperties().length === 1;
         return kind.getProperties().flatMap((property) => {
             const [declaration] = property.declarations ?? [];
             if (declaration === undefined || !isOwn(declaration.getSourceFile())) return [];
             const hidden = ts.ModifierFlags.Private | ts.ModifierFlags.Protected;
             if ((ts.getCombinedModifierFlags(declaration) & hidden) !== 0) return [];
-            const name = `${property.name}${(property.flags & ts.SymbolFlags.Optional) === 0 ? "" : "?"}`;
+            const isOptional = isChoice || (property.flags & ts.SymbolFlags.Optional) !== 0;
+            const name = `${property.name}${isOptional ? "?" : ""}`;
             return [
                 name,
                 ...wordsOf(checker.getTypeOfSymbol(property)).map((word) => `${property.name}="${word}"`),

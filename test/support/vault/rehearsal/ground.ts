@@ -15,6 +15,8 @@ import type { Release } from "./release";
 import { Workstation, type Place } from "./workstation";
 
 const ROOT = resolve(__dirname, "..", "..", "..", "..");
+export const SERVER_NAME = "vault.cloud.example.org";
+export const API_PORT = 8200;
 export const OFFICE_ADDRESS = "10.0.200.10";
 
 export interface Ground {

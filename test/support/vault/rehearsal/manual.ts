@@ -6,11 +6,9 @@ import { callVaultApi } from "../../../../tools/services/vault/vault-calls";
 import { shellBlocks } from "../../shared/pages";
 import type { Instance } from "./cloud/auto-scaling-group";
 import { NODE_SETTINGS } from "./cloud/endpoints";
-import type { Ground } from "./ground";
+import { API_PORT, SERVER_NAME, type Ground } from "./ground";
 import type { Platform } from "./platform";
 
-export const SERVER_NAME = "vault.cloud.example.org";
-export const API_PORT = 8200;
 export const NODES = 5;
 export const MINUTES = 60_000;
 

@@ -12,12 +12,11 @@ import {
     MINUTES,
     runJob,
     runOnNode,
-    SERVER_NAME,
     signIn,
     waitForFullCluster,
     whileWriting,
 } from "./manual";
-import { OFFICE_ADDRESS } from "./ground";
+import { OFFICE_ADDRESS, SERVER_NAME } from "./ground";
 import type { Platform } from "./platform";
 import { SEAL_PLUGIN_PATH, type Release } from "./release";
 import { setServerProgram } from "./server-program";

@@ -7,25 +7,16 @@ import { z } from "zod";
 import { parseKubeconfig } from "../../../../tools/pulumi/plugins/kubernetes/kubeconfig";
 import { jsonResponse, parseBody } from "../../../../tools/services/aws/mock/calls";
 import { findCertManager } from "../../../../tools/services/kubernetes/cert-manager";
-import { sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
-import { openCertManager } from "../../kubernetes/cert-manager";
-import { backupDefinitions, certificateDefinitions } from "../../kubernetes/crds";
-import { openKubernetes, type KubernetesGround } from "../../kubernetes/kubernetes";
-import { openTunnel } from "../../kubernetes/tunnel";
 import { makeGpgHolders, type PgpHolders } from "../../pki/pgp-holders";
 import { foundOrSkip } from "../../shared/skip";
 import type { Region } from "./cloud/region";
 import { openGround, type Ground } from "./ground";
-import { Kubelet } from "./jobs";
-import { API_PORT, SERVER_NAME } from "./manual";
+import { openKubernetesCluster, type KubernetesCluster } from "./kubernetes-cluster";
 import { Namespace, splice } from "./namespace";
 import type { Release } from "./release";
 import type { Place } from "./workstation";
 
-/** As the example names it. */
-const TOKEN_ISSUER = "https://oidc.eks.eu-west-3.amazonaws.com/id/0123456789ABCDEF0123456789ABCDEF";
-const ISSUER_PATHS = ["/.well-known/openid-configuration", "/openid/v1/jwks"];
-const ADDRESSES = { home: "192.0.2.10", certManager: "10.0.101.10" };
+const HOME_ADDRESS = "192.0.2.10";
 
 const one = z.tuple([z.string()]).transform(([value]) => value);
 const sessionSchema = z.object({
@@ -33,14 +24,10 @@ const sessionSchema = z.object({
     Parameters: z.object({ host: one, portNumber: one, localPortNumber: one }),
 });
 
-export interface Platform extends Ground {
-    readonly kubernetes: KubernetesGround;
-    readonly kubelet: Kubelet;
+export interface Platform extends Ground, KubernetesCluster {
     /** A place that reaches only the APIs of AWS and Kubernetes, and knows no private name. */
     readonly home: Place;
     readonly holders: PgpHolders;
-    /** Starts cert-manager's controllers, whose connections come from a pod's address in the VPC. */
-    readonly startCertManager: () => Promise<void>;
 }
 
 /** @param servers the releases of the server that container images exist for. The operator has the command of the first. */
@@ -50,30 +37,20 @@ export async function openPlatform(
 ): Promise<Platform> {
     foundOrSkip(hook, await findCertManager());
     const ground = await openGround(hook, servers[0], "kubernetes");
-    const { directory, cloud, region, office, workstation, onClose } = ground;
+    const { directory, cloud, region, workstation, onClose } = ground;
     try {
-        const kubernetes = await openKubernetes(
-            hook,
-            join(directory, "kubernetes"),
-            [await certificateDefinitions(), await backupDefinitions()],
-            ["cert-manager", "infrastructure", "vault"],
-            TOKEN_ISSUER,
-        );
-        onClose(() => kubernetes.end());
-        await serveIssuer(region, kubernetes);
-        workstation.useKubeconfig(kubernetes.kubeconfig);
+        const cluster = await openKubernetesCluster(hook, ground, servers);
         const holders = await makeGpgHolders(3);
         onClose(holders.close);
 
         const home = {
-            network: await region.vpc.addHost(ADDRESSES.home),
+            network: await region.vpc.addHost(HOME_ADDRESS),
             hostsFile: join(directory, "hosts"),
         };
         writeFileSync(home.hostsFile, "127.0.0.1 localhost\n");
         const portOf = (url: string): number => Number(new URL(url).port);
-        await home.network.importPort(portOf(cloud.mock.url));
-        for (const { network } of [office, home])
-            await network.importPort(portOf(parseKubeconfig(kubernetes.kubeconfig).server));
+        for (const url of [cloud.mock.url, parseKubeconfig(cluster.kubernetes.kubeconfig).server])
+            await home.network.importPort(portOf(url));
         cloud.mock.use({
             "ssm:StartSession": async (call) => {
                 const node = await forwardPort(
@@ -91,48 +68,11 @@ export async function openPlatform(
                 });
             },
         });
-        const kubelet = new Kubelet({
-            directory,
-            kubernetes,
-            namespace: "vault",
-            vpc: region.vpc,
-            servers,
-            hostsFile: region.hostsFile,
-            awsAuthorityFile: cloud.authority.certificate,
-        });
-        const startCertManager = async (): Promise<void> => {
-            const pod = await region.vpc.addHost(ADDRESSES.certManager);
-            const proxy = await openTunnel(await pod.exportAddress(region.resolve(SERVER_NAME), API_PORT));
-            onClose(proxy.close);
-            const manager = await openCertManager(hook, kubernetes, join(directory, "cert-manager"), {
-                environment: { HTTPS_PROXY: proxy.url },
-            });
-            onClose(manager.end);
-        };
-        return { ...ground, kubernetes, kubelet, home, holders, startCertManager };
+        return { ...ground, ...cluster, home, holders };
     } catch (error) {
         await ground.close();
         throw error;
     }
-}
-
-/** Publishes the API server's discovery document and keys at the issuer's URL, as EKS does. */
-async function serveIssuer(region: Region, { kubeconfig }: KubernetesGround): Promise<void> {
-    const { server, caPem: ca, token } = parseKubeconfig(kubeconfig);
-    const { hostname, pathname } = new URL(TOKEN_ISSUER);
-    const documents = new Map<string | undefined, string>();
-    for (const path of ISSUER_PATHS) {
-        const headers = { Authorization: `Bearer ${token}` };
-        const { status, text } = await sendVaultRequest(server + path, "GET", { ca, headers });
-        assert.equal(status, 200, text);
-        documents.set(pathname + path, text);
-    }
-    await region.servePublicly(hostname, ({ url }, response) => {
-        const document = documents.get(url);
-        response
-            .writeHead(document === undefined ? 404 : 200, { "Content-Type": "application/json" })
-            .end(document);
-    });
 }
 
 /** Session Manager's port forwarding: connections to a local port go on from the node, under the node's rules. */

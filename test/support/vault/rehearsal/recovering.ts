@@ -3,18 +3,16 @@ import assert from "node:assert/strict";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { decryptShares, issueCertificate, signServer } from "./deploying";
 import {
-    API_PORT,
     block,
     commandsOf,
     listNotes,
     MINUTES,
     runJob,
     runOnNode,
-    SERVER_NAME,
     signIn,
     waitForFullCluster,
 } from "./manual";
-import type { Ground } from "./ground";
+import { API_PORT, SERVER_NAME } from "./ground";
 import type { Platform } from "./platform";
 
 export const CONFIRM_REBUILD = ["Type the cluster's name", "example-vault"] as const;
@@ -101,19 +99,14 @@ export async function rebuildFromSnapshot(platform: Platform): Promise<void> {
     assert.deepEqual(await listNotes(await signIn(platform)), notes);
 }
 
-/** A new stack makes a new key for the server, whose request must be signed. */
-export async function renewServerKey(ground: Ground): Promise<void> {
-    await ground.workstation.run(block("vault-aws", "After a lost state"));
-    await signServer(ground);
-}
-
 export async function recoverLostState(platform: Platform): Promise<void> {
     const { workstation, region } = platform;
     const nodes = region.group.running.map(({ id }) => id);
     const shares = await decryptShares(platform);
     await workstation.run("pulumi stack rm --force --preserve-config\npulumi stack init prod");
 
-    await renewServerKey(platform);
+    await workstation.run(block("vault-aws", "After a lost state"));
+    await signServer(platform);
     workstation.edit("index.ts", 'mode: "ha",', 'adopt: true, mode: "ha",');
     workstation.edit("kubernetes.ts", "oidcProviderArn:", "adopt: true, oidcProviderArn:");
     await workstation.run(block("vault-aws", "After a lost state", 1));

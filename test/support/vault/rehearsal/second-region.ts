@@ -1,15 +1,18 @@
 /** The loss of a region: the preparation in docs/vault-region.md, and the rebuild by a second stack in the runbook. */
 import assert from "node:assert/strict";
+import type { Context } from "mocha";
 import { z } from "zod";
 import { publishUbuntu } from "../../../../tools/services/aws/mock/images";
 import { NETWORK } from "../../../../tools/services/aws/mock/network";
 import { REGION } from "../../../../tools/services/aws/moto-calls";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { getHealthStatus } from "../../../../tools/services/vault/vault-calls";
+import { issueCertificate, signServer } from "./deploying";
 import { openOffice, type Ground } from "./ground";
+import { openKubernetesCluster } from "./kubernetes-cluster";
 import { block, findRoute, listNotes, MINUTES, NODES, runJob, signIn, waitForFullCluster } from "./manual";
 import type { Platform } from "./platform";
-import { CONFIRM_REBUILD, renewServerKey } from "./recovering";
+import { CONFIRM_REBUILD } from "./recovering";
 import type { Release } from "./release";
 import { createArtifactBucket, setServerProgram } from "./server-program";
 
@@ -19,56 +22,60 @@ const SECOND_BUCKET = "example-artifacts-copy";
 const SECRET = { path: "notes/before-the-outage", data: { password: "only in the first region" } };
 const UNINITIALISED = 501;
 
+const step = (index: number): string => block("vault-recovery", "In another region", index);
+
 export async function copySnapshots(platform: Platform): Promise<void> {
-    const { workstation } = platform;
-    workstation.edit(
-        "kubernetes.ts",
-        "oidcProviderArn:",
-        `copyTo: { region: "${SECOND_REGION}" }, oidcProviderArn:`,
-    );
-    workstation.write(
-        "index.ts",
-        `${workstation.read("index.ts")}export const replica = platform?.cluster.kmsReplicaArns["${SECOND_REGION}"];\n`,
-    );
-    await workstation.run("pulumi up");
     const api = await signIn(platform);
     await api("POST", SECRET.path, SECRET.data);
     await runJob(platform, "save");
     await runJob(platform, "copy");
 }
 
-/** Follows "In another region" up to the rebuild, and reads the secret. The first region stays off. */
-export async function moveToSecondRegion(platform: Platform, server: Release): Promise<void> {
-    const { workstation, cloud } = platform;
-    const notes = await listNotes(await signIn(platform));
-    const replica = (await workstation.run("pulumi stack output replica")).trim();
-    await cloud.switchOff(platform.region);
+/** Follows "In another region" up to the rebuild, and reads the secret. Returns the platform there. */
+export async function moveToSecondRegion(hook: Context, first: Platform, server: Release): Promise<Platform> {
+    const { workstation, cloud } = first;
+    const notes = await listNotes(await signIn(first));
+    const replicas = await workstation.run("pulumi stack output sealKeyReplicas --json");
+    const replica = z.object({ [SECOND_REGION]: z.string() }).parse(JSON.parse(replicas))[SECOND_REGION];
+    await cloud.switchOff(first.region);
     const firstCall = cloud.mock.calls.length;
 
-    const { ground, subnetIds } = await openSecondRegion(platform);
-    await workstation.run(`export AWS_REGION=${SECOND_REGION} AWS_DEFAULT_REGION=${SECOND_REGION}
-        pulumi stack init second
-        pulumi config set aws:region ${SECOND_REGION}`);
-    await createArtifactBucket(ground, SECOND_BUCKET);
-    await setServerProgram(ground, server, SECOND_BUCKET);
-    declareNodesAlone(ground, {
-        subnetIds,
-        replica,
-        zoneId: await ground.region.createPrivateZone("example.org"),
-    });
-    await renewServerKey(ground);
+    const { ground, subnetIds } = await openSecondRegion(first);
+    const second = { ...first, ...ground, ...(await openKubernetesCluster(hook, ground, [server])) };
+    const zoneId = await second.region.createPrivateZone("example.org");
+    adaptProgram(second, { subnetIds, replica, zoneId });
+    await workstation.run(`export AWS_REGION=${SECOND_REGION} AWS_DEFAULT_REGION=${SECOND_REGION}`);
+    await workstation.run(step(0));
+    await createArtifactBucket(second, SECOND_BUCKET);
+    await setServerProgram(second, server, SECOND_BUCKET);
+    await workstation.run(step(1));
+    await signServer(second);
     await workstation.run("pulumi up");
-    await waitForEmptyNodes(ground);
-    await workstation.answer(block("vault-recovery", "In another region"), [CONFIRM_REBUILD]);
+    await waitForEmptyNodes(second);
+    await workstation.answer(step(2), [CONFIRM_REBUILD]);
 
-    await waitForFullCluster(ground);
-    const api = await signIn(ground);
+    await waitForFullCluster(second);
+    const api = await signIn(second);
     assert.deepEqual(z.object({ data: z.unknown() }).parse(await api("GET", SECRET.path)).data, SECRET.data);
     assert.deepEqual(await listNotes(api), notes);
     assert.deepEqual(
         cloud.mock.calls.slice(firstCall).filter(({ region }) => region === REGION),
         [],
     );
+    return second;
+}
+
+/** Follows the last step of "In another region". The first region is still off. */
+export async function takeOverSecondRegion(second: Platform): Promise<void> {
+    const { workstation } = second;
+    const shares = await workstation.run("pulumi stack output shares --show-secrets --json --stack prod");
+    await second.startCertManager();
+    await workstation.run(step(3));
+    await workstation.run("pulumi preview --expect-no-changes");
+    assert.equal(await workstation.run("pulumi stack output shares --show-secrets --json"), shares);
+    await issueCertificate(second);
+    await runJob(second, "save");
+    await runJob(second, "drill");
 }
 
 /** Gives the account a VPC in the second region, and Canonical an image. The operator moves there. */
@@ -99,8 +106,8 @@ async function openSecondRegion(first: Ground): Promise<{ ground: Ground; subnet
     return { ground: { ...first, region, office }, subnetIds };
 }
 
-/** Changes the program as the runbook's first two steps say. */
-function declareNodesAlone(
+/** Changes the program as the runbook's first step says. */
+function adaptProgram(
     { workstation }: Ground,
     { subnetIds, replica, zoneId }: { subnetIds: readonly string[]; replica: string; zoneId: string },
 ): void {
@@ -109,10 +116,11 @@ function declareNodesAlone(
         [/privateZoneId: "\w+"/, `privateZoneId: "${zoneId}"`],
         [/seal: \{.+\}/, `seal: { kmsKeyArn: "${replica}" }`],
         [/sealUsers: .+/, ""],
-        [`arn:aws:sns:${REGION}`, `arn:aws:sns:${SECOND_REGION}`],
-        ["const address =", "return undefined;\nconst address ="],
     ] as const;
     for (const [from, to] of changes) workstation.edit("index.ts", from, to);
+    workstation.edit("kubernetes.ts", `oidc.eks.${REGION}`, `oidc.eks.${SECOND_REGION}`);
+    workstation.edit("kubernetes.ts", '"example-vault-backup"', '"example-vault-second"');
+    workstation.edit("kubernetes.ts", `secondRegion = "${SECOND_REGION}"`, 'secondRegion = "eu-north-1"');
 }
 
 /** The command refuses to replace nodes that it cannot ask. */

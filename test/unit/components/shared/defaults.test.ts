@@ -79,6 +79,7 @@ function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof progr
     const vault = { address: "https://vault.example.org:8200", path: "pki/sign/server", caBundle, auth };
     return {
         CertIssuers: [{ vault: { vault } }],
+        DevelopmentVault: [{ ...all.DevelopmentVault?.[0], image: { owner: "self", name: "own-*" } }],
         VaultBackup: [
             { ...all.VaultBackup?.[1], auth, drill: { ...DRILL, auth }, copyTo: { region: "eu-west-1" } },
         ],

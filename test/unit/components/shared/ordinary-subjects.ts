@@ -20,7 +20,7 @@ export const UNTRIED: Readonly<Record<string, string>> = {
     "\\.adopt(Arn|KeyArn|Id)?$": "It imports what the simulation does not have.",
     "\\.deletionProtection$": "The rules are about the default protection.",
     "^(OfflineAuthority|VaultPki)\\.signed$": "Certificates must fit a request that only a deployment makes.",
-    "^DevelopmentVault\\.(product|binary|subnetIds|clients|privateZoneId|enableSsm|permissionsBoundary|allowLockout)$":
+    "^DevelopmentVault\\.(product|binary|image|instanceTypes|ui|subnetIds|clients|privateZoneId|enableSsm|permissionsBoundary|allowLockout)$":
         "It is only passed on to VaultCluster, where it is tried.",
     "^OfflineAuthority\\.(mode|intermediate\\.request)$": "It is another PKI, with other keys.",
     "^AccountMfa\\.(authority\\.(certificates|issuer|privateKeyPem|privateKeyFile)|clients\\.\\*\\.\\w+Pem|protect|operator|defaultRule|knownRules|trustedSession\\.remove)$":
@@ -38,6 +38,7 @@ export const REFUSED: Readonly<Record<string, string>> = {
         "A cluster keeps its seal key and the key's replicas.",
     "^VaultBackup\\.copyTo(\\.(bucketName|kmsKeyArn))?$": "The second bucket and its key are protected.",
     "^VaultCluster\\.privateZoneId$": "Clients need the record, so it is protected.",
+    "^VaultAccess\\.workloads\\.\\*\\.mount$": "Workloads would have to sign in at another path.",
     "^VaultCluster\\.clusterName$": "It names the group of nodes, which hold the data.",
     "^FederatedCredentials\\.(saml\\.name|roles\\.\\*\\.path)$":
         "It is part of an ARN that the identity provider sends.",
@@ -70,6 +71,11 @@ export const DECIDED: Readonly<Record<string, string>> = {
     "^VaultCluster\\.seal(\\.kmsKeyArn)?: ":
         "The nodes, their role and their secrets name the key, but another key is refused.",
     "^VaultBackup\\.drill\\.auth\\.jwt\\.discoveryUrl: .*drill-network\\.spec": "The policy allows its port.",
+    "^VaultBackup\\.drill\\.seal\\.kmsKeyArn: .*drill-role\\.tags": "A multi-region key's id is one of them.",
+    "^VaultAccess\\.(oidc\\.(issuer|clientId)|workloads\\.\\*\\.publicKeys\\.\\*): .*(config-|boundAudiences|example-access)":
+        "They decide whose tokens are accepted, so another value is refused as a lock-out.",
+    "^VaultAccess\\.(address|.*\\.caBundle): example-access":
+        "The record is only written once all settings are validated.",
     "^VaultCluster\\.image\\.id: .*(architecture|blockDeviceMappings) is unknown":
         "They are properties of the image.",
     "^VaultCluster\\.(subnets|subnetIds|image|volumeKeyArn|tags)\\b.*(rolling|refreshes|description|instanceRefresh|waitForCapacityTimeout) is unknown":
@@ -198,6 +204,11 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
             ],
             options: { isMocked: true, outputs: () => ({ previous: [] }) },
         },
+        VaultAccess: {
+            options: {
+                outputs: ({ type }) => (type.endsWith(":AuthBackend") ? { accessor: "auth_0" } : undefined),
+            },
+        },
         VaultBackup: {
             programs: [
                 {
@@ -220,7 +231,7 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
                 {
                     ...all.VaultBackup?.[0],
                     copyTo: { region: "eu-west-1", bucketName: "example-copy" },
-                    drill: { ...DRILL, from: "copy" },
+                    drill: { ...DRILL, source: "copy" },
                 },
             ],
         },

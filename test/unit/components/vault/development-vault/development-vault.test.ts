@@ -1,6 +1,7 @@
 /** DevelopmentVault and its example, under `pulumi-portcullis/testing`. */
 import { existsSync, readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
 import { deploy } from "../../../../../sdk/testing";
 import { DevelopmentVault } from "../../../../../sdk/vault";
 
@@ -39,4 +40,28 @@ test("stays one on-demand node, even if an untyped program asks for a production
     expect(findInputs("dev-initialization")).toMatchObject({ nodes: 1 });
     expect(findInputs("dev-pki-issuer")?.issuerName).toMatch(/^issuer-[0-9a-f]{16}$/);
     expect(existsSync(".vault")).toBe(false);
+}, 60_000);
+
+test("takes an archive for arm64 with the instance type that the refusal asks for", async () => {
+    const binary = { ...ARGS.binary, url: "https://example.org/openbao_2.6.2_linux_arm64.tar.gz" };
+    const program = (more: object) => () => ({
+        name: new DevelopmentVault("dev", { ...ARGS, binary, ...more }).loadBalancerDnsName,
+    });
+    await expect(deploy(program({}))).rejects.toThrow(/`instanceTypes` for arm64/);
+    expect((await deploy(program({ instanceTypes: ["t4g.small"] }))).outputs.name).toMatch(
+        /\.amazonaws\.com$/,
+    );
+}, 60_000);
+
+test("warns that its node keeps the former program", async () => {
+    const program = (sha256: string) => () => ({
+        url: new DevelopmentVault("dev", { ...ARGS, binary: { ...ARGS.binary, sha256 } }).url,
+    });
+    const warn = jest.spyOn(pulumi.log, "warn");
+    const hasWarned = () =>
+        warn.mock.calls.some(([text]) => text.includes("keeps its image, program and settings"));
+    const stack = await deploy(program(ARGS.binary.sha256));
+    expect(hasWarned()).toBe(false);
+    await stack.update(program("b2".repeat(32)));
+    expect(hasWarned()).toBe(true);
 }, 60_000);

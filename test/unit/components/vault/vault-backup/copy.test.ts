@@ -44,15 +44,53 @@ test("gives only the copy role and the restore role access to the copy", async (
 });
 
 test("names nothing of the first region in a drill from the copy", async () => {
-    const { textOf } = await declareWith({ copyTo: EXISTING, drill: { ...DRILL, from: "copy" } });
+    const { textOf } = await declareWith({ copyTo: EXISTING, drill: { ...DRILL, source: "copy" } });
     for (const child of ["drill-job", "drill-policy", "drill-seal"]) {
         expect(textOf(child)).toContain(region);
         expect(textOf(child)).not.toMatch(/eu-west-3|example-vault-backup/);
     }
 });
 
+test("lets only the drill read its seal plugin from S3", async () => {
+    const sealPlugin = { url: "s3://programs/kms-aws.tar.gz", sha256: "ab".repeat(32) };
+    const { textOf } = await declareWith({ copyTo: EXISTING, drill: { ...DRILL, sealPlugin } });
+    const roles = ["save", "prune", "restore", "copy", "drill"];
+    const canRead = (role: string) => textOf(`${role}-policy`).includes("s3:::programs/kms-aws.tar.gz");
+    expect(roles.filter(canRead)).toEqual(["drill"]);
+});
+
+test("tags the drill's role for a replica's policy, and leaves it alone with another key", async () => {
+    const seal = { kmsKeyArn: `arn:aws:kms:${region}:123456789012:key/mrk-0123` };
+    const [plain, tagged] = [
+        await declareWith({ drill: DRILL }),
+        await declareWith({ drill: { ...DRILL, seal } }),
+    ];
+    expect(tagged.textOf("drill-role")).toContain('"portcullis:seal-key":"mrk-0123"');
+    expect(plain.textOf("drill-role") + tagged.textOf("save-role")).not.toContain("seal-key");
+});
+
+test("leaves room for Pulumi's suffix in the names of the alarms' rules and targets, under the longest name", async () => {
+    const alarms = { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" };
+    const { found } = await declare(
+        backup(caBundle, { copyTo: { region: "ap-southeast-2" }, alarms }),
+        "n".repeat(40),
+    );
+    const names = found.map(({ name }) => name).filter((name) => /-key-(alarm|relay)/.test(name));
+    expect(names).toHaveLength(6);
+    expect(names.filter((name) => `${name}-0123456`.length > 64)).toEqual([]);
+});
+
+test("gives every role the permissions boundary", async () => {
+    const permissionsBoundary = "arn:aws:iam::123456789012:policy/boundary";
+    const alarms = { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" };
+    const { found } = await declareWith({ copyTo: { region }, drill: DRILL, alarms, permissionsBoundary });
+    const roles = found.filter(({ type }) => type === "aws:iam/role:Role");
+    expect(roles.map(({ inputs }) => inputs.permissionsBoundary)).toEqual(Array(6).fill(permissionsBoundary));
+});
+
 test.each<[object, RegExp]>([
     [{ copyTo: { region: "eu-west-3" } }, /same region and account/],
+    [{ permissionsBoundary: "boundary" }, /Not the ARN of a managed policy/],
     [{ copyTo: { region: "cn-north-1" } }, /another partition/],
     [{ copyTo: { region, bucketName: "example-vault-backup" } }, /first bucket/],
     [{ copyTo: { region }, bucketName: "b".repeat(60) }, /copyTo.bucketName.*Invalid bucket name/],
@@ -61,8 +99,8 @@ test.each<[object, RegExp]>([
     [{ copyTo: { ...EXISTING, region: "eu-west-1" } }, /copyTo.kmsKeyArn/],
     [{ copyTo: { region, kmsKeyArn: EXISTING.kmsKeyArn } }, /name of the existing bucket/],
     [{ copyTo: { ...EXISTING, noncurrentDays: 7 } }, /does not configure the bucket/],
-    [{ drill: { ...DRILL, from: "copy" } }, /no copy to restore from/],
-    [{ region, copyTo: { region: "eu-west-1" }, drill: { ...DRILL, from: "copy" } }, /Give a replica/],
+    [{ drill: { ...DRILL, source: "copy" } }, /no copy to restore from/],
+    [{ region, copyTo: { region: "eu-west-1" }, drill: { ...DRILL, source: "copy" } }, /Give a replica/],
 ])("refuses %j", (changes, reason) => {
     expect(refusals(backup(caBundle, changes))).toEqual([expect.stringMatching(reason)]);
 });

@@ -21,9 +21,10 @@ export const ANSWERS: Answers = {
 /** Declares a backup. */
 export async function declare(
     args: VaultBackupArgs,
+    name = "backup",
 ): Promise<{ made: VaultBackup; found: readonly Child[] }> {
     let made: VaultBackup | undefined;
-    const found = await childrenWith((opts) => (made = new VaultBackup("backup", args, opts)), ANSWERS);
+    const found = await childrenWith((opts) => (made = new VaultBackup(name, args, opts)), ANSWERS);
     if (made === undefined) throw new Error("no backup");
     return { made, found };
 }

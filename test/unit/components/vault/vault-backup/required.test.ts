@@ -86,7 +86,7 @@ describe("VaultBackup without", () => {
             if (optional.includes(path)) expect([path, named]).toEqual([path, []]);
             else if (path === "drill") expect(named).toEqual(["alerts.maxDrillAge"]);
             else if (path === "drill.egressCidrs") expect(named).toEqual(["drill.isolated"]);
-            else if (path === "auth.appRole") expect(named).toEqual(["auth"]);
+            else if (path.endsWith("auth.appRole")) expect(named).toEqual([path.replace(".appRole", "")]);
             else expect(named).toEqual([path]);
         }
     });

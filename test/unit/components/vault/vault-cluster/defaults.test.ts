@@ -178,7 +178,10 @@ describe("the instance types", () => {
     });
 
     test("follow the architecture of the program's own image", async () => {
-        const { release } = await run({ image: { owner: "self", name: "own-*", architecture: "arm64" } });
+        const { release } = await run({
+            binary: download("arm64"),
+            image: { owner: "self", name: "own-*", architecture: "arm64" },
+        });
         expect(release?.instanceTypes).toContain("t4g.medium");
     });
 });
@@ -213,6 +216,23 @@ describe("the record", () => {
 test.each<[Changes, string]>([
     [{ binary: { path: "/usr/bin/vault" } }, "binary.path: Canonical's Ubuntu image does not have this file"],
     [{ binary: download("arm64") }, "binary.url: The file's name says arm64, but the nodes are x86_64"],
+    [
+        { image: { owner: "self", name: "x-*", architecture: "arm64" }, binary: download("amd64") },
+        "says x86_64",
+    ],
+    [
+        { image: { id: "ami-0a1b2c3d" }, instanceTypes: ["m6i.large"], binary: download("arm64") },
+        "says arm64",
+    ],
+    [{ binary: { ...download("amd64"), url: "s3://programs/vault_2.0.1_darwin_amd64.zip" } }, "for Linux"],
+    [
+        { binary: { ...download("amd64"), url: "s3://programs/vault_2.0.1_SHA256SUMS.sig" } },
+        "the archive itself",
+    ],
+    [
+        { product: "vault", binary: { ...download("amd64"), url: "s3://programs/openbao_2.6.2.tgz" } },
+        "This is OpenBao",
+    ],
     [{ instanceTypes: ["m6i.large", "m5.large", "m7g.large"] }, "Some are for arm64 (m7g.large)"],
     [{ image: { ubuntu: "25.10" } }, "image.ubuntu: Give an LTS release"],
     [{ image: { ubuntu: "26.04", serial: "*" } }, "image.serial: Give the date"],

@@ -1,7 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "@jest/globals";
 import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
+import { VaultPki } from "../../../../../components/vault/vault-pki/vault-pki";
 import { settled } from "../../../../support/shared/components/children";
+import { simulate } from "../../../../support/shared/ordinary/engine";
 import { declare } from "./declared";
 import { LEAST } from "./fixture";
 import { made, signed, warned, useSignedIssuer } from "./signed-fixture";
@@ -35,6 +37,21 @@ describe("the graph is a chain, so that no two writes meet", () => {
         expect(waits).toEqual(["first", ...names.slice(0, -1)]);
         expect(names.length).toBeGreaterThan(10);
     });
+});
+
+test("no input repeats a dependency of the chain, since `pulumi destroy` walks every path", async () => {
+    const args = { ...LEAST, ...signed, certManager: undefined, workloads: {} };
+    const outputs = () => ({ csr: made.csr, importedIssuers: ["id"], issuerId: "id" });
+    const { state } = await simulate(new Map(), () => new VaultPki("pki", args), {
+        isMocked: true,
+        outputs,
+    });
+    const children = [...state.values()].filter(({ isComponent }) => !isComponent);
+    expect(children.map(({ name }) => name)).toContain("pki-issuers");
+    const repeating = children.filter(
+        ({ propertyDependencies }) => Object.values(propertyDependencies).flat().length > 0,
+    );
+    expect(repeating.map(({ name }) => name)).toEqual([]);
 });
 
 test("destroying leaves the engine and what is in it, unless told otherwise; role and AppRoles go", async () => {

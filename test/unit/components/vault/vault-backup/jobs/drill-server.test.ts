@@ -26,6 +26,8 @@ describe("the seal's plugin", () => {
         [{ image, sealPlugin: { path: "/plugins/kms-aws", sha256 } }, []],
         [{ image: "hashicorp/vault:2.0.1", sealPlugin: { url, sha256 } }, ["drill.sealPlugin"]],
         [{ image, sealPlugin: { sha256: "ab" } }, ["drill.sealPlugin", "drill.sealPlugin.sha256"]],
+        [{ image, sealPlugin: { url: "s3://programs/kms-aws.tar.gz", sha256 } }, []],
+        [{ image, sealPlugin: { url: "s3://programs/*", sha256 } }, ["drill.sealPlugin.url"]],
         [{ image, sealPlugin: { path: "/a b", sha256 } }, ["drill.sealPlugin.path"]],
         [
             { image, sealPlugin: { url: "https://mirror.example.org:8443/p", sha256 } },

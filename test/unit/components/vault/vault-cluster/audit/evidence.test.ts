@@ -19,6 +19,9 @@ const KEY = "arn:aws:kms:eu-west-3:123456789012:key/0a1b2c3d";
 const BOTH = { audit: { retention: "400d" }, alarms: { topicArn } };
 const OPTIONS = { config: { "aws:region": "eu-west-3" } };
 
+/** As from a misspelt `StackReference.getOutput`. */
+const noValue = () => pulumi.output(undefined as never);
+
 let tls: TlsFixture;
 let warnings: string[];
 beforeAll(async () => {
@@ -165,6 +168,22 @@ test.each<[string, () => Partial<VaultClusterArgs>, RegExp]>([
         () => ({ alarms: { topicArn: pulumi.output(FOREIGN_TOPIC) } }),
         /Give a topic in eu-west-3/,
     ],
+    [
+        "a topic without a value",
+        () => ({ alarms: { topicArn: noValue() } }),
+        /alarms\.topicArn.*standard SNS topic/,
+    ],
+    ["a zone without a value", () => ({ privateZoneId: noValue() }), /privateZoneId: The output has no/],
+    [
+        "a seal key without a value",
+        () => ({ seal: { kmsKeyArn: noValue() } }),
+        /seal\.kmsKeyArn: Not the ARN/,
+    ],
+    [
+        "subnets without a value",
+        () => ({ subnets: undefined, subnetIds: noValue() }),
+        /subnetIds: Give a list/,
+    ],
 ])("refuses %s", async (_name, changes, message) => {
     await expect(deployCluster(changes)).rejects.toThrow(message);
 });
@@ -187,6 +206,8 @@ test("VaultBackup watches its key in the bucket's region, whatever the provider'
     const copied = await deployBackup({ alarms: { topicArn }, copyTo: { region: "eu-central-1" } });
     expect(JSON.stringify(parsePattern(copied, "backup-key-alarm")).match(/:key\//g)).toHaveLength(2);
     expect(inputsOf(copied, "backup-key-relay-eu-central-1").region).toBe("eu-central-1");
+    const copyTo = { region: "eu-central-1", bucketName: "elsewhere", kmsKeyArn: noValue() };
+    await expect(deployBackup({ copyTo })).rejects.toThrow(/copyTo\.kmsKeyArn: Give the ARN/);
     await expect(deployBackup({ alarms: { topicArn: FOREIGN_TOPIC } })).rejects.toThrow(
         /Give a topic in eu-west-3/,
     );

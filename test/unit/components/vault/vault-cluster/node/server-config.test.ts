@@ -7,7 +7,7 @@ import {
     renderServerConfig,
 } from "../../../../../../components/vault/vault-cluster/node/server-config";
 import { getNodePaths, PORTS } from "../../../../../../components/vault/vault-cluster/node/settings";
-import { settings } from "./settings";
+import { settings } from "../../../../../support/vault/cluster/node-settings";
 
 const rendered = (changes: Parameters<typeof settings>[0] = {}): string =>
     renderServerConfig(toServerConfiguration(settings(changes)));

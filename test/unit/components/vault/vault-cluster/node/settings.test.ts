@@ -6,7 +6,7 @@ import {
     validateNodeSettings,
     type NodeSettings,
 } from "../../../../../../components/vault/vault-cluster/node/settings";
-import { settings } from "./settings";
+import { settings } from "../../../../../support/vault/cluster/node-settings";
 
 test.each<Partial<NodeSettings>>([
     {},

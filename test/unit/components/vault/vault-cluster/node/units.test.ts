@@ -1,7 +1,7 @@
 /** The systemd units of a node: what a failure leads to, and what the services may not do. */
 import { expect, test } from "@jest/globals";
 import { buildSystemdFiles } from "../../../../../../components/vault/vault-cluster/node/units";
-import { settings } from "./settings";
+import { settings } from "../../../../../support/vault/cluster/node-settings";
 
 const unit = (name: string, changes: Parameters<typeof settings>[0] = {}): readonly string[] =>
     buildSystemdFiles(settings(changes))

@@ -13,7 +13,7 @@ import {
     buildUserData,
     USER_DATA_LIMIT,
 } from "../../../../../../components/vault/vault-cluster/node/user-data";
-import { settings } from "./settings";
+import { settings } from "../../../../../support/vault/cluster/node-settings";
 
 interface CloudConfig {
     readonly write_files: readonly {

@@ -1,0 +1,46 @@
+/** Refuses downloads whose file names show that no node could run them. A node would only fail at its boot. */
+import type { CheckFailure } from "../../../../provider/engine/resource";
+import type { NodeSettings } from "./settings";
+
+type Binary = NodeSettings["binary"];
+
+const [ARM, INTEL] = [/arm64|aarch64/i, /amd64|x86_64/i];
+
+/** @param findProblem returns what is wrong with a file's name, or false */
+function checkNames(binary: Binary, findProblem: (name: string) => string | false): readonly CheckFailure[] {
+    return Object.entries({ "binary.url": binary, "binary.sealPlugin.url": binary.sealPlugin }).flatMap(
+        ([property, file]) => {
+            const reason = file !== undefined && "url" in file && findProblem(file.url.replace(/^.*\//, ""));
+            return reason === false ? [] : [{ property, reason }];
+        },
+    );
+}
+
+export function validateDownloadArchitecture(binary: Binary, architecture: string): readonly CheckFailure[] {
+    const [other, wrong, right] = architecture === "arm64" ? ["x86_64", INTEL, ARM] : ["arm64", ARM, INTEL];
+    return checkNames(
+        binary,
+        (name) =>
+            wrong.test(name) &&
+            !right.test(name) &&
+            `The file's name says ${other}, but the nodes are ${architecture}. Give the file for ${architecture}, or \`instanceTypes\` for ${other}.`,
+    );
+}
+
+/** Recognises the other files that the makers publish beside the right one. */
+export function validateDownloadKind(
+    product: NodeSettings["product"],
+    binary: Binary,
+): readonly CheckFailure[] {
+    return checkNames(binary, (name) => {
+        if (/\.(sig|gpgsig|asc|pem|json|txt)$|SHA256SUMS$/.test(name))
+            return "This is a signature or a list of checksums. Give the archive itself.";
+        if (/_(darwin|windows|freebsd|netbsd|openbsd|illumos|solaris)_/i.test(name))
+            return "The file is for another operating system. Give the one for Linux.";
+        return (
+            product === "vault" &&
+            /^(open)?bao_\d/.test(name) &&
+            'This is OpenBao. Remove product: "vault", or give HashiCorp\'s archive.'
+        );
+    });
+}
