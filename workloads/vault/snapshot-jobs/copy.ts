@@ -19,18 +19,27 @@ export interface CopyOptions {
 }
 
 /**
- * Selects the snapshots that were written after the last one that the target has, oldest first. Earlier gaps stay:
- * an old snapshot that arrived last would make "latest" ambiguous in the target.
- * @param source newest first
+ * Selects the snapshots that were saved after all that the target has, oldest first. Earlier gaps stay: an old
+ * snapshot that arrived last would make "latest" ambiguous in the target.
  */
 export function selectForCopying(
     source: readonly StoredSnapshot[],
     target: readonly StoredSnapshot[],
     keepLast: number,
 ): readonly StoredSnapshot[] {
-    const copiedIds = new Set(target.map(({ id }) => id));
-    const newCount = source.findIndex(({ id }) => copiedIds.has(id));
-    return source.slice(0, newCount < 0 ? keepLast : Math.min(newCount, keepLast)).reverse();
+    const isNew = (snapshot: StoredSnapshot): boolean =>
+        target.every((copy) => copy.id !== snapshot.id && oldestFirst(copy, snapshot) < 0);
+    return [...source].sort(oldestFirst).slice(-keepLast).filter(isNew);
+}
+
+/**
+ * Compares by the earlier of a snapshot's two times, since either can be too late: restoring an object resets its
+ * modification time, and a wrong clock gives it a name in the future.
+ */
+function oldestFirst(a: StoredSnapshot, b: StoredSnapshot): number {
+    const getTime = ({ savedAt, lastModified }: StoredSnapshot): number =>
+        Math.min(savedAt.getTime(), lastModified.getTime());
+    return getTime(a) - getTime(b) || a.index - b.index;
 }
 
 /**

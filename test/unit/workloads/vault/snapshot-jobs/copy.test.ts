@@ -3,11 +3,13 @@ import { expect, test } from "@jest/globals";
 import type { StoredSnapshot } from "../../../../../workloads/vault/snapshot-jobs/catalogue";
 import { selectForCopying } from "../../../../../workloads/vault/snapshot-jobs/copy";
 
-/** One snapshot for each letter. */
-const toSnapshots = (ids: string): StoredSnapshot[] =>
+const toTime = (letter: string) => new Date(letter.charCodeAt(0) * 1_000);
+
+/** One snapshot for each letter, which also stands for its time. `written` has those that were written at another. */
+const toSnapshots = (ids: string, written: Record<string, string> = {}): StoredSnapshot[] =>
     ids.split("").map((id) => {
-        const time = new Date(0);
-        return { id, key: id, manifestKey: id, index: 1, size: 1, savedAt: time, lastModified: time };
+        const times = { savedAt: toTime(id), lastModified: toTime(written[id] ?? id) };
+        return { id, key: id, manifestKey: id, index: 1, size: 1, ...times };
     });
 
 test.each([
@@ -19,4 +21,12 @@ test.each([
 ])("selects %s", (_title, source, target, keepLast, expected) => {
     const selected = selectForCopying(toSnapshots(source), toSnapshots(target), keepLast);
     expect(selected.map(({ id }) => id).join("")).toBe(expected);
+});
+
+test.each([
+    ["a copied snapshot was written again", toSnapshots("bdc", { b: "e" }), toSnapshots("cb")],
+    ["a pruned snapshot was put back", toSnapshots("adc", { a: "e" }), toSnapshots("c")],
+    ["a copy has a name in the future", toSnapshots("dz", { z: "b" }), toSnapshots("z", { z: "c" })],
+])("selects just the new snapshot after %s", (_title, source, target) => {
+    expect(selectForCopying(source, target, 5).map(({ id }) => id)).toEqual(["d"]);
 });
