@@ -7,7 +7,7 @@ import type { PlannedSettings } from "./node/settings";
 import { readGroup, partitionInstances, type DeployedGroup, type Filters } from "./aws-lookups";
 import type { ClusterContext } from "./context";
 import type { ClusterRecord, ClusterHistory } from "./upgrade/record";
-import { getServerVersion } from "./upgrade/server-versions";
+import { getServerVersion } from "../../../provider/vault/nodes/release-lines";
 import { VERSION_TAG } from "./upgrade/rollout";
 
 /** The cluster before this deployment: its Auto Scaling group, and what the stack's state records about it. */

@@ -1,4 +1,5 @@
 /** Warns about releases of OpenBao and Vault that are newer than those this package is tested with. */
+import { isOlderThan, parseReleaseLine } from "./release-lines";
 
 const NEWEST_TESTED = {
     openbao: { name: "OpenBao", major: 2, minor: 7 },
@@ -11,8 +12,6 @@ export function untestedVersionWarning(
     version: string,
 ): string | undefined {
     const { name, ...tested } = NEWEST_TESTED[product];
-    const [major = 0, minor = 0] = version.split(".").map(Number);
-    const isNewer = major === tested.major ? minor > tested.minor : major > tested.major;
-    if (!isNewer) return undefined;
+    if (!isOlderThan([tested.major, tested.minor], parseReleaseLine(version))) return undefined;
     return `${name} ${version} is newer than ${tested.major}.${tested.minor}, the newest release that this package is tested with.`;
 }

@@ -78,7 +78,13 @@ export async function rebuild(choice: SnapshotChoice, flags: RebuildFlags): Prom
             },
         };
         if ("file" in choice) return rebuildFrom(await openSnapshotFile(choice.file, destination));
-        const bucketFlags = { ...flags, bucket: choice.bucket, cluster: choice.cluster };
+        const region = flags.region ?? flags.groupRegion;
+        const bucketFlags = {
+            ...flags,
+            bucket: choice.bucket,
+            cluster: choice.cluster,
+            ...(region !== undefined && { region }),
+        };
         const name = await resolveName(aws, group.name, choice.name);
         return withStore(bucketFlags, async (store) => {
             const snapshot = await findSnapshot(store, toSnapshotLocation(bucketFlags), name);

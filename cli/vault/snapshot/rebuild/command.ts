@@ -15,7 +15,10 @@ export function rebuildCommand(): Command {
         .argument("[snapshot]", "name of the snapshot in the bucket, or latest")
         .option("--file <file>", "restore this file, without a bucket")
         .requiredOption("--group <name>", "Auto Scaling group: the cluster's clusterName")
-        .option("--group-region <region>", "region of the group (default: AWS_REGION)")
+        .option(
+            "--group-region <region>",
+            "region of the group, and of the bucket without --region (default: AWS_REGION)",
+        )
         .option(
             "--discard <instance>",
             "rebuild although nodes may have data; give the ID of any current node",

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { JOIN_TAG } from "../../../../provider/vault/nodes/deployed-settings";
+import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { AwsRefusal, type AwsApi } from "../../../aws/api/calls";
 import { NODE_TAG, observeGroup, readDeclaredSettings, readProgress, REBUILT_TAG } from "./observe-group";
@@ -13,13 +14,14 @@ const READ_BACK_SECONDS = 30;
 
 /** @throws PortcullisError `InvalidConfiguration` unless VaultCluster created a group of this name */
 export async function openGroup(aws: AwsApi, name: string): Promise<Group> {
-    const { nodes: size, kmsKeyArn: keyArn } = await readDeclaredSettings(aws, name);
+    const { nodes: size, kmsKeyArn: keyArn, binary } = await readDeclaredSettings(aws, name);
     const changeGroup = (action: string, parameters: Readonly<Record<string, string>> = {}) =>
         aws.query("autoscaling", action, { AutoScalingGroupName: name, ...parameters });
     return {
         name,
         size,
         keyArn,
+        serverVersion: getServerVersion(binary),
         async readKeyState() {
             const key = await aws.callJson("kms", "DescribeKey", { KeyId: keyArn });
             return key === undefined ? undefined : keySchema.parse(key).KeyMetadata.KeyState;

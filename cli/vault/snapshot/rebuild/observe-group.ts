@@ -15,9 +15,13 @@ export const NODE_TAG = "portcullis:node";
 
 const LIVE_STATES = ["pending", "running", "stopping", "stopped", "shutting-down"];
 const TEMPLATE_PATH = "MixedInstancesPolicy/LaunchTemplate/LaunchTemplateSpecification";
-const settingsSchema = z.object({ nodes: z.int().positive(), kmsKeyArn: z.string() });
+const settingsSchema = z.object({
+    nodes: z.int().positive(),
+    kmsKeyArn: z.string(),
+    binary: z.object({ version: z.string().optional(), url: z.string().optional() }),
+});
 
-/** Reads the size and the seal key that the program declared, from the user data of the group's next instance. */
+/** Reads what the program declared, from the user data of the group's next instance. */
 export async function readDeclaredSettings(
     aws: AwsApi,
     name: string,

@@ -3,7 +3,14 @@ import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { decideStep, type Step } from "./next-step";
 import type { Progress } from "./progress";
 import type { ActiveAnswer, Answer, Situation } from "./situation";
-import { assertKeyOpensSnapshot, assertOwnAddress, decideStart, type Request, type Start } from "./start";
+import {
+    assertKeyOpensSnapshot,
+    assertOwnAddress,
+    assertServerReadsSnapshot,
+    decideStart,
+    type Request,
+    type Start,
+} from "./start";
 
 /** The cluster's Auto Scaling group, and its instances. */
 export interface Group {
@@ -11,6 +18,8 @@ export interface Group {
     /** The number of nodes that the program declares. */
     readonly size: number;
     readonly keyArn: string;
+    /** The version that new nodes run, if the program says it. */
+    readonly serverVersion: string | undefined;
     readKeyState(): Promise<string | undefined>;
     observe(): Promise<Omit<Situation, "answers">>;
     /** Writes the progress, or removes it, and resolves once `observe` returns it. */
@@ -38,6 +47,8 @@ export interface Source {
     readonly id: string;
     /** The beginning of the snapshot's SHA-256. */
     readonly digest: string;
+    /** The version of the server that saved it. A file does not say. */
+    readonly serverVersion?: string | undefined;
     /** Checks the whole snapshot, and returns the id of its seal key. */
     verify(): Promise<string | undefined>;
     restore(token: string): Promise<void>;
@@ -79,6 +90,7 @@ export async function rebuildCluster(options: RebuildOptions): Promise<RebuildRe
     const situation = await observe(options);
     const start = decideStart(situation, request);
     if (start.kind === "done") return { hasChanged: false, situation };
+    assertServerReadsSnapshot(group.serverVersion, source.serverVersion);
     assertKeyOpensSnapshot(group.keyArn, await group.readKeyState(), await source.verify());
     await options.confirm(start, situation);
     // The question may have been open for hours, so the decision is made again.

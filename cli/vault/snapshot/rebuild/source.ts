@@ -28,10 +28,11 @@ export function openStoredSnapshot(
     snapshot: SnapshotRef,
     destination: Destination,
 ): DescribedSource {
-    const { id, cluster, savedAt, size, sha256 } = snapshot.manifest;
+    const { id, cluster, savedAt, size, sha256, serverVersion } = snapshot.manifest;
     return {
         id,
         digest: sha256.slice(0, DIGEST_LENGTH),
+        serverVersion,
         location: snapshot.key,
         description: `the snapshot ${id} of ${cluster}: ${savedAt}, ${formatSize(size)}`,
         async verify() {

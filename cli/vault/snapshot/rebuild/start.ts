@@ -1,4 +1,5 @@
 /** Decides whether a rebuild may begin or go on. This is the only place that consents to the loss of nodes' data. */
+import { isOlderThan, parseReleaseLine } from "../../../../provider/vault/nodes/release-lines";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { isKmsKey, parseKeyId } from "../restore/seal-key";
 import { decideStep } from "./next-step";
@@ -86,6 +87,16 @@ function dataError(
     return new SnapshotRefused(
         `${problem}${stale} No node was terminated.`,
         `${advice} To replace whatever the nodes have with the snapshot, use --discard ${situation.nodes[0]?.id ?? ""}.`,
+    );
+}
+
+/** @throws SnapshotRefused if the nodes run an older release line than the server that saved the snapshot */
+export function assertServerReadsSnapshot(running: string | undefined, saved: string | undefined): void {
+    if (running === undefined || saved === undefined) return;
+    if (!isOlderThan(parseReleaseLine(running), parseReleaseLine(saved))) return;
+    throw new SnapshotRefused(
+        `Version ${saved} saved the snapshot, but the group's nodes run ${running}, which may not read its data. Nothing was changed.`,
+        "Choose a snapshot from before the upgrade, or first deploy the newer `binary` with `upgrades: { rolling: false }`.",
     );
 }
 

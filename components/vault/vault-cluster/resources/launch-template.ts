@@ -4,7 +4,7 @@ import type { LaunchTemplate } from "@pulumi/aws/ec2/launchTemplate";
 import { aws } from "../aws";
 import { JOIN_TAG } from "../node/settings";
 import type { NodeInputs } from "../upgrade/node-release";
-import { getServerVersion } from "../upgrade/server-versions";
+import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import { RELEASE_TAG, formatRelease, VERSION_TAG, type Rollout } from "../upgrade/rollout";
 import type { TaggedContext } from "../../../shared/component-context";
 

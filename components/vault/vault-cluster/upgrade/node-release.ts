@@ -9,7 +9,7 @@ import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterPlan } from "../validate-args";
 import { PORTS, type PlannedSettings } from "../node/settings";
-import { getServerVersion } from "./server-versions";
+import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import type { Rollout } from "./rollout";
 import type { TaggedContext } from "../../../shared/component-context";
 

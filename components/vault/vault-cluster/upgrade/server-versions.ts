@@ -1,10 +1,15 @@
 /** Checks that the declared OpenBao or Vault version is still maintained, and has the seal plugin if it needs one. */
 import type { CheckFailure } from "../../../../provider/engine/resource";
+import {
+    getServerVersion,
+    isOlderThan,
+    parseReleaseLine,
+    type ReleaseLine,
+} from "../../../../provider/vault/nodes/release-lines";
 import { untestedVersionWarning } from "../../../../provider/vault/nodes/tested-versions";
 import type { NodeSettings } from "../node/settings";
 
 type Product = NodeSettings["product"];
-type ReleaseLine = readonly [major: number, minor: number];
 
 interface SupportPolicy {
     readonly name: string;
@@ -38,22 +43,6 @@ const SUPPORT_POLICIES: Readonly<Record<Product, SupportPolicy>> = {
 
 /** The last OpenBao line that has a built-in AWS KMS seal. */
 const LAST_LINE_WITH_SEAL: ReleaseLine = [2, 6];
-
-/** Returns the declared version, such as "2.6.2", or else the last version number in the download URL's path. */
-export function getServerVersion(binary: NodeSettings["binary"]): string | undefined {
-    if ("path" in binary || binary.version !== undefined) return binary.version;
-    const path = URL.canParse(binary.url) ? new URL(binary.url).pathname : "";
-    return [...path.matchAll(/(?<![0-9.])[0-9]{1,2}\.[0-9]{1,2}\.[0-9]+/g)].at(-1)?.[0];
-}
-
-function isOlderThan([major, minor]: ReleaseLine, [otherMajor, otherMinor]: ReleaseLine): boolean {
-    return major === otherMajor ? minor < otherMinor : major < otherMajor;
-}
-
-function parseReleaseLine(version: string): ReleaseLine {
-    const [major = 0, minor = 0] = version.split(".").map(Number);
-    return [major, minor];
-}
 
 /** Validates the server's version, if it is known, and its seal plugin. */
 export function validateServerRelease(

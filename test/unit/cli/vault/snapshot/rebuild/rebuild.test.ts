@@ -156,6 +156,7 @@ test.each<readonly [string, () => World | Promise<World>, Run, RegExp]>([
         /leads to another cluster/,
     ],
     ["another key", empty, { snapshotKey: `${KEY}0` }, /neither the snapshot's/],
+    ["a newer server's snapshot", empty, { savedBy: "2.10.0" }, /nodes run 2.6.1, which may not read/],
     ["a snapshot without KMS", empty, { snapshotKey: undefined }, /not sealed with AWS KMS/],
     ["a disabled key", () => edited(empty(), (world) => (world.keyState = "Disabled")), {}, /state Disabled/],
     ["a deleted key", () => edited(empty(), (world) => (world.keyState = undefined)), {}, /does not exist/],

@@ -30,6 +30,7 @@ export class Interrupted extends Error {}
 export interface Run {
     readonly discard?: string | undefined;
     readonly digest?: string;
+    readonly savedBy?: string;
     readonly snapshotKey?: string | undefined;
     readonly confirm?: () => Promise<void>;
     /** Ends the run at this moment. Each call has two: before its effect, and after it. */
@@ -130,6 +131,7 @@ export class World {
             source: {
                 id: "name",
                 digest,
+                serverVersion: run.savedBy ?? "2.6.2",
                 verify: () => read("verify", () => ("snapshotKey" in run ? run.snapshotKey : KEY)),
                 restore,
             },
@@ -150,6 +152,7 @@ export class World {
             name: "vault",
             size: this.size,
             keyArn: KEY,
+            serverVersion: "2.6.1",
             readKeyState: () => read("key", () => this.keyState),
             observe: () =>
                 read("observe", () => ({
