@@ -89,8 +89,8 @@ export interface VaultWorkloadRoleArgs {
      */
     policies: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * Addresses and CIDR ranges from which the role and its tokens may be used, as Vault sees them. No range may be
-     * broader than /8 (IPv6: /32). Default: any address.
+     * Addresses and CIDR ranges from which the role and its tokens may be used, as Vault sees them: a VaultCluster
+     * sees only its load balancer. No range may be broader than /8 (IPv6: /32). Default: any address.
      */
     boundCidrs?: pulumi.Input<pulumi.Input<string>[]>;
     /** How long a token is valid, "1m" to "1h". It is a batch token, which cannot be renewed. Default: "10m". */

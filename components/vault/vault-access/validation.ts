@@ -8,6 +8,7 @@ import { ADMINISTRATOR_POLICY, NODE_POLICY } from "../../../provider/vault/initi
 import { normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
 import { parseOrigin, parseSeconds } from "../vault-pki/settings";
 import type { VaultAccessArgs } from "./args";
+import { checkEksIssuer } from "./eks";
 import {
     listKnown,
     planImmediately,
@@ -209,6 +210,7 @@ function checkCluster(cluster: PlannedCluster, namespace: string): Failures {
               ];
     return [
         ...checkFormat(label, property, LABEL),
+        ...checkEksIssuer(issuer, `${property}.issuer`),
         ...keyFailures,
         ...roles.flatMap((role) => checkRole(role, `${property}.roles["${role.role}"]`, namespace)),
     ];

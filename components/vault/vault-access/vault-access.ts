@@ -15,6 +15,7 @@ import { loadVault } from "../vault-pki/vault";
 import { assumeNoSecondFactor, describeGates } from "./access";
 import type { VaultAccessArgs, WorkloadsByLabel } from "./args";
 import type { AccessContext } from "./auth-mount";
+import { warnOfFixedKeys } from "./eks";
 import { createPeople, listRedirectUris } from "./people";
 import type { PlannedSettings } from "./planned";
 import { assertMountsKept } from "./renamed-clusters";
@@ -46,6 +47,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel>
         loadVault("VaultAccess");
         const settings = resolveAccessSettings(args);
         const { address, people, clusters } = settings;
+        for (const cluster of clusters) warnOfFixedKeys(cluster, this);
         const deployed = createDeployedContext(this, "VaultAccess", name, opts);
         const lookups = new VaultLookups(this);
         const namespace = lookUpNamespace(this, lookups, readLastUpdate(this)).path;

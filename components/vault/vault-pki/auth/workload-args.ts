@@ -37,7 +37,8 @@ export interface PkiWorkloadsArgs {
     backup?: BackupWorkloadArgs;
     /**
      * Addresses and CIDR ranges, as Vault sees them, from which the roles `sign` and `snapshot` may be used. The role
-     * `drill` only works from 127.0.0.1, which is where a restored server sees it. Default: any address.
+     * `drill` only works from 127.0.0.1, which is where a restored server sees it. A VaultCluster sees only its load
+     * balancer, so do not list the pods' range. Default: any address.
      */
     boundCidrs?: pulumi.Input<pulumi.Input<string>[]>;
 }

@@ -9,6 +9,7 @@ import { simulate } from "../../../../support/shared/ordinary/engine";
 
 const OIDC = { issuer: "https://login.example.org", clientId: "vault", clientSecret: "purple-monkey" };
 const SHOP = { namespace: "shop", serviceAccount: "api", policies: ["shop"] };
+const EKS = "oidc.eks.eu-west-3.amazonaws.com/id/0123456789ABCDEF";
 const GROUPS = { platform: { administrators: true }, developers: { policies: ["reader"] } };
 const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const KEY = publicKey.export({ type: "spki", format: "pem" }).toString();
@@ -109,6 +110,8 @@ test.each<[Change, string]>([
     [withRole({ serviceAccount: "*" }), "one service account"],
     [withRole({ boundCidrs: [] }), "Must not be empty"],
     [withRole({ tokenTtl: "2h" }), "out of range"],
+    [withCluster({ issuer: EKS, publicKeys: [KEY] }), "No token of EKS has this issuer"],
+    [withCluster({ issuer: "https://0123ABCD.gr7.eu-west-3.eks.amazonaws.com" }), "No token of EKS"],
     [withCluster({ publicKeys: [] }), "publicKeys: It is empty"],
     [withCluster({ publicKeys: ["sa.pub"] }), "It contains no key"],
     [withCluster({ publicKeys: [privateKey.export({ type: "pkcs8", format: "pem" })] }), "private key"],
@@ -120,6 +123,14 @@ test.each<[Change, string]>([
     const refusal = await readRefusal(deploy(program(change)));
     expect(refusal).toContain(reason);
     expect(refusal).not.toContain(OIDC.clientSecret);
+});
+
+test("warns once of fixed keys for an EKS cluster", async () => {
+    await deploy(program(withCluster({ issuer: `https://${EKS}` })));
+    await deploy(program(withCluster({ publicKeys: [KEY] })));
+    expect(printed.join()).not.toContain("every seven days");
+    await deploy(program(() => withCluster({ issuer: pulumi.output(`https://${EKS}`), publicKeys: [KEY] })));
+    expect(printed.filter((text) => text.includes("every seven days"))).toHaveLength(1);
 });
 
 test("validates outputs too, without quoting secrets", async () => {
