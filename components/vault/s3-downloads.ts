@@ -8,6 +8,13 @@ export const S3_URL_PATTERN =
     /^s3:\/\/[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\/[A-Za-z0-9._~/+=@-]*[A-Za-z0-9._~+=@-]$/;
 export const S3_URL_HINT = "s3://<bucket>/<key> with a key of letters, digits and ._~/+=@-";
 
+/** Returns the s3:// form of an object's HTTPS address, which the console calls "Object URL". */
+export function toS3Url(url: string): string | undefined {
+    const [, bucket, path] =
+        /^https:\/\/(?:([^/]+)\.)?s3(?:[.-][a-z0-9.-]+)?\.amazonaws\.com(?:\.cn)?\/(.+)$/.exec(url) ?? [];
+    return path && `${S3_SCHEME}${bucket === undefined ? "" : `${bucket}/`}${path}`;
+}
+
 /** Returns those of the URLs that are in S3, as `<bucket>/<key>`. */
 export function listS3Objects(urls: readonly (string | undefined)[]): readonly string[] {
     return urls.flatMap((url) => (url?.startsWith(S3_SCHEME) === true ? [url.slice(S3_SCHEME.length)] : []));

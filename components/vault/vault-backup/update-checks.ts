@@ -11,10 +11,12 @@ import {
 } from "../../shared/labels";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { VaultBackupArgs } from "./args";
+import { resolveCopySettings } from "./copy/rules";
 import { findSecretName } from "./jobs/auth";
 
 export async function checkAgainstDeployed(deployed: DeployedContext, args: VaultBackupArgs): Promise<void> {
     await refuseRename(deployed, args);
+    await refuseMovedCopy(deployed, args);
     await refuseOwnedSecrets(deployed, args);
 }
 
@@ -42,6 +44,19 @@ function refuseRename(deployed: DeployedContext, args: VaultBackupArgs): Promise
         },
     ];
     return assertSafeRename(deployed, ...defaults.filter(({ property }) => args[property] === undefined));
+}
+
+/** Refuses another region for the deployed copy. Its replacement would fail halfway, since bucket names are global. */
+async function refuseMovedCopy(deployed: DeployedContext, args: VaultBackupArgs): Promise<void> {
+    const copy = resolveCopySettings(args);
+    if (copy === undefined) return;
+    const { bucket, region } =
+        (await deployed.readChildren()).find(({ suffix }) => suffix === "copy-bucket")?.outputs ?? {};
+    if (bucket !== copy.bucketName || typeof region !== "string" || region === copy.region) return;
+    const reason = `The bucket ${copy.bucketName} is in ${region}, and S3 cannot move it. Remove copyTo as "Copy the snapshots" in docs/vault-region.md describes, and then add it again with the new region and another bucketName.`;
+    await deployed.guard(() => {
+        throw invalidArgsError(deployed.kind, deployed.name, [{ property: "copyTo.region", reason }]);
+    });
 }
 
 /**

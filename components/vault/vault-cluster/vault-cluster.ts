@@ -21,6 +21,7 @@ import { createNetwork } from "./resources/network";
 import { provideNodeFiles } from "./resources/node-files";
 import { PORTS } from "./node/settings";
 import { buildUserData } from "./node/user-data";
+import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
 import { inspectSeal } from "./seal/deployed";
 import { withSealKeyTag } from "./seal/given-key";
@@ -91,7 +92,10 @@ export class VaultCluster extends pulumi.ComponentResource {
         if (args.mode === "dev")
             warn('VaultCluster: the mode "dev" is called "development" now. The old name still works.', this);
         const { settings } = clusterConfig;
-        for (const warning of listVersionWarnings(settings.product, settings.binary))
+        for (const warning of [
+            ...listVersionWarnings(settings.product, settings.binary),
+            ...listDownloadWarnings(settings.binary),
+        ])
             warn(`VaultCluster: ${warning}`, this);
         const { tags = {}, deletionProtection = true } = args;
         const protection = deletionProtection ? ({ protect: true } as const) : {};

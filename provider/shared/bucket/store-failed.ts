@@ -31,6 +31,10 @@ function chooseRemedy(operation: string, reason: string): string {
     if (reason.startsWith("CredentialsProviderError")) {
         return "Sign in to AWS as for any AWS tool: with AWS_PROFILE, or with the role of the job.";
     }
+    if (/^(PermanentRedirect|AuthorizationHeaderMalformed|IllegalLocationConstraint)/.test(reason))
+        return "The bucket is in another region. Give its region in --region, or in --to-region if it receives copies.";
+    if (/^InvalidBucketName|Invalid ARN/.test(reason))
+        return "Give only the bucket's name, not its URL or ARN.";
     if (/^(SlowDown|ServiceUnavailable|InternalError|Throttling|TimeoutError)/.test(reason))
         return "S3 is unavailable. Run again in a minute.";
     if (/\b(ECONNREFUSED|ECONNRESET|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN)\b/.test(reason))

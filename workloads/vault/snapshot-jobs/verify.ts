@@ -40,7 +40,7 @@ export async function findSnapshot(
     if (parseSnapshotId(id) === undefined) {
         throw new SnapshotRefused(
             `Invalid snapshot name ${JSON.stringify(id.slice(0, 80))}.`,
-            'Use "latest", or a name that `portcullis snapshot list` shows for the same bucket, prefix and cluster. To restore a local file, use --file.',
+            'Use "latest", or a name that `portcullis snapshot list` shows for the same bucket, prefix and cluster, without folder and ".snap". To restore a local file, use --file.',
         );
     }
     const text = await store.getText(manifestKey(location, id));
@@ -132,7 +132,7 @@ async function findLatestId(store: ObjectStore, location: SnapshotLocation): Pro
     }
     throw new SnapshotRefused(
         `The bucket has no good snapshot of ${location.cluster}.`,
-        "Check bucket, prefix and cluster, or save a snapshot now: `portcullis snapshot save` takes the same options, plus the options for its Vault role.",
+        "Check bucket, prefix and cluster, which is the name of the snapshots' folder. If Vault is running, you can save a snapshot now: `portcullis snapshot save` takes the same options, plus the options for its Vault role.",
     );
 }
 

@@ -32,9 +32,14 @@ export function validateCopyArgs(args: VaultBackupArgs): readonly CheckFailure[]
     const isCreated = kmsKeyArn === undefined;
     const notManaged =
         "With kmsKeyArn, the component does not configure the bucket. Set this on the bucket itself.";
+    const defaultNote =
+        copyTo.bucketName === undefined ? ' It defaults to bucketName with "-copy" appended.' : "";
     const bucketFailures = validateBucketArgs({ ...copyTo, bucketName: copy.bucketName });
     return [
-        ...bucketFailures.map(({ property, reason }) => ({ property: `copyTo.${property}`, reason })),
+        ...bucketFailures.map(({ property, reason }) => ({
+            property: `copyTo.${property}`,
+            reason: property === "bucketName" ? reason + defaultNote : reason,
+        })),
         ...validateSchedule("copyTo.schedule", copy.schedule),
         ...listUnmetRules(
             [

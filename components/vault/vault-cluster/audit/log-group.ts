@@ -2,10 +2,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import { isAwsVersionAtLeast } from "../../../shared/aws";
-import type { ComponentContext } from "../../../shared/component-context";
 import { policyDocument, type ArnScope, type PolicyDocument } from "../../../shared/iam-policies";
 import { withMockFallback } from "../../../shared/mock-fallback";
+import { warn } from "../../../shared/warn";
 import { aws } from "../aws";
+import type { ClusterContext } from "../context";
 import type { AuditLogArgs } from "./args";
 import { parseRetentionDays } from "./validate";
 
@@ -36,15 +37,16 @@ export function buildAuditPolicy(
  * @param scope resolves once the arguments were checked
  */
 export function createAuditLog(
-    { name, parent, tags, protection }: ComponentContext,
+    context: ClusterContext,
     { retention, kmsKeyArn }: AuditLogArgs,
     scope: pulumi.Output<ArnScope>,
     role: Role,
 ): AuditLog {
+    const { name, parent, tags, protection } = context;
     const group = new (aws("cloudwatch/logGroup").LogGroup)(
         `${name}-audit`,
         {
-            retentionInDays: scope.apply(() => parseRetentionDays(retention)),
+            retentionInDays: scope.apply(() => resolveRetention(context, retention)),
             ...(kmsKeyArn !== undefined && { kmsKeyId: kmsKeyArn }),
             ...(isAwsVersionAtLeast(14, "VaultCluster") && {
                 deletionProtectionEnabled: protection.protect === true,
@@ -63,4 +65,21 @@ export function createAuditLog(
         { parent },
     );
     return { groupName, policy };
+}
+
+/** Returns the retention in days, and warns if it is shorter than the deployed one. */
+async function resolveRetention(
+    { parent, readChildren }: ClusterContext,
+    retention: string,
+): Promise<number> {
+    const days = parseRetentionDays(retention);
+    const deployed = (await readChildren()).find(({ suffix }) => suffix === "audit")?.outputs.retentionInDays;
+    // To CloudWatch Logs, 0 means forever.
+    if (typeof deployed === "number" && (deployed === 0 || days < deployed)) {
+        warn(
+            `VaultCluster: audit.retention is shorter than before. CloudWatch Logs will delete all entries older than ${retention} for good, so export those that you need first.`,
+            parent,
+        );
+    }
+    return days;
 }

@@ -1,19 +1,32 @@
-/** Refuses downloads whose file names show that no node could run them. A node would only fail at its boot. */
+/** Finds downloads whose addresses show that no node could use them. A node would only fail at its boot. */
 import type { CheckFailure } from "../../../../provider/engine/resource";
+import { toS3Url } from "../../s3-downloads";
 import type { NodeSettings } from "./settings";
 
 type Binary = NodeSettings["binary"];
 
 const [ARM, INTEL] = [/arm64|aarch64/i, /amd64|x86_64/i];
 
+function listDownloads(binary: Binary): readonly { property: string; url: string }[] {
+    return Object.entries({ "binary.url": binary, "binary.sealPlugin.url": binary.sealPlugin }).flatMap(
+        ([property, file]) => (file !== undefined && "url" in file ? [{ property, url: file.url }] : []),
+    );
+}
+
 /** @param findProblem returns what is wrong with a file's name, or false */
 function checkNames(binary: Binary, findProblem: (name: string) => string | false): readonly CheckFailure[] {
-    return Object.entries({ "binary.url": binary, "binary.sealPlugin.url": binary.sealPlugin }).flatMap(
-        ([property, file]) => {
-            const reason = file !== undefined && "url" in file && findProblem(file.url.replace(/^.*\//, ""));
-            return reason === false ? [] : [{ property, reason }];
-        },
-    );
+    return listDownloads(binary).flatMap(({ property, url }) => {
+        const reason = findProblem(url.replace(/^.*\//, ""));
+        return reason === false ? [] : [{ property, reason }];
+    });
+}
+
+export function listDownloadWarnings(binary: Binary): readonly string[] {
+    return listDownloads(binary).flatMap(({ property, url }) => {
+        const s3Url = toS3Url(url);
+        if (s3Url === undefined) return [];
+        return `${property}: Nodes send no credentials to an https:// address, so a private bucket refuses them. Give ${s3Url} instead.`;
+    });
 }
 
 export function validateDownloadArchitecture(binary: Binary, architecture: string): readonly CheckFailure[] {

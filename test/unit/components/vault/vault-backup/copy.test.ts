@@ -1,5 +1,7 @@
 /** VaultBackup's `copyTo` under mocks: the second bucket, who reaches it, and the drill from it. */
 import { beforeAll, expect, test } from "@jest/globals";
+import { VaultBackup } from "../../../../../sdk/kubernetes";
+import { deploy } from "../../../../../sdk/testing";
 import { tlsFiles } from "../../../../support/vault/cluster/cluster-arguments";
 import { backup, DRILL, refusals } from "../../../../support/vault/snapshot/backup-arguments";
 import { declare, inputsOf } from "./declare";
@@ -80,6 +82,15 @@ test("leaves room for Pulumi's suffix in the names of the alarms' rules and targ
     expect(names.filter((name) => `${name}-0123456`.length > 64)).toEqual([]);
 });
 
+test("refuses to move the deployed copy, even without deletion protection", async () => {
+    const copyTo = (to: string) => () => {
+        new VaultBackup("backup", backup(caBundle, { copyTo: { region: to }, deletionProtection: false }));
+    };
+    const stack = await deploy(copyTo(region));
+    await stack.update(copyTo(region));
+    await expect(stack.update(copyTo("eu-west-1"))).rejects.toThrow("S3 cannot move it");
+});
+
 test("gives every role the permissions boundary", async () => {
     const permissionsBoundary = "arn:aws:iam::123456789012:policy/boundary";
     const alarms = { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" };
@@ -93,7 +104,10 @@ test.each<[object, RegExp]>([
     [{ permissionsBoundary: "boundary" }, /Not the ARN of a managed policy/],
     [{ copyTo: { region: "cn-north-1" } }, /another partition/],
     [{ copyTo: { region, bucketName: "example-vault-backup" } }, /first bucket/],
-    [{ copyTo: { region }, bucketName: "b".repeat(60) }, /copyTo.bucketName.*Invalid bucket name/],
+    [
+        { copyTo: { region }, bucketName: "b".repeat(60) },
+        /copyTo.bucketName.*Invalid bucket name.*"-copy" appended/,
+    ],
     [{ copyTo: { region, keepLast: 0 } }, /copyTo.keepLast/],
     [{ copyTo: { region, schedule: "never" } }, /copyTo.schedule/],
     [{ copyTo: { ...EXISTING, region: "eu-west-1" } }, /copyTo.kmsKeyArn/],

@@ -8,6 +8,8 @@ test.each([
     ["PreconditionFailed: At least one of the preconditions", /^An object with this name already exists/],
     ["SlowDown: Please reduce your request rate.", /^S3 is unavailable/],
     ["Error: connect ECONNREFUSED 127.0.0.1:443", /network path to S3/],
+    ["PermanentRedirect: The bucket must be addressed using the specified endpoint.", /in another region/],
+    ["InvalidBucketName: Bucket name shouldn't contain '/'", /only the bucket's name/],
     ["AccessDenied: Access Denied", /^Give the role s3:ListBucket /],
 ])("%s", (why, remedy) => {
     const failed = new StoreFailed("ListObjectsV2", "bucket/", why);

@@ -68,6 +68,17 @@ test("without them, nothing is added, and only a highly available cluster warns"
     expect(warnings.join()).not.toContain("audit log");
 });
 
+test("warns of a shorter retention, but not of a longer one", async () => {
+    const keepFor = (retention: string) => () => {
+        new VaultCluster("vault", { ...clusterArgs(tls), audit: { retention } });
+    };
+    const stack = await deploy(keepFor("90d"), OPTIONS);
+    await stack.update(keepFor("400d"));
+    expect(warnings.join()).not.toContain("audit.retention");
+    await stack.update(keepFor("30d"));
+    expect(warnings.join()).toContain("delete all entries older than 30d");
+});
+
 test("audit declares a protected log group, to which the nodes may only append", async () => {
     const stack = await deployCluster(() => ({
         audit: { retention: "9600h", kmsKeyArn: pulumi.secret(KEY) },

@@ -2,6 +2,7 @@
 import { gunzipSync } from "node:zlib";
 import { beforeAll, expect, test } from "@jest/globals";
 import type { VaultClusterArgs } from "../../../../../../components/vault/vault-cluster/args";
+import { listDownloadWarnings } from "../../../../../../components/vault/vault-cluster/node/download-names";
 import { CLUSTER, tlsFiles, type TlsFixture } from "../../../../../support/vault/cluster/cluster-arguments";
 import { declare, KEY_ARN, type Declared } from "../declare";
 
@@ -39,6 +40,17 @@ test("nodes may read the server and the plugin in S3, and get no such policy for
     ]);
     expect(await findDownloadPolicy({ path: "/usr/bin/bao", sealPlugin })).toBeDefined();
     expect(await findDownloadPolicy({ url: "https://example.org/bao", sha256 })).toBeUndefined();
+});
+
+test.each([
+    ["https://my.programs.s3.eu-west-3.amazonaws.com/a/bao.tgz", ["s3://my.programs/a/bao.tgz"]],
+    ["https://programs.s3.amazonaws.com/bao.tgz", ["s3://programs/bao.tgz"]],
+    ["https://s3.eu-west-3.amazonaws.com/programs/bao.tgz", ["s3://programs/bao.tgz"]],
+    ["https://s3.example.org/programs/bao.tgz", []],
+    ["s3://programs/bao.tgz", []],
+])("for %s, a warning suggests %j", (url, suggestions) => {
+    const warnings = listDownloadWarnings({ url, sha256 });
+    expect(warnings.map((text) => /Give (\S+) instead/.exec(text)?.[1])).toEqual(suggestions);
 });
 
 test("the web UI is off unless it is asked for", async () => {
