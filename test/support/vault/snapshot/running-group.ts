@@ -57,6 +57,8 @@ export async function startGroup(options: GroupOptions): Promise<RunningGroup> {
     const template = await createGroup(query, options, region);
     const nodes = new Map<string, ClusterNode>();
     const rebooting = new Set<string>();
+    /** moto terminates an instance at once, whereas its server runs until `reconcile` notices. */
+    const terminated = new Set<string>();
     let healthy: readonly ClusterNode[] = [];
     const reconcile = async (): Promise<void> => {
         const xml = await query("ec2", "DescribeInstances", {
@@ -102,6 +104,7 @@ export async function startGroup(options: GroupOptions): Promise<RunningGroup> {
         // moto replaces a terminated instance even if the group is to have none. Let it scale in first.
         "ec2:TerminateInstances": async (call, next) => {
             if (call.region !== region) return next();
+            for (const id of listOf(call, "InstanceId")) terminated.add(id);
             const ids = listOf(call, "InstanceId").map(
                 (id, index) => [`InstanceIds.member.${index + 1}`, id] as const,
             );
@@ -136,7 +139,9 @@ export async function startGroup(options: GroupOptions): Promise<RunningGroup> {
     });
     let connections = 0;
     const balancer = forwarder(() => {
-        const targets = healthy.length > 0 ? healthy : [...nodes.values()];
+        const targets = (healthy.length > 0 ? healthy : [...nodes.values()]).filter(
+            ({ id }) => !terminated.has(id),
+        );
         const target = targets[connections++ % targets.length];
         const socket = connect(PORTS.api, target?.address ?? "127.0.0.1");
         return target === undefined ? socket.destroy(new Error("The load balancer has no target.")) : socket;
