@@ -4,6 +4,7 @@ import { findPulumi } from "../pulumi/cli";
 import { findNodeProjectSkipReason } from "../pulumi/cli-project";
 import { findCertManager } from "../services/kubernetes/cert-manager";
 import { findKeycloak } from "../services/aws/keycloak";
+import { findMoto } from "../services/aws/moto";
 import { findKubernetesProvider, findTerraformProvider } from "../pulumi/plugins/programs";
 import { findKubernetes } from "../services/kubernetes/kubernetes";
 import { findPebble } from "../services/kubernetes/pebble";
@@ -77,6 +78,7 @@ const INSTALLERS: Readonly<Record<Program, () => Promise<unknown>>> = {
     "Kubernetes API server": findKubernetes,
     "AWS provider": () => findTerraformProvider("aws"),
     "Kubernetes provider": findKubernetesProvider,
+    moto: findMoto,
     Pebble: findPebble,
     "cert-manager": findCertManager,
     "seal plugin": findSealPlugin,

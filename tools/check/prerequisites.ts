@@ -11,6 +11,7 @@ const USAGE_PATTERNS = {
     "Kubernetes API server": /(?<!function )\bfindKubernetes\(/,
     "AWS provider": /(?<!function )\bstartAwsMock\(/,
     "Kubernetes provider": /\brealKubernetes: true\b/,
+    moto: /(?<!function )\bfindMoto\(/,
     Pebble: /(?<!function )\bfindPebble\(/,
     "cert-manager": /(?<!function )\bfindCertManager\(/,
     "seal plugin": /(?<!function )\bfindSealPlugin\(/,

@@ -36,7 +36,7 @@ export async function installPythonPackage(
         await writeFile(file, `${requirement}\n${ACCELERATORS[name] ?? ""}\n`);
         const args = ["install", "--quiet", "--disable-pip-version-check", "--requirement", file];
         if (digests.length > 0) args.push("--no-deps");
-        await run(join(stagingFolder, "bin", "python"), ["-m", "pip", ...args], { timeout: 300_000 });
+        await run(join(stagingFolder, "bin", "python"), ["-m", "pip", ...args], { timeout: 900_000 });
     });
     if ("path" in cached) return { python: cached.path };
     return { missing: `${name} ${version} could not be installed for python3 (${cached.why})` };
