@@ -94,7 +94,7 @@ const GATEWAY: ObjectName = {
 };
 
 describe("the Vault example on the real engine", function () {
-    this.timeout(240_000);
+    this.timeout(600_000);
     this.bail(true);
     let platform: VaultPlatform;
     let manager: RunningCertManager | undefined;

@@ -100,6 +100,8 @@ export class VaultPlatform {
             },
             directory: join(this.directory, "stack"),
             workDir: ROOT,
+            // The second run creates the whole platform, while other rehearsals run beside it.
+            timeoutMs: 480_000,
             cli,
             plugins,
             config: {
