@@ -214,7 +214,8 @@ describe("the node service, when its instance is to be ended", function () {
         assert.equal(await agents.cluster.write("held", "1"), true);
         await back.startServer();
         await drained(noticed);
-        assert.deepEqual(actions(noticed), ["RecordLifecycleActionHeartbeat", "CompleteLifecycleAction"]);
+        // The number of heartbeats depends on how long the other node takes to come back.
+        assert.match(actions(noticed).join(), /^(RecordLifecycleActionHeartbeat,)+CompleteLifecycleAction$/);
         assert.equal(await agents.cluster.write("held", "2"), true);
     });
 
