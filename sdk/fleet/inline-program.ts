@@ -3,7 +3,7 @@ import type { PulumiFn } from "@pulumi/pulumi/automation";
 
 export interface InlineProgram {
     readonly program: PulumiFn;
-    /** Closes the connections. Call it after the run: later calls from the program to the engine fail. */
+    /** Closes the connections. Call it after the run: later log messages are dropped, and other calls fail. */
     readonly close: () => void;
 }
 
@@ -23,8 +23,19 @@ export async function wrapInlineProgram(program: PulumiFn): Promise<InlineProgra
             return program();
         },
         close: () => {
-            for (const client of openClients) client.close?.();
+            for (const client of openClients) {
+                if ("log" in client) client.log = dropMessage;
+                client.close?.();
+            }
             openClients.clear();
         },
     };
+}
+
+/**
+ * A closed channel throws. Pulumi's SDK has one queue of log messages for the whole process, which never recovers from
+ * that, so one late message would keep the warnings of all later runs from their engines.
+ */
+function dropMessage(_request: unknown, done: () => void): void {
+    done();
 }

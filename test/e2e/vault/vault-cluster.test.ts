@@ -1,9 +1,11 @@
 /** VaultCluster on the real engine: what it plans and makes, what it refuses at preview, what it protects, what it hides. */
 import assert from "node:assert/strict";
+import { AsyncResource } from "node:async_hooks";
 import { X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
 import { VaultCluster, type VaultClusterArgs } from "../../../sdk/vault";
@@ -122,8 +124,24 @@ describe("VaultCluster on the real engine", function () {
         );
         assert.deepEqual(
             expiries.map(({ at }) => Date.parse(at)),
-            [tls.certificate, tls.authorities].map((pem) => Date.parse(new X509Certificate(pem).validTo)),
+            [tls.certificate, tls.authorities]
+                .map((pem) => Date.parse(new X509Certificate(pem).validTo))
+                .sort((a, b) => a - b),
         );
+    });
+
+    it("still warns after an earlier program has logged to an engine that is gone", async () => {
+        let logLate: () => Promise<void> = () => assert.fail("the program did not run");
+        await stack.preview({
+            program: () => {
+                logLate = AsyncResource.bind(() => pulumi.log.warn("too late"));
+                return program()();
+            },
+        });
+        // The connection is closed a second after the run.
+        await sleep(1_500);
+        await logLate();
+        assert.match(printedBy(await stack.preview()), /the audit log stays on each node/);
     });
 
     it("plans no replacement where only a tag is new", async () => {
