@@ -38,7 +38,7 @@ export function describeGates(
 
 /**
  * Marks today's people as signing in without a second factor, for a change that begins to require one. Nobody has seen
- * the identity provider send that claim, and most do not unless they are told to. So the change counts as a lock-out.
+ * the identity provider send that claim, and most do not by default. So the change counts as a lock-out.
  */
 export function assumeNoSecondFactor(gates: readonly Gate[]): Gate[] {
     const revise = (entry: Entry): Entry => ({

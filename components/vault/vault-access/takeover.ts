@@ -84,7 +84,7 @@ export class Takeover {
         });
     }
 
-    /** A role belongs to whoever owns its mount. */
+    /** A role has the same owner as its mount. */
     roleOptions(mount: string, role: string): TransformOptions {
         const path = `auth/${mount}/role/${role}`;
         return importIf(
@@ -106,7 +106,7 @@ export class Takeover {
         });
     }
 
-    /** An alias belongs to whoever owns its group. */
+    /** An alias has the same owner as its group. */
     aliasOptions(groupName: pulumi.Output<string>): TransformOptions {
         return importAs(async () => {
             const id = (await this.#readGroup(groupName))?.alias?.id;

@@ -113,7 +113,7 @@ async function checkNewest({ store, location, saveJob }: Backup, now: Date): Pro
     return { state: "attention", text: `${text} ${describeMissedRun(saveJob)}`, remedy, at };
 }
 
-/** Judges the copy by its own contents, without the first bucket. */
+/** Checks the copy by its own contents, without the first bucket. */
 async function checkCopy({ store, location, saveJob, copyJob }: Backup, now: Date): Promise<Verdict> {
     const newest = findNewestByName((await listSnapshots(store, location)).good);
     const remedy =
