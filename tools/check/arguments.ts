@@ -4,11 +4,16 @@ import { TEST_SUITES, PRODUCT_AREAS, type TestSuite, type ProductArea } from "./
 /** The steps that run a tool instead of tests. "imports" checks the rules on which folder may import which. */
 export const TOOL_STEPS = ["format", "build", "lint", "imports"] as const;
 export type ToolStep = (typeof TOOL_STEPS)[number];
-/** The step "plain" repeats some end-to-end tests with ordinary `pulumi` commands instead of the test harness. */
-export type Step = ToolStep | TestSuite | "plain";
-export const STEPS: readonly Step[] = [...TOOL_STEPS, ...TEST_SUITES, "plain"];
-/** The "rehearsal" test suite takes 90 minutes, too long for CI, so it runs only when requested by name. */
-const runsByDefault = (step: Step): boolean => step !== "rehearsal";
+/**
+ * The step "plain" repeats some end-to-end tests with ordinary `pulumi` commands instead of the test harness. The step
+ * "slow" has the longest integration and end-to-end tests, which those two steps leave out.
+ */
+export type Step = ToolStep | TestSuite | "plain" | "slow";
+export const STEPS: readonly Step[] = [...TOOL_STEPS, ...TEST_SUITES, "plain", "slow"];
+/** Two steps take too long for CI. */
+const runsByDefault = (step: Step): boolean => step !== "rehearsal" && step !== "slow";
+/** What runs when only product areas are named. */
+const AREA_STEPS: readonly Step[] = [...TEST_SUITES.filter(runsByDefault), "slow"];
 export const DEFAULT_STEPS = STEPS.filter(runsByDefault);
 
 export type ParsedArguments =
@@ -38,7 +43,7 @@ export function parseArguments(
     }
     if (args.length === 0 && defaultSelection === "fast") return { type: "fast" };
     if (args.length === 0) return { type: "custom", steps: DEFAULT_STEPS, areas };
-    return { type: "custom", steps: steps.length === 0 ? TEST_SUITES.filter(runsByDefault) : steps, areas };
+    return { type: "custom", steps: steps.length === 0 ? AREA_STEPS : steps, areas };
 }
 
 /** Approximate durations on two idle cores, with all external programs installed. */
@@ -49,8 +54,9 @@ const DURATIONS: Readonly<Record<Step | ProductArea, string>> = {
     imports: "15 s",
     unit: "3 min",
     explore: "2 min",
-    integration: "22 min",
-    e2e: "30 min",
+    integration: "15 min",
+    e2e: "20 min",
+    slow: "30 min; only when it or a product area is named",
     rehearsal: "90 min, as root; only when it is named",
     plain: "4 min, if all of Pulumi is installed",
     outscale: "6 min",
@@ -67,7 +73,7 @@ const DURATIONS: Readonly<Record<Step | ProductArea, string>> = {
 export const HELP = [
     "npm test                       lint, the core unit tests and one end-to-end scenario: 3 min",
     "npm test -- <area> …           all tests of one or more product areas",
-    "npm run check                  all but the rehearsal: an hour",
+    "npm run check                  what CI runs, all but slow and rehearsal: 45 min",
     "npm run check -- <step> …      these steps, limited to any product areas that you also name:",
     "                               npm run check -- integration vault",
     "",

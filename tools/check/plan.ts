@@ -1,6 +1,7 @@
 /** Selects the steps and test files that `npm test` or `npm run check` runs, from its parsed command line. */
 import type { Plan } from "./jobs";
 import { selectFastTests, TEST_SUITES, selectTests } from "./tests";
+import { SLOW_TESTS } from "./slow-tests";
 import { TOOL_STEPS, type ParsedArguments } from "./arguments";
 
 /**
@@ -24,7 +25,10 @@ export function createPlan(
     );
     return {
         toolSteps: TOOL_STEPS.filter((step) => steps.includes(step)),
-        tests: selectTests(testPaths, suites, areas),
+        tests: [
+            ...selectTests(testPaths, suites, areas).filter((path) => !SLOW_TESTS.includes(path)),
+            ...(steps.includes("slow") ? selectTests(SLOW_TESTS, TEST_SUITES, areas) : []),
+        ],
         pulumiCliTests: steps.includes("plain") ? pulumiCliTests : [],
     };
 }

@@ -92,10 +92,12 @@ describe("the live status of Vault", function () {
         );
 
         await admin.ok("POST", "sys/seal");
-        // The server responds before it has finished sealing.
+        // The server responds before it has finished sealing. A server that started uninitialised also retries its
+        // automatic unsealing every five seconds, and the last of these attempts can undo the first seal.
         let sealed = await check({}, {});
         for (let tries = 0; tries < 50 && sealed.get("main health")?.state === "unknown"; tries++) {
             await sleep(200);
+            await admin.call("POST", "sys/seal");
             sealed = await check({}, {});
         }
         assertFinding(sealed, "main health", "attention", /is sealed\. Check the node/);
