@@ -1013,12 +1013,41 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             plain: true,
             kind: "object",
             of: {
-                root: { plain: true, kind: "text" },
-                intermediate: { plain: true, kind: "text" },
-                server: { plain: true, kind: "text" },
+                root: {
+                    plain: true,
+                    remedy: 'Give a plain string: PEM text, or readFileSync(path, "base64") for a DER or PKCS#7 file.',
+                    kind: "text",
+                },
+                intermediate: {
+                    plain: true,
+                    remedy: 'Give a plain string: PEM text, or readFileSync(path, "base64") for a DER or PKCS#7 file.',
+                    kind: "text",
+                },
+                server: {
+                    plain: true,
+                    remedy: 'Give a plain string: PEM text, or readFileSync(path, "base64") for a DER or PKCS#7 file.',
+                    kind: "text",
+                },
             },
         },
         keepSigned: { plain: true, kind: "boolean" },
+        revocation: {
+            plain: true,
+            kind: "object",
+            of: {
+                url: {
+                    required: true,
+                    plain: true,
+                    remedy: 'Give the address from which clients fetch revocation lists, for example "http://pki.example.org".',
+                    kind: "text",
+                },
+                lists: { plain: true, kind: "table", each: { kind: "text" } },
+                bucketName: { plain: true, kind: "text" },
+                vpcEndpointIds: { plain: true, kind: "list", each: { kind: "text" } },
+            },
+        },
+        trustedRoots: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+        allowOutage: { plain: true, kind: "list", each: { kind: "text", plain: true } },
         organization: { plain: true, kind: "text" },
         country: { plain: true, kind: "text" },
     },
@@ -1868,6 +1897,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             remedy: "Give the number of nodes, for example `cluster.initialization.nodes`.",
         },
         certificates: { plain: true, kind: "table", each: { kind: "text" } },
+        revocationLists: { plain: true, kind: "table", each: { kind: "text" } },
         secretIds: { plain: true, kind: "table", each: { kind: "text" } },
         alerts: {
             plain: true,
@@ -1887,6 +1917,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             remedy: 'Give Vault\'s address, for example "https://vault.example.org:8200".',
             kind: "text",
         },
+        revocationUrl: { plain: true, kind: "text" },
         reservedNames: { plain: true, kind: "list", each: { kind: "text", plain: true } },
         mount: { plain: true, kind: "text" },
         commonName: {
@@ -1920,19 +1951,18 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 issuer: {
                     required: true,
                     plain: true,
-                    remedy: "Give the certificate that was signed for the request, PEM.",
+                    remedy: "Give the certificate that was signed for the request, PEM. For a DER or PKCS#7 file, give its base64.",
                     kind: "text",
                 },
                 intermediate: {
-                    required: true,
                     plain: true,
-                    remedy: "Give the certificate of the authority that signed it, PEM.",
+                    remedy: "Give the certificate of the authority that signed it, PEM. For a DER or PKCS#7 file, give its base64.",
                     kind: "text",
                 },
                 root: {
                     required: true,
                     plain: true,
-                    remedy: "Give the root's certificate, PEM.",
+                    remedy: "Give the root's certificate, PEM. For a DER or PKCS#7 file, give its base64.",
                     kind: "text",
                 },
             },

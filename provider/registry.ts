@@ -21,6 +21,7 @@ import { sdkProfile } from "./outscale/profile/sdk-profile";
 import { certificateRequest } from "./pki/certificate-request";
 import { clientCertificate } from "./pki/client-certificate";
 import { pkcs12Bundle } from "./pki/pkcs12-bundle";
+import { trustRecord } from "./pki/trust-record";
 import { signedCertificates } from "./pki/signed-certificates";
 import { refusalResource } from "./engine/refusal-resource";
 import type { ResourceType } from "./engine/resource";
@@ -85,6 +86,7 @@ export const REGISTRY: Readonly<Record<TypeToken, RegistryEntry>> = {
     "pki:ClientCertificate": createEntry(clientCertificate, noClient),
     "pki:CertificateRequest": createEntry(certificateRequest, noClient),
     "pki:SignedCertificates": createEntry(signedCertificates, noClient),
+    "pki:TrustRecord": createEntry(trustRecord, noClient),
     "pki:Pkcs12Bundle": createEntry(pkcs12Bundle, noClient),
     "vault:VaultInitialization": createEntry(vaultInitialization, (config) => loadVaultAccess(config)),
     "vault:TlsFilesCheck": createEntry(tlsFilesCheck, noClient),

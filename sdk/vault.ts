@@ -49,9 +49,11 @@ export type { AuthorityFiles, AuthorityTls } from "../components/pki/offline-aut
 export type {
     IntermediateArgs,
     OfflineAuthorityArgs,
+    RevocationArgs,
     ServerArgs,
     SignedArgs,
 } from "../components/pki/offline-authority/args";
+export type { PublishedList } from "../provider/pki/trust-record";
 export {
     VaultInitialization,
     type VaultAdministratorArgs,

@@ -30,6 +30,8 @@ export function checkStillSigned(
             "It is missing, but the last deployment had it. Without it, everything that needs it would be deleted. Restore the certificate or its file. To remove it on purpose, set `keepSigned: false` for one deployment.";
         const failures = listTiers(deployed)
             .filter((tier) => !declared.includes(tier))
+            // An issuer needs no intermediate of its own: the root may have signed it, or its file may have the chain.
+            .filter((tier) => tier !== "intermediate" || !declared.includes("issuer"))
             .map((tier) => ({ property: `signed.${tier}`, reason }));
         throwIfFailures(kind, name, failures);
         onPass();

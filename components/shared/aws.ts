@@ -55,6 +55,7 @@ import type * as record from "@pulumi/aws/route53/record";
 import type * as bucket from "@pulumi/aws/s3/bucket";
 import type * as lifecycle from "@pulumi/aws/s3/bucketLifecycleConfiguration";
 import type * as objectLock from "@pulumi/aws/s3/bucketObjectLockConfiguration";
+import type * as bucketObject from "@pulumi/aws/s3/bucketObjectv2";
 import type * as ownership from "@pulumi/aws/s3/bucketOwnershipControls";
 import type * as bucketPolicy from "@pulumi/aws/s3/bucketPolicy";
 import type * as publicAccess from "@pulumi/aws/s3/bucketPublicAccessBlock";
@@ -132,6 +133,7 @@ export interface AwsModules {
     readonly "s3/bucket": typeof bucket;
     readonly "s3/bucketLifecycleConfiguration": typeof lifecycle;
     readonly "s3/bucketObjectLockConfiguration": typeof objectLock;
+    readonly "s3/bucketObjectv2": typeof bucketObject;
     readonly "s3/bucketOwnershipControls": typeof ownership;
     readonly "s3/bucketPolicy": typeof bucketPolicy;
     readonly "s3/bucketPublicAccessBlock": typeof publicAccess;

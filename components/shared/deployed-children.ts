@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { canRunProviders, getFullStackName } from "../../provider/engine/classes/engine";
+import { toEngineTypes } from "../../provider/engine/engine-names";
 import { listFormerNames, parseUrn } from "./former-name";
 import { invokeEngine, resolveUrn } from "./last-outputs";
 import { warn } from "./warn";
@@ -46,6 +47,18 @@ export function createChildrenReader(
     };
     return async (includeAmbiguous = false) =>
         (await (children ??= read())).filter((child) => includeAmbiguous || !child.isAmbiguous);
+}
+
+/** Returns the deployed resources of one of this package's types, anywhere in the stack. */
+export async function readDeployedResources(
+    component: pulumi.Resource,
+    token: string,
+): Promise<readonly Pick<DeployedChild, "urn" | "outputs">[]> {
+    if (!canRunProviders()) return [];
+    const types = toEngineTypes(token);
+    return Object.entries(await readState(component))
+        .filter(([, { type }]) => types.includes(type))
+        .map(([urn, { outputs }]) => ({ urn, outputs }));
 }
 
 function readState(component: pulumi.Resource): Promise<State> {

@@ -1,7 +1,7 @@
 /** Deploys a Vault cluster under an offline root CA, in three runs of `pulumi up`. Each preview names the next step. */
 import * as pulumi from "@pulumi/pulumi";
 import * as vault from "@pulumi/vault";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { VaultBackup } from "pulumi-portcullis/kubernetes";
 import {
@@ -41,6 +41,10 @@ function readRequired(name: string): string {
 const root = readIfExists("root-ca.pem");
 const intermediate = readIfExists("intermediate-ca.pem");
 const issuerCertificate = readIfExists("issuer.pem");
+/** Exists from the first change of root on: see docs/authority.md. */
+const trustedRoots = readIfExists("trusted-roots.pem");
+const listFiles = readdirSync(path(".")).filter((name) => name.endsWith(".crl"));
+const lists = Object.fromEntries(listFiles.map((name) => [name, readFileSync(path(name), "base64")]));
 
 // The first run: the certificate requests.
 const authority = new OfflineAuthority("example", {
@@ -57,8 +61,18 @@ const authority = new OfflineAuthority("example", {
     server: { dnsNames: [serverName], ipAddresses: ["127.0.0.1"] },
     signed: { root, intermediate, server: readIfExists("vault.pem") },
     keepSigned: true,
+    revocation: {
+        // Choose this before you sign: it is written into the certificates.
+        url: "http://example-revocation-lists.s3.eu-west-3.amazonaws.com",
+        bucketName: "example-revocation-lists",
+        lists,
+    },
+    trustedRoots: trustedRoots === undefined ? [] : [trustedRoots],
+    allowOutage: config.get("allowOutage")?.split(",") ?? [],
 });
 export const requests = authority.requests;
+/** For everyone who must trust these certificates: see docs/trust.md. */
+export const roots = authority.roots;
 
 // The second run: everything else. The third adds the issuer's certificate, and what needs it.
 const platform = authority.whenSigned((files, tls) => {
@@ -109,7 +123,7 @@ function configureCluster(cluster: VaultCluster, files: AuthorityFiles) {
         {
             ...cluster.initialization,
             address,
-            caCertificatePem: files["root-ca.pem"],
+            caCertificatePem: roots,
             pgpKeys,
             administrators: [
                 { name: "platform", certificatePem: administrator },
@@ -117,7 +131,7 @@ function configureCluster(cluster: VaultCluster, files: AuthorityFiles) {
                     ? []
                     : [{ name: "platform-next", certificatePem: nextAdministrator }]),
             ],
-            node: { authorityPem: files["root-ca.pem"], dnsNames: [serverName] },
+            node: { authorityPem: roots, dnsNames: [serverName] },
             // A preview refuses any change after which either of these cannot sign in.
             protect: ["platform", "nodes"],
             adopt,
@@ -127,7 +141,7 @@ function configureCluster(cluster: VaultCluster, files: AuthorityFiles) {
     const provider = new vault.Provider("example-vault", {
         // The address is unknown until Vault is initialised, so that a preview before then does not connect.
         address: initialization.id.apply(() => pulumi.output(address)),
-        caCertFile: path("root-ca.pem"),
+        caCertFile: path(trustedRoots === undefined ? "root-ca.pem" : "trusted-roots.pem"),
         tlsServerName: serverName,
         authLoginCert: {
             name: "administrator-platform",
@@ -167,7 +181,8 @@ function configureCluster(cluster: VaultCluster, files: AuthorityFiles) {
         cluster,
         issuer,
         roles: access.workloads.eks.roles,
-        authorities: files["root-ca.pem"],
+        authorities: roots,
+        revocationLists: lists,
         certificates: {
             root: files["root-ca.pem"],
             intermediate: files["intermediate-ca.pem"],

@@ -20,10 +20,11 @@ export interface Vault {
     readonly issuer: VaultPki;
     /** The roles with which cert-manager and the snapshot jobs sign in, from VaultAccess. */
     readonly roles: Readonly<Record<"sign" | "snapshot" | "drill", JwtAuthArgs>>;
-    /** The root CA that verifies Vault's server certificate, PEM. */
+    /** The roots that verify Vault's server certificate, PEM. */
     readonly authorities: pulumi.Output<string>;
     /** Certificates to monitor for expiry, PEM. */
     readonly certificates: Record<string, pulumi.Input<string>>;
+    readonly revocationLists: Record<string, string>;
 }
 
 export const account = "123456789012";
@@ -42,12 +43,13 @@ export const workloads = { backup: { name: "vault-backup", namespace: "vault" } 
 /** kube-prometheus-stack only loads rules that name its Helm release. docs/alerts.md shows how it scrapes the nodes. */
 const alerts = { ruleLabels: { release: "kube-prometheus-stack" } };
 
-export function onKubernetes({ cluster, issuer, roles, authorities, certificates }: Vault) {
+export function onKubernetes({ cluster, issuer, roles, authorities, certificates, revocationLists }: Vault) {
     new VaultMonitoring("vault-monitoring", {
         namespace: "vault",
         nodes: Number(cluster.initialization.nodes),
         selector: { job: "vault" },
         certificates,
+        revocationLists,
         alerts,
     });
     const backup = new VaultBackup(workloads.backup.name, {

@@ -82,6 +82,7 @@ export const RESOURCE_TYPES = {
         secrets: ["privateKeyPem", "previous"],
     },
     "pki:SignedCertificates": { outputs: ["certificates", "answered", "notAfter"], secrets: [] },
+    "pki:TrustRecord": { outputs: [], secrets: [] },
     "pki:Pkcs12Bundle": { outputs: ["pkcs12"], secrets: ["privateKeyPem", "password", "pkcs12"] },
     "vault:VaultInitialization": {
         outputs: [

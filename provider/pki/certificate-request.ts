@@ -8,12 +8,13 @@ import type { CheckFailure, PlannedInputs, ResourceType } from "../engine/resour
 import { loadOrMoveKey, createOrAdoptKey } from "./authority-key";
 import { computeKeyIdentifier } from "./x509/certificates";
 import { isMalformedDerError } from "./x509/der";
-import { keyAlgorithmSchema, keyFileSchema, nameSchema, pemSchema } from "./fields";
+import { keyAlgorithmSchema, keyFileSchema, nameSchema, normalisedSchema, pemSchema } from "./fields";
 import type { KeyFile } from "./key-file";
 import { DEFAULT_OFFLINE_KEY_ALGORITHM, type KeyAlgorithm } from "./x509/keys";
 import { findMatchingRequest } from "./offline/match-request";
 import { isDnsName, normaliseIp } from "./offline/general-names";
 import { normaliseRange } from "./offline/ip-ranges";
+import { normaliseListFolder } from "./offline/list-address";
 import { createCsr } from "./offline/create-csr";
 import { parseCertificate } from "./x509/parsed-certificate";
 import { normalisePem } from "./x509/pem";
@@ -38,6 +39,8 @@ export interface CertificateRequestInputs {
     readonly permittedDnsDomains?: readonly string[] | undefined;
     /** The IP ranges to request in addition to those domains. Default: only loopback. */
     readonly permittedIpRanges?: readonly string[] | undefined;
+    /** The folder of the revocation lists, with a final slash. */
+    readonly crlUrl?: string | undefined;
     /** Default: "EC-P384". Changing it creates a new key. */
     readonly keyAlgorithm: KeyAlgorithm;
     /** The key's version number. Default: 1. Changing it creates a new key. */
@@ -104,6 +107,7 @@ const inputsSchema = z.object({
         .nonempty({ error: "Give at least one domain, or leave it out." })
         .optional(),
     permittedIpRanges: z.array(ipRangeSchema).optional(),
+    crlUrl: normalisedSchema("Give a URL.", (url) => normaliseListFolder(url)).optional(),
     keyAlgorithm: keyAlgorithmSchema.default(DEFAULT_OFFLINE_KEY_ALGORITHM),
     generation: z
         .number({ error: GENERATION_MESSAGE })
@@ -123,6 +127,7 @@ const CONTENT_PROPERTIES = [
     "ipAddresses",
     "permittedDnsDomains",
     "permittedIpRanges",
+    "crlUrl",
 ] as const;
 const UPDATE_PROPERTIES = [...KEY_PROPERTIES, ...CONTENT_PROPERTIES, "privateKeyFile"] as const;
 
@@ -199,13 +204,14 @@ function findTierFailures(planned: PlannedInputs<CertificateRequestInputs>): rea
 }
 
 async function createRequestPem(inputs: CertificateRequestInputs, key: string): Promise<string> {
-    const { commonName, organization, country, tier, permittedDnsDomains, permittedIpRanges } = inputs;
+    const { commonName, organization, country, tier, permittedDnsDomains, permittedIpRanges, crlUrl } =
+        inputs;
     const names =
         tier === "server"
             ? { dnsNames: inputs.dnsNames ?? [], ipAddresses: inputs.ipAddresses ?? [] }
             : undefined;
     const subject = { commonName, organization, country };
-    return createCsr({ subject, tier, names, permittedDnsDomains, permittedIpRanges }, key);
+    return createCsr({ subject, tier, names, permittedDnsDomains, permittedIpRanges, crlUrl }, key);
 }
 
 /** Returns the stored CSR that the certificate in use was issued for, as a list of zero or one. */

@@ -40,7 +40,12 @@ export const keyFileSchema = z.strictObject(
 
 /** Builds the schema of a PEM text. `normalise` returns the canonical form, or throws a PortcullisError. */
 export function pemSchema(label: string, normalise: (pem: string) => string) {
-    return z.string({ error: `Give the ${label} in PEM form.` }).transform((text, context) => {
+    return normalisedSchema(`Give the ${label} in PEM form.`, normalise);
+}
+
+/** Builds the schema of any text with a canonical form. `typeError` is the message for a value that is not text. */
+export function normalisedSchema(typeError: string, normalise: (text: string) => string) {
+    return z.string({ error: typeError }).transform((text, context) => {
         try {
             return normalise(text);
         } catch (error) {

@@ -3,11 +3,13 @@ import { z } from "zod";
 import { findChangedProperties } from "../engine/changes";
 import { checkInputs, hasUnknown } from "../engine/inputs";
 import type { CheckFailure, PlannedInputs, ResourceType } from "../engine/resource";
+import { durationField } from "../shared/duration";
 import { pemSchema } from "./fields";
 import { checkSignedCertificates, throwIfProblems, type ExpectedCertificate } from "./offline/check-signed";
 import { TIERS, type Tier } from "./offline/tiers";
-import { parseCertificate } from "./x509/parsed-certificate";
-import { normalisePem, assertNoPrivateKey } from "./x509/pem";
+import { joinChain, listReplacedChains, type ReplacedChain } from "./replaced-chains";
+import { decodeCertificates } from "./x509/file-formats";
+import { parseBundle } from "./x509/issuance";
 import { normaliseRequest } from "./x509/request";
 
 /** An optional value for each tier (level) of the PKI. */
@@ -23,7 +25,7 @@ export interface ByTier<T> extends Readonly<Partial<Record<Tier, T | undefined>>
 }
 
 export interface SignedCertificatesInputs {
-    /** Exactly one certificate for each tier, PEM. */
+    /** Each tier's certificate, alone or with its chain, PEM. */
     readonly signed: ByTier<string>;
     /** Each tier's CSRs, PEM, the current one first. The certificate must match one CSR. Default: not checked. */
     readonly requests?: ByTier<readonly string[]> | undefined;
@@ -31,6 +33,8 @@ export interface SignedCertificatesInputs {
     readonly permittedDnsDomains?: ByTier<readonly string[]> | undefined;
     /** The DNS domains that an authority will issue for. */
     readonly issuesFor?: ByTier<readonly string[]> | undefined;
+    /** How long replaced certificates stay in use. Changing only this has no effect. */
+    readonly overlap?: string | undefined;
 }
 
 export interface SignedCertificatesState extends SignedCertificatesInputs {
@@ -40,6 +44,8 @@ export interface SignedCertificatesState extends SignedCertificatesInputs {
     readonly answered: ByTier<number>;
     /** The earliest expiry of the certificates, ISO 8601 in UTC. */
     readonly notAfter: string;
+    /** The chains that were replaced, and were still in use at the last update. Absent if there are none. */
+    readonly replaced?: readonly ReplacedChain[];
 }
 
 function byTierSchema<Schema extends z.ZodType>(valueSchema: Schema) {
@@ -47,10 +53,7 @@ function byTierSchema<Schema extends z.ZodType>(valueSchema: Schema) {
     return z.strictObject({ root: optional, intermediate: optional, issuer: optional, server: optional });
 }
 
-const certificateSchema = pemSchema("certificate", (pem) => {
-    assertNoPrivateKey(pem, "certificate");
-    return normalisePem(pem);
-});
+const certificateSchema = pemSchema("certificate", (pem) => decodeCertificates(pem).join(""));
 const domainsSchema = byTierSchema(z.array(z.string())).optional();
 
 const inputsSchema = z.object({
@@ -60,6 +63,7 @@ const inputsSchema = z.object({
     ).optional(),
     permittedDnsDomains: domainsSchema,
     issuesFor: domainsSchema,
+    overlap: durationField().optional(),
 });
 
 const PROPERTIES = ["signed", "requests", "permittedDnsDomains", "issuesFor"] as const;
@@ -78,8 +82,12 @@ export const signedCertificates: ResourceType<SignedCertificatesInputs, SignedCe
     /** There is no remote object to refresh. */
     read: (id, state) => Promise.resolve({ id, state }),
 
-    update: (_id, _state, inputs, context) =>
-        Promise.resolve().then(() => validateAndBuildState(inputs, context.now())),
+    update: (_id, before, inputs, context) =>
+        Promise.resolve().then(() => {
+            const after = validateAndBuildState(inputs, context.now());
+            const replaced = listReplacedChains(before, after, context.now());
+            return replaced.length === 0 ? after : { ...after, replaced };
+        }),
 
     /** There is nothing to delete or revoke. */
     delete: () => Promise.resolve(),
@@ -119,6 +127,6 @@ function validateAndBuildState(inputs: SignedCertificatesInputs, now: Date): Sig
     const result = checkSignedCertificates(listCertificates(inputs), now);
     throwIfProblems(result);
     const { certificates, answered } = result;
-    const expiries = Object.values(certificates).map((pem) => parseCertificate(pem).notAfter.getTime());
+    const expiries = parseBundle(joinChain(certificates)).map(({ notAfter }) => notAfter.getTime());
     return { ...inputs, certificates, answered, notAfter: new Date(Math.min(...expiries)).toISOString() };
 }

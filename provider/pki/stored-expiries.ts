@@ -1,4 +1,4 @@
-/** Lists when the certificates in a stack's state expire, and how each is renewed. */
+/** Lists when the certificates and revocation lists in a stack's state expire, and how each is renewed. */
 import { z } from "zod";
 import {
     parseResources,
@@ -8,6 +8,9 @@ import {
     type StoredResource,
 } from "../engine/stored-resources";
 import { TIERS, type Tier } from "./offline/tiers";
+import { LIST_RENEWAL, trustRecordSchema } from "./trust-record";
+import { formatCertificate } from "./x509/issuance";
+import { findCertificateBlocks } from "./x509/pem";
 import { tryParseCertificate } from "./x509/parsed-certificate";
 
 const issuedSchema = z.object({
@@ -17,7 +20,7 @@ const issuedSchema = z.object({
 const signedSchema = z.object({ certificates: z.partialRecord(z.enum(TIERS), z.string()) });
 
 const TIER_RENEWALS: Readonly<Record<Tier, string>> = {
-    root: "Create a new root while this one is valid, and distribute both until every client trusts the new one. Then sign the intermediate's request with it, replace both in `signed`, and run `pulumi up`.",
+    root: 'Create a new root while this one is valid, add it to `trustedRoots`, and follow "A new root" in docs/authority.md.',
     intermediate:
         "Sign the intermediate's request again with the root, replace `signed.intermediate`, and run `pulumi up`.",
     issuer: "Raise `generation` of VaultPki, run `pulumi up`, sign the new request, replace `signed.issuer`, and run it again.",
@@ -35,12 +38,22 @@ export function readCertificateExpiries(
     const authorities = parseResources(current, "pki:CertificateAuthority", issuedSchema);
     const clients = parseResources(current, "pki:ClientCertificate", issuedSchema);
     const signed = parseResources(current, "pki:SignedCertificates", signedSchema);
+    const trust = parseResources(current, "pki:TrustRecord", trustRecordSchema);
     return [
         ...authorities.parsed.map((item) => describeIssued(item, "authority", ".")),
         ...clients.parsed.map((item) =>
             describeIssued(item, "client", ", and hand out the new certificate."),
         ),
         ...describeSigned(signed.parsed, current, records),
+        ...trust.parsed.map(({ owner, state }) => ({
+            owner,
+            expiries: state.lists.map(({ label, nextUpdate }) => ({
+                what: `the revocation list "${label}"`,
+                at: nextUpdate,
+                renewal: LIST_RENEWAL,
+            })),
+        })),
+        ...trust.unread,
         ...authorities.unread,
         ...clients.unread,
         ...signed.unread,
@@ -84,7 +97,7 @@ function describeSigned(
         TIERS.flatMap((tier) => {
             const pem = state.certificates[tier];
             if (pem === undefined) return [];
-            const certificate = tryParseCertificate(pem);
+            const [certificate, ...above] = findCertificateBlocks(pem).map(tryParseCertificate);
             if (certificate === undefined) return toUnreadPart(resource, false);
             const isDevelopment =
                 owner.type === "DevelopmentVault" ||
@@ -95,7 +108,15 @@ function describeSigned(
                 renewal: isDevelopment ? DEVELOPMENT_RENEWAL : TIER_RENEWALS[tier],
                 fingerprint: certificate.x509.fingerprint256,
             };
-            return { owner, expiries: [expiry] };
+            const expiriesAbove = above
+                .filter((authority) => authority !== undefined)
+                .map((authority) => ({
+                    what: `the authority ${formatCertificate(authority)} above the ${tier}`,
+                    at: authority.notAfter.toISOString(),
+                    renewal: `Have its owner renew it for the same key, replace it in \`signed.${tier}\`, and run \`pulumi up\`.`,
+                    fingerprint: authority.x509.fingerprint256,
+                }));
+            return { owner, expiries: [expiry, ...expiriesAbove] };
         }),
     );
 }

@@ -31,6 +31,7 @@ const ADAPTERS: Readonly<Record<TypeToken, "unchanged" | ((type: AnyResourceType
     "pki:ClientCertificate": "unchanged",
     "pki:CertificateRequest": "unchanged",
     "pki:SignedCertificates": ignoreRequests,
+    "pki:TrustRecord": "unchanged",
     "pki:Pkcs12Bundle": "unchanged",
     "vault:VaultInitialization": (type) => ({
         ...onlyCheck(type, computeInitializationOutputs),

@@ -1,7 +1,12 @@
 /**
  * Implements `portcullis sign csr`, which signs a certificate request, and `portcullis sign root`, which creates a CA.
  */
-import { BACKDATE_MS, loadX509Library, buildX509Name } from "../../../provider/pki/x509/certificates";
+import {
+    BACKDATE_MS,
+    computeKeyIdentifier,
+    loadX509Library,
+    buildX509Name,
+} from "../../../provider/pki/x509/certificates";
 import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 import { nameSchema } from "../../../provider/pki/fields";
 import { checkSignedCertificates, throwIfProblems } from "../../../provider/pki/offline/check-signed";
@@ -11,10 +16,11 @@ import {
     validateNewCertificate,
     type CsrSigningOptions,
 } from "./certificate-template";
-import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
+import { formatListAddress } from "../../../provider/pki/offline/list-address";
+import { openIssuerSigner, readCertificate } from "./authority";
 import type { Tier } from "../../../provider/pki/offline/tiers";
 import { readText, invalidFlagError } from "../../shared/files";
-import { openSigner, openOrCreateSigner, type KeyFlags } from "../signing/signing-key";
+import { openOrCreateSigner, type KeyFlags } from "../signing/signing-key";
 import { assertNoOutputFile, confirmAndSign, type SigningFlags } from "./sign";
 
 export interface CsrFlags extends KeyFlags, SigningFlags {
@@ -42,10 +48,11 @@ export async function signCsr(flags: CsrFlags): Promise<void> {
     const options: CsrSigningOptions = {
         tier: flags.tier,
         csrPem: await readText(flags.csr, "--csr"),
-        issuerPem: await readText(flags.ca, "--ca"),
+        issuerPem: await readCertificate(flags.ca, "--ca"),
         validityMs: flags.validity,
         permittedDnsDomains: flags.permittedDns,
         permittedIpRanges: flags.permittedIp,
+        listFolder: flags.crlUrl,
         now: new Date(),
     };
     const template = buildCertificateTemplate(options);
@@ -54,17 +61,6 @@ export async function signCsr(flags: CsrFlags): Promise<void> {
     await confirmAndSign(template, signer, flags, (pem) => {
         validateNewCertificate(pem, options);
     });
-}
-
-/** Opens the signing key, and checks that it matches the issuer's certificate. */
-async function openIssuerSigner(flags: KeyFlags, issuerPem: string) {
-    const signer = await openSigner(flags);
-    if (signer.publicKey.equals(parseCertificate(issuerPem).publicKey)) return signer;
-    throw invalidFlagError(
-        flags.key === undefined ? "--pkcs11-uri" : "--key",
-        "The key does not match the certificate of --ca.",
-        "Use the key and the certificate of the same CA.",
-    );
 }
 
 export async function signRoot(flags: RootFlags): Promise<void> {
@@ -101,6 +97,7 @@ export async function signRoot(flags: RootFlags): Promise<void> {
         publicKey: signer.publicKey,
         permittedDnsDomains: flags.permittedDns,
         permittedIpRanges: flags.permittedIp,
+        crlUrl: flags.crlUrl && formatListAddress(flags.crlUrl, computeKeyIdentifier(signer.publicKey)),
         notBefore: new Date(now.getTime() - BACKDATE_MS),
         notAfter: new Date(now.getTime() + (flags.validity ?? DEFAULT_VALIDITY_MS.root)),
     };

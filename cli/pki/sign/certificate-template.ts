@@ -14,12 +14,7 @@ import {
 import { readRequest, type RequestedCertificate } from "../../../provider/pki/x509/request";
 import { findTierConflict } from "./tier-conflict";
 import { readNameConstraints } from "../../../provider/pki/offline/certificate-rules";
-import {
-    checkSignedCertificates,
-    throwIfProblems,
-    SIGNED_BY,
-    type SignedFinding,
-} from "../../../provider/pki/offline/check-signed";
+import { checkSignedCertificates, throwIfProblems } from "../../../provider/pki/offline/check-signed";
 import type { CertificateTemplate } from "./create-certificate";
 import {
     exportPublicKeyDer,
@@ -34,7 +29,14 @@ import {
 } from "../../../provider/pki/offline/ip-ranges";
 import { parseNameConstraints, findDisallowedNames } from "../../../provider/pki/offline/name-constraints";
 import { findSubjectProblem } from "./subject";
-import type { Tier } from "../../../provider/pki/offline/tiers";
+import { isSelfSigned } from "../../../provider/pki/x509/issuance";
+import {
+    findListFolder,
+    getListAddress,
+    normaliseListFolder,
+    readListAddresses,
+} from "../../../provider/pki/offline/list-address";
+import { getPathLength, type Tier } from "../../../provider/pki/offline/tiers";
 
 const DAY_MS = 86_400_000;
 export const DEFAULT_VALIDITY_MS: Readonly<Record<Tier, number>> = {
@@ -57,12 +59,14 @@ export interface CsrSigningOptions {
     readonly permittedDnsDomains?: readonly string[] | undefined;
     /** Overrides the IP constraints in the CSR. Only valid together with DNS constraints. */
     readonly permittedIpRanges?: readonly string[] | undefined;
+    /** The folder of revocation lists. Default: the one in the CSR, or else the one in the issuer's certificate. */
+    readonly listFolder?: string | undefined;
     readonly now: Date;
 }
 
 /**
- * Builds the certificate template. Only the key, the subject, a server's DNS names and IP addresses, and a CA's name
- * constraints are copied from the CSR. The tier determines everything else.
+ * Builds the certificate template. Only the key, the subject, a server's DNS names and IP addresses, a CA's name
+ * constraints and the folder of revocation lists are copied from the CSR. The tier determines everything else.
  *
  * @throws PortcullisError `InvalidInput` if the CSR has a bad signature or a weak key, conflicts with the tier, or has
  * names that are invalid or outside the issuer's constraints, or if the issuer cannot sign for this tier
@@ -70,7 +74,7 @@ export interface CsrSigningOptions {
 export function buildCertificateTemplate(options: CsrSigningOptions): CertificateTemplate {
     const { tier, now } = options;
     const issuer = parseCertificate(options.issuerPem, "--ca");
-    throwIfProblems({ problems: findIssuerProblems(options) });
+    assertCanSign(issuer, options);
     const request = readRequest(options.csrPem, "--csr");
     if (exportPublicKeyDer(request).equals(exportPublicKeyDer(issuer))) {
         throw csrError("The request uses its issuer's key.", "Make the request with a key of its own.");
@@ -96,8 +100,10 @@ export function buildCertificateTemplate(options: CsrSigningOptions): Certificat
     const { permittedDnsDomains, permittedIpRanges } =
         tier === "server" ? NO_CONSTRAINTS : resolveConstraints(options, request);
     assertWithinConstraints(issuer, names ?? { ...NO_NAMES, dnsNames: permittedDnsDomains ?? [] });
+    const listFolder = options.listFolder ?? readListFolder(request, issuer);
     return {
         tier,
+        ...(listFolder === undefined ? {} : { crlUrl: getListAddress(listFolder, issuer) }),
         subject: request.subject,
         publicKey: request.publicKey,
         issuerPem: options.issuerPem,
@@ -108,23 +114,38 @@ export function buildCertificateTemplate(options: CsrSigningOptions): Certificat
     };
 }
 
-/** Checks the newly signed certificate against its tier, CSR and issuer, before it is written. */
-export function validateNewCertificate(certificatePem: string, options: CsrSigningOptions): void {
-    const { tier, csrPem, issuerPem, now } = options;
-    const certificate = { tier, property: "the new certificate", pem: certificatePem, requests: [csrPem] };
-    const issuer = { tier: SIGNED_BY[tier], property: "--ca", pem: issuerPem };
-    throwIfProblems(checkSignedCertificates([certificate, issuer], now));
+/** Checks the newly signed certificate against its tier and CSR, before it is written. */
+export function validateNewCertificate(pem: string, { tier, csrPem, now }: CsrSigningOptions): void {
+    throwIfProblems(
+        checkSignedCertificates([{ tier, property: "the new certificate", pem, requests: [csrPem] }], now),
+    );
 }
 
-function findIssuerProblems({ tier, issuerPem, now }: CsrSigningOptions): readonly SignedFinding[] {
-    const issuerTier = SIGNED_BY[tier];
+function assertCanSign(issuer: ParsedCertificate, { tier, issuerPem, now }: CsrSigningOptions): void {
+    const issuerTier = isSelfSigned(issuer) ? "root" : "intermediate";
     const { problems } = checkSignedCertificates(
         [{ tier: issuerTier, property: "--ca", pem: issuerPem }],
         now,
     );
     // The default remedy says how to re-sign the CA. Replace it, because the user more likely passed the wrong CA.
-    const remedy = `Give the certificate and key of the current ${issuerTier}, which signs requests of tier ${tier}.`;
-    return problems.map((finding) => ({ ...finding, remedy }));
+    const remedy = `Give the certificate and key of the current ${tier === "intermediate" ? "root" : "intermediate"}, which signs requests of tier ${tier}.`;
+    throwIfProblems({ problems: problems.map((finding) => ({ ...finding, remedy })) });
+    const pathLength = issuer.basicConstraints?.pathLength ?? Infinity;
+    const required = (getPathLength(tier) ?? -1) + 1;
+    if (pathLength >= required) return;
+    throw invalidInput(
+        "--ca",
+        `Its path length is ${pathLength}; it must be ${required} or more to sign an ${tier}.`,
+        pathLength === 1
+            ? "Use an authority higher up. This one can sign the tiers issuer and server."
+            : "Use an authority higher up.",
+    );
+}
+
+function readListFolder(request: RequestedCertificate, issuer: ParsedCertificate): string | undefined {
+    const requested = parseOrReject(() => readListAddresses(request)).find((url) => url.endsWith("/"));
+    const folder = requested ?? findListFolder(issuer);
+    return folder && normaliseListFolder(folder, requested === undefined ? "--ca" : "--csr");
 }
 
 function csrError(problem: string, remedy: string): PortcullisError {

@@ -7,12 +7,13 @@ import {
     generateSerialNumber,
     floorToSecond,
 } from "../../../provider/pki/x509/certificates";
-import { parseChildren, TAG } from "../../../provider/pki/x509/der";
-import { element, sequence } from "../../../provider/pki/x509/der-writer";
+import { parseChildren, requireElement, TAG } from "../../../provider/pki/x509/der";
+import { element, NULL, oid, sequence } from "../../../provider/pki/x509/der-writer";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { invalidInput } from "../../../provider/shared/errors";
 import { encodePem } from "../../../provider/pki/x509/pem";
-import { buildTierExtensions, type ExtensionOptions } from "../../../provider/pki/offline/extensions";
+import { verifySignature } from "../../../provider/pki/x509/signature-scheme";
+import { buildExtensions, type ExtensionOptions } from "../../../provider/pki/offline/extensions";
 
 /** SHA-384 for P-384 keys, to match their strength; SHA-256 for all others. */
 export type Digest = "sha256" | "sha384";
@@ -42,7 +43,7 @@ export interface CertificateTemplate extends ExtensionOptions {
  */
 export async function createCertificate(template: CertificateTemplate, signer: Signer): Promise<string> {
     const library = await loadX509Library();
-    const { algorithm, digest, placeholder } = selectSignatureScheme(signer.publicKey);
+    const { algorithm, placeholder } = selectSignatureScheme(signer.publicKey);
     const issuer = template.issuerPem === undefined ? undefined : parseCertificate(template.issuerPem);
     const keyId = computeKeyIdentifier(template.publicKey);
     const issuerKeyId = issuer === undefined ? keyId : getIssuerKeyIdentifier(issuer);
@@ -57,18 +58,22 @@ export async function createCertificate(template: CertificateTemplate, signer: S
         signingAlgorithm: algorithm,
         signature: placeholder,
         extensions: [
-            ...buildTierExtensions(library, template),
+            ...buildExtensions(library, template),
             new library.SubjectKeyIdentifierExtension(keyId),
             new library.AuthorityKeyIdentifierExtension(issuerKeyId),
         ],
     });
-    const [toBeSigned, signatureAlgorithm] = parseChildren(Buffer.from(draft.rawData));
-    if (toBeSigned === undefined || signatureAlgorithm === undefined) throw new RangeError("no certificate");
-    const signature = await signer.sign(toBeSigned.raw, digest);
+    const [toBeSigned] = parseChildren(Buffer.from(draft.rawData));
+    return encodePem("CERTIFICATE", await addSignature(requireElement(toBeSigned).raw, signer));
+}
+
+/** Returns the DER of the signed certificate or revocation list. */
+export async function addSignature(toBeSigned: Buffer, signer: Signer): Promise<Buffer> {
+    const { identifier, digest } = selectSignatureScheme(signer.publicKey);
     // The first byte of a BIT STRING is its number of unused bits.
-    const signatureBits = element(TAG.bitString, Buffer.of(0), signature);
-    const pem = encodePem("CERTIFICATE", sequence(toBeSigned.raw, signatureAlgorithm.raw, signatureBits));
-    if (parseCertificate(pem).x509.verify(signer.publicKey)) return pem;
+    const signatureBits = element(TAG.bitString, Buffer.of(0), await signer.sign(toBeSigned, digest));
+    const signed = sequence(toBeSigned, identifier, signatureBits);
+    if (verifySignature(signed, signer.publicKey)) return signed;
     throw invalidInput(
         undefined,
         "The signature was not made with the issuer's key.",
@@ -76,24 +81,35 @@ export async function createCertificate(template: CertificateTemplate, signer: S
     );
 }
 
-/** Returns a key's signature algorithm and digest, and a dummy signature of the size that ECDSA requires. */
-function selectSignatureScheme(key: KeyObject) {
+/** Returns a key's signature algorithm, also as DER, its digest, and a dummy signature of the size that ECDSA requires. */
+export function selectSignatureScheme(key: KeyObject) {
     const { namedCurve } = key.asymmetricKeyDetails ?? {};
     const placeholder = Buffer.alloc(96, 1);
     if (key.asymmetricKeyType === "rsa") {
         return {
             algorithm: { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256" },
+            identifier: sequence(oid("1.2.840.113549.1.1.11"), NULL),
             digest: "sha256",
             placeholder,
         } as const;
     }
     if (namedCurve === "secp384r1") {
         const algorithm = { name: "ECDSA", hash: "SHA-384", namedCurve: "P-384" };
-        return { algorithm, digest: "sha384", placeholder } as const;
+        return {
+            algorithm,
+            identifier: sequence(oid("1.2.840.10045.4.3.3")),
+            digest: "sha384",
+            placeholder,
+        } as const;
     }
     if (namedCurve === "prime256v1") {
         const algorithm = { name: "ECDSA", hash: "SHA-256", namedCurve: "P-256" };
-        return { algorithm, digest: "sha256", placeholder: placeholder.subarray(0, 64) } as const;
+        return {
+            algorithm,
+            identifier: sequence(oid("1.2.840.10045.4.3.2")),
+            digest: "sha256",
+            placeholder: placeholder.subarray(0, 64),
+        } as const;
     }
     throw invalidInput(
         undefined,

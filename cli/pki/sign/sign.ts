@@ -16,6 +16,8 @@ export interface SigningFlags {
     readonly validity?: number;
     readonly permittedDns?: readonly string[];
     readonly permittedIp?: readonly string[];
+    /** The folder of revocation lists, normalised. */
+    readonly crlUrl?: string;
     readonly yes?: true;
     readonly json?: true;
 }

@@ -7,28 +7,23 @@ import { formatKeyFingerprint } from "./certificate-template";
 import { LOOPBACK } from "../../../provider/pki/offline/ip-ranges";
 import { formatSubject } from "./subject";
 import { formatFacts } from "../../shared/terminal/facts";
-import { getPathLengthRule } from "../../../provider/pki/offline/tiers";
+import { getPathLength } from "../../../provider/pki/offline/tiers";
 
 /** Formats one line for each field. The subject is untrusted, so `formatSubject` hides misleading characters. */
 export function formatCertificateSummary(template: CertificateTemplate): string {
     const { tier, names, permittedDnsDomains, permittedIpRanges = LOOPBACK, issuerPem } = template;
-    // Only the tiers that are CAs have a path length rule.
-    const pathLengthRule = getPathLengthRule(tier);
+    // Only the tiers that are CAs have a path length.
+    const pathLength = getPathLength(tier);
     const issuer = issuerPem === undefined ? undefined : parseCertificate(issuerPem);
     const nameConstraints = permittedDnsDomains && [...permittedDnsDomains, ...permittedIpRanges].join(", ");
     const rows: (readonly [string, string])[] = [
-        [
-            "tier",
-            pathLengthRule === undefined
-                ? tier
-                : `${tier} (an authority, path length ${pathLengthRule.pathLength})`,
-        ],
+        ["tier", pathLength === undefined ? tier : `${tier} (an authority, path length ${pathLength})`],
         ["subject", formatSubject(template.subject)],
         ["key", describeKey(template.publicKey)],
         ["its SHA-256", formatKeyFingerprint(template.publicKey)],
     ];
     if (names !== undefined) rows.push(["names", [...names.dnsNames, ...names.ipAddresses].join(", ")]);
-    if (pathLengthRule !== undefined)
+    if (pathLength !== undefined)
         rows.push(["constrained to", nameConstraints ?? "no constraint: it may issue for any name"]);
     rows.push(
         ["valid from", template.notBefore.toISOString()],
@@ -36,6 +31,11 @@ export function formatCertificateSummary(template: CertificateTemplate): string 
         ["issuer", issuer === undefined ? "itself" : formatSubject(issuer.subject)],
     );
     if (issuer !== undefined) rows.push(["its key", formatKeyFingerprint(issuer.publicKey)]);
+    if (issuer !== undefined || template.crlUrl !== undefined)
+        rows.push([
+            "its list",
+            template.crlUrl ?? "not named: clients cannot look up a revocation (see --crl-url)",
+        ]);
     return formatFacts(rows);
 }
 

@@ -1,4 +1,5 @@
 /** Declares the arguments of OfflineAuthority, a PKI for Vault: an offline root CA, an intermediate CA and a server. */
+import type * as pulumi from "@pulumi/pulumi";
 import type { KeyFileArgs } from "../../../provider/pki/classes/certificate-authority";
 import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 
@@ -60,14 +61,54 @@ export interface ServerArgs {
     generation?: number;
 }
 
-/** The certificates that were signed offline. Each value is the PEM text of exactly one certificate, without a key. */
+/**
+ * The certificates that were signed offline. Each value is PEM text, or the base64 of a DER or PKCS#7 file. It may
+ * include the certificate's chain, but no key.
+ */
 export interface SignedArgs {
-    /** The root's certificate, self-signed, with path length 2 or more, or no limit. */
+    /**
+     * The root's certificate, self-signed.
+     *
+     * @remedy Give a plain string: PEM text, or readFileSync(path, "base64") for a DER or PKCS#7 file.
+     */
     root?: string;
-    /** The intermediate's certificate, issued by the root, with path length 1. */
+    /**
+     * The intermediate's certificate, with those of any authorities between it and the root.
+     *
+     * @remedy Give a plain string: PEM text, or readFileSync(path, "base64") for a DER or PKCS#7 file.
+     */
     intermediate?: string;
-    /** Vault's own certificate, issued by the intermediate. */
+    /**
+     * Vault's own certificate, issued by the intermediate.
+     *
+     * @remedy Give a plain string: PEM text, or readFileSync(path, "base64") for a DER or PKCS#7 file.
+     */
     server?: string;
+}
+
+export interface RevocationArgs {
+    /**
+     * The http:// address of the folder that serves the lists. `portcullis sign csr` writes it into certificates, where
+     * it cannot be changed later.
+     *
+     * @remedy Give the address from which clients fetch revocation lists, for example "http://pki.example.org".
+     */
+    url: string;
+    /**
+     * The lists from `portcullis sign crl`, under labels of your own: PEM text, or the base64 of a DER file. Give one for
+     * the root, one for the intermediate, and one for each former authority that is still in use. Default: none.
+     */
+    lists?: Record<string, string | undefined>;
+    /**
+     * The name of an S3 bucket to create, which serves the lists to everyone. `url` must lead to it, for example
+     * "http://<bucketName>.s3.<region>.amazonaws.com". Default: none; serve the output `revocationLists` yourself.
+     */
+    bucketName?: string;
+    /**
+     * Serves the bucket only through these VPC endpoints, for an account that blocks public buckets. Requires
+     * `bucketName`. Default: no limit.
+     */
+    vpcEndpointIds?: pulumi.Input<string>[];
 }
 
 export interface OfflineAuthorityArgs extends SubjectArgs {
@@ -100,4 +141,16 @@ export interface OfflineAuthorityArgs extends SubjectArgs {
      * program treats a missing file as "not signed yet". Not allowed in development mode. Default: false.
      */
     keepSigned?: boolean;
+    /** Revocation lists for the root and the intermediate. Not allowed in development mode. Default: none. */
+    revocation?: RevocationArgs;
+    /**
+     * The roots to trust besides `signed.root`, during a change of root: first the next one, then the former one. Each
+     * value has the form of `signed.root`, and may hold several roots. Not allowed in development mode. Default: none.
+     */
+    trustedRoots?: string[];
+    /**
+     * Confirms changes after which clients refuse certificates in use, as is right after a leak. Each refusal names the
+     * value that confirms that one change. Not allowed in development mode. Default: none.
+     */
+    allowOutage?: string[];
 }

@@ -11,6 +11,7 @@ import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 import { rejectOfflineArgs } from "./development";
 import { SIGNED_TIERS } from "./signing-steps";
 import { buildIntermediateInputs, buildServerInputs } from "./hierarchy";
+import { findTrustFailures } from "./trust/declared-trust";
 
 /** @throws PortcullisError `InvalidInput`, which lists every problem */
 export function checkArgs(name: string, args: OfflineAuthorityArgs): void {
@@ -27,6 +28,7 @@ export function checkArgs(name: string, args: OfflineAuthorityArgs): void {
             : []),
         ...findCsrInputFailures("server", buildServerInputs(args)),
         ...findSignedFailures(args.signed ?? {}),
+        ...findTrustFailures(args),
     ];
     throwIfFailures("OfflineAuthority", name, failures);
 }

@@ -39,9 +39,13 @@ export function loadTls(kind: string): typeof Tls {
 }
 
 /** Throws if an argument is set that only applies to offline mode. */
-export function rejectOfflineArgs({ intermediate, server, signed, keepSigned }: OfflineAuthorityArgs): void {
+export function rejectOfflineArgs(args: OfflineAuthorityArgs): void {
+    const { intermediate, server, signed, keepSigned, revocation, trustedRoots, allowOutage } = args;
     const offlineArgs = Object.entries({
         signed,
+        revocation,
+        trustedRoots,
+        allowOutage,
         keepSigned: keepSigned === true || undefined,
         "intermediate.request": intermediate.request,
         "intermediate.privateKeyFile": intermediate.privateKeyFile,

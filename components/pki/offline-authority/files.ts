@@ -9,9 +9,9 @@ import { withMockFallback } from "../../shared/mock-fallback";
 
 /** The text of each file, PEM. Everything is public except `vault-key.pem`. */
 export interface AuthorityFiles {
-    /** The root's certificate, which clients trust. */
+    /** The root's certificate. Give clients the output `roots` instead, which has both during a change of root. */
     readonly "root-ca.pem": pulumi.Output<string>;
-    /** The intermediate's certificate. */
+    /** The intermediate's certificate, then those of any authorities between it and the root. */
     readonly "intermediate-ca.pem": pulumi.Output<string>;
     /** The intermediate's certificate, then the root's. */
     readonly "ca-chain.pem": pulumi.Output<string>;
@@ -29,7 +29,7 @@ export interface AuthorityTls {
     readonly certificate: pulumi.Output<string>;
     /** PKCS#8 PEM. Secret. */
     readonly privateKey: pulumi.Output<string>;
-    /** The root's certificate, PEM. */
+    /** The roots to trust, PEM. */
     readonly authorities: pulumi.Output<string>;
 }
 
@@ -52,13 +52,17 @@ export function buildAuthorityFiles(
     };
 }
 
-export function buildAuthorityTls(signed: SignedCertificates, files: AuthorityFiles): AuthorityTls {
+export function buildAuthorityTls(
+    signed: SignedCertificates,
+    files: AuthorityFiles,
+    roots = files["root-ca.pem"],
+): AuthorityTls {
     return {
         certificate: withMockFallback(signed.certificates, {}).apply(
             ({ server = "", intermediate = "" }) => `${server}${intermediate}`,
         ),
         privateKey: files["vault-key.pem"],
-        authorities: files["root-ca.pem"],
+        authorities: roots,
     };
 }
 

@@ -6,6 +6,7 @@ import {
     type CertificateRequestArgs,
 } from "../../../provider/pki/classes/certificate-request";
 import { SignedCertificates } from "../../../provider/pki/classes/signed-certificates";
+import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { normaliseRequest } from "../../../provider/pki/x509/request";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 import { selectServerKey } from "./files";
@@ -37,6 +38,7 @@ export function createOfflineHierarchy(
         `${name}-server-request`,
         {
             ...buildServerInputs(args),
+            ...(args.revocation && { crlUrl: args.revocation.url }),
             ...(certificates.server === undefined ? {} : { certificatePem: certificates.server }),
         },
         { parent },
@@ -64,6 +66,8 @@ export function createOfflineHierarchy(
                 Object.entries({ ...certificates }).map(([tier, pem]) => [tier, afterCheck(pem)]),
             ),
             requests: { intermediate: intermediate.all, server: serverRequestPems },
+            // The nodes of a VaultCluster load new TLS files every ten minutes.
+            overlap: "15m",
             ...(permittedDnsDomains === undefined
                 ? {}
                 : { permittedDnsDomains: { intermediate: permittedDnsDomains } }),
@@ -90,11 +94,13 @@ function declareIntermediateRequest(
         const normalisedRequest = normaliseRequest(request, "intermediate.request");
         return { current: pulumi.output(normalisedRequest), all: pulumi.output([normalisedRequest]) };
     }
+    const [certificatePem] = findCertificateBlocks(certificates.intermediate ?? "");
     const resource = new CertificateRequest(
         `${name}-intermediate-request`,
         {
             ...buildIntermediateInputs(name, args),
-            ...(certificates.intermediate === undefined ? {} : { certificatePem: certificates.intermediate }),
+            ...(args.revocation && { crlUrl: args.revocation.url }),
+            ...(certificatePem === undefined ? {} : { certificatePem }),
         },
         { parent },
     );

@@ -6,9 +6,18 @@ import { createDevelopmentHierarchy } from "./development";
 import { buildAuthorityFiles, buildAuthorityTls, type AuthorityFiles, type AuthorityTls } from "./files";
 import { formatSigningSteps, findUnsignedTiers, SIGNED_TIERS } from "./signing-steps";
 import { createOfflineHierarchy, type Hierarchy } from "./hierarchy";
+import { checkTrust } from "./trust/check-trust";
+import { parseDeclaredTrust, withoutUnsignedLists, type DeclaredTrust } from "./trust/declared-trust";
+import { declareListBucket } from "./trust/list-bucket";
+import { TrustRecord } from "../../../provider/pki/classes/trust-record";
+import { findExhaustedAuthority } from "../../../provider/pki/offline/chain-rules";
+import type { PublishedList } from "../../../provider/pki/trust-record";
+import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
+import { registerLists } from "../declared-lists";
 import { checkStillSigned } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
-import { createDeployedContext } from "../../shared/labels";
+import { resolveUrn } from "../../shared/last-outputs";
+import { createDeployedContext, type DeployedContext } from "../../shared/labels";
 import { buildComponentOptions } from "../../shared/component-options";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
@@ -36,10 +45,14 @@ export class OfflineAuthority extends pulumi.ComponentResource {
     public readonly tls: AuthorityTls | undefined;
     /** The earliest expiry of the certificates, ISO 8601 in UTC; undefined until a certificate is signed. */
     public readonly notAfter: pulumi.Output<string> | undefined;
+    /** The roots that clients must trust, PEM: `signed.root`, then `trustedRoots`. Empty until a root is signed. */
+    public readonly roots: pulumi.Output<string>;
+    /** The checked lists of `revocation`, for a web server of your own. */
+    public readonly revocationLists: pulumi.Output<PublishedList[]>;
 
     constructor(name: string, args: OfflineAuthorityArgs, opts?: pulumi.ComponentResourceOptions) {
         super("portcullis:index:OfflineAuthority", name, {}, buildComponentOptions(name, opts));
-        args = validateArgs(this, "OfflineAuthority", name, args, (parsedArgs) => {
+        args = validateArgs(this, "OfflineAuthority", name, withoutUnsignedLists(args), (parsedArgs) => {
             checkArgs(name, parsedArgs);
         });
         const isDevelopment = args.mode === "development";
@@ -49,15 +62,24 @@ export class OfflineAuthority extends pulumi.ComponentResource {
         const stillSigned = checkStillSigned(deployed, "signed", args, () => {
             if (this.stage === "requests") warn(formatSigningSteps(args, certificates), this);
         });
-        const afterCheck = createInputGate(stillSigned);
+        const trust = parseDeclaredTrust(args, certificates);
+        registerLists(trust.lists);
+        const published = stillSigned.then(() => this.publishTrust(deployed, args, trust));
+        // Certificates wait for the lists that they name.
+        const afterCheck = createInputGate(published);
         const hierarchy = isDevelopment
             ? this.createForDevelopment(name, args)
             : createOfflineHierarchy(name, args, certificates, this, afterCheck);
 
         const { signed, privateKey, requests } = hierarchy;
+        this.roots =
+            signed === undefined
+                ? pulumi.output("")
+                : withMockFallback(signed.certificates, {}).apply(({ root = "" }) => root + trust.otherRoots);
+        this.revocationLists = pulumi.output(published);
         if (this.stage === "signed" && signed !== undefined && privateKey !== undefined) {
             this.files = buildAuthorityFiles(signed, privateKey);
-            this.tls = buildAuthorityTls(signed, this.files);
+            this.tls = buildAuthorityTls(signed, this.files, this.roots);
         }
         this.notAfter = signed?.notAfter;
         // For each tier, `answered` has the index of the CSR that the certificate was issued for. 0 is the current CSR,
@@ -78,6 +100,7 @@ export class OfflineAuthority extends pulumi.ComponentResource {
             requests: this.requests,
             files: this.files,
             notAfter: this.notAfter,
+            roots: this.roots,
         });
     }
 
@@ -90,12 +113,45 @@ export class OfflineAuthority extends pulumi.ComponentResource {
         return this.files === undefined || this.tls === undefined ? undefined : declare(this.files, this.tls);
     }
 
+    /** Checks the roots and lists, publishes the lists, and records both for the next deployment. */
+    private async publishTrust(
+        deployed: DeployedContext,
+        args: OfflineAuthorityArgs,
+        trust: DeclaredTrust,
+    ): Promise<PublishedList[]> {
+        const { name, guard } = deployed;
+        const { mode, revocation, allowOutage = [] } = args;
+        if (mode === "development") return [];
+        const lists = await checkTrust(this, deployed, trust, allowOutage);
+        if (revocation === undefined && trust.otherRoots === "") return lists;
+        const dependsOn = await guard(() =>
+            revocation ? declareListBucket(name, revocation, lists, this) : [],
+        );
+        const roots = trust.roots.map(({ x509 }) => x509.toString()).join("");
+        const record = new TrustRecord(
+            `${name}-trust`,
+            { roots, lists, bucketName: trust.bucketName },
+            { parent: this, dependsOn },
+        );
+        await resolveUrn(record.urn);
+        return lists;
+    }
+
     /** Logs warnings about the signed certificates, and returns the certificates as normalised PEM. */
     private normaliseSigned(signed: SignedArgs): SignedArgs {
         const result = checkSignedArgs(signed);
         for (const { property, problem, remedy } of result.warnings) {
             warn(`${property}: ${problem} ${remedy}`, this);
         }
+        const { intermediate = "", root = "" } = result.certificates;
+        const exhausted = findExhaustedAuthority(
+            parseBundle(intermediate + root).map((certificate) => ({ certificate })),
+        );
+        if (exhausted !== undefined)
+            warn(
+                `signed: The path length of ${formatCertificate(exhausted.certificate)} leaves no room for VaultPki's issuer below the intermediate. Have an authority higher up sign the issuer.`,
+                this,
+            );
         return result.certificates;
     }
 

@@ -6,6 +6,18 @@ import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 export const SIGNED_TIERS = ["root", "intermediate", "server"] as const;
 export type SignedTier = (typeof SIGNED_TIERS)[number];
 
+const LIST_STEPS = [
+    {
+        command: "portcullis sign crl --ca root-ca.pem --key root-key.pem --out root.crl",
+        note: "in the same visit to the offline machine",
+    },
+    {
+        command:
+            "portcullis sign crl --ca intermediate-ca.pem --key intermediate-ca-key.pem --out intermediate.crl",
+        note: "add both lists to revocation.lists",
+    },
+];
+
 /** Returns the tiers that have no certificate yet. */
 export function findUnsignedTiers(signed: SignedArgs): readonly SignedTier[] {
     return SIGNED_TIERS.filter((tier) => signed[tier] === undefined);
@@ -14,7 +26,10 @@ export function findUnsignedTiers(signed: SignedArgs): readonly SignedTier[] {
 export function formatSigningSteps(args: OfflineAuthorityArgs, signed: SignedArgs): string {
     const unsignedTiers = findUnsignedTiers(signed);
     const stepsByTier = buildSteps(args);
-    const steps = unsignedTiers.map((tier) => `  ${stepsByTier[tier].command}   (${stepsByTier[tier].note})`);
+    const listSteps = args.revocation !== undefined && signed.intermediate === undefined ? LIST_STEPS : [];
+    const steps = [...unsignedTiers.map((tier) => stepsByTier[tier]), ...listSteps].map(
+        ({ command, note }) => `  ${command}   (${note})`,
+    );
     return [
         `To be signed, away from the platform: ${unsignedTiers.join(", ")}. Resources that need these certificates wait; all others are deployed.`,
         ...steps,
@@ -22,7 +37,7 @@ export function formatSigningSteps(args: OfflineAuthorityArgs, signed: SignedArg
     ].join("\n");
 }
 
-function buildSteps({ intermediate }: OfflineAuthorityArgs) {
+function buildSteps({ intermediate, revocation }: OfflineAuthorityArgs) {
     const keyLocation = intermediate.request === undefined ? "in its key file" : "where its CSR was created";
     return {
         root: {
@@ -35,6 +50,7 @@ function buildSteps({ intermediate }: OfflineAuthorityArgs) {
                 ca: "root-ca.pem",
                 key: "root-key.pem",
                 permittedDnsDomains: intermediate.permittedDnsDomains ?? [],
+                crlUrl: revocation?.url,
                 out: "intermediate-ca.pem",
             }),
             note: "save the output requests.intermediate as intermediate.csr",

@@ -1,4 +1,5 @@
-/** Builds Prometheus alert rules for a Vault cluster's health, and for expiring certificates and secret ids. */
+/** Builds Prometheus alert rules for a Vault cluster's health, and for expiring certificates, lists and secret ids. */
+import { LIST_RENEWAL } from "../../../provider/pki/trust-record";
 import {
     escapeTemplate,
     resolveSeverities,
@@ -13,7 +14,7 @@ export interface MonitoredCluster {
     readonly selector: Readonly<Record<string, string>>;
 }
 
-/** The display name and expiry time of a certificate, or of an AppRole's secret id. */
+/** The display name and expiry time of a certificate, a revocation list, or an AppRole's secret id. */
 export interface Expiry {
     readonly name: string;
     readonly expiresAt: Date;
@@ -36,7 +37,11 @@ export function selectActiveSeries(metric: string, selector: MonitoredCluster["s
 
 export function buildClusterAlerts(
     { name, nodes, selector }: MonitoredCluster,
-    { certificates, secretIds }: Readonly<Record<"certificates" | "secretIds", readonly Expiry[]>>,
+    {
+        certificates = [],
+        revocationLists = [],
+        secretIds = [],
+    }: Readonly<Partial<Record<"certificates" | "revocationLists" | "secretIds", readonly Expiry[]>>>,
     alertArgs: AlertRuleArgs,
 ): readonly AlertGroup[] {
     const { urgent: urgentSeverity, warning: warningSeverity } = resolveSeverities(alertArgs);
@@ -137,6 +142,13 @@ export function buildClusterAlerts(
             noun: "certificate",
             label: "certificate",
             remedy: "Renew it as docs/vault-operations.md of pulumi-portcullis says, and run `pulumi up`: that gives this alert the new date.",
+        }),
+        ...buildExpiryGroup("revocation-lists", revocationLists, {
+            warningAlert: "VaultRevocationListEndsSoon",
+            urgentAlert: "VaultRevocationListEnds",
+            noun: "revocation list",
+            label: "revocation_list",
+            remedy: LIST_RENEWAL,
         }),
         ...buildExpiryGroup("secret-ids", secretIds, {
             warningAlert: "VaultSecretIdEndsSoon",

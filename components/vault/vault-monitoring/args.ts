@@ -29,6 +29,11 @@ export interface VaultMonitoringArgs {
      */
     certificates?: Record<string, pulumi.Input<string>>;
     /**
+     * Revocation lists, by display name, as in OfflineAuthority's `revocation.lists`. An alert fires before each one runs
+     * out. Default: none.
+     */
+    revocationLists?: Record<string, pulumi.Input<string | undefined>>;
+    /**
      * Expiry times of AppRole secret ids, by display name, for example VaultPki's `approles.certManager.secretIdEnd`.
      * The value may be undefined for a secret id that never expires. Default: none.
      */

@@ -1,5 +1,8 @@
-/** Checks the arguments of VaultMonitoring, and reads when the certificates and AppRole secret ids expire. */
-import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
+/** Checks the arguments of VaultMonitoring, and reads when the certificates, lists and AppRole secret ids expire. */
+import { decodeCertificates } from "../../../provider/pki/x509/file-formats";
+import { findLowest } from "../../../provider/pki/x509/issuance";
+import { parseCertificate, tryParseCertificate } from "../../../provider/pki/x509/parsed-certificate";
+import { parseRevocationList } from "../../../provider/pki/x509/revocation-list";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { splitCertificates } from "../../../provider/vault/initialization/administrators";
@@ -9,7 +12,7 @@ import type { Expiry } from "./alerts";
 import type { VaultMonitoringArgs } from "./args";
 
 type ExpiringArgs = Readonly<
-    Partial<Record<"certificates" | "secretIds", Readonly<Record<string, unknown>>>>
+    Partial<Record<"certificates" | "revocationLists" | "secretIds", Readonly<Record<string, unknown>>>>
 >;
 type Expiries = Readonly<Record<keyof ExpiringArgs, readonly Expiry[]>>;
 
@@ -56,6 +59,11 @@ function parseExpiries(args: ExpiringArgs): Expiries & { readonly failures: read
             readNotAfter,
             "Cannot read a PEM certificate. Give the certificate's text.",
         ),
+        revocationLists: parseArgument(
+            "revocationLists",
+            readNextUpdate,
+            "Cannot read a revocation list. Give its PEM text, or the base64 of its file.",
+        ),
         secretIds: parseArgument(
             "secretIds",
             parseTime,
@@ -67,8 +75,19 @@ function parseExpiries(args: ExpiringArgs): Expiries & { readonly failures: read
 
 function readNotAfter(pem: string): Date | undefined {
     try {
-        const [first = ""] = splitCertificates(pem);
+        // A PKCS#7 file has its certificates in any order.
+        const first =
+            splitCertificates(pem).slice(0, 1).find(tryParseCertificate) ??
+            findLowest(decodeCertificates(pem), "certificates");
         return parseCertificate(first).notAfter;
+    } catch {
+        return undefined;
+    }
+}
+
+function readNextUpdate(content: string): Date | undefined {
+    try {
+        return parseRevocationList(content, "revocationLists").nextUpdate;
     } catch {
         return undefined;
     }

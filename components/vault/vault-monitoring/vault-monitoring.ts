@@ -14,7 +14,7 @@ const kubernetes = createKubernetesLoader("VaultMonitoring");
 
 /**
  * Alerts for an OpenBao or Vault cluster, as a PrometheusRule of the Prometheus Operator: a sealed node, no active
- * node, no failure tolerance left, missing nodes, and certificates about to expire. It also creates a Grafana
+ * node, no failure tolerance left, missing nodes, and certificates or lists about to expire. It also creates a Grafana
  * dashboard, in a ConfigMap for Grafana's sidecar. For alerts on snapshots, see VaultBackup.
  *
  * Prometheus must be able to scrape the nodes: allow that with VaultCluster's `telemetry` argument.
@@ -32,16 +32,21 @@ export class VaultMonitoring extends pulumi.ComponentResource {
             checkPlainArgs(name, normalized);
         });
         const { namespace, clusterName = name, selector, nodes, alerts = {} } = args;
-        const { certificates = {}, secretIds = {}, dashboardLabels = { grafana_dashboard: "1" } } = args;
+        const { certificates = {}, revocationLists = {}, secretIds = {} } = args;
+        const { dashboardLabels = { grafana_dashboard: "1" } } = args;
         const cluster: MonitoredCluster = { name: clusterName, nodes, selector };
         const failRunOnError = createGuard(name, this);
-        const ruleGroups = pulumi.output({ certificates, secretIds }).apply((resolved) =>
+        const ruleGroups = pulumi.output({ certificates, revocationLists, secretIds }).apply((resolved) =>
             failRunOnError(() => {
                 const expiries = readExpiries(name, resolved);
                 return addRoutingLabels(buildClusterAlerts(cluster, expiries, alerts), namespace, alerts);
             }),
         );
-        const fluxScanInput = [selector, alerts, Object.keys(certificates), Object.keys(secretIds)];
+        const fluxScanInput = [
+            selector,
+            alerts,
+            Object.keys({ ...certificates, ...revocationLists, ...secretIds }),
+        ];
         const options = { parent: this };
         new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-alerts`,

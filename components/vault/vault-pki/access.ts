@@ -1,8 +1,9 @@
 /** Describes who signs in through VaultPki's AppRoles, and when its issuer and secret ids stop working. */
-import { X509Certificate } from "node:crypto";
 import { z } from "zod";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
+import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
+import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import type { Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { isRange } from "../../../provider/shared/ranges";
 import type { DeployedChild } from "../../shared/deployed-children";
@@ -135,19 +136,20 @@ export function listIssuerExpiries(
     { certificate, parents }: ValidatedIssuer,
     { leafLifetime, limits, generations: [generation = 1] }: VaultPkiSettings,
 ): Expiry[] {
-    const readExpiry = (pem: string): Date => new Date(new X509Certificate(pem).validTo);
     return [
         {
             what: `the issuer of VaultPki "${name}", for leaves of ${limits.leafLifetime}`,
-            at: getSigningEnd(readExpiry(certificate), leafLifetime).toISOString(),
+            at: getSigningEnd(parseCertificate(certificate).notAfter, leafLifetime).toISOString(),
             renewal: `Set \`generation: ${generation + 1}\` and run \`pulumi up\`. Have the output \`request\` signed, and deploy the certificate as \`signed.issuer\`.`,
         },
-        ...(["intermediate", "root"] as const).map((tier) => ({
-            what: `the ${tier} certificate above the issuer of VaultPki "${name}"`,
-            at: readExpiry(parents[tier]).toISOString(),
-            renewal: `Have its owner renew it for the same key, and deploy it as \`signed.${tier}\`.`,
-            fingerprint: new X509Certificate(parents[tier]).fingerprint256,
-        })),
+        ...(["intermediate", "root"] as const).flatMap((tier) =>
+            parseBundle(parents[tier]).map((authority, index) => ({
+                what: `the ${index === 0 ? `${tier} certificate` : `authority ${formatCertificate(authority)}`} above the issuer of VaultPki "${name}"`,
+                at: authority.notAfter.toISOString(),
+                renewal: `Have its owner renew it for the same key, and deploy it as \`signed.${tier}\`.`,
+                fingerprint: authority.x509.fingerprint256,
+            })),
+        ),
     ];
 }
 

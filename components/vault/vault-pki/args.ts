@@ -52,24 +52,28 @@ export interface SnapshotRoleArgs extends AppRoleArgs {
  */
 export type DrillRoleArgs = Omit<AppRoleArgs, "boundCidrs">;
 
-/** The issuer's certificate and its chain, one PEM certificate a field. Text that contains a private key is refused. */
+/**
+ * The issuer's certificate and its chain. Each value is PEM text, or the base64 of a DER or PKCS#7 file. Text that
+ * contains a private key is refused.
+ */
 export interface SignedIssuerArgs {
     /**
-     * The certificate that the intermediate CA signed for the CSR in the `request` output. Its path length must be 0.
+     * The CA certificate that was signed for the CSR in the `request` output, alone or with its chain.
      *
-     * @remedy Give the certificate that was signed for the request, PEM.
+     * @remedy Give the certificate that was signed for the request, PEM. For a DER or PKCS#7 file, give its base64.
      */
     issuer: string;
     /**
-     * The certificate of the intermediate CA that signed `issuer`.
+     * The certificates of all authorities between `issuer` and `root`, in any order. Default: those in the other two
+     * values; none if the root signed `issuer`.
      *
-     * @remedy Give the certificate of the authority that signed it, PEM.
+     * @remedy Give the certificate of the authority that signed it, PEM. For a DER or PKCS#7 file, give its base64.
      */
-    intermediate: string;
+    intermediate?: string;
     /**
-     * The certificate of the root CA that signed `intermediate`.
+     * The certificate of the root CA.
      *
-     * @remedy Give the root's certificate, PEM.
+     * @remedy Give the root's certificate, PEM. For a DER or PKCS#7 file, give its base64.
      */
     root: string;
 }
@@ -83,6 +87,11 @@ export interface VaultPkiArgs extends LockoutArgs {
      * @remedy Give Vault's address, for example "https://vault.example.org:8200".
      */
     address: pulumi.Input<string>;
+    /**
+     * The http:// address of your own proxy to Vault, which leaves then name for issuer, CRL and OCSP. Windows and OpenSSL
+     * do not fetch these over HTTPS. Default: leaves name `address`.
+     */
+    revocationUrl?: string;
     /**
      * DNS names, besides the host of `address`, for which no leaf may be signed, to prevent impersonation. List Vault's
      * other names. With `allowClientAuth`, also list the names of clients that sign in to Vault with a certificate from

@@ -4,6 +4,7 @@ import type { IssuerLimits } from "../../kubernetes/api/issuer";
 import { validateCountryCode } from "../../pki/country";
 import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 import { isDnsName } from "../../../provider/pki/offline/general-names";
+import { normaliseListFolder } from "../../../provider/pki/offline/list-address";
 import { invalidInput } from "../../../provider/shared/errors";
 import { collectFailures, throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../provider/engine/resource";
@@ -111,7 +112,7 @@ function readSettings(args: VaultPkiArgs, tryCheck: TryCheck): VaultPkiSettings 
 }
 
 function checkCombinations(args: VaultPkiArgs, settings: VaultPkiSettings, tryCheck: TryCheck): void {
-    const { address, reservedNames = [], signed } = args;
+    const { address, reservedNames = [], revocationUrl, signed } = args;
     const { mount, limits, leafLifetime, certManager, snapshot, drill } = settings;
     for (const reservedName of reservedNames) {
         tryCheck(() => {
@@ -119,6 +120,7 @@ function checkCombinations(args: VaultPkiArgs, settings: VaultPkiSettings, tryCh
         });
     }
     if (typeof address === "string") tryCheck(() => parseVaultAddress(address, limits));
+    if (revocationUrl !== undefined) tryCheck(() => normaliseListFolder(revocationUrl, "revocationUrl"));
     if (signed) tryCheck(() => validateIssuer(signed, { domains: limits.domains, leafLifetime }, new Date()));
     tryCheck(() => {
         validateDrill(args);

@@ -29,6 +29,11 @@ export interface CertificateRequestArgs {
      * loopback, 127.0.0.1/32 and ::1/128. Requires `permittedDnsDomains`.
      */
     permittedIpRanges?: pulumi.Input<pulumi.Input<string>[]>;
+    /**
+     * The http:// address of the folder of revocation lists. `portcullis sign csr` names the signing authority's list in
+     * that folder in the certificate. Default: none.
+     */
+    crlUrl?: pulumi.Input<string>;
     /** "RSA-2048", "RSA-3072", "RSA-4096", "EC-P256" or "EC-P384". Default: "EC-P384". A change creates a new key. */
     keyAlgorithm?: pulumi.Input<KeyAlgorithm>;
     /** The key's version number. Increase it to create a new key. Default: 1. */

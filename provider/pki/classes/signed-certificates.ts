@@ -18,7 +18,10 @@ export interface ByTierInput<T> extends Partial<Record<Tier, pulumi.Input<T>>> {
 
 /** The certificates and their requirements. Nothing is secret: a private key in any argument is refused. */
 export interface SignedCertificatesArgs {
-    /** Exactly one certificate for each tier, PEM. Each is checked against its issuer's certificate, if present. */
+    /**
+     * Each tier's certificate, alone or with its chain: PEM, or the base64 of a DER or PKCS#7 file. Each is checked against
+     * its issuer's certificate, if present.
+     */
     signed: ByTierInput<string>;
     /** Each tier's CSRs, PEM, the current one first. The certificate must match one. Default: not checked. */
     requests?: ByTierInput<pulumi.Input<string>[]>;
@@ -29,6 +32,11 @@ export interface SignedCertificatesArgs {
     permittedDnsDomains?: ByTierInput<pulumi.Input<string>[]>;
     /** The DNS domains that an authority will issue for. No constraint may exclude them. */
     issuesFor?: ByTierInput<pulumi.Input<string>[]>;
+    /**
+     * How long servers may go on presenting these certificates once they are replaced, for example "90d". For that long,
+     * an OfflineAuthority of the same stack counts them as in use. Default: none.
+     */
+    overlap?: pulumi.Input<string>;
 }
 
 /**

@@ -1,4 +1,7 @@
-/** Checks one certificate against the requirements of its tier (root, intermediate, issuer or server). */
+/**
+ * Checks one certificate for its tier (root, intermediate, issuer or server). An authority has a problem only if Go or
+ * `openssl verify -x509_strict` refuses it: its owner often cannot change it. What is merely risky gets a warning.
+ */
 import {
     readSetBits,
     EXTENSION,
@@ -6,9 +9,10 @@ import {
     type ParsedCertificate,
 } from "../x509/parsed-certificate";
 import { STRONG_CURVES, SUPPORTED_EXTENSIONS } from "../x509/chain";
-import { SIGNATURE_DIGESTS } from "../x509/request";
+import { parseChildren } from "../x509/der";
+import { readSignatureScheme, RSA_PSS_OID } from "../x509/signature-scheme";
 import { parseNameConstraints } from "./name-constraints";
-import { getPathLengthRule, formatSignCommand, type PathLengthRule, type Tier } from "./tiers";
+import { formatSignCommand, type Tier } from "./tiers";
 
 /** A problem and its remedy, each as full sentences. */
 export interface Finding {
@@ -17,7 +21,13 @@ export interface Finding {
 }
 
 /** Extensions that may be marked critical: they are either checked, or irrelevant to these checks. */
-const ALLOWED_CRITICAL_EXTENSIONS = [...SUPPORTED_EXTENSIONS, EXTENSION.nameConstraints];
+const ALLOWED_CRITICAL_EXTENSIONS = [
+    ...SUPPORTED_EXTENSIONS,
+    EXTENSION.nameConstraints,
+    EXTENSION.policyMappings,
+    EXTENSION.policyConstraints,
+    EXTENSION.inhibitAnyPolicy,
+];
 
 /** Bits of keyUsage (RFC 5280, 4.2.1.3). */
 export const KEY_USAGE_BIT = { digitalSignature: 0, keyCertSign: 5, cRLSign: 6 } as const;
@@ -28,17 +38,48 @@ export const PURPOSE = {
     any: "2.5.29.37.0",
 } as const;
 
-/** Returns the certificate's problems. Its CSR, issuer and validity period are checked elsewhere. */
+const WEAK_KEY = "Its key must be RSA of at least 2048 bits, P-256, P-384, P-521 or Ed25519.";
+
+/** Returns the certificate's problems. Its CSR, issuer, path length and validity period are checked elsewhere. */
 export function findTierProblems(certificate: ParsedCertificate, tier: Tier): readonly Finding[] {
-    // Only the server tier has no path length rule.
-    const pathLengthRule = getPathLengthRule(tier);
-    const problems = [
-        ...findWeaknesses(certificate),
-        ...(pathLengthRule === undefined
-            ? findServerProblems(certificate)
-            : findAuthorityProblems(certificate, tier, pathLengthRule)),
-    ];
+    const problems =
+        tier === "server"
+            ? [...findWeaknesses(certificate), ...findServerProblems(certificate)]
+            : findAuthorityProblems(certificate, tier);
     return problems.map((problem) => ({ problem, remedy: reissueRemedy(tier) }));
+}
+
+export function findTierWarnings(certificate: ParsedCertificate, tier: Tier): readonly Finding[] {
+    if (tier === "server") return [];
+    const { basicConstraints, extensions, keyUsage } = certificate;
+    const policyConstraints = extensions.get(EXTENSION.policyConstraints);
+    const warnings = [
+        rateKey(certificate) === "weak" && "Its key is so short that many TLS clients refuse it.",
+        tier !== "root" &&
+            keyUsage?.has(KEY_USAGE_BIT.cRLSign) === false &&
+            "Its keyUsage lacks cRLSign, so it can have no revocation list.",
+        tier === "issuer" &&
+            basicConstraints?.pathLength !== 0 &&
+            "Its path length is not 0, so it does not keep Vault's administrators from creating further authorities.",
+        readNameConstraints(certificate)?.hasDirectoryNames === true &&
+            "Its name constraints restrict subjects, which is not checked here.",
+        !allowsPurpose(certificate, "clientAuth") &&
+            "Its extendedKeyUsage lacks clientAuth, so no certificate below it works for a TLS client.",
+        // Tag 0x80 marks requireExplicitPolicy.
+        policyConstraints !== undefined &&
+            parseChildren(policyConstraints.value).some(({ tag }) => tag === 0x80) &&
+            "It requires a certificate policy, which Vault's certificates lack. Clients that check policies may refuse them.",
+    ];
+    const remedy = "If that matters to you, ask for another certificate.";
+    return warnings.filter((problem) => problem !== false).map((problem) => ({ problem, remedy }));
+}
+
+/** Checks whether an authority allows the certificates below it to have the purpose. */
+export function allowsPurpose(
+    { extendedKeyUsage = [PURPOSE.any] }: ParsedCertificate,
+    purpose: "serverAuth" | "clientAuth",
+): boolean {
+    return extendedKeyUsage.includes(PURPOSE.any) || extendedKeyUsage.includes(PURPOSE[purpose]);
 }
 
 /** Returns the remedy for a problem that only a new certificate can fix. */
@@ -48,95 +89,73 @@ export function reissueRemedy(tier: Tier): string {
         : `Sign the request again: ${formatSignCommand(tier)}.`;
 }
 
-/** Reports a weak key or signature, an invalid serial number, and unsupported critical extensions. */
+/** Reports what keeps a Vault node from presenting the certificate: its key, signature, serial number or extensions. */
 export function findWeaknesses(certificate: ParsedCertificate): string[] {
-    const { extensions, publicKey, signatureAlgorithm, x509 } = certificate;
-    const { modulusLength, namedCurve } = publicKey.asymmetricKeyDetails ?? {};
-    const isStrongKey =
-        publicKey.asymmetricKeyType === "rsa"
-            ? (modulusLength ?? 0) >= 2048
-            : STRONG_CURVES.includes(namedCurve ?? "");
+    return [
+        ...(rateKey(certificate) === "strong" ? [] : [WEAK_KEY]),
+        ...findSignatureProblems(certificate),
+        ...findEncodingProblems(certificate),
+    ];
+}
+
+function rateKey({ publicKey }: ParsedCertificate): "strong" | "weak" | "refused" {
+    const { modulusLength = 0, namedCurve = "" } = publicKey.asymmetricKeyDetails ?? {};
+    // Go cannot read a key of the type "rsa-pss".
+    const rsaBits = publicKey.asymmetricKeyType === "rsa" ? modulusLength : 0;
+    if (rsaBits >= 2048 || STRONG_CURVES.includes(namedCurve) || publicKey.asymmetricKeyType === "ed25519")
+        return "strong";
+    return rsaBits >= 1024 || namedCurve === "secp224r1" ? "weak" : "refused";
+}
+
+function findSignatureProblems({ signatureAlgorithm, x509 }: ParsedCertificate): string[] {
+    if (readSignatureScheme(x509.raw) !== undefined) return [];
+    return signatureAlgorithm === RSA_PSS_OID
+        ? [
+              "Go refuses its RSA-PSS signature, which needs SHA-2 and a salt as long as the digest (in OpenSSL, -sigopt rsa_pss_saltlen:digest).",
+          ]
+        : [`Its signature algorithm (${signatureAlgorithm}) is not RSA or ECDSA with SHA-2.`];
+}
+
+function findEncodingProblems({ extensions, x509 }: ParsedCertificate): string[] {
     const unsupportedExtensions = [...extensions].filter(
         ([id, { critical }]) => critical && !ALLOWED_CRITICAL_EXTENSIONS.includes(id),
     );
     return [
-        ...(isStrongKey ? [] : ["Its key must be RSA of at least 2048 bits, P-256, P-384 or P-521."]),
-        ...(SIGNATURE_DIGESTS.has(signatureAlgorithm)
-            ? []
-            : [`Its signature algorithm (${signatureAlgorithm}) is not RSA or ECDSA with SHA-2.`]),
-        ...(/^(?!0+$)[0-9A-F]{1,40}$/i.test(x509.serialNumber)
-            ? []
-            : ["Its serial number is not a positive number of at most 20 octets."]),
+        ...(x509.serialNumber.startsWith("-") ? ["Its serial number is negative."] : []),
         ...unsupportedExtensions.map(([id]) => `It has an unsupported critical extension (${id}).`),
     ];
 }
 
-function findAuthorityProblems(certificate: ParsedCertificate, tier: Tier, rule: PathLengthRule): string[] {
-    const { subject, extensions } = certificate;
-    return [
+function findAuthorityProblems(certificate: ParsedCertificate, tier: Tier): string[] {
+    const { basicConstraints, extensions, keyUsage, subject } = certificate;
+    const problems = [
+        rateKey(certificate) === "refused" && WEAK_KEY,
+        // Clients trust a root as it is, and do not verify its signature.
+        ...(tier === "root" ? [] : findSignatureProblems(certificate)),
+        ...findEncodingProblems(certificate),
         // An empty DER SEQUENCE is two bytes long.
-        ...(subject.length > 2 ? [] : ["Its subject is empty, which is not allowed for an authority."]),
-        ...findBasicConstraintsProblems(certificate, rule),
-        ...findAuthorityUsageProblems(certificate, tier),
-        ...(readSubjectKeyIdentifier(certificate) === undefined ? ["It has no subjectKeyIdentifier."] : []),
-        ...(extensions.get(EXTENSION.nameConstraints)?.critical === false
-            ? ["Its name constraints are not marked critical, so some verifiers ignore them."]
-            : []),
-        ...(readNameConstraints(certificate)?.hasDirectoryNames === true
-            ? ["Its name constraints restrict directory names, which is not supported here."]
-            : []),
+        subject.length <= 2 && "Its subject is empty, which is not allowed for an authority.",
+        basicConstraints?.ca !== true && "Its basicConstraints do not say CA:TRUE.",
+        basicConstraints?.ca === true &&
+            !basicConstraints.critical &&
+            "Its basicConstraints are not marked critical.",
+        keyUsage === undefined && "It has no keyUsage; an authority needs keyCertSign and cRLSign.",
+        keyUsage?.has(KEY_USAGE_BIT.keyCertSign) === false && "Its keyUsage lacks keyCertSign.",
+        !allowsPurpose(certificate, "serverAuth") &&
+            "Its extendedKeyUsage must allow serverAuth for the certificates below it.",
+        readSubjectKeyIdentifier(certificate) === undefined && "It has no subjectKeyIdentifier.",
+        readNameConstraints(certificate)?.isSupportedByGo === false &&
+            extensions.get(EXTENSION.nameConstraints)?.critical === true &&
+            "Its critical name constraints restrict directory names or other names that Go cannot check.",
     ];
-}
-
-function findBasicConstraintsProblems(
-    { basicConstraints }: ParsedCertificate,
-    rule: PathLengthRule,
-): string[] {
-    if (basicConstraints?.ca !== true) return ["Its basicConstraints do not say CA:TRUE."];
-    const { critical, pathLength } = basicConstraints;
-    const required = `${rule.pathLength}${rule.orMore ? " or more, or not limited" : ""}`;
-    const isValid = rule.orMore
-        ? (pathLength ?? Infinity) >= rule.pathLength
-        : pathLength === rule.pathLength;
-    return [
-        ...(critical ? [] : ["Its basicConstraints are not marked critical."]),
-        ...(isValid ? [] : [`Its path length is ${pathLength ?? "not limited"}; it must be ${required}.`]),
-    ];
-}
-
-function findAuthorityUsageProblems(certificate: ParsedCertificate, tier: Tier): string[] {
-    const { keyUsage, extendedKeyUsage = [PURPOSE.any], extensions } = certificate;
-    if (keyUsage === undefined) return ["It has no keyUsage; an authority needs keyCertSign and cRLSign."];
-    const { keyCertSign, cRLSign, digitalSignature } = KEY_USAGE_BIT;
-    // The root may predate this PKI, so it may lack cRLSign. The CAs below the root must have cRLSign.
-    const requiredUsages: Readonly<Record<string, number>> =
-        tier === "root" ? { keyCertSign } : { keyCertSign, cRLSign };
-    const allowedBits: readonly number[] = [keyCertSign, cRLSign, digitalSignature];
-    const extraUsages = [...keyUsage].filter((bit) => !allowedBits.includes(bit));
-    const allowsTls =
-        extendedKeyUsage.includes(PURPOSE.any) ||
-        (extendedKeyUsage.includes(PURPOSE.serverAuth) && extendedKeyUsage.includes(PURPOSE.clientAuth));
-    return [
-        ...(extensions.get(EXTENSION.keyUsage)?.critical === true
-            ? []
-            : ["Its keyUsage is not marked critical."]),
-        ...Object.entries(requiredUsages)
-            .filter(([, bit]) => !keyUsage.has(bit))
-            .map(([name]) => `Its keyUsage lacks ${name}.`),
-        ...(tier !== "root" && extraUsages.length > 0
-            ? ["Its keyUsage allows more than keyCertSign, cRLSign and digitalSignature."]
-            : []),
-        ...(allowsTls
-            ? []
-            : ["Its extendedKeyUsage must allow serverAuth and clientAuth for the certificates below it."]),
-    ];
+    return problems.filter((problem) => problem !== false);
 }
 
 function findServerProblems(certificate: ParsedCertificate): string[] {
     const { basicConstraints, keyUsage, extendedKeyUsage = [], extensions } = certificate;
     return [
         ...(basicConstraints?.ca === true ? ["It is an authority's certificate (CA:TRUE)."] : []),
-        ...(keyUsage?.has(KEY_USAGE_BIT.digitalSignature) === true
+        ...(keyUsage?.has(KEY_USAGE_BIT.digitalSignature) !== false
             ? []
             : ["Its keyUsage lacks digitalSignature."]),
         ...(keyUsage?.has(KEY_USAGE_BIT.keyCertSign) === true

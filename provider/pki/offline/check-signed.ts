@@ -2,26 +2,29 @@
 import { invalidInput, PortcullisError } from "../../shared/errors";
 import { formatTime } from "../x509/chain";
 import { isMalformedDerError } from "../x509/der";
+import { decodeCertificates } from "../x509/file-formats";
+import { formatCertificate } from "../x509/issuance";
+import { parseCertificate, type ParsedCertificate } from "../x509/parsed-certificate";
+import { listAuthoritiesAbove, pickCertificate } from "./assign-tiers";
+import { findMatchingRequest, quoteNames, exportPublicKeyDer } from "./match-request";
 import {
-    readAuthorityKeyIdentifier,
-    parseCertificate,
-    readSubjectKeyIdentifier,
-    type ParsedCertificate,
-} from "../x509/parsed-certificate";
-import { normalisePem, assertNoPrivateKey } from "../x509/pem";
-import { findMatchingRequest, quoteNames, readSubjectAltNames, exportPublicKeyDer } from "./match-request";
-import { readNameConstraints, findTierProblems, reissueRemedy, type Finding } from "./certificate-rules";
-import { NO_NAMES } from "./general-names";
+    readNameConstraints,
+    findTierProblems,
+    findTierWarnings,
+    reissueRemedy,
+    type Finding,
+} from "./certificate-rules";
+import { findChainProblems, findChainWarnings } from "./chain-rules";
 import { constrainsIpAddresses } from "./ip-ranges";
-import { isInSubtree, findDisallowedNames } from "./name-constraints";
-import type { Tier } from "./tiers";
+import { isInSubtree } from "./name-constraints";
+import { TIERS, type Tier } from "./tiers";
 
 /** A certificate to check, and its requirements. */
 export interface ExpectedCertificate {
     readonly tier: Tier;
     /** The input property to name in findings, such as `signed.intermediate`. */
     readonly property: string;
-    /** Exactly one certificate, PEM. */
+    /** The certificate, alone or with its chain, in any form that `decodeCertificates` reads. */
     readonly pem: string;
     /**
      * The CSRs (PKCS#10, PEM), with the current one first. The certificate must match one of them. If undefined, the
@@ -46,9 +49,9 @@ export interface SignedFinding extends Finding {
 export interface SignedCheckResult {
     /** All problems found; empty if the certificates are valid. */
     readonly problems: readonly SignedFinding[];
-    /** Notices about certificates that expire soon, or were issued for a previous CSR. */
+    /** Notices about certificates that expire soon, are risky, or were issued for a previous CSR. */
     readonly warnings: readonly SignedFinding[];
-    /** The certificates that could be parsed, as normalised PEM. */
+    /** The certificates that could be parsed, as normalised PEM. The intermediate is followed by those above it. */
     readonly certificates: Readonly<Partial<Record<Tier, string>>>;
     /** For each certificate, the index in `requests` of the CSR that it was issued for. */
     readonly answered: Readonly<Partial<Record<Tier, number>>>;
@@ -63,14 +66,6 @@ const EXPIRY_WARNING_MS: Readonly<Record<Tier, number>> = {
     server: 30 * DAY_MS,
 };
 
-/** The tier that signs each tier. The root signs itself. */
-export const SIGNED_BY = {
-    root: "root",
-    intermediate: "root",
-    issuer: "intermediate",
-    server: "intermediate",
-} as const satisfies Readonly<Record<Tier, Tier>>;
-
 const PREVIOUS_REQUEST_WARNING: Finding = {
     problem: "It was issued for the previous request. The current one is not signed yet.",
     remedy: "Sign the current request, and replace this certificate with the new one.",
@@ -79,34 +74,26 @@ const PREVIOUS_REQUEST_WARNING: Finding = {
 interface ParsedEntry extends ExpectedCertificate {
     readonly certificate: ParsedCertificate;
 }
-type EntriesByTier = ReadonlyMap<Tier, ParsedEntry>;
 
 /**
- * Checks each certificate, and returns all problems instead of throwing. Each `pem` must contain one certificate and no
- * private key. The certificate must match a CSR, fit its tier, be issued by the tier above (if present), respect all
- * name constraints, be valid now, and not outlive its issuer.
+ * Checks each certificate, and returns all problems instead of throwing. The certificate must match a CSR, fit its tier,
+ * be issued by the authority above it (if present), respect all constraints, and be valid now.
  *
- * @param expected at most one certificate for each tier, in any order
+ * @param expected at most one file for each tier, in any order
  */
 export function checkSignedCertificates(
     expected: readonly ExpectedCertificate[],
     now: Date,
 ): SignedCheckResult {
-    const problems: SignedFinding[] = [];
+    const { entries, unreadable } = parseEntries(expected);
+    const problems = [...unreadable];
     const warnings: SignedFinding[] = [];
     const answered: Partial<Record<Tier, number>> = {};
-    const entries = new Map<Tier, ParsedEntry>();
-    for (const entry of expected) {
-        const { tier, property } = entry;
-        const outcome = tryCheck(property, tier, () => {
-            assertNoPrivateKey(entry.pem, property);
-            return parseCertificate(entry.pem, property);
-        });
-        if ("finding" in outcome) problems.push(outcome.finding);
-        else entries.set(tier, { ...entry, certificate: outcome.value });
-    }
-    for (const entry of entries.values()) {
+    const certificates: Partial<Record<Tier, string>> = {};
+    for (const entry of entries) {
         const { tier, property, certificate } = entry;
+        const above = listEntriesAbove(entry, entries);
+        certificates[tier] = (certificates[tier] ?? "") + entry.pem;
         const withTierAndProperty = (finding: Finding): SignedFinding => ({ tier, property, ...finding });
         const outcome = tryCheck(property, tier, () => {
             const match = findMatchingRequest(certificate, tier, entry.requests);
@@ -114,12 +101,13 @@ export function checkSignedCertificates(
             if (requestIndex !== undefined) answered[tier] = requestIndex;
             if (requestIndex !== undefined && requestIndex > 0)
                 warnings.push(withTierAndProperty(PREVIOUS_REQUEST_WARNING));
+            const risks = [...findTierWarnings(certificate, tier), ...findChainWarnings(entry, above)];
+            warnings.push(...risks.map(withTierAndProperty));
             return [
                 ...match.findings,
                 ...findTierProblems(certificate, tier),
                 ...findDomainProblems(entry),
-                ...findIssuerProblems(entry, entries),
-                ...findConstraintProblems(entry, entries),
+                ...findChainProblems(entry, above),
             ];
         });
         if ("finding" in outcome) problems.push(outcome.finding);
@@ -127,11 +115,54 @@ export function checkSignedCertificates(
         problems.push(...findValidityProblems(certificate, tier, now).map(withTierAndProperty));
         warnings.push(...findExpiryWarnings(certificate, tier, now).map(withTierAndProperty));
     }
-    problems.push(...findSharedKeys([...entries.values()]));
-    const certificates = Object.fromEntries(
-        [...entries].map(([tier, { pem }]): [string, string] => [tier, normalisePem(pem)]),
-    );
+    problems.push(...findSharedKeys(entries));
     return { problems, warnings, certificates, answered };
+}
+
+/** Returns an entry for each tier, followed by one for each further authority between those and the root. */
+function parseEntries(expected: readonly ExpectedCertificate[]) {
+    const unreadable: SignedFinding[] = [];
+    const entries: ParsedEntry[] = [];
+    const available: string[] = [];
+    const lowestFirst = expected.toSorted((a, b) => TIERS.indexOf(b.tier) - TIERS.indexOf(a.tier));
+    for (const entry of lowestFirst) {
+        const { tier, property } = entry;
+        const outcome = tryCheck(property, tier, () => {
+            const pems = decodeCertificates(entry.pem, property);
+            available.unshift(...pems);
+            return pickCertificate(
+                tier,
+                pems,
+                entries.map(({ pem }) => pem),
+                property,
+            );
+        });
+        if ("finding" in outcome) unreadable.unshift(outcome.finding);
+        else entries.unshift({ ...entry, pem: outcome.value, certificate: parseCertificate(outcome.value) });
+    }
+    const findEntry = (wanted: Tier) => entries.find(({ tier }) => tier === wanted);
+    const highest = findEntry("intermediate") ?? findEntry("issuer");
+    if (highest === undefined) return { entries, unreadable };
+    const between = listAuthoritiesAbove(highest.pem, available, findEntry("root")?.pem).map(
+        (pem): ParsedEntry => {
+            const certificate = parseCertificate(pem);
+            const property = `${formatCertificate(certificate)} above ${highest.property}`;
+            return { tier: "intermediate", property, pem, certificate };
+        },
+    );
+    return { entries: [...entries, ...between], unreadable };
+}
+
+/** Returns the authorities above a certificate, its issuer first. Returns none while its intermediate is missing. */
+function listEntriesAbove(entry: ParsedEntry, entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
+    const authorities = ["intermediate", "root"].flatMap((wanted) =>
+        entries.filter(({ tier }) => tier === wanted),
+    );
+    if (authorities.includes(entry)) return authorities.slice(authorities.indexOf(entry) + 1);
+    const [lowest] = authorities;
+    return lowest?.tier === "root" && !entry.certificate.issuer.equals(lowest.certificate.subject)
+        ? []
+        : authorities;
 }
 
 /**
@@ -175,7 +206,7 @@ function findDomainProblems(entry: ParsedEntry): readonly Finding[] {
     if (tier === "server" || allowedDomains === undefined) return [];
     const constraints = readNameConstraints(certificate);
     const permitted = constraints?.permittedDns;
-    const remedy = reissueRemedy(tier);
+    const remedy = `${reissueRemedy(tier)} If your authority cannot set these constraints, leave permittedDnsDomains out.`;
     if (constraints === undefined || permitted === undefined) {
         return [{ problem: `It is not constrained to DNS names in ${allowedDomains.join(", ")}.`, remedy }];
     }
@@ -191,68 +222,6 @@ function findDomainProblems(entry: ParsedEntry): readonly Finding[] {
         problems.push("Its name constraints allow every IP address.");
     }
     return problems.map((problem) => ({ problem, remedy }));
-}
-
-function findIssuerProblems({ tier, certificate }: ParsedEntry, entries: EntriesByTier): readonly Finding[] {
-    const remedy = reissueRemedy(tier);
-    if (tier === "root") {
-        const { issuer, subject, publicKey, x509 } = certificate;
-        const keyId = readAuthorityKeyIdentifier(certificate);
-        const refersToOwnKey = keyId === undefined || keyId === readSubjectKeyIdentifier(certificate);
-        return issuer.equals(subject) && refersToOwnKey && x509.verify(publicKey)
-            ? []
-            : [{ problem: "It is not self-signed, so it is not a root.", remedy }];
-    }
-    const issuerEntry = entries.get(SIGNED_BY[tier]);
-    if (issuerEntry === undefined) return [];
-    const { property } = issuerEntry;
-    const issuerRemedy = `${remedy.replace(/\.$/, "")}, with the key of ${property}; or correct ${property}.`;
-    return compareWithIssuer(certificate, issuerEntry).map((problem) => ({ problem, remedy: issuerRemedy }));
-}
-
-function compareWithIssuer(certificate: ParsedCertificate, issuerEntry: ParsedEntry): readonly string[] {
-    const { certificate: issuer, property } = issuerEntry;
-    if (!certificate.issuer.equals(issuer.subject)) {
-        return [`It was not issued by ${property}: it names another issuer.`];
-    }
-    if (!certificate.x509.verify(issuer.publicKey)) {
-        return [`It was not issued by ${property}: it was not signed with that key.`];
-    }
-    const keyId = readAuthorityKeyIdentifier(certificate);
-    const keyIdMatches = keyId !== undefined && keyId === readSubjectKeyIdentifier(issuer);
-    const [expiry, issuerExpiry] = [formatTime(certificate.notAfter), formatTime(issuer.notAfter)];
-    const outlivesIssuer = certificate.notAfter > issuer.notAfter;
-    return [
-        ...(keyIdMatches ? [] : [`Its authorityKeyIdentifier does not match the key of ${property}.`]),
-        ...(certificate.subject.equals(issuer.subject) ? [`It has the same subject as ${property}.`] : []),
-        ...(outlivesIssuer ? [`It expires on ${expiry}, after ${property} (${issuerExpiry}).`] : []),
-    ];
-}
-
-/** Reports names that any CA's constraints exclude. For a CA, the names are the domains that it will issue for. */
-function findConstraintProblems(entry: ParsedEntry, entries: EntriesByTier): readonly Finding[] {
-    const { tier, certificate, issuesFor = [] } = entry;
-    const isServer = tier === "server";
-    const names = isServer
-        ? readSubjectAltNames(certificate.extensions)
-        : { ...NO_NAMES, dnsNames: issuesFor };
-    return listConstrainingAuthorities(entry, entries).flatMap((authority) => {
-        const constraints = readNameConstraints(authority.certificate);
-        const disallowed = constraints === undefined ? [] : findDisallowedNames(constraints, names);
-        if (disallowed.length === 0) return [];
-        const constraintsLabel =
-            authority === entry ? "its own name constraints" : `the constraints of ${authority.property}`;
-        const prefix = isServer ? "It has names outside" : "It must issue for names outside";
-        const problem = `${prefix} ${constraintsLabel}: ${quoteNames(disallowed)}.`;
-        return [{ problem, remedy: "Remove those names, or widen the constraints." }];
-    });
-}
-
-/** Returns the CAs whose constraints apply to a certificate: itself if it is a CA, and those above it. */
-function listConstrainingAuthorities(entry: ParsedEntry, entries: EntriesByTier): readonly ParsedEntry[] {
-    const issuer = entry.tier === "root" ? undefined : entries.get(SIGNED_BY[entry.tier]);
-    const self = entry.tier === "server" ? [] : [entry];
-    return issuer === undefined ? self : [...self, ...listConstrainingAuthorities(issuer, entries)];
 }
 
 function findValidityProblems(certificate: ParsedCertificate, tier: Tier, now: Date): readonly Finding[] {

@@ -7,7 +7,7 @@ import {
     type Subject,
 } from "../x509/certificates";
 import { readPrivateKey } from "../x509/keys";
-import { buildTierExtensions, type ExtensionOptions } from "./extensions";
+import { buildExtensions, type ExtensionOptions } from "./extensions";
 
 export type CsrContent = ExtensionOptions & { readonly subject: Subject };
 
@@ -26,7 +26,7 @@ export async function createCsr(content: CsrContent, privateKeyPem: string): Pro
             name: buildX509Name(library, content.subject),
             keys: { privateKey, publicKey },
             signingAlgorithm,
-            extensions: buildTierExtensions(library, content),
+            extensions: buildExtensions(library, content),
         },
         webcrypto,
     );

@@ -7,7 +7,8 @@ import { element, sequence } from "../x509/der-writer";
 import { EXTENSION } from "../x509/parsed-certificate";
 import { NAME_TAG, type GeneralNames } from "./general-names";
 import { encodeIpSubtrees, LOOPBACK } from "./ip-ranges";
-import { getPathLengthRule, type Tier } from "./tiers";
+import { encodeListAddress } from "./list-address";
+import { getPathLength, type Tier } from "./tiers";
 
 /** The inputs that determine a certificate's extensions. */
 export interface ExtensionOptions {
@@ -18,6 +19,17 @@ export interface ExtensionOptions {
     readonly permittedDnsDomains?: readonly string[] | undefined;
     /** The IP ranges that a CA with `permittedDnsDomains` is constrained to. Default: loopback addresses. */
     readonly permittedIpRanges?: readonly string[] | undefined;
+    /** The address of the issuer's revocation list. A CSR has the list's folder, because its issuer is not known yet. */
+    readonly crlUrl?: string | undefined;
+}
+
+export function buildExtensions(library: X509Library, options: ExtensionOptions): X509.Extension[] {
+    const extensions = buildTierExtensions(library, options);
+    if (options.crlUrl === undefined) return extensions;
+    return [
+        ...extensions,
+        new library.Extension(EXTENSION.crlDistributionPoints, false, encodeListAddress(options.crlUrl)),
+    ];
 }
 
 /**
@@ -25,16 +37,16 @@ export interface ExtensionOptions {
  * and any name constraints, all critical. A server gets critical basicConstraints CA:FALSE, critical keyUsage
  * digitalSignature, extendedKeyUsage serverAuth and clientAuth, and its names.
  */
-export function buildTierExtensions(
+function buildTierExtensions(
     library: X509Library,
     { tier, names, permittedDnsDomains, permittedIpRanges = LOOPBACK }: ExtensionOptions,
 ): X509.Extension[] {
-    const pathLengthRule = getPathLengthRule(tier);
+    const pathLength = getPathLength(tier);
     const { KeyUsageFlags, ExtendedKeyUsage } = library;
-    // Only CA tiers have a path length rule. In the constructors, a final `true` means "critical".
-    if (pathLengthRule !== undefined) {
+    // Only CA tiers have a path length. In the constructors, a final `true` means "critical".
+    if (pathLength !== undefined) {
         const extensions: X509.Extension[] = [
-            new library.BasicConstraintsExtension(true, pathLengthRule.pathLength, true),
+            new library.BasicConstraintsExtension(true, pathLength, true),
             new library.KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
         ];
         if (permittedDnsDomains === undefined) return extensions;

@@ -13,6 +13,8 @@ export interface NameConstraints {
     readonly hasDirectoryNames: boolean;
     /** Whether there are constraints on other name types (e-mail, URI), which our certificates never contain. */
     readonly hasOtherNameTypes: boolean;
+    /** Whether all constraints are on DNS names, IP addresses, e-mail addresses or URIs. */
+    readonly isSupportedByGo: boolean;
 }
 
 /** Parses the value of a nameConstraints extension. Throws if it is malformed. */
@@ -38,7 +40,9 @@ export function parseNameConstraints(value: Buffer): NameConstraints {
         names.filter(({ tag }) => tag === NAME_TAG.ip).map(({ content }) => requireSubnet(content));
     const undefinedIfEmpty = <T>(list: readonly T[]) => (list.length > 0 ? list : undefined);
     const knownTags: readonly number[] = [NAME_TAG.dns, NAME_TAG.ip, NAME_TAG.directory];
+    const goTags: readonly number[] = [NAME_TAG.dns, NAME_TAG.ip, NAME_TAG.email, NAME_TAG.uri];
     return {
+        isSupportedByGo: [...permitted, ...excluded].every(({ tag }) => goTags.includes(tag)),
         permittedDns: undefinedIfEmpty(pickDnsNames(permitted)),
         excludedDns: pickDnsNames(excluded),
         permittedIps: undefinedIfEmpty(pickIpRanges(permitted)),

@@ -8,21 +8,9 @@ export const TIERS = ["root", "intermediate", "issuer", "server"] as const;
  */
 export type Tier = (typeof TIERS)[number];
 
-/** The path length that a CA's certificate must have (pathLenConstraint, RFC 5280, 4.2.1.9). */
-export interface PathLengthRule {
-    readonly pathLength: number;
-    /**
-     * Whether a greater or unlimited path length is accepted. This is safe for a root, which may serve other PKIs too,
-     * because the intermediate's path length still limits the chain.
-     */
-    readonly orMore: boolean;
-}
-
-/** Returns the path length rule of a CA tier, or undefined for the server. */
-export function getPathLengthRule(tier: Tier): PathLengthRule | undefined {
-    if (tier === "server") return undefined;
-    const pathLengths = { root: 2, intermediate: 1, issuer: 0 };
-    return { pathLength: pathLengths[tier], orMore: tier === "root" };
+/** Returns the path length (RFC 5280, 4.2.1.9) that `portcullis sign` gives a tier, or undefined for the server. */
+export function getPathLength(tier: Tier): number | undefined {
+    return { root: 2, intermediate: 1, issuer: 0, server: undefined }[tier];
 }
 
 /** The arguments of a `portcullis sign` command. Upper-case defaults are placeholders for the operator. */
@@ -35,6 +23,8 @@ export interface SignCommandArgs {
     readonly key?: string;
     /** The new CA's DNS constraints. Default: none. */
     readonly permittedDnsDomains?: readonly string[];
+    /** The folder of the revocation lists. Default: none. */
+    readonly crlUrl?: string | undefined;
     /** The output file. Default: "FILE". */
     readonly out?: string;
 }
@@ -44,5 +34,6 @@ export function formatSignCommand(tier: Tier, args: SignCommandArgs = {}): strin
     const subcommand =
         tier === "root" ? "root --common-name NAME" : `csr --tier ${tier} --csr ${csr} --ca ${ca}`;
     const constraints = permittedDnsDomains.map((domain) => ` --permitted-dns ${domain}`).join("");
-    return `portcullis sign ${subcommand} --key ${key}${constraints} --out ${out}`;
+    const crlUrl = args.crlUrl === undefined ? "" : ` --crl-url ${args.crlUrl}`;
+    return `portcullis sign ${subcommand} --key ${key}${constraints}${crlUrl} --out ${out}`;
 }

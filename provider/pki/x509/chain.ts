@@ -2,6 +2,7 @@
 import { PortcullisError } from "../../shared/errors";
 import { memoizeWeak } from "../../shared/memo";
 import { readSetBits, EXTENSION, parseCertificate, type ParsedCertificate } from "./parsed-certificate";
+import { RSA_PSS_OID } from "./signature-scheme";
 
 /** The result of a verification. `reason` is a sentence, set only if the certificate is not trusted. */
 export interface ChainVerdict {
@@ -173,8 +174,6 @@ function findValidityProblem(certificate: ParsedCertificate, role: Role, at: Dat
         ? `${name} expired on ${formatTime(notAfter)} (it is ${formatTime(at)}).`
         : `${name} is not valid before ${formatTime(notBefore)} (it is ${formatTime(at)}).`;
 }
-
-const RSA_PSS_OID = "1.2.840.113549.1.1.10";
 
 /** P-256, P-384 and P-521 by OpenSSL's names. */
 export const STRONG_CURVES = ["prime256v1", "secp384r1", "secp521r1"];

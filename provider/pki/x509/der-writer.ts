@@ -1,4 +1,4 @@
-/** Encodes the few DER (X.690) types that encrypted keys and PKCS#12 files need. */
+/** Encodes the few DER (X.690) types that encrypted keys, PKCS#12 files and revocation lists need. */
 import { TAG } from "./der";
 
 /** Encodes an element with the given tag around already encoded parts. */
@@ -33,7 +33,7 @@ export function implicit(number: number, content: Uint8Array): Buffer {
 export const NULL = Buffer.of(0x05, 0x00);
 
 /** Encodes a non-negative integer. */
-export function integer(value: number): Buffer {
+export function integer(value: number | bigint): Buffer {
     const octets = encodeBigEndian(value);
     // Prepend a zero byte if the top bit is set, or the number would be negative.
     const sign = octets.readUInt8(0) >= 0x80 ? [Buffer.of(0)] : [];
@@ -45,6 +45,14 @@ export function oid(dotted: string): Buffer {
     const [first = 0, second = 0, ...rest] = dotted.split(".").map(Number);
     // X.690 packs the first two components into one number.
     return element(TAG.oid, ...[first * 40 + second, ...rest].map(encodeBase128));
+}
+
+/** Encodes whole seconds, as a UTCTime through 2049 and as a GeneralizedTime after that (RFC 5280, 5.1.2.4). */
+export function time(date: Date): Buffer {
+    const text = date.toISOString().replace(/[-:T]|\.\d+/g, "");
+    return date.getUTCFullYear() < 2050
+        ? element(TAG.utcTime, Buffer.from(text.slice(2)))
+        : element(TAG.generalizedTime, Buffer.from(text));
 }
 
 /** Encodes a BMPString, which is big-endian UTF-16. */
@@ -62,7 +70,7 @@ function encodeLength(length: number): Buffer {
     return Buffer.concat([Buffer.of(0x80 | octets.length), octets]);
 }
 
-function encodeBigEndian(value: number): Buffer {
+function encodeBigEndian(value: number | bigint): Buffer {
     const digits = value.toString(16);
     return Buffer.from(digits.length % 2 === 0 ? digits : `0${digits}`, "hex");
 }

@@ -19,11 +19,16 @@ export const EXTENSION = {
     keyUsage: "2.5.29.15",
     subjectAltName: "2.5.29.17",
     basicConstraints: "2.5.29.19",
+    crlNumber: "2.5.29.20",
+    deltaCrlIndicator: "2.5.29.27",
     nameConstraints: "2.5.29.30",
     crlDistributionPoints: "2.5.29.31",
     certificatePolicies: "2.5.29.32",
+    policyMappings: "2.5.29.33",
     authorityKeyIdentifier: "2.5.29.35",
+    policyConstraints: "2.5.29.36",
     extendedKeyUsage: "2.5.29.37",
+    inhibitAnyPolicy: "2.5.29.54",
     netscapeCertType: "2.16.840.1.113730.1.1",
 } as const;
 
@@ -176,7 +181,9 @@ export function readSubjectKeyIdentifier({ extensions }: ParsedCertificate): str
 }
 
 /** Returns the identifier of the issuer's key in hexadecimal, if present. */
-export function readAuthorityKeyIdentifier({ extensions }: ParsedCertificate): string | undefined {
+export function readAuthorityKeyIdentifier({
+    extensions,
+}: Pick<ParsedCertificate, "extensions">): string | undefined {
     const extension = extensions.get(EXTENSION.authorityKeyIdentifier);
     const parts = extension === undefined ? [] : parseChildren(extension.value);
     // Tag 0x80 marks the keyIdentifier field.

@@ -41,7 +41,7 @@ export interface VaultAutopilotArgs {
 
 /** The role `node` (policy `portcullis-node`), under which nodes sign in with their server certificate. */
 export interface VaultNodeArgs {
-    /** The CA certificate, PEM, that the nodes' certificate chains to. */
+    /** The CA certificate, PEM, that the nodes' certificate chains to. Give both roots during a change of root. */
     authorityPem: pulumi.Input<string>;
     /** The DNS names that can sign in. A node's certificate must contain at least one of them. */
     dnsNames: pulumi.Input<pulumi.Input<string>[]>;

@@ -4,6 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { z } from "zod";
+import { parseBundle } from "../../pki/x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../shared/access/gate";
 import { administratorSchema, isIssuedBy, type Administrator } from "./administrators";
@@ -143,31 +144,29 @@ function describeNodes(vault: string, value: unknown): Access {
         id: "nodes",
         title: `the nodes' sign-in to ${vault}`,
         entries: [],
-        fix: "keep `node`: rolling upgrades need it. To change a name, list both in `node.dnsNames` until all nodes have the new certificate. `node` takes one authority, so a new root must be confirmed: change it together with the nodes' certificate",
+        fix: "keep `node`: rolling upgrades need it. To change a name, list both in `node.dnsNames` until all nodes have the new certificate. Do the same with two roots in `node.authorityPem`",
         recovery: "An administrator restores `node`, and runs `pulumi up`.",
     };
     const node = initializationSchema.shape.node.safeParse(value).data;
     if (node === undefined) return { gates: [{ ...gate, unknown: ["`node`"] }], expiries: [] };
-    const authority = parseCertificate(node.authorityPem);
-    const validity = formatValidity(authority);
-    const entries = node.dnsNames.map((dnsName) => ({
-        ...validity,
-        who: dnsName,
-        how: `certified by ${formatAuthority(authority)}`,
-        groups: ["nodes"],
-        conditions: { authority: { equals: identifyAuthority(authority) }, dnsName: { equals: dnsName } },
-    }));
-    const expiry = {
-        what: `the authority with which the nodes sign in to ${vault}`,
-        at: validity.notAfter,
+    const authorities = parseBundle(node.authorityPem);
+    const entries = authorities.flatMap((authority) =>
+        node.dnsNames.map((dnsName) => ({
+            ...formatValidity(authority),
+            who: dnsName,
+            how: `certified by ${formatAuthority(authority)}`,
+            groups: ["nodes"],
+            conditions: { authority: { equals: identifyAuthority(authority) }, dnsName: { equals: dnsName } },
+        })),
+    );
+    const expiries = authorities.map((authority, index) => ({
+        what: `the authority ${index === 0 ? "" : `${formatAuthority(authority)} `}with which the nodes sign in to ${vault}`,
+        at: authority.notAfter.toISOString(),
         renewal:
             "Set `node.authorityPem` to the renewed root of the nodes' certificate, and run `pulumi up`.",
         fingerprint: authority.x509.fingerprint256,
-    };
-    return {
-        gates: [{ ...gate, entries, unchecked: ["which certificate the nodes have"] }],
-        expiries: [expiry],
-    };
+    }));
+    return { gates: [{ ...gate, entries, unchecked: ["which certificate the nodes have"] }], expiries };
 }
 
 /** Identifies an authority by its name and key: if it is renewed with both, its certificates stay valid. */

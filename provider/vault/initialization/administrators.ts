@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { isSameJson } from "../../engine/changes";
 import { invalidInput, PortcullisError } from "../../shared/errors";
+import { decodeCertificates } from "../../pki/x509/file-formats";
 import { pemSchema } from "../../pki/fields";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
 import { findCertificateBlocks, normalisePem } from "../../pki/x509/pem";
@@ -19,7 +20,14 @@ export interface Administrator {
     readonly commonNames?: readonly string[] | undefined;
 }
 
-export const caCertificateSchema = pemSchema("authority's certificate", (pem) => {
+const caCertificateSchema = pemSchema("authority's certificate", normaliseAuthority);
+
+/** One authority or several. */
+export const caCertificatesSchema = pemSchema("authority's certificate", (pem) =>
+    decodeCertificates(pem).map(normaliseAuthority).join(""),
+);
+
+function normaliseAuthority(pem: string): string {
     const normalised = normalisePem(pem);
     if (parseCertificate(normalised).basicConstraints?.ca === true) return normalised;
     throw invalidInput(
@@ -27,7 +35,7 @@ export const caCertificateSchema = pemSchema("authority's certificate", (pem) =>
         "Not a CA certificate: its basicConstraints lack CA:TRUE.",
         "Use the certificate of the issuing authority, or set this certificate in `certificatePem`.",
     );
-});
+}
 
 const clientCertificateSchema = pemSchema("client certificate", (pem) => {
     const normalised = normalisePem(pem);

@@ -7,7 +7,7 @@ import { pemSchema } from "../../pki/fields";
 import { looksLikePrivateKey } from "../../pki/x509/private-key-text";
 import { isRegion } from "../../shared/region";
 import { UNKNOWN, type CheckFailure, type PlannedInputs } from "../../engine/resource";
-import { administratorSchema, caCertificateSchema, splitCertificates } from "./administrators";
+import { administratorSchema, caCertificatesSchema, splitCertificates } from "./administrators";
 import { CLUSTER_SIZES, resolveAutopilot, type AutopilotChoice, type ClusterSize } from "./autopilot";
 import { developmentSchema, validateDevelopment } from "./development";
 import { normalisePgpKey } from "./pgp";
@@ -107,7 +107,7 @@ export const initializationSchema = z.object({
         .default({}),
     node: z
         .strictObject({
-            authorityPem: caCertificateSchema,
+            authorityPem: caCertificatesSchema,
             dnsNames: z.array(dnsNameSchema).min(1, { error: "Give the names in the nodes' certificate." }),
         })
         .optional(),

@@ -30,8 +30,8 @@ describe("the reference", function () {
         );
         const resources = pages.filter((path) => path.startsWith("docs/reference/resources/"));
         assert.equal(pages.length - resources.length, 15);
-        // All but TlsFilesCheck, NodeRelease, Refusal and AccessRecord, which programs cannot import.
-        assert.equal(resources.length, Object.keys(RESOURCE_TYPES).length - 4);
+        // All but TlsFilesCheck, NodeRelease, TrustRecord, Refusal and AccessRecord, which programs cannot import.
+        assert.equal(resources.length, Object.keys(RESOURCE_TYPES).length - 5);
     });
 
     it("is not written where arguments and the provider's schema differ", () => {

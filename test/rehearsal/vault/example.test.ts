@@ -150,9 +150,9 @@ describe("the Vault example on the real engine", function () {
 
     it("makes the requests in the first run, and says what to sign", async () => {
         const { preview, ...result } = await platform.up();
-        assert.deepEqual(preview.changes, { create: 4 });
+        assert.deepEqual(preview.changes, { create: 8 });
         assertNextStep(preview, /^To be signed, away from the platform: root, intermediate, server\./);
-        assert.deepEqual((await platform.stack.preview()).changes, { same: 4 });
+        assert.deepEqual((await platform.stack.preview()).changes, { same: 8 });
         // As the component declares its output.
         await platform.sign(output(result, "requests") as Record<"intermediate" | "server", string>);
     });

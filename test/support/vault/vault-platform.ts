@@ -156,7 +156,17 @@ export class VaultPlatform {
             ...[...linesOf(rootKey), ...linesOf(intermediateKey)],
             ...[PASSPHRASE, KEY_FILE_PASSPHRASE],
         );
-        for (const name of ["root-ca.pem", "intermediate-ca.pem"]) this.handIn(name, operator.read(name));
+        for (const [tier, key, passphrase] of [
+            ["root", "root-key.pem", PASSPHRASE],
+            ["intermediate", "intermediate-ca-key.pem", KEY_FILE_PASSPHRASE],
+        ] as const) {
+            const files = ["--ca", `${tier}-ca.pem`, "--key", key, "--out", `${tier}.crl`];
+            await operator.sign(["crl", ...files, "--passphrase-variable", "PASSPHRASE", "--yes"], {
+                PASSPHRASE: passphrase,
+            });
+        }
+        for (const name of ["root-ca.pem", "intermediate-ca.pem", "root.crl", "intermediate.crl"])
+            this.handIn(name, operator.read(name));
     }
 
     /** Signs the operator's request by the intermediate, and hands the certificate in. */

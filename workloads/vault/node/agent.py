@@ -77,6 +77,9 @@ class Node:
         self.id, self.address = self.group.instance_id, self.aws.read_metadata("local-ipv4")
         self.cluster = Cluster(self.group, self.address, settings["serverName"])
         self.health_tls = create_context(ssl.PROTOCOL_TLS_SERVER, TLS_FOLDER)
+        # Python can read only the leaf of what the server presents, so remember which chain the server has loaded.
+        with open(TLS_FOLDER + "/certificate.pem") as chain:
+            self.loaded_chain = chain.read()
 
     def handle_notices(self) -> None:
         """Checks for termination notices, and takes the next step to leave. The process may be killed at any step."""
@@ -234,15 +237,17 @@ class Node:
         subprocess.run([program, verb, self.settings["product"] + ".service"], check=True, timeout=60)
 
     def renew_tls(self) -> None:
-        """Installs the TLS files from the secret, and reloads the server if it serves another certificate."""
+        """Installs the TLS files from the secret, and reloads the server if it serves another certificate or chain."""
         texts = fetch_files(self.aws, self.settings["tlsSecretArn"])
         install_files(texts, self.settings["serverName"])
         self.health_tls.load_cert_chain(TLS_FOLDER + "/certificate.pem", TLS_FOLDER + "/private-key.pem", "")
         pem = re.search("-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", texts["certificate.pem"], re.S)
         leaf = ssl.PEM_cert_to_DER_cert(pem[0]) if pem else b""
-        if self.read_served_certificate() in (leaf, b""):
+        served = self.read_served_certificate()
+        if not served or (served == leaf and self.loaded_chain == texts["certificate.pem"]):
             return
         self.systemctl("reload")
+        self.loaded_chain = texts["certificate.pem"]
         for _ in range(50):
             if self.read_served_certificate() == leaf:
                 log("tls", "the server serves certificate " + hashlib.sha256(leaf).hexdigest())

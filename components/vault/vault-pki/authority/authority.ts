@@ -1,6 +1,7 @@
 /** Creates VaultPki's issuing CA: the secrets engine, its URLs and CRL settings, its key and CSR, and its issuer. */
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../../provider/engine/classes/engine";
+import { normaliseListFolder } from "../../../../provider/pki/offline/list-address";
 import type { KeyAlgorithm } from "../../../../provider/pki/x509/keys";
 import type { SignIssuer } from "../../../pki/offline-authority/development";
 import { withoutDependencies, type ResourceChain } from "../../../shared/chain";
@@ -74,12 +75,15 @@ export function createAuthority(
         .output(args.address)
         .apply((text) => context.guard(() => parseVaultAddress(text, settings.limits)));
     const namespace = mount.urn.apply(() => context.namespace.path);
-    const mountUrl = pulumi
-        .all([address, withoutDependencies(namespace)])
-        .apply(([origin, namespacePath]) =>
-            [origin, "v1", namespacePath, mountPath].filter((part) => part !== "").join("/"),
-        );
-    configureMount(name, mountUrl, mountPath, chain, { ...retention, ...context.namespace.guardOptions });
+    const buildMountUrl = (base: pulumi.Input<string>) =>
+        pulumi
+            .all([base, withoutDependencies(namespace)])
+            .apply(([origin, namespacePath]) =>
+                [origin, "v1", namespacePath, mountPath].filter((part) => part !== "").join("/"),
+            );
+    const proxy = args.revocationUrl && normaliseListFolder(args.revocationUrl).slice(0, -1);
+    const mountUrls = { path: buildMountUrl(address), aiaPath: buildMountUrl(proxy ?? address) };
+    configureMount(name, mountUrls, mountPath, chain, { ...retention, ...context.namespace.guardOptions });
     // A generation numbers one of the CA's keys. The list has the current one first, then the previous one, if any.
     const requests = settings.generations.map((generation) =>
         chain.add(
@@ -125,6 +129,7 @@ function describeDevelopmentIssuer(certificates: ReturnType<SignIssuer>): pulumi
         parents,
         // Pulumi's plain mocks sign nothing.
         name: canRunProviders() ? deriveIssuerName(issuer) : "issuer",
+        signsLists: true,
         warnings: [],
     }));
 }
@@ -132,13 +137,13 @@ function describeDevelopmentIssuer(certificates: ReturnType<SignIssuer>): pulumi
 /** Configures URLs, CRLs and tidying. This precedes any issuance, as URLs cannot be added to a certificate later. */
 function configureMount(
     name: string,
-    mountUrl: pulumi.Output<string>,
+    mountUrls: Readonly<Record<"path" | "aiaPath", pulumi.Output<string>>>,
     backend: string,
     chain: ResourceChain,
     options: Retention & TransformOptions,
 ): void {
     const { pkisecret } = loadVault();
-    const clusterArgs = { backend, path: mountUrl, aiaPath: mountUrl };
+    const clusterArgs = { backend, ...mountUrls };
     chain.add((opts) => new pkisecret.BackendConfigCluster(`${name}-cluster`, clusterArgs, opts), options);
     const urlArgs = {
         backend,
@@ -154,7 +159,9 @@ function configureMount(
         disable: false,
         expiry: "72h",
         autoRebuild: true,
-        autoRebuildGracePeriod: "12h",
+        // With `autoRebuild`, a revocation does not rebuild the list; without it, the list runs out. This grace period
+        // has Vault rebuild any list that is two minutes old.
+        autoRebuildGracePeriod: "71h58m",
         ocspDisable: false,
         ocspExpiry: "12h",
     };

@@ -1,5 +1,6 @@
 /** Chooses a single path to the root for each issuer in a PKI mount. Vault's default chain mixes all possible paths. */
 import { X509Certificate } from "node:crypto";
+import { findCertificateBlocks } from "../../../../provider/pki/x509/pem";
 import { deriveIssuerName, type ValidatedIssuer } from "./issuer";
 
 /** A certificate in the mount. Vault also stores the intermediate and the root as issuers, without a key. */
@@ -30,7 +31,9 @@ interface Candidate extends StoredIssuer {
  * expires last. Issuers without a path to a root are omitted.
  */
 export function chooseChains(storedIssuers: readonly StoredIssuer[], current: ValidatedIssuer): IssuerChains {
-    const declaredNames = [current.parents.intermediate, current.parents.root].map(deriveIssuerName);
+    const declaredNames = findCertificateBlocks(current.parents.intermediate + current.parents.root).map(
+        deriveIssuerName,
+    );
     const rank = ({ certificate, x509 }: Candidate): number =>
         declaredNames.includes(deriveIssuerName(certificate))
             ? Number.MAX_SAFE_INTEGER

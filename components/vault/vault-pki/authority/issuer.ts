@@ -1,19 +1,26 @@
 /** Validates the certificate of VaultPki's issuer (the CA in Vault), which is signed offline, and builds warnings. */
 import { X509Certificate } from "node:crypto";
 import { readSubjectAltNames } from "../../../../provider/pki/offline/match-request";
-import { readNameConstraints } from "../../../../provider/pki/offline/certificate-rules";
+import { KEY_USAGE_BIT, readNameConstraints } from "../../../../provider/pki/offline/certificate-rules";
 import { checkSignedCertificates, throwIfProblems } from "../../../../provider/pki/offline/check-signed";
 import { findDisallowedNames } from "../../../../provider/pki/offline/name-constraints";
 import { formatSignCommand } from "../../../../provider/pki/offline/tiers";
-import { parseCertificate } from "../../../../provider/pki/x509/parsed-certificate";
+import { readListAddresses } from "../../../../provider/pki/offline/list-address";
+import { isIssuedBy, parseBundle } from "../../../../provider/pki/x509/issuance";
+import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
+import { findCertificateBlocks } from "../../../../provider/pki/x509/pem";
+import { invalidInput } from "../../../../provider/shared/errors";
 import type { SignedIssuerArgs } from "../args";
 
 /** A validated issuer certificate and its chain, in normalised PEM. */
 export interface ValidatedIssuer {
     readonly certificate: string;
+    /** `intermediate` has every authority between the issuer and the root, the lowest first. It may be empty. */
     readonly parents: { readonly intermediate: string; readonly root: string };
     /** The issuer's name in Vault, derived from its certificate so that it is unique. */
     readonly name: string;
+    /** Whether the certificate allows Vault to sign revocation lists. */
+    readonly signsLists: boolean;
     /** Warnings to show the user. */
     readonly warnings: readonly string[];
 }
@@ -29,21 +36,28 @@ export function validateIssuer(
 ): ValidatedIssuer {
     const tiers = ["root", "intermediate", "issuer"] as const;
     const result = checkSignedCertificates(
-        tiers.map((tier) => ({
-            tier,
-            property: `signed.${tier}`,
-            // Untyped callers may pass any value.
-            pem: typeof signed[tier] === "string" ? signed[tier] : "",
-            ...(tier === "issuer" && { issuesFor: settings.domains }),
-        })),
+        tiers
+            .filter((tier) => tier !== "intermediate" || signed[tier] !== undefined)
+            .map((tier) => ({
+                tier,
+                property: `signed.${tier}`,
+                // Untyped callers may pass any value.
+                pem: typeof signed[tier] === "string" ? signed[tier] : "",
+                ...(tier === "issuer" && { issuesFor: settings.domains }),
+            })),
         now,
     );
     throwIfProblems(result);
-    const { issuer, intermediate, root } = result.certificates;
+    const { issuer, intermediate = "", root } = result.certificates;
     // Unreachable: a certificate that cannot be parsed was already rejected.
-    if (issuer === undefined || intermediate === undefined || root === undefined)
-        throw new Error("a valid certificate was not parsed");
-    const certificate = new X509Certificate(issuer);
+    if (issuer === undefined || root === undefined) throw new Error("a valid certificate was not parsed");
+    const certificate = parseCertificate(issuer);
+    if (intermediate === "" && !isIssuedBy(certificate, parseCertificate(root)))
+        throw invalidInput(
+            "signed.intermediate",
+            "It is missing, and signed.root did not issue signed.issuer.",
+            "Give the certificates of the authorities between the two.",
+        );
     const warnings = result.warnings.map(
         ({ property, problem, remedy }) => `${property}: ${problem} ${remedy}`,
     );
@@ -51,10 +65,12 @@ export function validateIssuer(
         certificate: issuer,
         parents: { intermediate, root },
         name: deriveIssuerName(issuer),
+        signsLists: certificate.keyUsage?.has(KEY_USAGE_BIT.cRLSign) === true,
         warnings: [
             ...warnings,
-            ...listJavaWarnings(issuer, [intermediate, root]),
-            ...listExpiryWarnings(new Date(certificate.validTo), settings.leafLifetime, now),
+            ...listJavaWarnings(issuer, findCertificateBlocks(intermediate + root)),
+            ...listRevocationWarnings(certificate, intermediate),
+            ...listExpiryWarnings(certificate.notAfter, settings.leafLifetime, now),
         ],
     };
 }
@@ -81,6 +97,14 @@ function listJavaWarnings(issuer: string, parents: readonly string[]): readonly 
     if (violatingName === undefined) return [];
     return [
         `signed.issuer: Java clients refuse this issuer's certificates: Java reads the common name "${violatingName}" as a host name outside the name constraints. Put a space in commonName, raise the generation argument to get a new key, and sign the new request.`,
+    ];
+}
+
+function listRevocationWarnings(issuer: ParsedCertificate, intermediates: string): readonly string[] {
+    const namesList = (certificate: ParsedCertificate): boolean => readListAddresses(certificate).length > 0;
+    if (namesList(issuer) || !parseBundle(intermediates).some(namesList)) return [];
+    return [
+        "signed.issuer: Unlike the intermediate, it names no revocation list, so clients that check revocation refuse its leaves. Sign the request again, with --crl-url.",
     ];
 }
 

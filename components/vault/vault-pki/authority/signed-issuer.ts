@@ -84,7 +84,10 @@ export function declareSignedIssuer(
                     // Refuse a leaf certificate that would outlive the issuer, rather than shorten it. Once the issuer
                     // has expired, a shortened leaf would be expired too, and cert-manager would renew it in a loop.
                     leafNotAfterBehavior: "err",
-                    usage: "crl-signing,issuing-certificates,ocsp-signing,read-only",
+                    usage: validated.signsLists.apply(
+                        (signsLists) =>
+                            `${signsLists ? "crl-signing," : ""}issuing-certificates,ocsp-signing,read-only`,
+                    ),
                 },
                 opts,
             ),
@@ -115,7 +118,11 @@ function checkAgainstRequests(
     settings: VaultPkiSettings,
     { chain: resourceSequence, warn }: PkiContext,
 ): void {
-    const { intermediate, root } = validated.parents;
+    const { root } = validated.parents;
+    // Pulumi leaves out a property that resolves to undefined, whatever its type says.
+    const intermediate = validated.parents.intermediate.apply(
+        (pem) => pem || undefined,
+    ) as pulumi.Output<string>;
     const certificateCheck = resourceSequence.add(
         (opts) =>
             new SignedCertificates(
@@ -124,6 +131,8 @@ function checkAgainstRequests(
                     signed: { issuer: validated.certificate, intermediate, root },
                     requests: { issuer: requests.map(withoutDependencies) },
                     issuesFor: { issuer: [...settings.limits.domains] },
+                    // A leaf keeps the chain that it was issued with.
+                    overlap: settings.limits.leafLifetime,
                 },
                 opts,
             ),

@@ -12,16 +12,17 @@ import type { Release } from "./release";
 import { createArtifactBucket, setServerProgram } from "./server-program";
 
 const ROOT_PASSPHRASE = "correct horse battery staple";
+export const INTERMEDIATE_PASSPHRASE = "purple-monkey-dishwasher";
 const EXAMPLE_ZONE_ID = "Z0123456789ABCDEFGHIJ";
 const HOLDERS = ["alice", "bob", "carol"];
 const CERTIFICATE = { name: "platform-tls", namespace: "infrastructure" };
 
-const NEW_PASSPHRASE = [
+export const NEW_PASSPHRASE = [
     ["New passphrase", ROOT_PASSPHRASE],
     ["again: ", ROOT_PASSPHRASE],
 ] as const;
-const PASSPHRASE = ["Passphrase of", ROOT_PASSPHRASE] as const;
-const CONSENT = ["to sign: ", "yes"] as const;
+export const PASSPHRASE = ["Passphrase of", ROOT_PASSPHRASE] as const;
+export const CONSENT = ["to sign: ", "yes"] as const;
 
 /**
  * Copies the example that the guide has under the heading, and sets the user's own zone and server program. The package
@@ -40,7 +41,7 @@ export async function copyExample(
 }
 
 export async function requestSignatures({ workstation }: Platform): Promise<void> {
-    await workstation.run(block("vault", "1. Requests", 1).replace("…", "purple-monkey-dishwasher"));
+    await workstation.run(block("vault", "1. Requests", 1).replace("…", INTERMEDIATE_PASSPHRASE));
 }
 
 export async function signOffline(platform: Platform): Promise<void> {
@@ -51,15 +52,17 @@ export async function signOffline(platform: Platform): Promise<void> {
         join(project, "node_modules/pulumi-portcullis/dist/sdk/cli/sign/program.js"),
         join(offline, "sign.js"),
     );
-    const [createRoot = ""] = commandsOf(block("vault", "2. Signatures"));
+    const [createRoot = "", , signList = ""] = commandsOf(block("vault", "2. Signatures"));
     await platform.workstation.answer(createRoot, [...NEW_PASSPHRASE, CONSENT], offline);
-    copyFileSync(join(offline, "root-ca.pem"), join(project, "root-ca.pem"));
+    await platform.workstation.answer(signList, [PASSPHRASE, CONSENT], offline);
+    for (const file of ["root-ca.pem", "root.crl"]) copyFileSync(join(offline, file), join(project, file));
     await signIntermediate(platform);
     await signServer(platform);
 }
 
 export async function signServer({ workstation }: Ground): Promise<void> {
-    await workstation.answer(block("vault", "2. Signatures", 1), [CONSENT]);
+    for (const command of commandsOf(block("vault", "2. Signatures", 1)))
+        await workstation.answer(command, [CONSENT]);
 }
 
 export async function signIntermediate({ workstation }: Platform): Promise<void> {

@@ -116,6 +116,7 @@ function adaptProgram(
         [/privateZoneId: "\w+"/, `privateZoneId: "${zoneId}"`],
         [/seal: \{.+\}/, `seal: { kmsKeyArn: "${replica}" }`],
         [/sealUsers: .+/, ""],
+        [/bucketName: "example-revocation-lists",/, ""],
     ] as const;
     for (const [from, to] of changes) workstation.edit("index.ts", from, to);
     workstation.edit("kubernetes.ts", `oidc.eks.${REGION}`, `oidc.eks.${SECOND_REGION}`);

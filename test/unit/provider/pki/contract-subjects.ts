@@ -56,6 +56,16 @@ export const pkiSubjects = (
         ignored: ["certificatePem"],
         replacing: ["tier"],
     },
+    "pki:TrustRecord": {
+        inputs: () => ({
+            roots: given().tiers.root.pem,
+            lists: [{ label: "root", url: "http://pki.example.org/00.crl", der: "MAA=", nextUpdate: NEVER }],
+            bucketName: "pki.example.org",
+        }),
+        outputs: () => ({}),
+        ignored: [],
+        replacing: [],
+    },
     "pki:SignedCertificates": {
         inputs: () => ({
             signed: {

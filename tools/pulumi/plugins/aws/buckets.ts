@@ -33,6 +33,11 @@ export const BUCKET_TYPES: Readonly<Record<string, ResourceType>> = {
     "aws:s3/bucket:Bucket": BUCKET,
     "aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration": defineBucketSetting("rules"),
     "aws:s3/bucketObjectLockConfiguration:BucketObjectLockConfiguration": defineBucketSetting("rule"),
+    "aws:s3/bucketObjectv2:BucketObjectv2": {
+        inputs: ["bucket", "key", "contentBase64", "contentType", "cacheControl"],
+        replaceOnChanges: ["bucket", "key"],
+        create: ({ inputs: { bucket, key } }) => ({ id: `${String(bucket)}/${String(key)}`, outputs: {} }),
+    },
     "aws:s3/bucketOwnershipControls:BucketOwnershipControls": defineBucketSetting("rule"),
     "aws:s3/bucketPolicy:BucketPolicy": defineBucketSetting("policy"),
     "aws:s3/bucketPublicAccessBlock:BucketPublicAccessBlock": defineBucketSetting(

@@ -46,5 +46,6 @@ export const OVERRIDES: Readonly<Record<string, Override>> = {
     "aws:lb/loadBalancer:LoadBalancer": { type: "aws_lb", autoName: { maxLength: 32 } },
     "aws:lb/targetGroup:TargetGroup": { autoName: { maxLength: 32 } },
     "aws:s3/bucket:Bucket": { autoName: { field: "bucket", maxLength: 63, isLowerCase: true } },
+    "aws:s3/bucketObjectv2:BucketObjectv2": { type: "aws_s3_object" },
     "aws:sqs/queue:Queue": { autoName: { maxLength: 80 } },
 };

@@ -34,6 +34,8 @@ const FROZEN: Readonly<Record<string, string>> = {
         'exports.handler = () => require("pulumi-portcullis/runtime").provider("pki:CertificateRequest");',
     "pki:SignedCertificates":
         'exports.handler = () => require("pulumi-portcullis/runtime").provider("pki:SignedCertificates");',
+    "pki:TrustRecord":
+        'exports.handler = () => require("pulumi-portcullis/runtime").provider("pki:TrustRecord");',
     "pki:Pkcs12Bundle":
         'exports.handler = () => require("pulumi-portcullis/runtime").provider("pki:Pkcs12Bundle");',
     "vault:VaultInitialization":
@@ -68,6 +70,7 @@ const ENGINE_TYPES: Readonly<Record<string, string>> = {
     "pki:ClientCertificate": "pulumi-nodejs:dynamic/pki:ClientCertificate",
     "pki:CertificateRequest": "pulumi-nodejs:dynamic/pki:CertificateRequest",
     "pki:SignedCertificates": "pulumi-nodejs:dynamic/pki:SignedCertificates",
+    "pki:TrustRecord": "pulumi-nodejs:dynamic/pki:TrustRecord",
     "pki:Pkcs12Bundle": "pulumi-nodejs:dynamic/pki:Pkcs12Bundle",
     "vault:VaultInitialization": "pulumi-nodejs:dynamic/vault:VaultInitialization",
     "vault:TlsFilesCheck": "pulumi-nodejs:dynamic/vault:TlsFilesCheck",

@@ -85,7 +85,7 @@ describe("refused, with what to do", () => {
         ],
         [
             "a private key beside the intermediate's",
-            () => ({ intermediate: made.key + given.intermediate }),
+            () => ({ intermediate: made.key + String(given.intermediate) }),
             /signed.intermediate: It contains a private key/,
         ],
         [

@@ -1,0 +1,52 @@
+/** Reads and replaces the file of a revocation list. It uses no hard links, which the FAT of a USB stick lacks. */
+import { existsSync } from "node:fs";
+import { realpath, rename, rm } from "node:fs/promises";
+import { writeDurably } from "../../../provider/shared/files/new-file";
+import { errorCode } from "../../../provider/shared/error-code";
+import { invalidFlagError, readText } from "../../shared/files";
+
+/** Returns undefined if the file does not exist. */
+export async function readListFile(path: string): Promise<string | undefined> {
+    if (path === "-")
+        throw invalidFlagError(
+            "--out",
+            "--out must be a file, because the next list continues this one.",
+            "Give a path.",
+        );
+    return existsSync(path) ? readText(path, "--out") : undefined;
+}
+
+/** Replaces the file atomically, unless another command has changed it since `readListFile` returned `before`. */
+export async function replaceListFile(
+    path: string,
+    before: string | undefined,
+    content: string | Buffer,
+): Promise<void> {
+    const target = existsSync(path) ? await realpath(path) : path;
+    // Only one command can create this file, so it is also a lock.
+    const draft = `${target}.portcullis.lock`;
+    const discardDraft = async (error: unknown): Promise<never> => {
+        if (errorCode(error) === "EEXIST")
+            throw invalidFlagError(
+                "--out",
+                `Another command is writing ${path}; nothing was written.`,
+                `Run this one again. If no other is running, first delete ${draft}.`,
+            );
+        await rm(draft, { force: true }).catch(() => undefined);
+        throw invalidFlagError(
+            "--out",
+            `The file ${path} cannot be written (${errorCode(error)}).`,
+            "Choose a file in a writable folder.",
+        );
+    };
+    await writeDurably(draft, content, 0o644).catch(discardDraft);
+    if ((await readListFile(path).catch(discardDraft)) !== before) {
+        await rm(draft);
+        throw invalidFlagError(
+            "--out",
+            `Another command has changed ${path}; nothing was written.`,
+            "Run this one again.",
+        );
+    }
+    await rename(draft, target).catch(discardDraft);
+}

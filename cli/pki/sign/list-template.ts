@@ -1,0 +1,132 @@
+/** Decides what the next revocation list of an authority contains, and encodes it (RFC 5280, section 5). */
+import { KEY_USAGE_BIT } from "../../../provider/pki/offline/certificate-rules";
+import { BACKDATE_MS, floorToSecond, getIssuerKeyIdentifier } from "../../../provider/pki/x509/certificates";
+import { formatTime } from "../../../provider/pki/x509/chain";
+import {
+    explicit,
+    implicit,
+    integer,
+    octetString,
+    oid,
+    sequence,
+    time,
+} from "../../../provider/pki/x509/der-writer";
+import { isSelfSigned } from "../../../provider/pki/x509/issuance";
+import { EXTENSION, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
+import { isSignedBy, type RevocationList } from "../../../provider/pki/x509/revocation-list";
+import { invalidInput } from "../../../provider/shared/errors";
+import { addSignature, selectSignatureScheme, type Signer } from "./create-certificate";
+import { formatSubject } from "./subject";
+
+const DAY_MS = 86_400_000;
+
+export interface ListOptions {
+    readonly authority: ParsedCertificate;
+    /** The list to continue. */
+    readonly previous?: RevocationList | undefined;
+    /** The serial numbers to add. */
+    readonly revoke: readonly bigint[];
+    /** Default: 365 days for a root, and 180 days for any other authority. */
+    readonly validityMs?: number | undefined;
+    readonly now: Date;
+}
+
+export interface ListTemplate extends Pick<
+    RevocationList,
+    "number" | "thisUpdate" | "nextUpdate" | "entries"
+> {
+    readonly authority: ParsedCertificate;
+}
+
+/**
+ * Every entry of the previous list stays as it is, with its date and reason.
+ * @throws PortcullisError `InvalidInput` if the authority may not sign lists, or the previous list is not its own
+ */
+export function buildListTemplate({
+    authority,
+    previous,
+    revoke,
+    validityMs,
+    now,
+}: ListOptions): ListTemplate {
+    assertCanSignLists(authority, now);
+    if (previous !== undefined) assertCanContinue(previous, authority, now);
+    // Of two lists, clients prefer the one that begins later.
+    const earliest = Math.min((previous?.thisUpdate.getTime() ?? 0) + 1_000, now.getTime());
+    const thisUpdate = floorToSecond(new Date(Math.max(now.getTime() - BACKDATE_MS, earliest)));
+    const entries = new Map(previous?.entries);
+    for (const serialNumber of revoke.filter((candidate) => !entries.has(candidate)))
+        entries.set(serialNumber, sequence(integer(serialNumber), time(thisUpdate)));
+    const lifetimeMs = validityMs ?? (isSelfSigned(authority) ? 365 : 180) * DAY_MS;
+    const nextUpdate = floorToSecond(new Date(now.getTime() + lifetimeMs));
+    return { authority, number: (previous?.number ?? 0n) + 1n, thisUpdate, nextUpdate, entries };
+}
+
+function assertCanSignLists(
+    { basicConstraints, keyUsage, notBefore, notAfter }: ParsedCertificate,
+    now: Date,
+): void {
+    if (basicConstraints?.ca !== true)
+        throw invalidInput(
+            "--ca",
+            "It is not an authority's certificate.",
+            "Give the authority that issued it.",
+        );
+    if (keyUsage?.has(KEY_USAGE_BIT.cRLSign) === false)
+        throw invalidInput(
+            "--ca",
+            "Its keyUsage lacks cRLSign, so clients would refuse the list.",
+            "Have the authority's certificate signed again, with cRLSign.",
+        );
+    if (now >= notBefore && now < notAfter) return;
+    const problem = `It is valid from ${formatTime(notBefore)} to ${formatTime(notAfter)}, and it is ${formatTime(now)}.`;
+    throw invalidInput("--ca", problem, "Correct this machine's clock, or give the current certificate.");
+}
+
+function assertCanContinue(previous: RevocationList, authority: ParsedCertificate, now: Date): void {
+    if (!isSignedBy(previous, authority)) {
+        const problem = `The list in this file, of ${formatSubject(previous.issuer)}, was not signed with the key of --ca.`;
+        throw invalidInput(
+            "--out",
+            problem,
+            "Give this authority's own list. A new key starts a list in a new file.",
+        );
+    }
+    if ([...previous.extensions.values()].some(({ critical }) => critical)) {
+        const problem = "The list in this file has a critical extension, which the next one would lose.";
+        throw invalidInput("--out", problem, "Continue it with the tool that made it.");
+    }
+    if (previous.thisUpdate > now) {
+        const problem = `The list in this file begins on ${formatTime(previous.thisUpdate)}, and it is ${formatTime(now)}.`;
+        throw invalidInput(
+            "--out",
+            problem,
+            "Correct this machine's clock. If that list's date is the wrong one, restore the list before it.",
+        );
+    }
+}
+
+/** Returns the signed list as DER. */
+export function createList(
+    { authority, number, thisUpdate, nextUpdate, entries }: ListTemplate,
+    signer: Signer,
+): Promise<Buffer> {
+    const encodeExtension = (id: string, value: Buffer) => sequence(oid(id), octetString(value));
+    const keyId = Buffer.from(getIssuerKeyIdentifier(authority), "hex");
+    const extensions = sequence(
+        encodeExtension(EXTENSION.authorityKeyIdentifier, sequence(implicit(0, keyId))),
+        encodeExtension(EXTENSION.crlNumber, integer(number)),
+    );
+    const version2 = integer(1);
+    const toBeSigned = sequence(
+        version2,
+        selectSignatureScheme(signer.publicKey).identifier,
+        authority.subject,
+        time(thisUpdate),
+        time(nextUpdate),
+        // Without entries, the field must be absent.
+        ...(entries.size === 0 ? [] : [sequence(Buffer.concat([...entries.values()]))]),
+        explicit(0, extensions),
+    );
+    return addSignature(toBeSigned, signer);
+}

@@ -1,0 +1,56 @@
+/** Compares an OfflineAuthority's roots and lists with the last deployment, and refuses what would cause an outage. */
+import type * as pulumi from "@pulumi/pulumi";
+import type { PublishedList } from "../../../../provider/pki/trust-record";
+import { formatCertificate, parseBundle } from "../../../../provider/pki/x509/issuance";
+import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import type { DeployedContext } from "../../../shared/labels";
+import { inform, warn } from "../../../shared/warn";
+import type { DeclaredTrust } from "./declared-trust";
+import { readDeployedTrust } from "./deployed-trust";
+import { checkLists } from "./lists";
+import { findOutages } from "./outages";
+
+/** Resolves to the lists to publish, once the change has passed. */
+export function checkTrust(
+    component: pulumi.Resource,
+    { kind, name, guard, readChildren }: DeployedContext,
+    declared: DeclaredTrust,
+    allowOutage: readonly string[],
+): Promise<PublishedList[]> {
+    return guard(async () => {
+        const now = new Date();
+        const deployed = await readDeployedTrust(component, readChildren, now);
+        const { lists, failures, warnings } = checkLists(declared, deployed, now);
+        throwIfFailures(kind, name, failures);
+        const outages = findOutages({ declared, lists, deployed });
+        const refusals = outages
+            .filter(({ token, isDeployed = false }) => !isDeployed && !allowOutage.includes(token))
+            .map(({ property, problem, remedy, token }) => ({
+                property,
+                reason: `${problem} ${remedy} If you mean it, add "${token}" to \`allowOutage\`.`,
+            }));
+        throwIfFailures(kind, name, refusals);
+        for (const warning of warnings) warn(warning, component);
+        for (const { property, problem, remedy, isDeployed = false } of outages)
+            warn(
+                `${property}: ${problem} ${isDeployed ? remedy : "`allowOutage` confirms this."}`,
+                component,
+            );
+        for (const unused of allowOutage.filter((token) => !outages.some((outage) => outage.token === token)))
+            warn(
+                `allowOutage: ${JSON.stringify(unused)} confirms nothing in this deployment. Remove it.`,
+                component,
+            );
+        for (const root of parseBundle(declared.otherRoots))
+            inform(
+                `The root ${formatCertificate(root)} is trusted too. For the next step, see "A new root" in docs/authority.md.`,
+                component,
+            );
+        return lists.map(({ label, url, der, nextUpdate }) => ({
+            label,
+            url,
+            der: der.toString("base64"),
+            nextUpdate: nextUpdate.toISOString(),
+        }));
+    });
+}

@@ -1,0 +1,118 @@
+/** Parses what an OfflineAuthority's program declares about trust: its roots and its revocation lists. */
+import { checkSignedCertificates, throwIfProblems } from "../../../../provider/pki/offline/check-signed";
+import { normaliseListFolder } from "../../../../provider/pki/offline/list-address";
+import { joinChain } from "../../../../provider/pki/replaced-chains";
+import { decodeCertificates } from "../../../../provider/pki/x509/file-formats";
+import { isSelfSigned, parseBundle } from "../../../../provider/pki/x509/issuance";
+import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
+import { parseRevocationList, type RevocationList } from "../../../../provider/pki/x509/revocation-list";
+import type { CheckFailure } from "../../../../provider/engine/resource";
+import { invalidInput } from "../../../../provider/shared/errors";
+import { collectFailures } from "../../../../provider/shared/invalid-args";
+import { isObject } from "../../../shared/arguments/type-guards";
+import type { OfflineAuthorityArgs, RevocationArgs, SignedArgs } from "../args";
+
+export interface LabelledList extends RevocationList {
+    readonly label: string;
+}
+
+export interface DeclaredTrust {
+    /** The certificates in `signed`, from the lowest to the root. */
+    readonly chain: readonly ParsedCertificate[];
+    readonly root: ParsedCertificate | undefined;
+    /** The PEM of `trustedRoots`, without `signed.root`. */
+    readonly otherRoots: string;
+    /** All roots to trust. */
+    readonly roots: readonly ParsedCertificate[];
+    /** The URL of the lists' folder, with a final slash. */
+    readonly folder: string | undefined;
+    readonly lists: readonly LabelledList[];
+    readonly bucketName: string | undefined;
+}
+
+/** Drops the lists that are undefined, which a program uses for "not signed yet". `args` is not validated yet. */
+export function withoutUnsignedLists(args: OfflineAuthorityArgs): OfflineAuthorityArgs {
+    const revocation = isObject(args) ? args.revocation : undefined;
+    if (!isObject(revocation?.lists)) return args;
+    const lists = Object.entries(revocation.lists).filter(([, content]) => content !== undefined);
+    return { ...args, revocation: { ...revocation, lists: Object.fromEntries(lists) } };
+}
+
+export function findTrustFailures({
+    trustedRoots = [],
+    revocation,
+}: OfflineAuthorityArgs): readonly CheckFailure[] {
+    return collectFailures(
+        ...trustedRoots.map((content, index) => () => parseRoots(content, index)),
+        ...Object.entries(revocation?.lists ?? {}).map((entry) => () => parseList(entry)),
+        () => revocation && parseFolder(revocation),
+    );
+}
+
+/** @param certificates the argument `signed`, as normalised PEM */
+export function parseDeclaredTrust(
+    { trustedRoots = [], revocation }: OfflineAuthorityArgs,
+    certificates: SignedArgs,
+): DeclaredTrust {
+    const { root = "" } = certificates;
+    const otherRoots = [...new Set(trustedRoots.flatMap(parseRoots))].filter((pem) => pem !== root).join("");
+    return {
+        chain: parseBundle(joinChain(certificates)),
+        root: parseBundle(root)[0],
+        otherRoots,
+        roots: parseBundle(root + otherRoots),
+        folder: revocation && parseFolder(revocation),
+        lists: Object.entries(revocation?.lists ?? {}).map(parseList),
+        bucketName: revocation?.bucketName,
+    };
+}
+
+export function formatListProperty({ label }: Pick<LabelledList, "label">): string {
+    return `revocation.lists[${JSON.stringify(label)}]`;
+}
+
+function parseList([label, content = ""]: readonly [string, string | undefined]): LabelledList {
+    return { label, ...parseRevocationList(content, formatListProperty({ label })) };
+}
+
+function parseRoots(content: string, index: number): readonly string[] {
+    const property = `trustedRoots[${index}]`;
+    const roots = decodeCertificates(content, property).filter((pem) => isSelfSigned(parseCertificate(pem)));
+    if (roots.length === 0)
+        throw invalidInput(
+            property,
+            "It has no self-signed root.",
+            "Give the certificate at the top of the chain.",
+        );
+    // Dates are not checked: the next root may begin later, and a former one may have expired.
+    for (const pem of roots)
+        throwIfProblems(
+            checkSignedCertificates([{ tier: "root", property, pem }], parseCertificate(pem).notBefore),
+        );
+    return roots;
+}
+
+function parseFolder({ url, bucketName, vpcEndpointIds }: RevocationArgs): string {
+    const folder = normaliseListFolder(url, "revocation.url");
+    if (vpcEndpointIds !== undefined && (bucketName === undefined || vpcEndpointIds.length === 0))
+        throw invalidInput(
+            "revocation.vpcEndpointIds",
+            "It needs `bucketName`, and at least one endpoint.",
+            "Add those, or leave it out.",
+        );
+    if (bucketName === undefined) return folder;
+    if (!/^(?!.*\.\.)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(bucketName))
+        throw invalidInput(
+            "revocation.bucketName",
+            "Invalid name.",
+            "Use 3 to 63 lower-case letters, digits, dots and hyphens.",
+        );
+    const { hostname } = new URL(folder);
+    if (/(?:^|\.)s3[.-].*amazonaws\./.test(hostname) && !hostname.startsWith(`${bucketName}.s3.`))
+        throw invalidInput(
+            "revocation.url",
+            "It is not the address of `bucketName`.",
+            `Use "http://${bucketName}.s3.<region>.amazonaws.com".`,
+        );
+    return folder;
+}

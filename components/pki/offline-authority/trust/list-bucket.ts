@@ -1,0 +1,71 @@
+/** Declares the S3 bucket that serves an OfflineAuthority's revocation lists over plain HTTP. */
+import * as pulumi from "@pulumi/pulumi";
+import type { PublishedList } from "../../../../provider/pki/trust-record";
+import { createAwsLoader } from "../../../shared/aws";
+import { policyDocument } from "../../../shared/iam-policies";
+import type { RevocationArgs } from "../args";
+
+const aws = createAwsLoader(
+    "OfflineAuthority",
+    "Or leave `revocation.bucketName` out, and serve the lists yourself.",
+);
+
+/** Returns the resources that must exist before a client can fetch the lists. */
+export function declareListBucket(
+    name: string,
+    { bucketName, vpcEndpointIds }: RevocationArgs,
+    lists: readonly PublishedList[],
+    parent: pulumi.Resource,
+): pulumi.Resource[] {
+    if (bucketName === undefined) return [];
+    const { arn, bucket } = new (aws("s3/bucket").Bucket)(
+        `${name}-lists`,
+        { bucket: bucketName },
+        { parent },
+    );
+    // Public policies stay allowed with `vpcEndpointIds` too: blocking them would cut clients off until the policy follows.
+    const access = new (aws("s3/bucketPublicAccessBlock").BucketPublicAccessBlock)(
+        `${name}-lists-access`,
+        {
+            bucket,
+            blockPublicAcls: true,
+            ignorePublicAcls: true,
+            blockPublicPolicy: false,
+            restrictPublicBuckets: false,
+        },
+        { parent },
+    );
+    const policy = pulumi.all([arn, pulumi.all(vpcEndpointIds ?? [])]).apply(([bucketArn, endpoints]) =>
+        JSON.stringify(
+            policyDocument([
+                {
+                    Sid: "ReadLists",
+                    Effect: "Allow",
+                    Principal: "*",
+                    Action: ["s3:GetObject"],
+                    Resource: [`${bucketArn}/*.crl`],
+                    ...(endpoints.length > 0 && {
+                        Condition: { StringEquals: { "aws:SourceVpce": endpoints } },
+                    }),
+                },
+            ]),
+        ),
+    );
+    const objects = lists.map(({ url, der }) => {
+        // Named after the object, not the label: after a rename, deleting the old resource would delete the same object.
+        const key = new URL(url).pathname.slice(1);
+        const object = {
+            bucket,
+            key,
+            contentBase64: der,
+            contentType: "application/pkix-crl",
+            cacheControl: "max-age=300",
+        };
+        return new (aws("s3/bucketObjectv2").BucketObjectv2)(`${name}-list-${key}`, object, { parent });
+    });
+    const { BucketPolicy } = aws("s3/bucketPolicy");
+    return [
+        new BucketPolicy(`${name}-lists-policy`, { bucket, policy }, { parent, dependsOn: access }),
+        ...objects,
+    ];
+}

@@ -1,0 +1,159 @@
+/** Finds the changes of roots and revocation lists that would make clients refuse a certificate in use. */
+import { createHash } from "node:crypto";
+import { readListAddresses } from "../../../../provider/pki/offline/list-address";
+import {
+    formatCertificate,
+    getShortFingerprint,
+    isIssuedBy,
+    isSameAuthority,
+    isSameCertificate,
+} from "../../../../provider/pki/x509/issuance";
+import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
+import { formatSerialNumber, isRevoked } from "../../../../provider/pki/x509/revocation-list";
+import { joinNames } from "../../../../provider/shared/text/join-names";
+import { formatListProperty, type DeclaredTrust } from "./declared-trust";
+import type { AddressedList, ChainInUse, DeployedTrust } from "./deployed-trust";
+import { getFileName } from "./lists";
+
+export interface Outage {
+    readonly property: string;
+    readonly problem: string;
+    readonly remedy: string;
+    /** The value of `allowOutage` that confirms it. */
+    readonly token: string;
+    /** Whether an earlier deployment has made this change. */
+    readonly isDeployed?: boolean;
+}
+
+export interface TrustChange {
+    readonly declared: DeclaredTrust;
+    /** The declared lists. */
+    readonly lists: readonly AddressedList[];
+    readonly deployed: DeployedTrust;
+}
+
+export function findOutages(change: TrustChange): readonly Outage[] {
+    const outages = [
+        ...findUntrustedRoot(change),
+        ...findDroppedRoots(change),
+        ...findRevocationsInUse(change),
+        ...findLostRevocations(change),
+        ...findWithdrawnLists(change),
+    ];
+    return [...new Map(outages.map((outage) => [outage.token, outage])).values()];
+}
+
+function findUntrustedRoot({ declared: { root }, deployed }: TrustChange): readonly Outage[] {
+    const isServing = deployed.chains.some(({ isOwn }) => isOwn);
+    if (root === undefined || !isServing || deployed.roots.some((trusted) => isSameAuthority(trusted, root)))
+        return [];
+    return [
+        {
+            property: "signed.root",
+            problem: `Clients do not trust the new root ${formatCertificate(root)} yet.`,
+            remedy: 'Keep `signed` as it was, add the new root to `trustedRoots`, and deploy that first ("A new root" in docs/authority.md).',
+            token: `switch-${getShortFingerprint(root)}`,
+        },
+    ];
+}
+
+function findDroppedRoots({ declared, deployed }: TrustChange): readonly Outage[] {
+    // Without any root, the program takes the authority down, which is for `keepSigned` to refuse.
+    if (declared.root === undefined) return [];
+    return deployed.roots.flatMap((root) => {
+        const chains = deployed.chains.filter((chain) => dependsOn(chain, root));
+        if (chains.length === 0 || declared.roots.some((trusted) => isSameAuthority(trusted, root)))
+            return [];
+        return {
+            property: "trustedRoots",
+            problem: `The root ${formatCertificate(root)} would no longer be trusted, but is still used by ${formatUsers(chains)}.`,
+            remedy: "Keep it in `trustedRoots` until they have moved to the new root.",
+            token: `drop-${getShortFingerprint(root)}`,
+        };
+    });
+}
+
+function findRevocationsInUse({ declared, lists, deployed }: TrustChange): readonly Outage[] {
+    // `signed` stands for the component's own chain, so that one deployment can replace a certificate and revoke it.
+    const planned: ChainInUse = { certificates: declared.chain, user: "`signed`", isOwn: true };
+    const chains = [planned, ...deployed.chains.filter(({ isOwn }) => !isOwn)];
+    return chains
+        .flatMap(({ certificates }) => certificates)
+        .flatMap((certificate) => {
+            const list = lists.find((candidate) => isRevoked(certificate, candidate));
+            if (list === undefined) return [];
+            const hasIt = ({ certificates }: ChainInUse) =>
+                certificates.some((other) => isSameCertificate(other, certificate));
+            const isCurrentIn = (chain: ChainInUse) => chain.until === undefined && hasIt(chain);
+            const wasRevoked = deployed.lists.some((candidate) => isRevoked(certificate, candidate));
+            if (wasRevoked && !chains.some(isCurrentIn)) return [];
+            return {
+                property: formatListProperty(list),
+                problem: `It revokes ${formatCertificate(certificate)}, which is still used by ${formatUsers(chains.filter(hasIt))}.`,
+                remedy: "Replace that certificate, and renew those below it: clients that check revocation refuse them all.",
+                token: `revoke-${getShortFingerprint(certificate)}`,
+                isDeployed: wasRevoked && deployed.chains.some(isCurrentIn),
+            };
+        });
+}
+
+function findLostRevocations({ lists, deployed }: TrustChange): readonly Outage[] {
+    return lists.flatMap((list) => {
+        const before = deployed.lists.find((candidate) => getFileName(candidate) === getFileName(list));
+        if (before === undefined) return [];
+        const lost = [...before.entries.keys()].filter((serialNumber) => !list.entries.has(serialNumber));
+        if (lost.length === 0 && list.number >= before.number) return [];
+        return {
+            property: formatListProperty(list),
+            problem:
+                lost.length === 0
+                    ? `It is number ${list.number}, but number ${before.number} is deployed.`
+                    : `It lacks ${lost.length} of the deployed list's revocations, such as ${formatSerialNumber(lost[0] ?? 0n)}.`,
+            remedy: `Use the deployed list, from ${before.url}, or continue it: give it to \`portcullis sign crl\` as --out.`,
+            token: `replace-${digest(list.der)}`,
+        };
+    });
+}
+
+function findWithdrawnLists({ declared, lists, deployed }: TrustChange): readonly Outage[] {
+    const losesBucket = deployed.bucketName !== undefined && deployed.bucketName !== declared.bucketName;
+    const isValid = (chain: ChainInUse): boolean =>
+        declared.roots.some((root) => dependsOn(chain, root)) &&
+        !chain.certificates.some((certificate) => lists.some((list) => isRevoked(certificate, list)));
+    const validChains = deployed.chains.filter(isValid);
+    return deployed.lists.flatMap(({ label, url }) => {
+        if (!losesBucket && lists.some((list) => list.url === url)) return [];
+        const chains = validChains.filter(({ certificates }) =>
+            certificates.some((certificate) => readListAddresses(certificate).includes(url)),
+        );
+        if (chains.length === 0) return [];
+        return {
+            property: "revocation",
+            problem: `The list ${JSON.stringify(label)} would no longer be published at ${url}, but that address is still used by ${formatUsers(chains)}.`,
+            remedy: "Keep the list, `url` and `bucketName` as they were.",
+            token: `withdraw-${digest(url)}`,
+        };
+    });
+}
+
+function dependsOn({ certificates }: ChainInUse, root: ParsedCertificate): boolean {
+    return certificates.some((certificate) => isIssuedBy(certificate, root));
+}
+
+/** Names each user once, with the time at which its last chain goes out of use, if that is known. */
+function formatUsers(chains: readonly ChainInUse[]): string {
+    const users = [...new Set(chains.map(({ user }) => user))].map((user) => {
+        const ends = chains
+            .filter((chain) => chain.user === user)
+            .map(({ until = "" }) => until)
+            .sort();
+        return ends.includes("")
+            ? user
+            : `${user} (until ${String(ends.at(-1)).slice(0, 16)}Z at the latest)`;
+    });
+    return joinNames(users);
+}
+
+function digest(data: Buffer | string): string {
+    return createHash("sha256").update(data).digest("hex").slice(0, 8);
+}

@@ -1,0 +1,29 @@
+/** The deployed example loses the key of each tier in turn. OpenSSL, Go and Java check revocation throughout. */
+import { before, describe, it } from "mocha";
+import { findOpenBao } from "../../../tools/services/vault/programs";
+import { findVerifiers, type Verifiers } from "../../oracles/pki/verifiers";
+import { foundOrSkip } from "../../support/shared/skip";
+import * as leaks from "../../support/vault/rehearsal/leaks";
+import { StrictClient } from "../../support/vault/rehearsal/strict-client";
+import { deployExample } from "../../support/vault/rehearsal/suite";
+
+describe("the Vault platform after a leak", function () {
+    const example = deployExample(this, async (hook) => [foundOrSkip(hook, await findOpenBao())]);
+    let verifiers: Verifiers;
+
+    before(async function () {
+        verifiers = foundOrSkip(this, await findVerifiers());
+    });
+
+    const run = async (procedure: (scene: leaks.LeakScene) => Promise<void>): Promise<void> => {
+        const { platform } = example;
+        await procedure({ platform, verifiers, client: await StrictClient.open(platform) });
+    };
+
+    it("has a revoked leaf on its list within minutes", () => run(leaks.revokeLeaf));
+    it("replaces the server's key, which then neither verifies nor signs in", () =>
+        run(leaks.replaceServerKey));
+    it("replaces the issuer, whose leaves are then refused", () => run(leaks.replaceIssuer));
+    it("replaces the intermediate, whose whole tree is then refused", () => run(leaks.replaceIntermediate));
+    it("moves to a new root, while a strict client never fails", () => run(leaks.replaceRoot));
+});

@@ -1,0 +1,233 @@
+/** The procedures of docs/leaked-key.md and docs/authority.md, as printed, and what clients and a thief see of them. */
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pollUntil } from "../../../../tools/services/shared/poll";
+import { sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
+import type { Verifiers } from "../../../oracles/pki/verifiers";
+import { CONSENT, INTERMEDIATE_PASSPHRASE, issueCertificate, NEW_PASSPHRASE, PASSPHRASE } from "./deploying";
+import {
+    block,
+    commandsOf,
+    findRoute,
+    MINUTES,
+    NODES,
+    runJob,
+    runOnNode,
+    waitForFullCluster,
+} from "./manual";
+import type { Platform } from "./platform";
+import type { StrictClient } from "./strict-client";
+
+export interface LeakScene {
+    readonly platform: Platform;
+    readonly client: StrictClient;
+    readonly verifiers: Verifiers;
+}
+
+export async function revokeLeaf(scene: LeakScene): Promise<void> {
+    const { platform, client, verifiers } = scene;
+    const chain = await issueValidLeaf(scene);
+    await assertVerdict(scene, await client.readVaultChain(), "valid");
+    await platform.workstation.run(block("leaked-key", "A key has leaked") + block("leaked-key", "A leaf"));
+    const isListed = async () => (await verifiers.go(await client.addLists(chain))) === "revoked";
+    await pollUntil("the leaf is on its list", 5 * MINUTES, isListed, 5_000);
+    await assertVerdict(scene, chain, "revoked");
+}
+
+export async function replaceServerKey(scene: LeakScene): Promise<void> {
+    const { platform } = scene;
+    const stolen = await stealNodeIdentity(platform);
+    platform.workstation.edit("index.ts", "server: { ", "server: { generation: 2, ");
+    await follow(platform, block("leaked-key", "The server's key"));
+    await reloadNodes(scene);
+    await assertVerdict(scene, stolen.cert, "revoked");
+    await lockOutThief(platform, stolen);
+}
+
+export async function replaceIssuer(scene: LeakScene): Promise<void> {
+    const { platform } = scene;
+    const chain = await issueValidLeaf(scene);
+    platform.workstation.edit(
+        "index.ts",
+        'commonName: "Example Vault Issuer",',
+        'commonName: "Example Vault Issuer", generation: 2,',
+    );
+    await followAndConfirm(platform, block("leaked-key", "The issuer"), /It revokes "Example Vault Issuer"/);
+    await assertVerdict(scene, chain, "revoked");
+    await issueValidLeaf(scene);
+}
+
+export async function replaceIntermediate(scene: LeakScene): Promise<void> {
+    const { platform, client, verifiers } = scene;
+    const step = (index: number): string => block("leaked-key", "The intermediate", index);
+    const before = await client.addLists(await issueValidLeaf(scene));
+    const stolen = await stealNodeIdentity(platform);
+    platform.workstation.edit("index.ts", "intermediate: {", "intermediate: { generation: 2,");
+    await follow(platform, step(0));
+    // A thief has the intermediate's key, and so can always supply a list of the intermediate.
+    const [leafList, thiefsList] = before.lists.split(/(?=-----BEGIN)/);
+    await visitOfflineMachine(
+        platform,
+        "intermediate.csr leaked-intermediate.pem root.crl",
+        step(1),
+        "intermediate-ca.pem root.crl",
+    );
+    await followAndConfirm(platform, step(2), /It revokes "Example Intermediate CA"/);
+    await reloadNodes(scene);
+    const { lists: rootList } = await client.addLists(platform.workstation.read("leaked-intermediate.pem"));
+    assert.deepEqual(await verifiers.all({ ...before, lists: [leafList, thiefsList, rootList].join("") }), [
+        "revoked",
+    ]);
+    await issueValidLeaf(scene);
+    await lockOutThief(platform, stolen);
+}
+
+export async function replaceRoot(scene: LeakScene): Promise<void> {
+    const { platform, client, verifiers } = scene;
+    const { workstation } = platform;
+    const step = (index: number): string => block("authority", "A new root", index);
+    const installRoots = async () => (client.roots = await workstation.run("pulumi stack output roots"));
+    const gateway = { chain: await issueValidLeaf(scene) };
+    const before = await client.addLists(gateway.chain);
+    const oldNode = await stealNodeIdentity(platform);
+    await visitOfflineMachine(
+        platform,
+        "intermediate.csr",
+        step(0),
+        "root-2.pem intermediate-2.pem root-2.crl",
+    );
+    await whileVerifying(scene, gateway, async () => {
+        await follow(platform, step(1));
+        await installRoots();
+        await reloadNodes(scene);
+        await follow(platform, step(2));
+        assert.equal(await signInAsNode(scene.platform, oldNode, client.roots), 200);
+        await reloadNodes(scene);
+        gateway.chain = await issueValidLeaf(scene);
+        await followAndConfirm(platform, step(3), /still used by .*the leaves of VaultPki "example" \(until/);
+        await installRoots();
+        await reloadNodes(scene);
+    });
+    assert.ok(!(await verifiers.all({ ...before, roots: client.roots })).includes("valid"));
+    assert.notEqual(await signInAsNode(platform, oldNode), 200);
+    await stealNodeIdentity(platform);
+    await issueValidLeaf(scene);
+    await runJob(platform, "save");
+    await waitForFullCluster(platform);
+}
+
+/** Verifies Vault's chain and the Gateway's once a second during the work, with all lists. No attempt may fail. */
+async function whileVerifying(
+    { client, verifiers }: LeakScene,
+    gateway: { chain: string },
+    work: () => Promise<void>,
+): Promise<void> {
+    const verdicts: string[] = [];
+    const progress = { isDone: false };
+    const verify = async (chain: string) => verifiers.openssl(await client.addLists(chain));
+    const watch = async (): Promise<void> => {
+        while (!progress.isDone) {
+            verdicts.push(await client.readVaultChain().then(verify).catch(String));
+            verdicts.push(await verify(gateway.chain).catch(String));
+            await sleep(1_000);
+        }
+    };
+    await Promise.all([watch(), work().finally(() => (progress.isDone = true))]);
+    console.log(`      the client verified ${verdicts.length} chains`);
+    assert.deepEqual([...new Set(verdicts)], ["valid"]);
+}
+
+async function assertVerdict(
+    { client, verifiers }: LeakScene,
+    chain: string,
+    verdict: string,
+): Promise<void> {
+    assert.deepEqual(await verifiers.all(await client.addLists(chain)), [verdict]);
+}
+
+async function issueValidLeaf(scene: LeakScene): Promise<string> {
+    const { leaf, chain } = await issueCertificate(scene.platform);
+    await assertVerdict(scene, leaf + chain, "valid");
+    return leaf + chain;
+}
+
+/** A node's service fetches the TLS files when it starts. That spares the ten minutes until its next turn. */
+async function reloadNodes(scene: LeakScene): Promise<void> {
+    const { region, workstation } = scene.platform;
+    for (const node of region.group.running) await runOnNode(node, "systemctl restart portcullis-agent");
+    const chain = workstation.read("vault.pem") + workstation.read("intermediate-ca.pem");
+    await pollUntil("all nodes present the declared chain", 2 * MINUTES, async () => {
+        for (let count = 0; count < 3 * NODES; count++)
+            assert.equal(await scene.client.readVaultChain(), chain);
+        return true;
+    });
+    await assertVerdict(scene, chain, "valid");
+}
+
+interface Identity {
+    readonly cert: string;
+    readonly key: string;
+}
+
+/** Copies a node's chain and key, and checks that they sign in. */
+async function stealNodeIdentity(platform: Platform): Promise<Identity> {
+    const node = platform.region.group.running[0] ?? assert.fail("no node runs");
+    const read = (name: string) => runOnNode(node, `cat /etc/portcullis/tls/${name}.pem`);
+    const identity = { cert: await read("certificate"), key: await read("private-key") };
+    assert.equal(await signInAsNode(platform, identity), 200);
+    return identity;
+}
+
+async function signInAsNode(platform: Platform, identity: Identity, roots?: string): Promise<number> {
+    const { url, connection } = await findRoute(platform);
+    const options = { ...connection, ...identity, ca: roots ?? connection.ca, body: { name: "node" } };
+    return (await sendVaultRequest(`${url}/v1/auth/cert/login`, "POST", options)).status;
+}
+
+async function lockOutThief(platform: Platform, stolen: Identity): Promise<void> {
+    assert.equal(await signInAsNode(platform, stolen), 200);
+    await platform.workstation.run(
+        block("leaked-key", "A key has leaked") + block("leaked-key", "Give Vault the lists"),
+    );
+    await pollUntil("every node refuses the thief", MINUTES, async () => {
+        for (let count = 0; count < 3 * NODES; count++)
+            assert.notEqual(await signInAsNode(platform, stolen), 200);
+        return true;
+    });
+    await stealNodeIdentity(platform);
+}
+
+async function follow({ workstation }: Platform, commands: string): Promise<void> {
+    for (const command of commandsOf(commands)) {
+        if (command.includes("portcullis sign"))
+            await workstation.answer(command, [["Passphrase of", INTERMEDIATE_PASSPHRASE], CONSENT]);
+        else await workstation.run(command);
+    }
+}
+
+/** Follows commands whose last one is refused, and confirms it. */
+async function followAndConfirm(platform: Platform, commands: string, refusal: RegExp): Promise<void> {
+    const { workstation } = platform;
+    await follow(platform, commandsOf(commands).slice(0, -1).join("\n"));
+    const { code, stdout } = await workstation.attempt(commandsOf(commands).at(-1) ?? "");
+    assert.notEqual(code, 0, stdout);
+    assert.match(stdout, refusal);
+    const [, token = ""] = /add "(.+?)" to `allowOutage`/.exec(stdout) ?? [];
+    await workstation.run(`TOKEN=${token}\n${block("authority", "What a preview refuses")}`);
+}
+
+async function visitOfflineMachine(
+    { workstation }: Platform,
+    take: string,
+    commands: string,
+    bringBack: string,
+): Promise<void> {
+    await workstation.run(`cp ${take} ../offline`);
+    for (const command of commandsOf(commands)) {
+        const passphrase = command.includes("sign.js root") ? NEW_PASSPHRASE : [PASSPHRASE];
+        const answers = command.includes("sign.js") ? [...passphrase, CONSENT] : [];
+        await workstation.answer(command, answers, join(workstation.project, "..", "offline"));
+    }
+    await workstation.run(`cd ../offline && cp ${bringBack} ../project`);
+}
