@@ -60,8 +60,9 @@ export function selectTests(
 /** The slower tests that `npm test` includes. They are listed by path, so that the run fails if one is moved. */
 const CORE_SCENARIO_TESTS = ["test/explore/outscale/explore.test.ts", "test/e2e/outscale/main-job.test.ts"];
 
-/** Unit tests that take every component through many runs. */
+/** Unit tests that take components through many runs. */
 const SLOW_UNIT_TESTS = [
+    "test/unit/components/pki/offline-authority/trust.test.ts",
     "test/unit/components/shared/ordinary-changes.test.ts",
     "test/unit/sdk/plugin/construct.test.ts",
     "test/unit/sdk/testing/components.test.ts",

@@ -1,5 +1,6 @@
 /** Checks a certificate against the authorities above it: signature, path lengths, purposes and name constraints. */
 import { formatTime } from "../x509/chain";
+import { parseChildren } from "../x509/der";
 import { isSelfSigned } from "../x509/issuance";
 import {
     EXTENSION,
@@ -10,7 +11,7 @@ import {
 import { allowsPurpose, readNameConstraints, reissueRemedy, type Finding } from "./certificate-rules";
 import { NO_NAMES } from "./general-names";
 import { quoteNames, readSubjectAltNames } from "./match-request";
-import { findDisallowedNames } from "./name-constraints";
+import { findDisallowedNames, type NameConstraints } from "./name-constraints";
 import type { Tier } from "./tiers";
 
 export interface ChainLink {
@@ -96,9 +97,16 @@ function compareWithIssuer(
         return `It was not issued by ${property}: it names another issuer.`;
     if (!certificate.x509.verify(issuer.publicKey))
         return `It was not issued by ${property}: it was not signed with that key.`;
-    if (certificate.extensions.has(EXTENSION.authorityKeyIdentifier) && refersToKey(certificate, issuer))
+    const identifier = certificate.extensions.get(EXTENSION.authorityKeyIdentifier);
+    if (identifier === undefined || !refersToKey(certificate, issuer))
+        return `Its authorityKeyIdentifier does not match the key of ${property}.`;
+    // Tag 0x82 marks the serial number of the issuer's certificate, which OpenSSL compares too.
+    if (
+        !parseChildren(identifier.value).some(({ tag }) => tag === 0x82) ||
+        certificate.x509.checkIssued(issuer.x509)
+    )
         return undefined;
-    return `Its authorityKeyIdentifier does not match the key of ${property}.`;
+    return `Its authorityKeyIdentifier has the serial number of another certificate than ${property}.`;
 }
 
 /** An authorityKeyIdentifier may name the issuer's certificate instead of its key. */
@@ -116,7 +124,10 @@ function findConstraintProblems(entry: ChainLink, above: readonly ChainLink[]): 
         : { ...NO_NAMES, dnsNames: issuesFor };
     return (isServer ? above : [entry, ...above]).flatMap((authority) => {
         const constraints = readNameConstraints(authority.certificate);
-        const disallowed = constraints === undefined ? [] : findDisallowedNames(constraints, names);
+        const disallowed =
+            constraints === undefined
+                ? []
+                : findDisallowedNames(isServer ? constraints : includeBareDomains(constraints), names);
         if (disallowed.length === 0) return [];
         const constraintsLabel =
             authority === entry ? "its own name constraints" : `the constraints of ${authority.property}`;
@@ -124,4 +135,12 @@ function findConstraintProblems(entry: ChainLink, above: readonly ChainLink[]): 
         const problem = `${prefix} ${constraintsLabel}: ${quoteNames(disallowed)}.`;
         return [{ problem, remedy: "Remove those names, or widen the constraints." }];
     });
+}
+
+/** A CA issues for the subdomains of its domains, so the subtree ".example.org" is enough for "example.org". */
+function includeBareDomains(constraints: NameConstraints): NameConstraints {
+    return {
+        ...constraints,
+        permittedDns: constraints.permittedDns?.map((subtree) => subtree.replace(/^\./, "")),
+    };
 }

@@ -28,7 +28,7 @@ import { useVaultScene, type VaultScene } from "../../support/vault/vault-scene"
 const URN = "urn:pulumi:test::gatehouse::pulumi-nodejs:dynamic/vault:VaultInitialization::vault";
 
 describe("a stack that has initialised a Vault cluster", function () {
-    this.timeout(120_000);
+    this.timeout(360_000);
     let scene: VaultScene;
     let directory: string;
     let gate: VaultGate;

@@ -130,11 +130,9 @@ describe("VaultPki on the real engine", function () {
             ],
             [
                 {
-                    signed: signedBy(
-                        tiers.signIssuer(request, { basicConstraints: "critical,CA:TRUE,pathlen:1" }),
-                    ),
+                    signed: signedBy(tiers.signIssuer(request, { basicConstraints: "critical,CA:FALSE" })),
                 },
-                /signed\.issuer: Its path length is 1; it must be 0/,
+                /signed\.issuer: Its basicConstraints do not say CA:TRUE/,
             ],
             [
                 { signed: signedBy(tiers.signIssuer(request)), domains: [DOMAIN, "example.com"] },

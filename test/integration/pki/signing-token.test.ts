@@ -23,7 +23,7 @@ describe("portcullis sign with a key in a token", function () {
         operator.close();
     });
 
-    it("signs a root and an intermediate, and shows no PIN", async function () {
+    it("signs a root, an intermediate and a list, and shows no PIN", async function () {
         this.timeout(360_000);
         const softHsm = foundOrSkip(this, await findSoftHsm());
         const token = makeToken(softHsm, operator.folder);
@@ -56,6 +56,23 @@ describe("portcullis sign with a key in a token", function () {
             );
             assert.equal(signed.code, 0, signed.stderr);
             assertVerified(operator, [`below-${label}`, label]);
+            const listed = await operator.sign(
+                [
+                    "crl",
+                    "--ca",
+                    `${label}.pem`,
+                    ...key,
+                    "--revoke",
+                    `below-${label}.pem`,
+                    "--out",
+                    `${label}.crl`,
+                ],
+                token.environment,
+            );
+            assert.equal(listed.code, 0, listed.stderr);
+            assert.throws(() => {
+                assertVerified(operator, [`below-${label}`, label], "-crl_check", "-CRLfile", `${label}.crl`);
+            }, /certificate revoked/);
         }
         const pin = `${token.keyUri("root-ec")};pin-value=491827`;
         const told = await operator.sign([

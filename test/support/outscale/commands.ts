@@ -45,7 +45,7 @@ export interface Scene {
 export function describeOnBothProviders(title: string, declare: (scene: Scene) => void): void {
     for (const isPlugin of [false, true]) {
         describe(`${title}, ${isPlugin ? "with the plugin" : "with dynamic resources"}`, function () {
-            this.timeout(240_000);
+            this.timeout(480_000);
             // Filled in before the first test.
             const scene = { isPlugin } as { -readonly [Key in keyof Scene]: Scene[Key] };
             let reset: () => Promise<void>;

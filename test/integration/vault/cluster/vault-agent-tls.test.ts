@@ -4,6 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "node:tls";
 import { after, before, describe, it } from "mocha";
 import { PORTS } from "../../../../components/vault/vault-cluster/node/settings";
@@ -155,6 +156,17 @@ describe("the node service and the TLS files", function () {
             20_000,
             async () => (await serialAt(PORTS.api)) === new X509Certificate(good.certificate).serialNumber,
         );
+    });
+
+    it("reloads for a new chain above the same certificate, and only once", async () => {
+        const texts = issue();
+        const count = reloads();
+        await put(texts);
+        await pollUntil("it has reloaded for the certificate", 20_000, () => reloads() === count + 1);
+        await put({ ...texts, certificate: texts.certificate + texts.authorities });
+        await pollUntil("it has reloaded for the chain", 20_000, () => reloads() === count + 2);
+        await sleep(6_000);
+        assert.equal(reloads(), count + 2);
     });
 
     it("goes on in a new session where the metadata service has ended the last one", async () => {

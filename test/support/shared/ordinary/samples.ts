@@ -49,6 +49,8 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
     ...each("sha256", "a1".repeat(32)),
     ...each("SshCertificates.protect.* SshKeyRotation.protect.*", "master"),
     "FederatedCredentials.protect.*": "reader",
+    ...each("revocation.url revocationUrl", "http://pki.example.org"),
+    "trustedRoots.*": PEM,
     "replicaRegions.*": "eu-central-1",
     "recoveryAccounts.*": "210987654321",
     "copyTo.kmsKeyArn": KEY_ARN.replace("eu-west-3", "eu-west-1"),

@@ -15,6 +15,8 @@ export function bucketPolicyHandlers(): Handlers {
             }
             if (call.action === "PUT") policies.set(bucket, call.body);
             else policies.delete(bucket);
+            // moto can apply a policy without conditions, and needs it to answer anonymous requests.
+            if (!call.body.includes("Condition")) return next();
             return { status: 204, headers: {}, body: Buffer.alloc(0) };
         },
     };

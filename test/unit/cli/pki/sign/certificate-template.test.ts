@@ -85,13 +85,13 @@ test.each<[string, () => Promise<CsrSigningOptions>, string]>([
         "--csr: The request has the same subject as its issuer.",
     ],
     [
-        "an issuer of another tier",
-        () => wish({}, { issuerPem: tiers.root.pem }),
-        "--ca: Its path length is 2; it must be 1.",
+        "an issuer whose path length is too short",
+        () => wish({}, { issuerPem: tiers.issuer.pem }),
+        "--ca: Its path length is 0; it must be 1 or more to sign an issuer.",
     ],
     [
-        "an issuer of another tier, with what to name in its place",
-        () => wish({}, { issuerPem: tiers.root.pem }),
+        "a server as the issuer, with what to name in its place",
+        () => wish({}, { issuerPem: tiers.server.pem }),
         "Give the certificate and key of the current intermediate, which signs requests of tier issuer.",
     ],
     [

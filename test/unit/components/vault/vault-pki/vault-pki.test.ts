@@ -52,7 +52,7 @@ test("unsigned: everything but the issuer, with these types and inputs", async (
                 disable: false,
                 expiry: "72h",
                 autoRebuild: true,
-                autoRebuildGracePeriod: "12h",
+                autoRebuildGracePeriod: "71h58m",
                 ocspDisable: false,
                 ocspExpiry: "12h",
             },

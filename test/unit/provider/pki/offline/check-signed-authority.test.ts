@@ -2,6 +2,7 @@
 import "reflect-metadata";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import * as library from "@peculiar/x509";
+import { checkSignedCertificates } from "../../../../../provider/pki/offline/check-signed";
 import {
     authority,
     CLIENT_AUTH,
@@ -13,6 +14,7 @@ import {
 } from "../../../../support/pki/certificates";
 import {
     basic,
+    expectedOf,
     faultsOf,
     intermediate,
     named,
@@ -33,11 +35,7 @@ describe("of a root", () => {
         ["a path length of 5", () => root({ basicConstraints: basic(true, 5) }), []],
         ["no cRLSign", () => root({ keyUsage: keyCertSign }), []],
         ["no authorityKeyIdentifier", () => root({ authorityKeyId: null }), []],
-        [
-            "a path length of 1",
-            () => root({ basicConstraints: basic(true, 1) }),
-            ["root: Its path length is 1; it must be 2 or more, or not limited."],
-        ],
+        ["a path length of 1", () => root({ basicConstraints: basic(true, 1) }), []],
         [
             "no CA",
             () => root({ basicConstraints: basic(false) }),
@@ -86,11 +84,7 @@ describe("of a root", () => {
             }),
             ["root: It is not self-signed, so it is not a root."],
         ],
-        [
-            "SHA-1",
-            async () => root({ hash: "SHA-1" }, await rsaKey(2048)),
-            ["root: Its signature algorithm (1.2.840.113549.1.1.5) is not RSA or ECDSA with SHA-2."],
-        ],
+        ["SHA-1", async () => root({ hash: "SHA-1" }, await rsaKey(2048)), []],
         [
             "an unknown critical extension",
             () => root({ extra: [new library.Extension("1.2.3.4", true, Buffer.of(5, 0))] }),
@@ -108,35 +102,13 @@ describe("of an intermediate", () => {
     const EXAMPLE = "3011a00f300d820b6578616d706c652e6f7267";
     test.each<[string, Wishes, string[]]>([
         ["nothing wrong", {}, []],
-        [
-            "no path length",
-            { basicConstraints: basic(true) },
-            ["intermediate: Its path length is not limited; it must be 1."],
-        ],
-        [
-            "a path length of 2",
-            { basicConstraints: basic(true, 2) },
-            ["intermediate: Its path length is 2; it must be 1."],
-        ],
-        [
-            "a path length of 0",
-            { basicConstraints: basic(true, 0) },
-            ["intermediate: Its path length is 0; it must be 1."],
-        ],
-        ["no cRLSign", { keyUsage: keyCertSign }, ["intermediate: Its keyUsage lacks cRLSign."]],
+        ["no path length", { basicConstraints: basic(true) }, []],
+        ["a path length of 2", { basicConstraints: basic(true, 2) }, []],
+        ["a path length of 0", { basicConstraints: basic(true, 0) }, []],
+        ["no cRLSign", { keyUsage: keyCertSign }, []],
         ["digitalSignature, for OCSP", { keyUsage: keyCertSign | cRLSign | digitalSignature }, []],
-        [
-            "keyEncipherment",
-            { keyUsage: keyCertSign | cRLSign | keyEncipherment },
-            ["intermediate: Its keyUsage allows more than keyCertSign, cRLSign and digitalSignature."],
-        ],
-        [
-            "an extendedKeyUsage without clientAuth",
-            { extendedKeyUsage: [SERVER_AUTH] },
-            [
-                "intermediate: Its extendedKeyUsage must allow serverAuth and clientAuth for the certificates below it.",
-            ],
-        ],
+        ["keyEncipherment", { keyUsage: keyCertSign | cRLSign | keyEncipherment }, []],
+        ["an extendedKeyUsage without clientAuth", { extendedKeyUsage: [SERVER_AUTH] }, []],
         ["an extendedKeyUsage with both", { extendedKeyUsage: [SERVER_AUTH, CLIENT_AUTH] }, []],
         [
             "another issuer's name",
@@ -148,18 +120,8 @@ describe("of an intermediate", () => {
             { authorityKeyId: null },
             ["intermediate: Its authorityKeyIdentifier does not match the key of signed.root."],
         ],
-        [
-            "the root's own subject",
-            { subject: named("Root") },
-            ["intermediate: It has the same subject as signed.root."],
-        ],
-        [
-            "an end after the root's",
-            { notAfter: daysFromNow(3001) },
-            [
-                `intermediate: It expires on ${daysFromNow(3001).toISOString().replace(".000", "")}, after signed.root (${daysFromNow(3000).toISOString().replace(".000", "")}).`,
-            ],
-        ],
+        ["the root's own subject", { subject: named("Root") }, []],
+        ["an end after the root's", { notAfter: daysFromNow(3001) }, []],
         ["a beginning before the root's", { notBefore: daysFromNow(-100) }, []],
         [
             "a beginning that is yet to come",
@@ -177,15 +139,13 @@ describe("of an intermediate", () => {
             ["intermediate: It expired on 2026-06-15T12:00:00Z (it is 2026-06-15T12:00:00Z)."],
         ],
         ["name constraints", { extra: [constraints(EXAMPLE)] }, []],
-        [
-            "name constraints that are not critical",
-            { extra: [constraints(EXAMPLE, false)] },
-            ["intermediate: Its name constraints are not marked critical, so some verifiers ignore them."],
-        ],
+        ["name constraints that are not critical", { extra: [constraints(EXAMPLE, false)] }, []],
         [
             "name constraints on directory names",
             { extra: [constraints("3008a0063004a4023000")] },
-            ["intermediate: Its name constraints restrict directory names, which is not supported here."],
+            [
+                "intermediate: Its critical name constraints restrict directory names or other names that Go cannot check.",
+            ],
         ],
         [
             "malformed name constraints",
@@ -194,6 +154,28 @@ describe("of an intermediate", () => {
         ],
     ])("%s", async (_name, wishes, faults) => {
         expect(faultsOf(await intermediate(wishes))).toEqual(faults);
+    });
+
+    test.each<[Wishes, RegExp]>([
+        [{ keyUsage: keyCertSign }, /lacks cRLSign/],
+        [{ extendedKeyUsage: [SERVER_AUTH] }, /lacks clientAuth/],
+        [{ notAfter: daysFromNow(3001) }, /after signed.root/],
+        [{ extra: [constraints("3008a0063004a4023000", false)] }, /restrict subjects/],
+        [
+            { extra: [new library.Extension("2.5.29.36", true, Buffer.from("3003800100", "hex"))] },
+            /requires a certificate policy/,
+        ],
+    ])("what is only risky gets a warning: %#", async (wishes, warning) => {
+        const { problems, warnings } = checkSignedCertificates(expectedOf(await intermediate(wishes)), NOW);
+        expect(problems).toEqual([]);
+        expect(warnings.map(({ problem }) => problem)).toEqual([expect.stringMatching(warning)]);
+    });
+
+    test("without clientAuth, it can have an issuer but not Vault's server", async () => {
+        const authorities = await intermediate({ extendedKeyUsage: [SERVER_AUTH] });
+        expect(faultsOf({ ...authorities, issuer: tiers.issuer.pem, server: tiers.server.pem })).toEqual([
+            "server: Vault's nodes also sign in with it, but the extendedKeyUsage of signed.intermediate lacks clientAuth.",
+        ]);
     });
 
     test("the constraints asked for, less, more, and none", async () => {

@@ -72,9 +72,10 @@ describe("of an issuer", () => {
 
     test("a path length of 1", async () => {
         const pem = await certified("intermediate", tiers.issuer.request, tiers.intermediate);
-        expect(faultsOf({ ...right(), issuer: pem })).toEqual([
-            "issuer: Its path length is 1; it must be 0.",
-        ]);
+        expect(checkSignedCertificates(expectedOf({ ...right(), issuer: pem }), NOW)).toMatchObject({
+            problems: [],
+            warnings: [{ problem: expect.stringMatching(/^Its path length is not 0/) }],
+        });
     });
 });
 
@@ -193,8 +194,14 @@ describe("a text", () => {
         ["that openssl printed of a key", () => `${tiers.server.pem}Private-Key: (256 bit)\npriv:\n`, KEY],
         [
             "of two certificates",
-            () => `${tiers.server.pem}${tiers.root.pem}`,
-            "Expected one certificate, but found 2 PEM blocks.",
+            () => `${tiers.server.pem}${others.server.pem}`,
+            "Its 2 certificates are not one chain.",
+        ],
+        ["with a private key, in base64", () => btoa(tiers.server.pem + tiers.server.key), KEY],
+        [
+            "of a key without its labels",
+            () => tiers.server.key.replace(/-----.+/g, ""),
+            "It is cut short, or is not an X.509 certificate.",
         ],
         ["that is empty", () => "", "The text is not a PEM certificate."],
         [

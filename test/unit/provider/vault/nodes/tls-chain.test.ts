@@ -94,7 +94,7 @@ describe("a leaf", () => {
         generateKeyPairSync("ec", { namedCurve })
             .privateKey.export({ type: "pkcs8", format: "pem" })
             .toString();
-    const WEAK = `certificate: Its key must be RSA of at least 2048 bits, P-256, P-384 or P-521. ${ANEW}`;
+    const WEAK = `certificate: Its key must be RSA of at least 2048 bits, P-256, P-384, P-521 or Ed25519. ${ANEW}`;
 
     test.each<[string, Wishes, string[]]>([
         [
@@ -217,7 +217,7 @@ describe("an intermediate", () => {
         const weak = await rsaKey(1024);
         const files = { leaf: await leaf({}, undefined, weak), above: [await intermediate({}, weak)] };
         expect(await failures(files)).toEqual([
-            `certificate: Certificate 2 of its chain: Its key must be RSA of at least 2048 bits, P-256, P-384 or P-521. ${ANEW}`,
+            `certificate: Certificate 2 of its chain: Its key must be RSA of at least 2048 bits, P-256, P-384, P-521 or Ed25519. ${ANEW}`,
         ]);
     });
 

@@ -67,16 +67,9 @@ describe("refused, with what to do", () => {
             /signed.issuer: It was not issued by signed.intermediate/,
         ],
         [
-            "a path length of 1",
-            () => ({
-                issuer: made.tiers.signIssuer(made.csr, { basicConstraints: "critical,CA:TRUE,pathlen:1" }),
-            }),
-            /signed.issuer: Its path length is 1; it must be 0/,
-        ],
-        [
-            "no path length",
-            () => ({ issuer: made.tiers.signIssuer(made.csr, { basicConstraints: "critical,CA:TRUE" }) }),
-            /signed.issuer: Its path length is not limited; it must be 0/,
+            "no intermediate, although the root did not sign it",
+            () => ({ intermediate: undefined }),
+            /signed.intermediate: It is missing, and signed.root did not issue signed.issuer/,
         ],
         [
             "a private key beside the certificate",

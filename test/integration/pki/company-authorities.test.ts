@@ -1,0 +1,197 @@
+/** Others' authorities are accepted exactly if OpenSSL's strict check and Go accept a leaf below them. */
+import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
+import { after, before, describe, it } from "mocha";
+import { checkSignedCertificates } from "../../../provider/pki/offline/check-signed";
+import { encodePem } from "../../../provider/pki/x509/pem";
+import { fetchDebianPackages, findPackagedFile } from "../../../tools/services/shared/debian";
+import { BUILDING_VERIFIERS, findVerifiers, type Verifiers } from "../../oracles/pki/verifiers";
+import {
+    packChain,
+    PSS,
+    RSA_KEY,
+    signWithCfssl,
+    signWithKeytool,
+    signWithOpenSsl,
+    signWithStep,
+    type Profile,
+} from "../../support/pki/company-authorities";
+import { EC, openOperator, type Operator } from "../../support/pki/signing";
+import { foundOrSkip } from "../../support/shared/skip";
+
+const having = (extensions: Profile["extensions"]): Profile => ({ extensions });
+const pathLength = (length: number) => having({ basicConstraints: `critical,CA:TRUE,pathlen:${length}` });
+
+const ACCEPTED: Record<string, Profile[]> = {
+    "two tiers": [{}, {}],
+    "five tiers": [{}, {}, {}, {}, {}],
+    "path lengths that just suffice": [pathLength(2), pathLength(1), pathLength(7)],
+    "RSA-PSS": [{ key: RSA_KEY, flags: `${PSS} -sha512` }, { flags: `${PSS} -sha384` }],
+    "a root that signed itself with SHA-1, with the serial number 0": [{ flags: "-sha1 -set_serial 0" }, {}],
+    "Ed25519 and a short RSA key": [{ key: "ED25519" }, { key: "RSA -pkeyopt rsa_keygen_bits:1024" }, {}],
+    "further key usages, and no cRLSign": [
+        {},
+        having({ keyUsage: "keyCertSign,keyEncipherment,nonRepudiation" }),
+    ],
+    "only serverAuth": [{}, having({ extendedKeyUsage: "serverAuth" }), {}],
+    "an end after the root's": [{}, { flags: "-days 4000" }],
+    "an authority identifier with a serial number": [
+        {},
+        having({ authorityKeyIdentifier: "keyid,issuer:always" }),
+    ],
+    "name constraints that are not critical": [
+        {},
+        having({ nameConstraints: "permitted;DNS:example.org,permitted;dirName:company" }),
+        {},
+    ],
+    "a constraint to subdomains": [
+        {},
+        having({ nameConstraints: "critical,permitted;DNS:.apps.example.org" }),
+        {},
+    ],
+    "Microsoft's extensions, and policies": [
+        {},
+        having({
+            "1.3.6.1.4.1.311.21.1": "ASN1:INTEGER:0",
+            "1.3.6.1.4.1.311.20.2": "ASN1:BMP:SubCA",
+            certificatePolicies: "1.2.3.4",
+            inhibitAnyPolicy: "critical,0",
+            crlDistributionPoints: "URI:ldap:///CN=Company",
+        }),
+    ],
+};
+const REFUSED: Record<string, Profile[]> = {
+    "a path length that is used up": [{}, pathLength(0), {}],
+    "a root's path length that is used up": [pathLength(2), {}, {}, {}],
+    "RSA-PSS with a long salt": [{ key: RSA_KEY }, { flags: PSS.replace("digest", "max") }],
+    "a key that is only for RSA-PSS": [{ key: "RSA-PSS" }, { flags: PSS }],
+    "SHA-1 below the root": [{}, { flags: "-sha1" }, {}, {}],
+    "a Brainpool key": [{ key: "EC -pkeyopt ec_paramgen_curve:brainpoolP256r1" }, {}],
+    "a negative serial number": [{}, { flags: "-set_serial -5" }],
+    "basicConstraints that are not critical": [having({ basicConstraints: "CA:TRUE" }), {}],
+    "no keyUsage": [having({ keyUsage: "" }), {}],
+    "no authority identifier": [{}, having({ authorityKeyIdentifier: "none" })],
+    "only clientAuth": [{}, having({ extendedKeyUsage: "clientAuth" }), {}],
+    "an unknown critical extension": [{}, having({ "1.2.3.4": "critical,ASN1:NULL" })],
+    "a critical constraint on directory names": [
+        {},
+        having({ nameConstraints: "critical,permitted;dirName:company" }),
+        {},
+    ],
+    "a constraint to other names, two tiers up": [
+        {},
+        having({ nameConstraints: "permitted;DNS:example.net" }),
+        {},
+        {},
+    ],
+};
+
+describe("a company's authorities", function () {
+    this.timeout(BUILDING_VERIFIERS);
+    let operator: Operator;
+    let verifiers: Verifiers;
+
+    before(async function () {
+        operator = openOperator();
+        verifiers = foundOrSkip(this, await findVerifiers());
+        operator.request("issuer", "/O=Example/CN=Vault issuer", EC);
+        operator.request("leaf", "/O=Example/CN=A leaf", EC);
+        operator.write("leaf.ext", "subjectAltName=DNS:shop.apps.example.org\n");
+    });
+    after(() => {
+        operator.close();
+    });
+
+    const check = (issuer: string, root: string, intermediate?: string) =>
+        checkSignedCertificates(
+            [
+                {
+                    tier: "issuer",
+                    property: "issuer",
+                    pem: issuer,
+                    requests: [operator.read("issuer.csr")],
+                    issuesFor: ["apps.example.org"],
+                },
+                { tier: "root", property: "root", pem: root },
+                ...(intermediate === undefined
+                    ? []
+                    : [{ tier: "intermediate", property: "intermediate", pem: intermediate } as const]),
+            ],
+            new Date(),
+        );
+
+    async function assertVerdict(chain: readonly string[], isAccepted: boolean): Promise<void> {
+        const [authorities, roots] = [chain.slice(0, -1).join(""), chain.at(-1) ?? ""];
+        operator.write("issuer.pem", authorities);
+        const leaf = operator.openssl(
+            ..."x509 -req -in leaf.csr -CA issuer.pem -CAkey issuer.plain -extfile leaf.ext".split(" "),
+        );
+        const presented = { roots, chain: leaf + authorities };
+        const verdicts = [await verifiers.openssl(presented), await verifiers.go(presented)];
+        assert.equal(
+            verdicts.every((verdict) => verdict === "valid"),
+            isAccepted,
+            verdicts.join("\n"),
+        );
+        const { problems } = check(authorities, roots);
+        assert.equal(problems.length === 0, isAccepted, JSON.stringify(problems));
+    }
+
+    for (const [name, profiles] of Object.entries(ACCEPTED))
+        it(`are accepted with ${name}`, () => assertVerdict(signWithOpenSsl(operator, profiles), true));
+    for (const [name, profiles] of Object.entries(REFUSED))
+        it(`are refused with ${name}`, () => assertVerdict(signWithOpenSsl(operator, profiles), false));
+
+    it("are refused if the identifier has the serial number of a root that was renewed since", async () => {
+        const [issuer = ""] = signWithOpenSsl(operator, [
+            {},
+            having({ authorityKeyIdentifier: "keyid,issuer:always" }),
+        ]);
+        await assertVerdict(
+            [issuer, operator.openssl(..."x509 -in 0.pem -key 0.key -set_serial 2 -days 3000".split(" "))],
+            false,
+        );
+    });
+
+    it("are accepted from step-ca's library", () =>
+        assertVerdict(signWithStep(operator, verifiers.goProgram), true));
+    it("are accepted from keytool", () => assertVerdict(signWithKeytool(operator), true));
+    it("are accepted from cfssl", async function () {
+        const { folders } = foundOrSkip(this, await fetchDebianPackages(["golang-cfssl"]));
+        await assertVerdict(signWithCfssl(operator, findPackagedFile(folders, "bin/cfssl") ?? "cfssl"), true);
+    });
+
+    it("are read from DER and PKCS#7, in any order, as Windows saves them", () => {
+        const [issuer = "", issuing = "", policy = "", root = ""] = signWithOpenSsl(operator, [
+            {},
+            {},
+            {},
+            {},
+        ]);
+        const packed = packChain(operator, [policy, root, issuer, issuing]);
+        const microsoft = encodePem("CERTIFICATE", packed).replaceAll("\n", "\r\n");
+        const utf16 = Buffer.from(`\uFEFF${microsoft}`, "utf16le");
+        const toDer = (pem: string) => new X509Certificate(pem).raw.toString("base64");
+        const files = [
+            packed.toString("base64"),
+            packed.toString("latin1"),
+            encodePem("PKCS7", packed),
+            microsoft,
+            utf16.toString("base64"),
+            utf16.toString("utf8"),
+        ];
+        const results = [
+            check(toDer(issuer), toDer(root), policy + issuing),
+            ...files.flatMap((file) => [check(file, root), check(file, file, file), check(issuer, file)]),
+        ];
+        for (const { problems, certificates } of results) {
+            assert.deepEqual(problems, []);
+            assert.deepEqual(certificates, { root, intermediate: issuing + policy, issuer });
+        }
+        assert.match(JSON.stringify(check(packed.toString("utf8"), root).problems), /read as UTF-8.+base64/);
+        assert.match(
+            JSON.stringify(check(issuer, root, issuing).problems),
+            /If other authorities are between the two/,
+        );
+    });
+});

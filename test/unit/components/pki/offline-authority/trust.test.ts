@@ -1,0 +1,292 @@
+/** Revocation lists and a change of root, over several deployments of OfflineAuthority and VaultPki. */
+import { mock } from "node:test";
+import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
+import { buildListTemplate, createList } from "../../../../../cli/pki/sign/list-template";
+import { getListAddress } from "../../../../../provider/pki/offline/list-address";
+import { parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
+import { parseRevocationList, readSerialNumber } from "../../../../../provider/pki/x509/revocation-list";
+import { readAccess } from "../../../../../provider/read-access";
+import { VaultMonitoring } from "../../../../../sdk/kubernetes";
+import { deploy } from "../../../../../sdk/testing";
+import { OfflineAuthority, VaultPki, type OfflineAuthorityArgs } from "../../../../../sdk/vault";
+import { daysFromNow, NOW } from "../../../../support/pki/certificates";
+import { certified, makeTiers, SERVER_NAMES, signerOf, type Rung } from "../../../../support/pki/tiers";
+
+const url = "http://pki.example.org/";
+const addressOf = ({ pem }: Rung) => getListAddress(url, parseCertificate(pem));
+
+let warnings: string[];
+beforeEach(() => {
+    warnings = [];
+    mock.timers.enable({ apis: ["Date"], now: NOW });
+    jest.spyOn(console, "log").mockReturnValue();
+    jest.spyOn(pulumi.log, "warn").mockImplementation((text) => Promise.resolve(void warnings.push(text)));
+});
+afterEach(() => {
+    mock.timers.reset();
+    jest.restoreAllMocks();
+});
+
+async function signList(
+    authority: Rung,
+    revoke: readonly string[] = [],
+    previous?: string,
+    now = new Date(),
+): Promise<string> {
+    const template = buildListTemplate({
+        authority: parseCertificate(authority.pem),
+        previous: previous === undefined ? undefined : parseRevocationList(previous, "list"),
+        revoke: revoke.map((pem) => readSerialNumber(parseCertificate(pem))),
+        now,
+    });
+    return (await createList(template, signerOf(authority.key))).toString("base64");
+}
+
+type Changes = Partial<OfflineAuthorityArgs> & {
+    issuer?: string;
+    lists?: Record<string, string | undefined>;
+};
+
+async function deployPki() {
+    const tiers = await makeTiers();
+    const sign = (tier: "intermediate" | "issuer" | "server", by = tiers.intermediate) =>
+        certified(tier, tiers[tier].request, by, { crlUrl: addressOf(by) });
+    const signed = {
+        root: tiers.root.pem,
+        intermediate: await sign("intermediate", tiers.root),
+        server: await sign("server"),
+    };
+    const issuer = await sign("issuer");
+    const lists = { root: await signList(tiers.root), intermediate: await signList(tiers.intermediate) };
+    const program =
+        ({ issuer: otherIssuer, lists: otherLists, ...args }: Changes) =>
+        () => {
+            const { root, intermediate, server } = { ...signed, ...args.signed };
+            const authority = new OfflineAuthority("acme", {
+                intermediate: { request: tiers.intermediate.request },
+                server: SERVER_NAMES,
+                revocation: { url, bucketName: "pki.example.org", lists: { ...lists, ...otherLists } },
+                ...args,
+                signed: { root, intermediate, server },
+            });
+            new VaultPki("apps", {
+                commonName: "Example Issuer",
+                organization: "Example",
+                country: "FR",
+                address: "https://vault.example.org:8200",
+                domains: ["apps.example.org"],
+                workloads: {},
+                signed: { root, intermediate, issuer: otherIssuer ?? issuer },
+            });
+            return {
+                roots: authority.roots,
+                authorities: authority.tls?.authorities,
+                lists: authority.revocationLists,
+            };
+        };
+    const stack = await deploy(program({}));
+    const update = (changes: Changes) => {
+        warnings = [];
+        return stack.update(program(changes));
+    };
+    /** Expects a refusal, and returns the values that would confirm it. */
+    const refuse = async (changes: Changes, reason: RegExp): Promise<string[]> => {
+        const message = await update(changes).then(() => "accepted", String);
+        expect(message).toMatch(reason);
+        return [...new Set(message.match(/(?<=add ")[^"]+/g))];
+    };
+    return { tiers, sign, signed, issuer, lists, program, stack, update, refuse };
+}
+
+describe("revocation lists", () => {
+    test("are published at the addresses that the certificates name, whatever their labels", async () => {
+        const { tiers, lists, stack, update } = await deployPki();
+        expect(warnings).toEqual([]);
+        const listObjects = () =>
+            stack.resources
+                .filter(({ type }) => type.endsWith("BucketObjectv2"))
+                .sort((a, b) => a.name.localeCompare(b.name));
+        const objects = listObjects();
+        expect(
+            Object.fromEntries(objects.map(({ inputs }) => [url + String(inputs.key), inputs.contentBase64])),
+        ).toEqual({
+            [addressOf(tiers.root)]: lists.root,
+            [addressOf(tiers.intermediate)]: lists.intermediate,
+        });
+        await update({ lists: { root: undefined, renamed: lists.root } });
+        expect(listObjects()).toEqual(objects);
+    });
+
+    test("can be served to VPC endpoints alone", async () => {
+        const { lists, stack, update } = await deployPki();
+        await update({
+            revocation: {
+                url,
+                lists,
+                bucketName: "pki.example.org",
+                vpcEndpointIds: [pulumi.output("vpce-1")],
+            },
+        });
+        expect(stack.resources.find(({ name }) => name === "acme-lists-policy")?.inputs.policy).toContain(
+            '"aws:SourceVpce":["vpce-1"]',
+        );
+    });
+
+    test.each(["intermediate", "server", "issuer"] as const)(
+        "revoke the %s in use only with a confirmation",
+        async (tier) => {
+            const { tiers, signed, issuer, lists, update, refuse } = await deployPki();
+            const by = tier === "intermediate" ? "root" : "intermediate";
+            const changes = {
+                lists: { [by]: await signList(tiers[by], [{ ...signed, issuer }[tier]], lists[by]) },
+            };
+            const allowOutage = await refuse(
+                { ...changes, allowOutage: ["revoke-00000000"] },
+                /It revokes .+ still used by/,
+            );
+            await update({ ...changes, allowOutage });
+            await update(changes);
+            expect(warnings).toEqual([expect.stringMatching(/It revokes .+ Replace that certificate/)]);
+        },
+    );
+
+    test("revoke a server in the deployment that replaces it, and keep it from coming back", async () => {
+        const { tiers, sign, signed, lists, update, refuse } = await deployPki();
+        const revoking = {
+            intermediate: await signList(tiers.intermediate, [signed.server], lists.intermediate),
+        };
+        const replaced = { server: await sign("server") };
+        await update({ lists: revoking, signed: replaced });
+        expect(warnings).toEqual([]);
+        await refuse({ lists: revoking }, /It revokes "vault.example.org"/);
+        await refuse({ signed: replaced }, /It lacks 1 of the deployed list's revocations/);
+    });
+
+    test("revoke a replaced issuer once its leaves have expired, and keep it from coming back", async () => {
+        const { tiers, sign, issuer, lists, program, update, refuse } = await deployPki();
+        const next = await sign("issuer");
+        await update({ issuer: next });
+        const revoking = { intermediate: await signList(tiers.intermediate, [issuer], lists.intermediate) };
+        mock.timers.setTime(daysFromNow(89).getTime());
+        await refuse(
+            { issuer: next, lists: revoking },
+            /the leaves of VaultPki "apps" \(until 2026-09-13T12:00Z/,
+        );
+        mock.timers.setTime(daysFromNow(91).getTime());
+        await update({ issuer: next, lists: revoking });
+        await refuse({ lists: revoking }, /is on a revocation list of this stack/);
+        await expect(deploy(program({ lists: revoking }))).rejects.toThrow(/is on a revocation list/);
+    });
+
+    test("are refused if they are foreign, damaged, doubled, out of date or older", async () => {
+        const { tiers, lists, update, refuse } = await deployPki();
+        const damaged = Buffer.from(lists.root, "base64");
+        damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1);
+        const cases: [Changes["lists"], RegExp][] = [
+            [{ root: await signList((await makeTiers()).root) }, /No authority in `signed`/],
+            [{ root: damaged.toString("base64") }, /No authority in `signed`/],
+            [{ root: damaged.toString("utf8") }, /read as UTF-8/],
+            [{ root: tiers.root.pem }, /Expected a revocation list, but found CERTIFICATE/],
+            [{ root: tiers.root.key }, /contains a private key/],
+            [{ copy: lists.root }, /of the same authority as revocation.lists\["root"\]/],
+            [{ root: await signList(tiers.root, [], lists.root, daysFromNow(1)) }, /not valid before/],
+        ];
+        for (const [changed, reason] of cases) await refuse({ lists: changed }, reason);
+        await update({ lists: { root: await signList(tiers.root, [], lists.root) } });
+        await refuse({}, /It is number 1, but number 2 is deployed/);
+        mock.timers.setTime(daysFromNow(181).getTime());
+        await refuse(
+            { lists: { intermediate: await signList(tiers.intermediate, [], lists.intermediate, NOW) } },
+            /It ran out on/,
+        );
+    });
+
+    test("stay published while a certificate names them", async () => {
+        const { lists, update, refuse } = await deployPki();
+        const moved = { url: "http://crl.example.org", lists, bucketName: "pki.example.org" };
+        for (const revocation of [undefined, { url, lists }, moved])
+            await refuse({ revocation }, /would no longer be published/);
+        const changes = { lists: { root: undefined } };
+        await update({
+            ...changes,
+            allowOutage: await refuse(changes, /The list "root" would no longer be published/),
+        });
+        expect(warnings).toContainEqual(expect.stringMatching(/has no list of "Root"/));
+    });
+
+    test("that run out are in previews, status and alerts, and block no deployment", async () => {
+        const { lists, stack, update } = await deployPki();
+        for (const [days, expected] of [
+            [149, []],
+            [151, [/It runs out on 2026-12-12/]],
+            [181, [/It ran out on/]],
+        ] as const) {
+            mock.timers.setTime(daysFromNow(days).getTime());
+            await update({});
+            expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+        }
+        expect(readAccess(stack.resources).flatMap(({ access }) => access.expiries)).toContainEqual(
+            expect.objectContaining({
+                what: 'the revocation list "intermediate"',
+                at: daysFromNow(180).toISOString(),
+            }),
+        );
+        const args = { namespace: "vault", nodes: 3, selector: { job: "vault" }, revocationLists: lists };
+        const { outputs } = await deploy(() => ({ rules: new VaultMonitoring("vault", args).rules }));
+        expect(outputs.rules).toMatch(
+            new RegExp(
+                `"VaultRevocationListEndsSoon",\\s+"expr": "\\S+ >= ${daysFromNow(150).getTime() / 1_000} `,
+            ),
+        );
+    });
+
+    test("warn of certificates that name none", async () => {
+        const { tiers, update } = await deployPki();
+        await update({ signed: { server: tiers.server.pem }, issuer: tiers.issuer.pem });
+        expect(warnings.sort()).toEqual([
+            expect.stringMatching(/"vault.example.org" .+ does not name the list/),
+            expect.stringMatching(/signed.issuer: .+ names no revocation list/),
+        ]);
+    });
+
+    test("need the plain address of a folder", async () => {
+        const { refuse } = await deployPki();
+        for (const wrong of [
+            "https://pki.example.org",
+            "pki.example.org",
+            "http://a:b@pki.example.org",
+            `${url}root.crl`,
+            `${url}?a`,
+            "http://other.s3.eu-west-3.amazonaws.com",
+        ])
+            await refuse({ revocation: { url: wrong, bucketName: "lists" } }, /revocation\.url: /);
+    });
+});
+
+test("a new root is trusted first, and the old one stays until the last leaf has moved", async () => {
+    const { tiers, sign, stack, update, refuse } = await deployPki();
+    const { root: next } = await makeTiers();
+    const lists = { next: await signList(next) };
+    const signed = { root: next.pem, intermediate: await sign("intermediate", next) };
+    const trustedRoots = [tiers.root.pem + next.pem];
+    await refuse({ signed, lists, trustedRoots }, /Clients do not trust the new root/);
+    await refuse({ trustedRoots: [signed.intermediate] }, /no self-signed root/);
+
+    await update({ lists, trustedRoots });
+    expect(stack.outputs).toMatchObject({ roots: trustedRoots[0], authorities: trustedRoots[0] });
+    await refuse(
+        { signed, lists },
+        /still used by the server of "acme" and the leaves of VaultPki "apps"|still used by the leaves of VaultPki "apps" and the server of "acme"/,
+    );
+    await update({ signed, lists, trustedRoots });
+    expect(stack.outputs.roots).toBe(next.pem + tiers.root.pem);
+
+    const dropped = { signed, lists: { ...lists, root: undefined } };
+    mock.timers.setTime(daysFromNow(89).getTime());
+    expect(await refuse(dropped, /the leaves of VaultPki "apps" \(until 2026-09-13/)).toHaveLength(1);
+    mock.timers.setTime(daysFromNow(91).getTime());
+    await update(dropped);
+    expect(stack.outputs.roots).toBe(next.pem);
+    expect(warnings).toEqual([]);
+});
