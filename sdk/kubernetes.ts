@@ -1,4 +1,4 @@
-/** Exports `pulumi-portcullis/kubernetes`: Gateway certificates from cert-manager, and Vault's backups and alerts. */
+/** Exports `pulumi-portcullis/kubernetes`: Gateway certificates, trusted roots, and Vault's backups and alerts. */
 export { PortcullisError, type ErrorCode } from "../provider/shared/errors";
 export {
     CertIssuers,
@@ -31,6 +31,8 @@ export type {
     RouteArgs,
     RouteRuleArgs,
 } from "../components/kubernetes/gateway-tls/args";
+export { TrustBundle } from "../components/kubernetes/trust-bundle/trust-bundle";
+export type { TrustBundleArgs } from "../components/kubernetes/trust-bundle/args";
 export { VaultBackup } from "../components/vault/vault-backup/vault-backup";
 export type {
     BackupAlertsArgs,

@@ -12,6 +12,7 @@ const GATELESS_TYPES = [
     "VaultMonitoring",
     "CertIssuers",
     "GatewayTls",
+    "TrustBundle",
 ];
 
 const REMEDY = "Run `pulumi up`, which tries again, and shows the error if it remains.";

@@ -20,6 +20,7 @@ const MODULE_LOADERS: Readonly<Record<string, () => Promise<object>>> = {
     HsmCluster: () => import("../cloudhsm.js"),
     CertIssuers: () => import("../kubernetes.js"),
     GatewayTls: () => import("../kubernetes.js"),
+    TrustBundle: () => import("../kubernetes.js"),
     VaultBackup: () => import("../kubernetes.js"),
     VaultMonitoring: () => import("../kubernetes.js"),
     DevelopmentVault: () => import("../vault.js"),

@@ -179,7 +179,7 @@ describe("the package", function () {
         );
         assert.equal(
             run("-e", `console.log(Object.keys(require("pulumi-portcullis/kubernetes")).sort().join())`),
-            "CertIssuers,GatewayTls,PortcullisError,VaultBackup,VaultMonitoring",
+            "CertIssuers,GatewayTls,PortcullisError,TrustBundle,VaultBackup,VaultMonitoring",
         );
         assert.equal(
             run("-e", `console.log(Object.keys(require("pulumi-portcullis/aws")).sort().join())`),

@@ -29,7 +29,7 @@ describe("the reference", function () {
             pages.map((path) => path.slice(15)).sort(),
         );
         const resources = pages.filter((path) => path.startsWith("docs/reference/resources/"));
-        assert.equal(pages.length - resources.length, 15);
+        assert.equal(pages.length - resources.length, 16);
         // All but TlsFilesCheck, NodeRelease, TrustRecord, Refusal and AccessRecord, which programs cannot import.
         assert.equal(resources.length, Object.keys(RESOURCE_TYPES).length - 5);
     });

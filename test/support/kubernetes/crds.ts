@@ -90,6 +90,17 @@ const BACKUPS: readonly Release[] = [
     ALERTS,
 ];
 
+/** trust-manager's Bundle. The release also defines a ClusterBundle, which its chart does not install. */
+const TRUST: Release = {
+    module: "github.com/cert-manager/trust-manager",
+    version: "v0.25.0",
+    folder: "deploy/crds",
+    files: {
+        "trust.cert-manager.io_bundles.yaml":
+            "7e6165e8b9a1cb42c622aa39ff2a11c87f98c2b7087ef0ceb9281af826c5a120",
+    },
+};
+
 /** Of fleets: the Pulumi Kubernetes Operator that manifests are made for. */
 export const OPERATOR: Release = {
     module: "github.com/pulumi/pulumi-kubernetes-operator/v2",
@@ -119,6 +130,10 @@ export function certificateDefinitions(): Promise<Definitions> {
 
 export function backupDefinitions(): Promise<Definitions> {
     return definitionsOf(BACKUPS);
+}
+
+export function trustDefinitions(): Promise<Definitions> {
+    return definitionsOf([TRUST]);
 }
 
 async function definitionsOf(releases: readonly Release[]): Promise<Definitions> {

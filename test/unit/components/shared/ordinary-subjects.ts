@@ -206,6 +206,7 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
             ],
             options: { isMocked: true, outputs: () => ({ previous: [] }) },
         },
+        TrustBundle: { others: [{ roots: otherTls.authorities }] },
         VaultAccess: {
             options: {
                 outputs: ({ type }) => (type.endsWith(":AuthBackend") ? { accessor: "auth_0" } : undefined),

@@ -136,6 +136,7 @@ export const programs = (tls: TlsFixture): Readonly<Record<string, readonly Bag[
     ],
     SshCertificates: [{ authorities: ["2026"], principals: ["ops"], callers: { master: "m" }, vpc }],
     SshKeyRotation: [{ user: "ec2-user", readers: { master: "m" }, vpc }],
+    TrustBundle: [{ roots: tls.authorities }],
     VaultAccess: [
         {
             address,
@@ -278,6 +279,7 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
             tags: labels,
             pod: { annotations: labels, env: labels, labels, nodeSelector: labels },
         },
+        TrustBundle: { namespaces: ["west", "east", "north"], namespaceLabels: labels },
         VaultCluster: {
             clients: { securityGroups: groups },
             telemetry: { securityGroups: groups },

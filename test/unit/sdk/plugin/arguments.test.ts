@@ -30,7 +30,7 @@ describe.each(Object.keys(ARGUMENTS))("at every place in the arguments of %s", (
         resolveArgs(schema, type, "example", withPart({}, steps, part) as pulumi.Inputs);
 
     it("a known output is awaited or passed on, and its source is not lost", async () => {
-        expect(positions.length).toBeGreaterThan(10);
+        expect(positions.length).toBeGreaterThan(8);
         for (const { steps, path, spec } of positions) {
             const given = outputOfSource(sampleOf(spec));
             const { args, dependsOn } = await resolve(steps, given);

@@ -1,0 +1,38 @@
+/** Defines the arguments of the TrustBundle component. */
+import type * as pulumi from "@pulumi/pulumi";
+
+export const DEFAULT_KEY = "ca.crt";
+
+export interface TrustBundleArgs {
+    /**
+     * One or more root certificates, PEM. Text around them is dropped. A private key or a leaf certificate is refused.
+     * An intermediate or an expired root causes a warning, but at least one certificate must not have expired.
+     *
+     * @remedy Give the PEM text of the root certificates, such as OfflineAuthority's `roots`.
+     */
+    roots: pulumi.Input<string>;
+    /**
+     * The name of the Bundle, and of its ConfigMap in each namespace. Choose one that no other ConfigMap has, or
+     * trust-manager takes that ConfigMap over. Default: the component's name.
+     */
+    configMapName?: string;
+    /** The ConfigMap's key for the PEM file. Default: "ca.crt". */
+    key?: string;
+    /**
+     * The ConfigMap's key for a PKCS#12 trust store for Java, such as "truststore.p12". The store has the same
+     * certificates, and no password. Default: no store.
+     */
+    pkcs12Key?: string;
+    /**
+     * Whether to add the public CAs that come with trust-manager's Helm chart. Set it if the file replaces the trust
+     * store of a program that also calls public servers. Default: false.
+     */
+    includePublicRoots?: boolean;
+    /** Only these namespaces get the ConfigMap. They need not exist yet. Default: all namespaces. */
+    namespaces?: pulumi.Input<pulumi.Input<string>[]>;
+    /**
+     * Only namespaces with all of these labels get the ConfigMap. With `namespaces`, a namespace must match both.
+     * Default: none.
+     */
+    namespaceLabels?: Record<string, string>;
+}

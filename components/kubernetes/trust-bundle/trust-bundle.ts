@@ -1,0 +1,90 @@
+/** Defines the TrustBundle component, which distributes root certificates in Kubernetes through trust-manager. */
+import * as pulumi from "@pulumi/pulumi";
+import { validateArgs } from "../../shared/arguments/validate-args";
+import { buildComponentOptions } from "../../shared/component-options";
+import { createInputGate } from "../../shared/guard";
+import { createKubernetesLoader } from "../../shared/kubernetes";
+import {
+    assertSafeRename,
+    createDeployedContext,
+    readObjectName,
+    type DeployedContext,
+} from "../../shared/labels";
+import { warn } from "../../shared/warn";
+import { DEFAULT_KEY, type TrustBundleArgs } from "./args";
+import { buildSources, buildTarget } from "./manifest";
+import { parseRoots } from "./roots";
+import { checkKnownArgs } from "./validation";
+
+const kubernetes = createKubernetesLoader("TrustBundle");
+
+/**
+ * Puts root certificates into a ConfigMap in each namespace, for pods to mount. It declares a Bundle
+ * (`trust.cert-manager.io/v1alpha1`), from which trust-manager writes the ConfigMaps and keeps them up to date.
+ *
+ * trust-manager must already be installed. The deployment does not wait for the ConfigMaps.
+ */
+export class TrustBundle extends pulumi.ComponentResource {
+    /** The name of the ConfigMap in each namespace. A resource that uses it is deployed after the Bundle. */
+    public readonly configMapName: pulumi.Output<string>;
+    /** The ConfigMap's key for the PEM file, which is also the file's name in a volume. */
+    public readonly key: string;
+    /** The ConfigMap's key for the PKCS#12 trust store, if there is one. */
+    public readonly pkcs12Key: string | undefined;
+
+    /** @throws PortcullisError `InvalidInput` that lists every invalid argument with its remedy */
+    constructor(name: string, args: TrustBundleArgs, opts?: pulumi.ComponentResourceOptions) {
+        // The arguments are not registered, because `roots` may contain a private key by mistake.
+        super("portcullis:index:TrustBundle", name, {}, buildComponentOptions(name, opts));
+        const now = new Date();
+        args = validateArgs(this, "TrustBundle", name, args, (normalized) => {
+            checkKnownArgs(name, normalized, now);
+        });
+        const { configMapName = name, key = DEFAULT_KEY, pkcs12Key } = args;
+        const deployed = createDeployedContext(this, "TrustBundle", name, opts);
+        // Each input is resolved on its own, so that a preview checks one even if the other is unknown.
+        const pem = pulumi.output(args.roots).apply((roots) =>
+            deployed.guard(() => {
+                checkKnownArgs(name, { ...args, roots }, now);
+                const parsed = parseRoots(roots, now);
+                for (const warning of parsed.warnings) warn(`roots: ${warning}`, this);
+                return parsed.pem;
+            }),
+        );
+        const target = pulumi.output(args.namespaces).apply((namespaces) =>
+            deployed.guard(() => {
+                const { namespaces: _unresolved, ...others } = args;
+                const resolved = { ...others, ...(namespaces !== undefined && { namespaces }) };
+                checkKnownArgs(name, resolved, now);
+                return buildTarget(resolved);
+            }),
+        );
+        const gate = createInputGate(rejectBundleRename(deployed, args));
+        const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
+            `${name}-bundle`,
+            {
+                apiVersion: "trust.cert-manager.io/v1alpha1",
+                kind: "Bundle",
+                metadata: { name: gate(configMapName) },
+                spec: { sources: buildSources(pem, args), target },
+            },
+            { parent: this },
+        );
+        // Unlike the Bundle's metadata, its URN is known in every preview.
+        this.configMapName = bundle.urn.apply(() => configMapName);
+        this.key = key;
+        this.pkcs12Key = pkcs12Key;
+        this.registerOutputs({ configMapName: this.configMapName, key, pkcs12Key });
+    }
+}
+
+async function rejectBundleRename(deployed: DeployedContext, args: TrustBundleArgs): Promise<void> {
+    if (args.configMapName !== undefined) return;
+    await assertSafeRename(deployed, {
+        property: "configMapName",
+        planned: deployed.name,
+        child: "bundle",
+        read: readObjectName,
+        effect: "The ConfigMaps that pods mount would be deleted.",
+    });
+}

@@ -1,0 +1,70 @@
+/** Which texts TrustBundle accepts as roots, which it warns about, and which it refuses. */
+import { beforeAll, expect, test } from "@jest/globals";
+import { parseRoots } from "../../../../../components/kubernetes/trust-bundle/roots";
+import { currentAuthority, type CurrentAuthority } from "../../../../support/pki/certificates";
+
+let root: CurrentAuthority;
+let both: string;
+let expired: string;
+beforeAll(async () => {
+    root = await currentAuthority("First");
+    both = root.certificatePem + (await currentAuthority("Second")).certificatePem;
+    const validity = { notBefore: new Date("2010-01-01"), notAfter: new Date("2020-01-01") };
+    expired = (await currentAuthority("Old", validity)).certificatePem;
+});
+
+const parse = (text: unknown) => parseRoots(text, new Date());
+const misreadUtf16 = (text: string): string => Buffer.from(`\uFEFF${text}`, "utf16le").toString("utf8");
+
+test.each<[string, (text: string) => string]>([
+    ["a byte order mark before each", (text) => text.replaceAll("-----BEGIN", "\uFEFF$&")],
+    ["CRLF", (text) => text.replaceAll("\n", "\r\n")],
+    ["UTF-16", misreadUtf16],
+    ["comments", (text) => `${text.replaceAll("-----BEGIN", "# Société\n-------\n$&")}# end`],
+    ["indentation", (text) => text.replaceAll(/^/gm, "    ")],
+    ["no line breaks", (text) => text.replaceAll("\n", "")],
+    ["duplicates", (text) => text + text],
+])("reads two roots with %s", (_, save) => {
+    expect(parse(save(both))).toEqual({ pem: both, warnings: [] });
+});
+
+test.each<[string, () => unknown, RegExp]>([
+    ["blank text", () => "\uFEFF\r\n", /It is empty/],
+    ["a missing stack output", () => undefined, /It is empty/],
+    ["a file's name", () => "roots.pem", /looks like a file name/],
+    ["a private key", () => both + root.privateKeyPem, /contains a private key/],
+    ["a private key in UTF-16", () => misreadUtf16(both + root.privateKeyPem), /contains a private key/],
+    ["a root without its end", () => both.slice(0, -40), /Certificate 2 of 2 cannot be read/],
+    ["a root without its start", () => both.slice(40), /Certificate 1 of 2 cannot be read/],
+    [
+        "a root whose hyphens became dashes",
+        () => both + expired.replaceAll("--", "–"),
+        /3 of 3 cannot be read/,
+    ],
+    ["PKCS#7", () => expired.replaceAll("CERTIFICATE", "PKCS7"), /openssl pkcs7/],
+    ["only expired roots", () => expired, /\("Old"\) expired on 2020-01-01\. Give a root/],
+])("refuses %s", (_, getText, message) => {
+    expect(() => parse(getText())).toThrow(message);
+});
+
+test("refuses a leaf", async () => {
+    const { certificatePem } = await root.issue("shop");
+    expect(() => parse(certificatePem + both)).toThrow('Certificate 1 of 3 ("shop") is not a CA');
+});
+
+test("keeps an expired root and an intermediate, with a warning for each", async () => {
+    const intermediate = await currentAuthority(
+        "Middle",
+        { issuer: [{ CN: ["First"] }] },
+        undefined,
+        root.privateKeyPem,
+    );
+    const pem = both + expired + intermediate.certificatePem;
+    expect(parse(pem)).toEqual({
+        pem,
+        warnings: [
+            'Certificate 3 of 4 ("Old") expired on 2020-01-01. Remove it.',
+            expect.stringContaining('Certificate 4 of 4 ("Middle") is an intermediate'),
+        ],
+    });
+});
