@@ -2,6 +2,7 @@
 import { createProgress } from "../progress";
 import { findPulumi } from "../pulumi/cli";
 import { findNodeProjectSkipReason } from "../pulumi/cli-project";
+import { findTrustManager } from "../services/kubernetes/trust-manager";
 import { findCertManager } from "../services/kubernetes/cert-manager";
 import { findKeycloak } from "../services/aws/keycloak";
 import { findMoto } from "../services/aws/moto";
@@ -81,6 +82,7 @@ const INSTALLERS: Readonly<Record<Program, () => Promise<unknown>>> = {
     moto: findMoto,
     Pebble: findPebble,
     "cert-manager": findCertManager,
+    "trust-manager": findTrustManager,
     "seal plugin": findSealPlugin,
     Keycloak: findKeycloak,
     Vault: findVault,

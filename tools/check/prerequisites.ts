@@ -14,6 +14,7 @@ const USAGE_PATTERNS = {
     moto: /(?<!function )\bfindMoto\(/,
     Pebble: /(?<!function )\bfindPebble\(/,
     "cert-manager": /(?<!function )\bfindCertManager\(/,
+    "trust-manager": /(?<!function )\bfindTrustManager\(/,
     "seal plugin": /(?<!function )\bfindSealPlugin\(/,
     Keycloak: /(?<!function )\bfindKeycloak\(/,
     Vault: /(?<!function )\bfindVault\b/,
