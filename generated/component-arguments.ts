@@ -1192,6 +1192,19 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         tags: { kind: "table", each: { kind: "text" } },
         allowLockout: { plain: true, kind: "text" },
     },
+    TrustBundle: {
+        roots: {
+            required: true,
+            remedy: "Give the PEM text of the root certificates, such as OfflineAuthority's `roots`.",
+            kind: "text",
+        },
+        configMapName: { plain: true, kind: "text" },
+        key: { plain: true, kind: "text" },
+        pkcs12Key: { plain: true, kind: "text" },
+        includePublicRoots: { plain: true, kind: "boolean" },
+        namespaces: { kind: "list", each: { kind: "text" } },
+        namespaceLabels: { plain: true, kind: "table", each: { kind: "text" } },
+    },
     VaultAccess: {
         address: {
             required: true,

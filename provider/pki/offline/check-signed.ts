@@ -141,7 +141,11 @@ function parseEntries(expected: readonly ExpectedCertificate[]) {
         else entries.unshift({ ...entry, pem: outcome.value, certificate: parseCertificate(outcome.value) });
     }
     const findEntry = (wanted: Tier) => entries.find(({ tier }) => tier === wanted);
-    const highest = findEntry("intermediate") ?? findEntry("issuer");
+    // In a chain of two tiers, the root is also the authority that signed the issuer.
+    const intermediate = findEntry("intermediate");
+    if (intermediate && findEntry("issuer") && intermediate.pem === findEntry("root")?.pem)
+        return { entries: entries.filter((entry) => entry !== intermediate), unreadable };
+    const highest = intermediate ?? findEntry("issuer");
     if (highest === undefined) return { entries, unreadable };
     const between = listAuthoritiesAbove(highest.pem, available, findEntry("root")?.pem).map(
         (pem): ParsedEntry => {

@@ -161,6 +161,12 @@ describe("a company's authorities", function () {
         await assertVerdict(signWithCfssl(operator, findPackagedFile(folders, "bin/cfssl") ?? "cfssl"), true);
     });
 
+    it("may have the root as the intermediate too, in two tiers", () => {
+        const [issuer = "", root = ""] = signWithOpenSsl(operator, [{}, {}]);
+        const { problems, certificates } = check(issuer, root, root);
+        assert.deepEqual([problems, certificates], [[], { root, issuer }]);
+    });
+
     it("are read from DER and PKCS#7, in any order, as Windows saves them", () => {
         const [issuer = "", issuing = "", policy = "", root = ""] = signWithOpenSsl(operator, [
             {},

@@ -177,8 +177,8 @@ describe("portcullis sign", function () {
         const long = server("same", "--validity", "3000d");
         await refused(long, /The certificate would outlive its issuer, which expires on/);
         await refused(
-            csrArguments("server", "same", "root-EC-P384", ...YES),
-            /--ca: Its path length is 2; it must be 1/,
+            csrArguments("intermediate", "same", below, ...YES),
+            /--ca: Its path length is 1; it must be 2 or more/,
         );
         const otherKey = server("same").map((arg) => (arg === `${below}.key` ? "root-EC-P384.key" : arg));
         await refused(otherKey, /The key does not match the certificate of --ca/);
