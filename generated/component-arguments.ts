@@ -1044,6 +1044,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 lists: { plain: true, kind: "table", each: { kind: "text" } },
                 bucketName: { plain: true, kind: "text" },
                 vpcEndpointIds: { plain: true, kind: "list", each: { kind: "text" } },
+                adopt: { plain: true, kind: "boolean" },
             },
         },
         trustedRoots: { plain: true, kind: "list", each: { kind: "text", plain: true } },

@@ -109,6 +109,8 @@ export interface RevocationArgs {
      * `bucketName`. Default: no limit.
      */
     vpcEndpointIds?: pulumi.Input<string>[];
+    /** Whether to import the existing bucket, after a lost state. Its policy is overwritten. Default: false. */
+    adopt?: boolean;
 }
 
 export interface OfflineAuthorityArgs extends SubjectArgs {

@@ -22,16 +22,20 @@ export interface Hierarchy {
     readonly privateKey?: pulumi.Output<string>;
 }
 
-/**
- * Declares the CSRs, and the resource that validates `certificates`, which must already be normalised PEM.
- * @param afterCheck holds back that resource, whose state is what `keepSigned` compares with
- */
+interface HierarchyOptions {
+    readonly parent: pulumi.Resource;
+    /** Holds back the resource that validates the certificates, whose state is what later checks compare with. */
+    readonly afterCheck: InputGate;
+    /** What that resource depends on. */
+    readonly dependsOn: Promise<pulumi.Resource[]>;
+}
+
+/** Declares the CSRs, and the resource that validates `certificates`, which must already be normalised PEM. */
 export function createOfflineHierarchy(
     name: string,
     args: OfflineAuthorityArgs,
     certificates: SignedArgs,
-    parent: pulumi.Resource,
-    afterCheck: InputGate,
+    { parent, afterCheck, dependsOn }: HierarchyOptions,
 ): Hierarchy {
     const intermediate = declareIntermediateRequest(name, args, certificates, parent);
     const server = new CertificateRequest(
@@ -72,7 +76,7 @@ export function createOfflineHierarchy(
                 ? {}
                 : { permittedDnsDomains: { intermediate: permittedDnsDomains } }),
         },
-        { parent },
+        { parent, dependsOn },
     );
     if (certificates.server === undefined) return { requests, signed: validatedCertificates };
     // `answered` holds, for each certificate, the index of the CSR that it was issued for. Use that CSR's key.

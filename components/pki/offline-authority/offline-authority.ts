@@ -6,18 +6,15 @@ import { createDevelopmentHierarchy } from "./development";
 import { buildAuthorityFiles, buildAuthorityTls, type AuthorityFiles, type AuthorityTls } from "./files";
 import { formatSigningSteps, findUnsignedTiers, SIGNED_TIERS } from "./signing-steps";
 import { createOfflineHierarchy, type Hierarchy } from "./hierarchy";
-import { checkTrust } from "./trust/check-trust";
-import { parseDeclaredTrust, withoutUnsignedLists, type DeclaredTrust } from "./trust/declared-trust";
-import { declareListBucket } from "./trust/list-bucket";
-import { TrustRecord } from "../../../provider/pki/classes/trust-record";
+import { parseDeclaredTrust, withoutUnsignedLists } from "./trust/declared-trust";
+import { publishTrust } from "./trust/publish-trust";
 import { findExhaustedAuthority } from "../../../provider/pki/offline/chain-rules";
 import type { PublishedList } from "../../../provider/pki/trust-record";
 import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
 import { registerLists } from "../declared-lists";
 import { checkStillSigned } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
-import { resolveUrn } from "../../shared/last-outputs";
-import { createDeployedContext, type DeployedContext } from "../../shared/labels";
+import { createDeployedContext } from "../../shared/labels";
 import { buildComponentOptions } from "../../shared/component-options";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
@@ -64,19 +61,23 @@ export class OfflineAuthority extends pulumi.ComponentResource {
         });
         const trust = parseDeclaredTrust(args, certificates);
         registerLists(trust.lists);
-        const published = stillSigned.then(() => this.publishTrust(deployed, args, trust));
-        // Certificates wait for the lists that they name.
+        const published = stillSigned.then(() => publishTrust(this, deployed, args, trust));
         const afterCheck = createInputGate(published);
+        // Certificates depend on the lists that they name, so the lists stay for as long as a protected cluster does.
+        const dependsOn = published.then(
+            ({ resources }) => resources,
+            () => [],
+        );
         const hierarchy = isDevelopment
             ? this.createForDevelopment(name, args)
-            : createOfflineHierarchy(name, args, certificates, this, afterCheck);
+            : createOfflineHierarchy(name, args, certificates, { parent: this, afterCheck, dependsOn });
 
         const { signed, privateKey, requests } = hierarchy;
         this.roots =
             signed === undefined
                 ? pulumi.output("")
                 : withMockFallback(signed.certificates, {}).apply(({ root = "" }) => root + trust.otherRoots);
-        this.revocationLists = pulumi.output(published);
+        this.revocationLists = pulumi.output(published.then(({ lists }) => lists));
         if (this.stage === "signed" && signed !== undefined && privateKey !== undefined) {
             this.files = buildAuthorityFiles(signed, privateKey);
             this.tls = buildAuthorityTls(signed, this.files, this.roots);
@@ -111,30 +112,6 @@ export class OfflineAuthority extends pulumi.ComponentResource {
      */
     public whenSigned<T>(declare: (files: AuthorityFiles, tls: AuthorityTls) => T): T | undefined {
         return this.files === undefined || this.tls === undefined ? undefined : declare(this.files, this.tls);
-    }
-
-    /** Checks the roots and lists, publishes the lists, and records both for the next deployment. */
-    private async publishTrust(
-        deployed: DeployedContext,
-        args: OfflineAuthorityArgs,
-        trust: DeclaredTrust,
-    ): Promise<PublishedList[]> {
-        const { name, guard } = deployed;
-        const { mode, revocation, allowOutage = [] } = args;
-        if (mode === "development") return [];
-        const lists = await checkTrust(this, deployed, trust, allowOutage);
-        if (revocation === undefined && trust.otherRoots === "") return lists;
-        const dependsOn = await guard(() =>
-            revocation ? declareListBucket(name, revocation, lists, this) : [],
-        );
-        const roots = trust.roots.map(({ x509 }) => x509.toString()).join("");
-        const record = new TrustRecord(
-            `${name}-trust`,
-            { roots, lists, bucketName: trust.bucketName },
-            { parent: this, dependsOn },
-        );
-        await resolveUrn(record.urn);
-        return lists;
     }
 
     /** Logs warnings about the signed certificates, and returns the certificates as normalised PEM. */

@@ -7,7 +7,7 @@ import type { PlannedSettings } from "./node/settings";
 import { readGroup, partitionInstances, type DeployedGroup, type Filters } from "./aws-lookups";
 import type { ClusterContext } from "./context";
 import type { ClusterRecord, ClusterHistory } from "./upgrade/record";
-import { getServerVersion } from "../../../provider/vault/nodes/release-lines";
+import { getServerVersion, parseReleaseLine } from "../../../provider/vault/nodes/release-lines";
 import { VERSION_TAG } from "./upgrade/rollout";
 
 /** The cluster before this deployment: its Auto Scaling group, and what the stack's state records about it. */
@@ -85,7 +85,7 @@ async function areAllNewer(parent: pulumi.Resource, group: DeployedGroup, versio
 
 /** Returns EC2 filter patterns that match every version of this release line and of all earlier lines. */
 function buildPatternsUpTo(version: string): readonly string[] {
-    const [major = 0, minor = 0] = version.split(".").map(Number);
+    const [major, minor] = parseReleaseLine(version);
     return [
         ...Array.from({ length: major }, (_, index) => `${index}.*`),
         ...Array.from({ length: minor + 1 }, (_, index) => `${major}.${index}.*`),
@@ -97,7 +97,7 @@ function isNewerLine(version: string, other: string): boolean {
 }
 
 function getReleaseLine(version: string): string {
-    return version.split(".").slice(0, 2).join(".");
+    return parseReleaseLine(version).join(".");
 }
 
 /** Returns the declared KMS key's ARN if that key seals the existing nodes. `guard` reports errors to Pulumi. */

@@ -15,6 +15,7 @@ import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { findMoto } from "../../../tools/services/aws/moto";
 import { findOpenBao } from "../../../tools/services/vault/programs";
 import { awsStacks, type AwsStackOptions } from "../../support/aws/aws-stacks";
+import { csrArguments, EC, openOperator, rootArguments, YES } from "../../support/pki/signing";
 import { certified, makeTiers } from "../../support/pki/tiers";
 import { changesOf, OPENING } from "../../support/shared/deployment";
 import { requireProviders } from "../../support/shared/providers";
@@ -88,6 +89,83 @@ describe("a Vault stack of commit 35dc2186", function () {
         const newNodes = (await refreshes.instances()).filter(({ id }) => !oldNodes.includes(id));
         assert.deepEqual([refreshes.count(), newNodes.length], [1, 5]);
         assert.deepEqual(changesOf(await stack.preview()), {});
+    });
+
+    it("keeps its OfflineAuthority, which then gets lists, and takes them over after a lost state", async function () {
+        await requireProviders(this, "aws");
+        const awsMock = await startAwsMock(foundOrSkip(this, await findMoto()));
+        const operator = openOperator();
+        closers.push(
+            () => awsMock.end(),
+            () => {
+                operator.close();
+            },
+        );
+        operator.request("intermediate", "/CN=Example intermediate", EC);
+        await operator.signed(...rootArguments("root", ...YES));
+        const authorities = () => ({
+            root: operator.read("root.pem"),
+            intermediate: operator.read("intermediate.pem"),
+        });
+        const signBoth = async (request: string, ...flags: string[]) => {
+            for (const name of ["intermediate.pem", "server.pem"])
+                await rm(operator.path(name), { force: true });
+            operator.write("server.csr", request);
+            await operator.signed(...csrArguments("intermediate", "intermediate", "root", ...flags, ...YES));
+            await operator.signed(...csrArguments("server", "server", "intermediate", ...YES));
+            return { ...authorities(), server: operator.read("server.pem") };
+        };
+        const program =
+            ({ OfflineAuthority }: typeof current, args: Partial<current.OfflineAuthorityArgs> = {}) =>
+            () => {
+                const intermediate = { request: operator.read("intermediate.csr") };
+                const { requests, tls } = new OfflineAuthority("acme", {
+                    intermediate,
+                    server: { dnsNames: ["vault.example.org"] },
+                    ...args,
+                });
+                return Promise.resolve({ request: requests.server, key: tls?.privateKey });
+            };
+        const old = await open(program(released), { awsMock, workDir: release.workDir });
+        const request = outputOf((await old.up()).outputs, "request");
+        const signed = await signBoth(request);
+        const { outputs } = await old.up({ program: program(released, { signed }) });
+        const stack = await upgrade(old, program(current, { signed }), { awsMock });
+        assert.deepEqual(changesOf(await stack.up()), {});
+
+        const lists: Record<string, string> = {};
+        for (const name of ["root", "intermediate"]) {
+            await operator.signed(
+                "crl",
+                "--ca",
+                `${name}.pem`,
+                "--key",
+                `${name}.key`,
+                "--out",
+                `${name}.crl`,
+                ...YES,
+            );
+            lists[name] = operator.read(`${name}.crl`);
+        }
+        const revocation = { url: "http://lists.s3.eu-west-3.amazonaws.com/pki", bucketName: "lists", lists };
+        const added = await stack.up({ program: program(current, { signed, revocation }) });
+        assert.match(JSON.stringify(added.diagnostics), /does not name the list at/);
+        const renewed = await signBoth(outputOf(added.outputs, "request"), "--crl-url", revocation.url);
+        const complete = await stack.up({ program: program(current, { signed: renewed, revocation }) });
+        assert.deepEqual(
+            complete.diagnostics.filter(({ severity }) => severity === "warning"),
+            [],
+        );
+        assert.deepEqual(complete.outputs.key, outputs.key);
+
+        const adopting = program(current, {
+            signed: authorities(),
+            revocation: { ...revocation, adopt: true },
+        });
+        assert.equal((await (await open(adopting, { awsMock })).up()).changes.import, 1);
+        const [path] = /\/pki\/\w+\.crl/.exec(operator.openssl("x509", "-in", "server.pem", "-text")) ?? [];
+        const served = await (await fetch(`${awsMock.url}/lists${String(path)}`)).arrayBuffer();
+        assert.equal(Buffer.from(served).toString("base64"), lists.intermediate?.replace(/-----.+|\n/g, ""));
     });
 
     it("keeps the key, role ids and secret ids of its VaultPki", async function () {

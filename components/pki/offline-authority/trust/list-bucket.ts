@@ -13,7 +13,7 @@ const aws = createAwsLoader(
 /** Returns the resources that must exist before a client can fetch the lists. */
 export function declareListBucket(
     name: string,
-    { bucketName, vpcEndpointIds }: RevocationArgs,
+    { bucketName, vpcEndpointIds, adopt = false }: RevocationArgs,
     lists: readonly PublishedList[],
     parent: pulumi.Resource,
 ): pulumi.Resource[] {
@@ -21,7 +21,7 @@ export function declareListBucket(
     const { arn, bucket } = new (aws("s3/bucket").Bucket)(
         `${name}-lists`,
         { bucket: bucketName },
-        { parent },
+        { parent, ...(adopt && { import: bucketName }) },
     );
     // Public policies stay allowed with `vpcEndpointIds` too: blocking them would cut clients off until the policy follows.
     const access = new (aws("s3/bucketPublicAccessBlock").BucketPublicAccessBlock)(

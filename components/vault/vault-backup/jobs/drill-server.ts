@@ -1,4 +1,5 @@
 /** Checks the server image and the seal plugin of VaultBackup's drill (test restore). */
+import { isOlderThan, parseReleaseLine } from "../../../../provider/vault/nodes/release-lines";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { untestedVersionWarning } from "../../../../provider/vault/nodes/tested-versions";
 import { S3_URL_HINT, S3_URL_PATTERN } from "../../s3-downloads";
@@ -29,10 +30,8 @@ export function validateDrillSealPlugin({ image = "", sealPlugin }: DrillArgs): 
             "Vault has its AWS KMS seal built in, and takes no plugin for it. Remove this.",
         );
     }
-    const [major = 0, minor = 0] = release?.version.split(".").map(Number) ?? [];
     // OpenBao 2.7 and later need a plugin for the AWS KMS seal.
-    const hasBuiltInSeal = major < 2 || (major === 2 && minor < 7);
-    if (release?.product !== "openbao" || hasBuiltInSeal) return [];
+    if (release?.product !== "openbao" || isOlderThan(parseReleaseLine(release.version), [2, 7])) return [];
     return singleFailure(
         property,
         `OpenBao ${release.version} has no built-in AWS KMS seal, so every drill would fail. Give the plugin of the cluster's nodes: { url, sha256 }, or { path, sha256 } if it is in drill.image.`,

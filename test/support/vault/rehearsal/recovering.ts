@@ -105,7 +105,9 @@ export async function recoverLostState(platform: Platform): Promise<void> {
     const shares = await decryptShares(platform);
     await workstation.run("pulumi stack rm --force --preserve-config\npulumi stack init prod");
 
+    workstation.edit("index.ts", "revocation: {", "revocation: { adopt: true,");
     await workstation.run(block("vault-aws", "After a lost state"));
+    workstation.edit("index.ts", "revocation: { adopt: true,", "revocation: {");
     await signServer(platform);
     workstation.edit("index.ts", 'mode: "ha",', 'adopt: true, mode: "ha",');
     workstation.edit("kubernetes.ts", "oidcProviderArn:", "adopt: true, oidcProviderArn:");
