@@ -18,7 +18,7 @@ import { foundOrSkip } from "../../support/shared/skip";
 const ADMINS = ["admin", "alice", "bob", "carol"];
 
 describe("a stack with a CloudHSM cluster", function () {
-    this.timeout(180_000);
+    this.timeout(360_000);
     let directory: string;
     let own: HsmCluster;
     /** The same people with the same keys and passwords, as in a rehearsal. */

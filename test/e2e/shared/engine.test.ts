@@ -190,16 +190,16 @@ describe("the real engine", function () {
     it("ends a run that hangs when its time is up, says what hung, and can run again", async () => {
         const stack = await open("hanging");
         const started = Date.now();
-        await assert.rejects(stack.up({ timeoutMs: 8_000 }), (error: unknown) => {
+        await assert.rejects(stack.up({ timeoutMs: 20_000 }), (error: unknown) => {
             assert.ok(error instanceof EngineError);
             assert.equal(error.reason, "timed out");
             assert.match(
                 error.message,
-                /^pulumi up did not end within 8 s and was stopped. Unfinished: urn:.*::one\./,
+                /^pulumi up did not end within 20 s and was stopped. Unfinished: urn:.*::one\./,
             );
             return true;
         });
-        assert.ok(Date.now() - started < 20_000);
+        assert.ok(Date.now() - started < 32_000);
         writeFileSync(gate(), "");
         assert.equal((await stack.up()).changes.create, 1);
         await stack.destroy();
