@@ -1,4 +1,5 @@
 /** Remembers the chains that a deployment has replaced, for as long as servers may still present them. */
+import { z } from "zod";
 import { parseDuration } from "../shared/duration";
 import { TIERS, type Tier } from "./offline/tiers";
 
@@ -15,6 +16,13 @@ interface DeployedChain {
     readonly overlap?: string | undefined;
     readonly replaced?: readonly ReplacedChain[] | undefined;
 }
+
+/** What components read from the state of a SignedCertificates. */
+export const storedChainSchema = z.object({
+    certificates: z.partialRecord(z.enum(TIERS), z.string()),
+    notAfter: z.string(),
+    replaced: z.array(z.object({ chain: z.string(), inUseUntil: z.string() })).default([]),
+});
 
 export function joinChain(certificates: DeployedChain["certificates"]): string {
     return TIERS.map((tier) => certificates[tier] ?? "")

@@ -1,6 +1,7 @@
 /** Reads and replaces the file of a revocation list. It uses no hard links, which the FAT of a USB stick lacks. */
 import { existsSync } from "node:fs";
-import { realpath, rename, rm } from "node:fs/promises";
+import { lstat, realpath, rename, rm } from "node:fs/promises";
+import { dirname } from "node:path";
 import { writeDurably } from "../../../provider/shared/files/new-file";
 import { errorCode } from "../../../provider/shared/error-code";
 import { invalidFlagError, readText } from "../../shared/files";
@@ -13,7 +14,16 @@ export async function readListFile(path: string): Promise<string | undefined> {
             "--out must be a file, because the next list continues this one.",
             "Give a path.",
         );
-    return existsSync(path) ? readText(path, "--out") : undefined;
+    if (existsSync(path)) return readText(path, "--out");
+    const isBrokenLink = await lstat(path).then(
+        () => true,
+        () => false,
+    );
+    if (!isBrokenLink && existsSync(dirname(path))) return undefined;
+    const problem = isBrokenLink
+        ? `${path} links to a file that does not exist.`
+        : `The folder of ${path} does not exist.`;
+    throw invalidFlagError("--out", problem, "Mount its disk, or correct the path.");
 }
 
 /** Replaces the file atomically, unless another command has changed it since `readListFile` returned `before`. */

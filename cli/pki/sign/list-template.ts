@@ -89,7 +89,7 @@ function assertCanContinue(previous: RevocationList, authority: ParsedCertificat
         throw invalidInput(
             "--out",
             problem,
-            "Give this authority's own list. A new key starts a list in a new file.",
+            "Give the certificate, key and list of one authority. A new key starts its list in a new file.",
         );
     }
     if ([...previous.extensions.values()].some(({ critical }) => critical)) {

@@ -49,7 +49,7 @@ export async function signList(flags: ListFlags): Promise<void> {
     process.stderr.write(`About to sign:\n${formatSummary(template, previous, revocations)}`);
     await confirmSigning(flags.yes === true);
     const der = await createList(template, signer);
-    const wasDer = before?.includes("-----BEGIN") === false;
+    const wasDer = previous !== undefined && before?.startsWith(previous.der.toString("latin1")) === true;
     await replaceListFile(flags.out, before, wasDer ? der : encodePem(LIST_LABEL, der));
     const nextUpdate = template.nextUpdate.toISOString();
     if (flags.json === true) {
@@ -105,7 +105,8 @@ async function readRevocations(
 }
 
 function parseSerialNumber(text: string): bigint {
-    const digits = text.trim().replace(/^(?:serial=|0x)|[: ]/gi, "");
+    // Windows copies an invisible U+200E with a serial number.
+    const digits = text.replace(/[:\s\u200E]|(?<=\w)-/g, "").replace(/^(?:serial=|0x)/i, "");
     if (/^[0-9a-f]{1,42}$/i.test(digits)) return BigInt(`0x${digits}`);
     const problem = `${JSON.stringify(text.slice(0, 80))} is not a serial number.`;
     throw invalidFlagError(
@@ -121,6 +122,7 @@ function formatSummary(
     revocations: Revocations,
 ): string {
     const { authority, number, thisUpdate, nextUpdate } = template;
+    const isShort = nextUpdate.getTime() - thisUpdate.getTime() < 86_400_000;
     const history =
         previous === undefined
             ? "none. If this authority has a list already, stop, and give that file as --out"
@@ -136,6 +138,9 @@ function formatSummary(
         ["previous list", history],
         ...(rows.length > 0 ? rows : [["revokes", "nothing new"] as const]),
         ["valid from", thisUpdate.toISOString()],
-        ["valid until", nextUpdate.toISOString()],
+        [
+            "valid until",
+            `${nextUpdate.toISOString()}${isShort ? ' (LESS THAN A DAY: in --validity, "m" is minutes)' : ""}`,
+        ],
     ]);
 }

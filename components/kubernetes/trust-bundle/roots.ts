@@ -46,7 +46,8 @@ export function parseRoots(input: unknown, now: Date): Roots {
 /** Splits the text into PEM blocks. Damaged blocks are kept, so that no root is dropped silently. */
 function splitBlocks(input: unknown): readonly string[] {
     if (typeof input !== "string" || input.trim() === "") {
-        const remedy = "Give the PEM text of at least one root certificate.";
+        const remedy =
+            "Give the PEM text of at least one root certificate. An OfflineAuthority has none until it is signed: use its `whenSigned`.";
         throw invalidInput("roots", "It is empty, or is not text.", remedy);
     }
     // Windows PowerShell saves files as UTF-16. Read as UTF-8, they have a NUL beside each character.

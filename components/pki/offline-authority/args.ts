@@ -35,8 +35,8 @@ export interface IntermediateArgs {
     /** The key's algorithm. Default: "EC-P384". Not allowed with `request`, or in development mode. */
     keyAlgorithm?: KeyAlgorithm;
     /**
-     * The key's version number. To create a new key, increase it and change the path of the key file. Default: 1. Not
-     * allowed with `request`, or in development mode.
+     * The key's version number. To create a new key, increase it, and move the key file away or change its path.
+     * Default: 1. Not allowed with `request`, or in development mode.
      */
     generation?: number;
 }

@@ -11,7 +11,7 @@ import { publishTrust } from "./trust/publish-trust";
 import { findExhaustedAuthority } from "../../../provider/pki/offline/chain-rules";
 import type { PublishedList } from "../../../provider/pki/trust-record";
 import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
-import { registerLists } from "../declared-lists";
+import { registerTrust } from "../stack-trust";
 import { checkStillSigned } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
 import { createDeployedContext } from "../../shared/labels";
@@ -60,7 +60,7 @@ export class OfflineAuthority extends pulumi.ComponentResource {
             if (this.stage === "requests") warn(formatSigningSteps(args, certificates), this);
         });
         const trust = parseDeclaredTrust(args, certificates);
-        registerLists(trust.lists);
+        registerTrust({ name, roots: trust.roots, lists: trust.lists, allowOutage: args.allowOutage ?? [] });
         const published = stillSigned.then(() => publishTrust(this, deployed, args, trust));
         const afterCheck = createInputGate(published);
         // Certificates depend on the lists that they name, so the lists stay for as long as a protected cluster does.

@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import type { IssuerLimits } from "../../kubernetes/api/issuer";
 import { ResourceChain, waitForCheck } from "../../shared/chain";
-import { checkNotRevoked } from "../../pki/declared-lists";
 import { checkStillSigned } from "../../pki/keep-signed";
 import type { SignIssuer } from "../../pki/offline-authority/development";
 import { createDeployedContext } from "../../shared/labels";
@@ -12,6 +11,7 @@ import type { AppRoleAccess } from "./auth/app-role";
 import type { VaultPkiArgs } from "./args";
 import { createClients, explainMissing } from "./auth/clients";
 import { createAuthority } from "./authority/authority";
+import { checkNewChain } from "./authority/check-chain";
 import { formatUnsignedWarning, validateIssuer } from "./authority/issuer";
 import type { PkiContext } from "./context";
 import { readLastUpdate } from "./last-update";
@@ -95,9 +95,8 @@ export class VaultPki extends pulumi.ComponentResource {
         });
         const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
         const issuer = args.signed && validateIssuer(args.signed, limits, new Date());
-        const notRevoked =
-            issuer && checkNotRevoked(this, deployed, issuer.certificate + issuer.parents.intermediate);
-        const checks = Promise.all([accessCheck.passed, stillSigned, notRevoked]);
+        const chainCheck = issuer && checkNewChain(this, deployed, issuer);
+        const checks = Promise.all([accessCheck.passed, stillSigned, chainCheck]);
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
         const chain = new ResourceChain(this, waitForCheck(checks, opts?.dependsOn));
         // Imports objects that exist in Vault but not in the stack's state.

@@ -21,7 +21,7 @@ export function unwrapFile(content: string, property?: string): Buffer | string 
     if (content.length > MAX_LENGTH)
         throw invalidInput(property, "It is larger than 1 MB.", "Check that it is the right file.");
     // A certificate, a list and a PKCS#7 file each begin with a SEQUENCE (0x30) whose length takes further bytes.
-    if (/^0[\x80-\x84]/.test(content)) return Buffer.from(content, "latin1");
+    if (/^0[\x80-\x84]/.test(content)) return withoutFinalLineBreak(Buffer.from(content, "latin1"));
     if (content.startsWith("0\uFFFD")) {
         throw invalidInput(
             property,
@@ -34,6 +34,14 @@ export function unwrapFile(content: string, property?: string): Buffer | string 
     assertNoPrivateKey(text, property ?? "certificate");
     const isBase64 = text.length > 100 && !/[^A-Za-z0-9+/=\s]/.test(text);
     return isBase64 ? unwrapFile(decodeBytes(Buffer.from(text, "base64")), property) : text;
+}
+
+/** Removes the line break that a shell or an editor has put after a DER element. */
+function withoutFinalLineBreak(bytes: Buffer): Buffer {
+    const lengthOctets = bytes.readUInt8(1) & 0x7f;
+    if (lengthOctets === 0 || bytes.length < 2 + lengthOctets) return bytes;
+    const end = 2 + lengthOctets + bytes.readUIntBE(2, lengthOctets);
+    return /^\r?\n$/.test(bytes.toString("latin1", end)) ? bytes.subarray(0, end) : bytes;
 }
 
 /**

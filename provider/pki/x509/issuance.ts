@@ -33,17 +33,18 @@ export function parseBundle(pem: string): readonly ParsedCertificate[] {
 export function findLowest(pems: readonly string[], property: string): string {
     const belowRoot = pems.filter((pem) => !isSelfSigned(parseCertificate(pem)));
     const candidates = belowRoot.length > 0 ? belowRoot : pems;
-    const [lowest, another] = candidates.filter(
+    const lowest = candidates.filter(
         (pem) =>
             !candidates.some(
                 (other) => other !== pem && isIssuedBy(parseCertificate(other), parseCertificate(pem)),
             ),
     );
-    if (lowest !== undefined && another === undefined) return lowest;
+    if (lowest[0] !== undefined && lowest.length === 1) return lowest[0];
+    const names = lowest.map((pem) => formatCertificate(parseCertificate(pem))).join(", ");
     throw invalidInput(
         property,
         `Its ${pems.length} certificates are not one chain.`,
-        "Give one certificate, alone or with the authorities above it.",
+        `Give only one of these, alone or with the authorities above it: ${names}.`,
     );
 }
 

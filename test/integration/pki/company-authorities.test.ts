@@ -180,7 +180,7 @@ describe("a company's authorities", function () {
         const toDer = (pem: string) => new X509Certificate(pem).raw.toString("base64");
         const files = [
             packed.toString("base64"),
-            packed.toString("latin1"),
+            `${packed.toString("latin1")}\r\n`,
             encodePem("PKCS7", packed),
             microsoft,
             utf16.toString("base64"),

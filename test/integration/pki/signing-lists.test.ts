@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { after, before, describe, it } from "mocha";
@@ -119,7 +119,7 @@ describe("portcullis sign crl", function () {
             ),
         );
         operator.openssl(..."crl -in other.pem -outform DER -out other.crl".split(" "));
-        const flags = ["--revoke-serial", "f0:0d", "--revoke-serial", "8A", "--validity", "10000d"];
+        const flags = ["--revoke-serial", "\u200Ef0-0d", "--revoke-serial", "8A", "--validity", "10000d"];
         await operator.signed(...listArguments("issuer", "other.crl"), ...flags, ...YES);
         assert.match(operator.openssl("asn1parse", "-inform", "DER", "-in", "other.crl"), /GENERALIZEDTIME/);
         const { stdout } = await operator.signed(...listArguments("issuer", "other.crl"), "--json", ...YES);
@@ -173,5 +173,10 @@ describe("portcullis sign crl", function () {
             /Another command has changed/,
         );
         assert.deepEqual(readFolder(), files);
+        symlinkSync("stick/root.crl", operator.path("link"));
+        await assert.rejects(
+            operator.signed(...listArguments("root", "link"), ...YES),
+            /links to a file that does not exist/,
+        );
     });
 });

@@ -5,9 +5,10 @@ import { formatCertificate, parseBundle } from "../../../../provider/pki/x509/is
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import type { DeployedContext } from "../../../shared/labels";
 import { inform, warn } from "../../../shared/warn";
+import { listRegisteredTrust } from "../../stack-trust";
 import type { DeclaredTrust } from "./declared-trust";
 import { readDeployedTrust } from "./deployed-trust";
-import { checkLists } from "./lists";
+import { checkLists, findConflicts } from "./lists";
 import { findOutages } from "./outages";
 
 /** Resolves to the lists to publish, once the change has passed. */
@@ -20,8 +21,9 @@ export function checkTrust(
     return guard(async () => {
         const now = new Date();
         const deployed = await readDeployedTrust(component, readChildren, now);
+        const others = listRegisteredTrust().filter((other) => other.lists !== declared.lists);
         const { lists, failures, warnings } = checkLists(declared, deployed, now);
-        throwIfFailures(kind, name, failures);
+        throwIfFailures(kind, name, [...failures, ...findConflicts(lists, others)]);
         const outages = findOutages({ declared, lists, deployed });
         const refusals = outages
             .filter(({ token, isDeployed = false }) => !isDeployed && !allowOutage.includes(token))
@@ -38,7 +40,7 @@ export function checkTrust(
             );
         for (const unused of allowOutage.filter((token) => !outages.some((outage) => outage.token === token)))
             warn(
-                `allowOutage: ${JSON.stringify(unused)} confirms nothing in this deployment. Remove it.`,
+                `allowOutage: ${JSON.stringify(unused)} confirms no change of this component. Remove it after this deployment.`,
                 component,
             );
         for (const root of parseBundle(declared.otherRoots))

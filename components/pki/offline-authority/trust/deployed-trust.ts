@@ -1,8 +1,6 @@
 /** Reads from the stack's state which roots and lists an OfflineAuthority has deployed, and which chains are in use. */
 import type * as pulumi from "@pulumi/pulumi";
-import { z } from "zod";
-import { TIERS } from "../../../../provider/pki/offline/tiers";
-import { joinChain } from "../../../../provider/pki/replaced-chains";
+import { joinChain, storedChainSchema } from "../../../../provider/pki/replaced-chains";
 import { trustRecordSchema } from "../../../../provider/pki/trust-record";
 import { isSameCertificate, parseBundle } from "../../../../provider/pki/x509/issuance";
 import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
@@ -33,12 +31,6 @@ export interface DeployedTrust {
     readonly chains: readonly ChainInUse[];
 }
 
-const signedSchema = z.object({
-    certificates: z.partialRecord(z.enum(TIERS), z.string()),
-    notAfter: z.string(),
-    replaced: z.array(z.object({ chain: z.string(), inUseUntil: z.string() })).default([]),
-});
-
 export async function readDeployedTrust(
     component: pulumi.Resource,
     readChildren: ReadChildren,
@@ -49,7 +41,7 @@ export async function readDeployedTrust(
     const record = trustRecordSchema.safeParse(
         children.find(({ suffix }) => suffix === "trust")?.outputs,
     ).data;
-    const root = signedSchema.safeParse(ownSigned?.outputs).data?.certificates.root;
+    const root = storedChainSchema.safeParse(ownSigned?.outputs).data?.certificates.root;
     const chains = (await readDeployedResources(component, "pki:SignedCertificates")).flatMap(
         ({ urn, outputs }) => listChainsInUse(urn, outputs, urn === ownSigned?.urn, now),
     );
@@ -72,7 +64,7 @@ export async function readDeployedTrust(
 }
 
 function listChainsInUse(urn: string, outputs: unknown, isOwn: boolean, now: Date): readonly ChainInUse[] {
-    const state = signedSchema.safeParse(outputs).data;
+    const state = storedChainSchema.safeParse(outputs).data;
     if (state === undefined) return [];
     const { certificates, notAfter, replaced } = state;
     const name = JSON.stringify(parseUrn(urn).name.replace(/-(?:certificates|signed)$/, ""));

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { PublishedList } from "../../../../provider/pki/trust-record";
 import { createAwsLoader } from "../../../shared/aws";
 import { policyDocument } from "../../../shared/iam-policies";
+import { warn } from "../../../shared/warn";
 import type { RevocationArgs } from "../args";
 
 const aws = createAwsLoader(
@@ -13,16 +14,24 @@ const aws = createAwsLoader(
 /** Returns the resources that must exist before a client can fetch the lists. */
 export function declareListBucket(
     name: string,
-    { bucketName, vpcEndpointIds, adopt = false }: RevocationArgs,
+    { url: folder, bucketName, vpcEndpointIds, adopt = false }: RevocationArgs,
     lists: readonly PublishedList[],
     parent: pulumi.Resource,
 ): pulumi.Resource[] {
     if (bucketName === undefined) return [];
-    const { arn, bucket } = new (aws("s3/bucket").Bucket)(
+    const { arn, bucket, region } = new (aws("s3/bucket").Bucket)(
         `${name}-lists`,
         { bucket: bucketName },
         { parent, ...(adopt && { import: bucketName }) },
     );
+    const [, namedRegion] = /\.s3\.(?:dualstack\.)?([a-z0-9-]+)\.amazonaws\./.exec(folder) ?? [];
+    region.apply((actual: string | undefined) => {
+        if (namedRegion !== undefined && actual !== undefined && actual !== namedRegion)
+            warn(
+                `revocation.url names the region ${namedRegion}, but the bucket is in ${actual}. Correct it before you sign anything.`,
+                parent,
+            );
+    });
     // Public policies stay allowed with `vpcEndpointIds` too: blocking them would cut clients off until the policy follows.
     const access = new (aws("s3/bucketPublicAccessBlock").BucketPublicAccessBlock)(
         `${name}-lists-access`,

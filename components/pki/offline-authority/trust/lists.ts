@@ -1,11 +1,20 @@
 /** Finds the authority and address of each declared revocation list, and checks its dates. */
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import { getListAddress, readListAddresses } from "../../../../provider/pki/offline/list-address";
+import {
+    encodeListAddress,
+    findListFolder,
+    getListAddress,
+    readListAddresses,
+} from "../../../../provider/pki/offline/list-address";
 import { LIST_RENEWAL } from "../../../../provider/pki/trust-record";
 import { getIssuerKeyIdentifier } from "../../../../provider/pki/x509/certificates";
 import { formatTime } from "../../../../provider/pki/x509/chain";
 import { formatCertificate, isIssuedBy, isSelfSigned } from "../../../../provider/pki/x509/issuance";
-import { isSignedBy } from "../../../../provider/pki/x509/revocation-list";
+import { exportPublicKeyDer } from "../../../../provider/pki/offline/match-request";
+import { sequence } from "../../../../provider/pki/x509/der-writer";
+import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
+import type { RegisteredTrust } from "../../stack-trust";
+import { isRevoked, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
 import { formatListProperty, type DeclaredTrust, type LabelledList } from "./declared-trust";
 import type { AddressedList, DeployedTrust } from "./deployed-trust";
 
@@ -28,7 +37,12 @@ export function checkLists(declared: DeclaredTrust, deployed: DeployedTrust, now
         const reasons = [
             url === undefined &&
                 "No authority in `signed` or `trustedRoots` has signed it. Add that authority, or leave the list out.",
-            twin !== undefined &&
+            url !== undefined &&
+                !coversAddress(list, url) &&
+                "A critical extension limits it to other certificates or another address. Give a complete list, or leave it out.",
+            twin?.issuer.equals(list.issuer) === false &&
+                `Its authority has the key of ${formatListProperty(twin)} under another name, so both lists need one address. Give the new authority a key of its own.`,
+            twin?.issuer.equals(list.issuer) === true &&
                 `It is a list of the same authority as ${formatListProperty(twin)}. Keep only the newer one.`,
             isNew &&
                 list.thisUpdate > now &&
@@ -46,7 +60,62 @@ export function checkLists(declared: DeclaredTrust, deployed: DeployedTrust, now
             (list) =>
                 `${formatListProperty(list)}: It ${list.nextUpdate > now ? "runs" : "ran"} out on ${formatTime(list.nextUpdate)}. ${LIST_RENEWAL}`,
         );
-    return { lists, failures, warnings: [...expiryWarnings, ...findCoverageWarnings(declared, lists)] };
+    return {
+        lists,
+        failures,
+        warnings: [
+            ...expiryWarnings,
+            ...findCoverageWarnings(declared, lists),
+            ...findRevokedKeys(declared, deployed),
+        ],
+    };
+}
+
+/** Reports the lists of which another component declares another version: serving that one could undo a revocation. */
+export function findConflicts(
+    lists: readonly LabelledList[],
+    others: readonly RegisteredTrust[],
+): readonly CheckFailure[] {
+    return lists.flatMap((list) =>
+        others
+            .filter((other) =>
+                other.lists.some(
+                    ({ issuer, keyId, der }) =>
+                        issuer.equals(list.issuer) && keyId === list.keyId && !der.equals(list.der),
+                ),
+            )
+            .map(({ name }) => ({
+                property: formatListProperty(list),
+                reason: `OfflineAuthority "${name}" has another list of the same authority. Give both the newest one.`,
+            })),
+    );
+}
+
+/** The only critical extension that limits nothing is an issuingDistributionPoint with just the list's own address. */
+function coversAddress({ extensions }: LabelledList, url: string): boolean {
+    return [...extensions.values()].every(
+        ({ critical, value }) => !critical || sequence(value).equals(encodeListAddress(url)),
+    );
+}
+
+/** Warns of a revoked certificate's key that was signed again. That is fine after a renewal, but not after a leak. */
+function findRevokedKeys({ chain, lists }: DeclaredTrust, deployed: DeployedTrust): readonly string[] {
+    const isListed = (certificate: ParsedCertificate): boolean =>
+        lists.some((list) => isRevoked(certificate, list));
+    const revokedKeys = deployed.chains
+        .flatMap(({ certificates }) => certificates)
+        .filter(isListed)
+        .map(exportPublicKeyDer);
+    return chain
+        .filter(
+            (certificate) =>
+                !isListed(certificate) &&
+                revokedKeys.some((key) => key.equals(exportPublicKeyDer(certificate))),
+        )
+        .map(
+            (certificate) =>
+                `${formatCertificate(certificate)} has the key of a revoked certificate. If that key has leaked, raise \`generation\`, sign the new request, and revoke this certificate too.`,
+        );
 }
 
 function findAddress(
@@ -74,7 +143,14 @@ function findCoverageWarnings(
     { chain, folder }: DeclaredTrust,
     lists: readonly AddressedList[],
 ): readonly string[] {
-    if (folder === undefined) return [];
+    if (folder === undefined) {
+        const named = chain[0] && findListFolder(chain[0]);
+        return named === undefined
+            ? []
+            : [
+                  `The certificates name revocation lists at ${named}. Set \`revocation\`, so that those are checked and published.`,
+              ];
+    }
     return chain.flatMap((certificate) => {
         const issuer = chain.find((candidate) => isIssuedBy(certificate, candidate));
         if (issuer === undefined || isSelfSigned(certificate)) return [];
@@ -83,7 +159,11 @@ function findCoverageWarnings(
         if (named.includes(url) && !isPublished)
             return `revocation.lists has no list of ${formatCertificate(issuer)}, so clients that check revocation refuse every certificate below it. Sign one, and add it: portcullis sign crl --ca CA --key KEY --out LIST.`;
         // A company's authority names a list of its own, which the company publishes.
-        if (named.includes(url) || (named.length > 0 && !isPublished)) return [];
+        if (
+            named.includes(url) ||
+            (named.length > 0 && findListFolder(certificate) === undefined && !isPublished)
+        )
+            return [];
         return `The certificate ${formatCertificate(certificate)} does not name the list at ${url}, so clients cannot learn of its revocation there. Sign its request again, with --crl-url ${folder}`;
     });
 }

@@ -1,6 +1,6 @@
 /** Finds the changes of roots and revocation lists that would make clients refuse a certificate in use. */
 import { createHash } from "node:crypto";
-import { readListAddresses } from "../../../../provider/pki/offline/list-address";
+import { findListFolder, readListAddresses } from "../../../../provider/pki/offline/list-address";
 import {
     formatCertificate,
     getShortFingerprint,
@@ -9,7 +9,7 @@ import {
     isSameCertificate,
 } from "../../../../provider/pki/x509/issuance";
 import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
-import { formatSerialNumber, isRevoked } from "../../../../provider/pki/x509/revocation-list";
+import { formatSerialNumber, isRevoked, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { formatListProperty, type DeclaredTrust } from "./declared-trust";
 import type { AddressedList, ChainInUse, DeployedTrust } from "./deployed-trust";
@@ -38,8 +38,10 @@ export function findOutages(change: TrustChange): readonly Outage[] {
         ...findDroppedRoots(change),
         ...findRevocationsInUse(change),
         ...findLostRevocations(change),
+        ...findMissingLists(change),
         ...findWithdrawnLists(change),
     ];
+    // Of several findings about one change, the last one stays.
     return [...new Map(outages.map((outage) => [outage.token, outage])).values()];
 }
 
@@ -90,29 +92,63 @@ function findRevocationsInUse({ declared, lists, deployed }: TrustChange): reado
             return {
                 property: formatListProperty(list),
                 problem: `It revokes ${formatCertificate(certificate)}, which is still used by ${formatUsers(chains.filter(hasIt))}.`,
-                remedy: "Replace that certificate, and renew those below it: clients that check revocation refuse them all.",
+                remedy: "Clients that check revocation refuse them until a replacement is deployed, and every leaf below it is renewed.",
                 token: `revoke-${getShortFingerprint(certificate)}`,
                 isDeployed: wasRevoked && deployed.chains.some(isCurrentIn),
             };
         });
 }
 
-function findLostRevocations({ lists, deployed }: TrustChange): readonly Outage[] {
-    return lists.flatMap((list) => {
-        const before = deployed.lists.find((candidate) => getFileName(candidate) === getFileName(list));
-        if (before === undefined) return [];
-        const lost = [...before.entries.keys()].filter((serialNumber) => !list.entries.has(serialNumber));
-        if (lost.length === 0 && list.number >= before.number) return [];
+function findLostRevocations({ declared, lists, deployed }: TrustChange): readonly Outage[] {
+    return deployed.lists.flatMap((before) => {
+        const list = lists.find((candidate) => getFileName(candidate) === getFileName(before));
+        const isTrusted = [...declared.chain, ...declared.roots].some((authority) =>
+            isSignedBy(before, authority),
+        );
+        const problem = list !== undefined || isTrusted ? compareLists(before, list) : undefined;
+        if (problem === undefined) return [];
         return {
-            property: formatListProperty(list),
-            problem:
-                lost.length === 0
-                    ? `It is number ${list.number}, but number ${before.number} is deployed.`
-                    : `It lacks ${lost.length} of the deployed list's revocations, such as ${formatSerialNumber(lost[0] ?? 0n)}.`,
+            property: formatListProperty(list ?? before),
+            problem,
             remedy: `Use the deployed list, from ${before.url}, or continue it: give it to \`portcullis sign crl\` as --out.`,
-            token: `replace-${digest(list.der)}`,
+            token: list === undefined ? `withdraw-${digest(before.url)}` : `replace-${digest(list.der)}`,
         };
     });
+}
+
+/** Returns why a list, or none, cannot take the place of the deployed one. */
+function compareLists(before: AddressedList, list: AddressedList | undefined): string | undefined {
+    if (list === undefined)
+        return before.entries.size > 0 ? "It is missing, so its revocations would be forgotten." : undefined;
+    if (!list.issuer.equals(before.issuer))
+        return "Its authority has another name than that of the deployed list, so it does not cover the certificates issued so far. A new name needs a new key.";
+    const lost = [...before.entries.keys()].filter((serialNumber) => !list.entries.has(serialNumber));
+    if (lost[0] !== undefined)
+        return `It lacks ${lost.length} of the deployed list's revocations, such as ${formatSerialNumber(lost[0])}.`;
+    return list.number < before.number
+        ? `It is number ${list.number}, but number ${before.number} is deployed.`
+        : undefined;
+}
+
+/** Finds the unpublished lists that `signed` names, once clients have had a list for each certificate. */
+function findMissingLists({ declared: { chain, folder }, lists, deployed }: TrustChange): readonly Outage[] {
+    const listAddresses = (certificates: readonly ParsedCertificate[]) =>
+        certificates
+            .filter((certificate) => folder !== undefined && findListFolder(certificate) === folder)
+            .flatMap(readListAddresses);
+    const before = listAddresses(
+        deployed.chains.find(({ isOwn, until }) => isOwn && until === undefined)?.certificates ?? [],
+    );
+    if (before.length === 0 || !before.every((url) => deployed.lists.some((list) => list.url === url)))
+        return [];
+    return listAddresses(chain)
+        .filter((url) => !lists.some((list) => list.url === url))
+        .map((url) => ({
+            property: "revocation.lists",
+            problem: `A certificate in \`signed\` names the list at ${url}, which would not be published.`,
+            remedy: "Add the list of its issuer, from `portcullis sign crl`.",
+            token: `withdraw-${digest(url)}`,
+        }));
 }
 
 function findWithdrawnLists({ declared, lists, deployed }: TrustChange): readonly Outage[] {

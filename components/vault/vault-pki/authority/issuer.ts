@@ -5,7 +5,7 @@ import { KEY_USAGE_BIT, readNameConstraints } from "../../../../provider/pki/off
 import { checkSignedCertificates, throwIfProblems } from "../../../../provider/pki/offline/check-signed";
 import { findDisallowedNames } from "../../../../provider/pki/offline/name-constraints";
 import { formatSignCommand } from "../../../../provider/pki/offline/tiers";
-import { readListAddresses } from "../../../../provider/pki/offline/list-address";
+import { findListFolder, readListAddresses } from "../../../../provider/pki/offline/list-address";
 import { isIssuedBy, parseBundle } from "../../../../provider/pki/x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { findCertificateBlocks } from "../../../../provider/pki/x509/pem";
@@ -101,6 +101,11 @@ function listJavaWarnings(issuer: string, parents: readonly string[]): readonly 
 }
 
 function listRevocationWarnings(issuer: ParsedCertificate, intermediates: string): readonly string[] {
+    const [folder, parentFolder] = [issuer, ...parseBundle(intermediates)].map(findListFolder);
+    if (folder !== undefined && parentFolder !== undefined && folder !== parentFolder)
+        return [
+            `signed.issuer: It names a list at ${folder}, and the intermediate one at ${parentFolder}. Unless you serve both, sign the request again without --crl-url.`,
+        ];
     const namesList = (certificate: ParsedCertificate): boolean => readListAddresses(certificate).length > 0;
     if (namesList(issuer) || !parseBundle(intermediates).some(namesList)) return [];
     return [

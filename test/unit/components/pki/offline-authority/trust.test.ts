@@ -2,6 +2,9 @@
 import { mock } from "node:test";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
+import { addSignature } from "../../../../../cli/pki/sign/create-certificate";
+import { parseChildren, requireElement } from "../../../../../provider/pki/x509/der";
+import { explicit, sequence } from "../../../../../provider/pki/x509/der-writer";
 import { buildListTemplate, createList } from "../../../../../cli/pki/sign/list-template";
 import { getListAddress } from "../../../../../provider/pki/offline/list-address";
 import { parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
@@ -43,8 +46,22 @@ async function signList(
     return (await createList(template, signerOf(authority.key))).toString("base64");
 }
 
+/** Signs a list whose issuingDistributionPoint says that it covers no authorities. */
+async function signPartialList(authority: Rung): Promise<string> {
+    const [complete] = parseChildren(Buffer.from(await signList(authority), "base64"));
+    const fields = parseChildren(requireElement(complete).raw)
+        .slice(0, -1)
+        .map(({ raw }) => raw);
+    const onlyUsers = Buffer.from("300f0603551d1c0101ff040530038101ff", "hex");
+    return (
+        await addSignature(sequence(...fields, explicit(0, sequence(onlyUsers))), signerOf(authority.key))
+    ).toString("base64");
+}
+
 type Changes = Partial<OfflineAuthorityArgs> & {
     issuer?: string;
+    /** What only VaultPki gets. */
+    above?: { root: string; intermediate: string };
     lists?: Record<string, string | undefined>;
 };
 
@@ -60,7 +77,7 @@ async function deployPki() {
     const issuer = await sign("issuer");
     const lists = { root: await signList(tiers.root), intermediate: await signList(tiers.intermediate) };
     const program =
-        ({ issuer: otherIssuer, lists: otherLists, ...args }: Changes) =>
+        ({ issuer: otherIssuer, lists: otherLists, above, ...args }: Changes) =>
         () => {
             const { root, intermediate, server } = { ...signed, ...args.signed };
             const authority = new OfflineAuthority("acme", {
@@ -77,7 +94,7 @@ async function deployPki() {
                 address: "https://vault.example.org:8200",
                 domains: ["apps.example.org"],
                 workloads: {},
-                signed: { root, intermediate, issuer: otherIssuer ?? issuer },
+                signed: { root, intermediate, issuer: otherIssuer ?? issuer, ...above },
             });
             return {
                 roots: authority.roots,
@@ -147,7 +164,9 @@ describe("revocation lists", () => {
             );
             await update({ ...changes, allowOutage });
             await update(changes);
-            expect(warnings).toEqual([expect.stringMatching(/It revokes .+ Replace that certificate/)]);
+            expect(warnings).toEqual([
+                expect.stringMatching(/It revokes .+ until a replacement is deployed/),
+            ]);
         },
     );
 
@@ -158,7 +177,7 @@ describe("revocation lists", () => {
         };
         const replaced = { server: await sign("server") };
         await update({ lists: revoking, signed: replaced });
-        expect(warnings).toEqual([]);
+        expect(warnings).toEqual([expect.stringMatching(/has the key of a revoked certificate/)]);
         await refuse({ lists: revoking }, /It revokes "vault.example.org"/);
         await refuse({ signed: replaced }, /It lacks 1 of the deployed list's revocations/);
     });
@@ -189,6 +208,7 @@ describe("revocation lists", () => {
             [{ root: damaged.toString("utf8") }, /read as UTF-8/],
             [{ root: tiers.root.pem }, /Expected a revocation list, but found CERTIFICATE/],
             [{ root: tiers.root.key }, /contains a private key/],
+            [{ root: await signPartialList(tiers.root) }, /A critical extension limits it/],
             [{ copy: lists.root }, /of the same authority as revocation.lists\["root"\]/],
             [{ root: await signList(tiers.root, [], lists.root, daysFromNow(1)) }, /not valid before/],
         ];
@@ -250,6 +270,76 @@ describe("revocation lists", () => {
         ]);
     });
 
+    test("with revocations stay, even if no certificate names them", async () => {
+        const { tiers, signed, program } = await deployPki();
+        const early = { signed: { intermediate: tiers.intermediate.pem } };
+        const stack = await deploy(
+            program({ ...early, lists: { root: await signList(tiers.root, [signed.intermediate]) } }),
+        );
+        await expect(stack.update(program({ ...early, lists: { root: undefined } }))).rejects.toThrow(
+            /would be forgotten/,
+        );
+    });
+
+    test("cannot share an address with those of the same key under another name", async () => {
+        const { tiers, refuse } = await deployPki();
+        const { publicKey } = parseCertificate(tiers.root.pem);
+        const renamed = {
+            ...tiers.root,
+            pem: await certified("root", tiers.issuer.request, tiers.root, {
+                publicKey,
+                issuerPem: undefined,
+            }),
+        };
+        const [trustedRoots, list] = [[renamed.pem], await signList(renamed)];
+        await refuse({ trustedRoots, lists: { renamed: list } }, /a key of its own/);
+        await refuse({ trustedRoots, lists: { root: list } }, /A new name needs a new key/);
+    });
+
+    test("must be the same in two components below one root", async () => {
+        const { tiers, lists, program } = await deployPki();
+        const withSecond = (root: string) => () => [
+            program({})(),
+            new OfflineAuthority("second", {
+                intermediate: { request: tiers.issuer.request },
+                server: SERVER_NAMES,
+                signed: { root: tiers.root.pem },
+                revocation: { url, lists: { root } },
+            }).stage,
+        ];
+        await deploy(withSecond(lists.root));
+        await expect(deploy(withSecond(await signList(tiers.root, [], lists.root)))).rejects.toThrow(
+            /has another list of the same authority/,
+        );
+    });
+
+    test("warn of addresses that nothing serves", async () => {
+        const { tiers, lists, program } = await deployPki();
+        const crlUrl = addressOf(tiers.intermediate).replace("pki", "pkii");
+        const cases: [Changes, RegExp][] = [
+            [
+                { issuer: await certified("issuer", tiers.issuer.request, tiers.intermediate, { crlUrl }) },
+                /names a list at http:..pkii/,
+            ],
+            [{ revocation: undefined }, /Set `revocation`/],
+            [{ revocation: { url: "http://other.example.org" } }, /does not name the list at/],
+            [
+                {
+                    revocation: {
+                        url: "http://lists.s3.ap-south-1.amazonaws.com",
+                        bucketName: "lists",
+                        lists,
+                    },
+                },
+                /names the region ap-south-1/,
+            ],
+        ];
+        for (const [changes, warning] of cases) {
+            await deploy(program(changes));
+            expect(warnings.splice(0)).toContainEqual(expect.stringMatching(warning));
+        }
+    });
+
     test("need the plain address of a folder", async () => {
         const { refuse } = await deployPki();
         for (const wrong of [
@@ -271,6 +361,8 @@ test("a new root is trusted first, and the old one stays until the last leaf has
     const signed = { root: next.pem, intermediate: await sign("intermediate", next) };
     const trustedRoots = [tiers.root.pem + next.pem];
     await refuse({ signed, lists, trustedRoots }, /Clients do not trust the new root/);
+    for (const changes of [{}, { trustedRoots }])
+        await refuse({ ...changes, above: signed }, /VaultPki[^]+Clients do not trust the new root/);
     await refuse({ trustedRoots: [signed.intermediate] }, /no self-signed root/);
 
     await update({ lists, trustedRoots });
@@ -279,6 +371,8 @@ test("a new root is trusted first, and the old one stays until the last leaf has
         { signed, lists },
         /still used by the server of "acme" and the leaves of VaultPki "apps"|still used by the leaves of VaultPki "apps" and the server of "acme"/,
     );
+    await refuse({ above: signed }, /Clients do not trust the new root/);
+    await refuse({ signed, trustedRoots }, /which would not be published/);
     await update({ signed, lists, trustedRoots });
     expect(stack.outputs.roots).toBe(next.pem + tiers.root.pem);
 
