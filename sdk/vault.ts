@@ -63,7 +63,10 @@ export {
     type VaultDevelopmentArgs,
     type VaultInitializationArgs,
     type VaultNodeArgs,
+    type VaultFormerShares,
+    type VaultShareChange,
     type VaultShareSecretsArgs,
+    type VaultShareStep,
 } from "../provider/vault/classes/initialization";
 export type { IssuerLimits } from "../components/kubernetes/api/issuer";
 export type { KeyAlgorithm } from "../provider/pki/x509/keys";

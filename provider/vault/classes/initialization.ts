@@ -3,8 +3,24 @@ import type * as pulumi from "@pulumi/pulumi";
 import { DynamicResource } from "../../engine/classes/dynamic";
 import type { ClusterSize } from "../initialization/autopilot";
 import type { Condition } from "../client/condition";
+import type { VaultShareChange, VaultShareStep } from "../shares/model";
 
 export type VaultCondition = Condition;
+export type { VaultShareChange, VaultShareStep };
+
+/** Recovery shares that were replaced. They work again if a snapshot of their time is restored. */
+export interface VaultFormerShares {
+    /** When the stack learnt that they were replaced, ISO 8601. */
+    retiredAt: string;
+    /** How many of them a recovery needs. */
+    threshold: number;
+    /** With `pgpKeys`: each share encrypted to its holder, in base64. */
+    encryptedShares?: string[];
+    /** With `pgpKeys`: the keys' fingerprints in the same order. */
+    pgpFingerprints?: string[];
+    /** With `secretsManager`: the names of the secrets. */
+    shareSecrets?: string[];
+}
 
 /** An administrator of the cluster. Set exactly one of `certificatePem` and `authorityPem`. */
 export interface VaultAdministratorArgs {
@@ -87,9 +103,12 @@ export interface VaultInitializationArgs {
     recoveryThreshold?: pulumi.Input<number>;
     /**
      * PGP public keys, armored or binary in base64: one per share, each from a different holder. Set exactly one of
-     * this and `secretsManager`. Each key is tested by encrypting to it before anything is initialised.
+     * this and `secretsManager`. Each key is tested by encrypting to it before any share is created. Adding,
+     * removing or replacing a key replaces all shares, with the consent of today's holders.
      */
     pgpKeys?: pulumi.Input<pulumi.Input<string>[]>;
+    /** Raise it to replace the shares without changing their holders, 1 to 1000. It needs `pgpKeys`. Default: 1. */
+    shareGeneration?: pulumi.Input<number>;
     /**
      * Stores the shares in AWS Secrets Manager, instead of encrypting them to `pgpKeys`. No single identity should be
      * able to read `recoveryThreshold` or more of the secrets.
@@ -150,8 +169,10 @@ export interface VaultInitializationArgs {
  * the shares, so the still empty cluster must be created again. Until the initialisation is finished, the state holds
  * the root token, encrypted. The state never holds unencrypted shares.
  *
- * Shares are created once: a change of the arguments that they depend on is refused. Destroying the resource only
- * removes it from the state, and changes nothing on the cluster.
+ * A change of `pgpKeys`, `recoveryThreshold` or `shareGeneration` replaces the shares in three updates. Today's holders
+ * consent after the first, and the new holders verify their shares after the second. Each preview names the next step.
+ *
+ * Destroying the resource only removes it from the state, and changes nothing on the cluster.
  */
 export class VaultInitialization extends DynamicResource {
     /** The name that the cluster reports. */
@@ -164,6 +185,15 @@ export class VaultInitialization extends DynamicResource {
     declare readonly pgpFingerprints: pulumi.Output<string[] | undefined>;
     /** With `secretsManager`: the names of the secrets. */
     declare readonly shareSecrets: pulumi.Output<string[] | undefined>;
+    /**
+     * What a change of shares waits for: "consent" of today's holders, "verification" by the new holders, or an
+     * "update". Undefined if no change is in progress.
+     */
+    declare readonly shareStep: pulumi.Output<VaultShareStep | undefined>;
+    /** What the holders need for consent or verification. Stored as a Pulumi secret. */
+    declare readonly shareChange: pulumi.Output<VaultShareChange | undefined>;
+    /** The shares that were replaced, oldest first, for use with older snapshots. Stored as a Pulumi secret. */
+    declare readonly formerShares: pulumi.Output<VaultFormerShares[] | undefined>;
     /**
      * The node's condition at the last refresh. Healthy: "ready", or "unseen" (a standby whose membership could not be
      * checked without a client certificate). Unhealthy: "uninitialised" (the node has no data), "sealed", "leaderless"

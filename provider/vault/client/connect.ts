@@ -20,6 +20,8 @@ import {
 export interface VaultAccess {
     /** The administrator's client certificate and key, if configured. */
     readonly identity?: ClientIdentity | undefined;
+    /** The CA certificates in VAULT_CACERT, if configured. */
+    readonly caCertificatePem?: string | undefined;
     /** A root token generated from the recovery shares, used to restore the administrators' access. */
     readonly recoveryToken?: string | undefined;
     /** The value of PORTCULLIS_ADOPT_CLUSTER: a cluster id to accept even if the state records another id. */
@@ -61,6 +63,7 @@ export function loadVaultAccess(
     const recoveryToken = environment[RECOVERY_TOKEN_VARIABLE]?.trim();
     return {
         identity,
+        caCertificatePem,
         ...(recoveryToken ? { recoveryToken } : {}),
         adoptedClusterId: readAdoptedClusterId(environment),
         open: (target, options, presented = identity) =>

@@ -47,7 +47,7 @@ export function describeInitializationAccess(
         unknown: isComplete ? [] : ["`administrators`"],
         unchecked: listUnchecked(data, administrators),
         fix: `keep today's administrator, add the new certificate or authority under another name (to renew one, <name>${NEXT_SUFFIX}), and deploy. Remove the old one in a later deployment, signed in with the new one`,
-        ...describeRecovery(data),
+        ...describeRecovery(chooseShareSource(data, otherState)),
     };
     return {
         gates: [gate, ...nodes.gates],
@@ -103,6 +103,12 @@ function listUnchecked(
     ];
 }
 
+/** Inputs only ask for shares. Until the holders have acted, the way back in is through those of the deployed state. */
+function chooseShareSource(state: LooseState, otherState: unknown): LooseState {
+    const other = stateSchema.safeParse(otherState).data;
+    return state.clusterId === undefined && other?.clusterId !== undefined ? other : state;
+}
+
 function describeRecovery(state: LooseState): Pick<Gate, "recovery" | "briefRecovery"> {
     if (state.development !== undefined) return { recovery: DEVELOPMENT_RECOVERY };
     const { data } = z
@@ -112,11 +118,17 @@ function describeRecovery(state: LooseState): Pick<Gate, "recovery" | "briefReco
             pgpKeys: z.array(z.string()).optional().catch([]),
         })
         .safeParse(state);
-    const { recoveryShares, recoveryThreshold } = withShareDefaults(data ?? { pgpKeys: [] });
+    const declared = withShareDefaults(data ?? { pgpKeys: [] });
+    const live = z.object({ count: z.number(), threshold: z.number() }).safeParse(state.liveShares).data;
+    const recoveryShares = live?.count ?? declared.recoveryShares;
+    const recoveryThreshold = live?.threshold ?? declared.recoveryThreshold;
+    // The last holder's verification replaces the shares, and the state only learns of it later.
+    const mayBeReplaced = state.shareStep === "verification";
     // An adopted cluster keeps its own shares, whatever the arguments say.
     const isDeployed = state.clusterId !== undefined || state.adopt === true;
     const isAdopted = isDeployed && state.pgpFingerprints === undefined && state.shareSecrets === undefined;
-    const isCountKnown = !isAdopted && typeof recoveryShares === "number" && recoveryShares > 0;
+    const isCountKnown =
+        !isAdopted && !mayBeReplaced && typeof recoveryShares === "number" && recoveryShares > 0;
     const shares = isCountKnown ? `${String(recoveryThreshold)} of the ${recoveryShares}` : "the";
     return {
         recovery: `The holders of ${shares} recovery shares can make a root token: see "Nobody can sign in" in docs/vault-recovery.md.`,

@@ -70,6 +70,16 @@ export async function initialiseCluster(
     }
 }
 
+export function assertAutoUnseal(status: SealStatus, address: string): void {
+    if (status.recovery_seal) return;
+    throw new PortcullisError({
+        code: "InvalidInput",
+        property: "address",
+        problem: `The node at ${address} does not unseal by itself: its configuration has no auto-unseal with a key service. Nothing was changed.`,
+        remedy: 'Add a seal to its configuration, for example `seal "awskms"`. Shares are then only for recovery, and no node waits for people to unseal it.',
+    });
+}
+
 function shareCountError(actual: number, expected: number): PortcullisError {
     return new PortcullisError({
         code: "ServiceError",

@@ -1,8 +1,8 @@
 /** Implements the VaultInitialization resource, which initialises a cluster and manages administrators' access. */
-import { findChangedProperties, isSameJson } from "../../engine/changes";
+import { findChangedProperties } from "../../engine/changes";
 import { PortcullisError } from "../../shared/errors";
 import { checkInputs, isKnown } from "../../engine/inputs";
-import { PartialFailure, type ResourceType } from "../../engine/resource";
+import { PartialFailure, type Context, type ResourceType } from "../../engine/resource";
 import { isSecretInput, keepSecretFlags } from "../../engine/secret-inputs";
 import { markWarnings } from "../../shared/access/text";
 import { isHandoverConfirmed, reviewFirstAccess, verifyAccess } from "./access-review";
@@ -20,18 +20,17 @@ import {
     conditionError,
     readSealStatus,
 } from "../client/condition";
-import type { NodeObservation, SealStatus } from "../client/condition";
+import type { NodeObservation } from "../client/condition";
 import { detectDrift } from "./configure";
 import type { VaultAccess } from "../client/connect";
 import { withDevelopmentIdentity } from "./development";
 import { finishInitialization, updateCluster, type FinishOptions, type InitProgress } from "./finish";
-import { initialiseCluster, isUninitialised } from "./init-call";
+import { assertAutoUnseal, initialiseCluster, isUninitialised } from "./init-call";
 import { waitForRouting, waitForSealStatus } from "./routing";
 import {
     validateInitialization,
     initializationSchema,
     RECOVERY_INPUTS,
-    SHARES_IMMUTABLE_MESSAGE,
     withShareDefaults,
     type VaultInitializationInputs,
 } from "./inputs";
@@ -46,6 +45,10 @@ import {
     signOut,
     type Session,
 } from "../client/session";
+import { advanceShares } from "../shares/advance";
+import { refreshShares } from "../shares/observe";
+import { assertSharesCanChange, describeNextStep } from "../shares/preview";
+import { carryShares, needsShareUpdate } from "../shares/share-sets";
 
 export type { VaultInitializationInputs, VaultInitializationState };
 
@@ -94,6 +97,7 @@ export const vaultInitialization: ResourceType<
     async verify(state, inputs, context) {
         await verifyCluster(state, inputs, withDevelopmentIdentity(context, inputs));
         verifyAccess(state, inputs, withDevelopmentIdentity(context, inputs));
+        if (context.declared.hasProgram) await assertSharesCanChange(state, inputs, context.now());
     },
 
     diff(state, inputs) {
@@ -105,7 +109,9 @@ export const vaultInitialization: ResourceType<
         if (!isHealthy(state.condition)) changed.push("condition");
         if (state.drifted.length > 0) changed.push("drifted");
         if (state.unfinished !== undefined) changed.push("unfinished");
-        return { changed, replaces: [] };
+        if (changed.length === 0 && needsShareUpdate(state, inputs)) changed.push("shareStep");
+        const note = describeNextStep(state, inputs);
+        return { changed, replaces: [], ...(note !== undefined && { note }) };
     },
 
     async create(inputs, context) {
@@ -115,7 +121,8 @@ export const vaultInitialization: ResourceType<
         try {
             const id = inputs.address;
             assertAutoUnseal(await waitForSealStatus(server, id, log), inputs.address);
-            const state = (await isUninitialised(server, inputs.nodes))
+            const isEmpty = await isUninitialised(server, inputs.nodes);
+            const state = isEmpty
                 ? await initialiseAndFinish(id, server, inputs, client, now())
                 : await finishInitialization({
                       server: server.withRetryWindow(STARTUP_TIMEOUT_MS),
@@ -125,7 +132,7 @@ export const vaultInitialization: ResourceType<
                       warn: log,
                   });
             await waitForRouting(server, inputs, { log });
-            return { id, state };
+            return { id, state: isEmpty ? state : await refreshShares(state, context, { isTakeover: true }) };
         } finally {
             server.close();
         }
@@ -142,71 +149,95 @@ export const vaultInitialization: ResourceType<
             const canReadConfiguration = session !== undefined && condition === "ready";
             const drifted = canReadConfiguration ? await detectDrift(session, state) : [];
             if (canReadConfiguration) await signOut(session);
-            return { id, state: { ...state, condition, drifted } };
+            const canReadShares = canReadConfiguration && state.unfinished === undefined;
+            const refreshed = canReadShares ? await refreshShares(state, context) : state;
+            return { id, state: { ...refreshed, condition, drifted } };
         } finally {
             server.close();
         }
     },
 
     async update(id, state, inputs, context) {
-        const { client, now, log } = withDevelopmentIdentity(context, inputs);
-        assertSameShareInputs(state, inputs);
-        const { recoveryToken } = client;
-        const { owner, clusterName, clusterId, unfinished } = state;
-        const sharedOptions = { inputs, recoveryToken, last: state, warn: log };
-        const requireAdmin = () => requireCurrentAdministrator(inputs.administrators, client.identity, now());
-        const server = client.open(inputs);
-        try {
-            const status = await readSealStatus(server);
-            if (status.initialized) assertSameCluster({ ...state, ...inputs }, status.cluster_id);
-            const isSameCluster = clusterId !== undefined && clusterId === status.cluster_id;
-            const progress: InitProgress = { ...pickShareDelivery(state), owner, isSameCluster };
-            if (unfinished !== undefined) {
-                const admin = requireAdmin();
-                if (!isSameCluster) assertSameAddress(state, inputs.address);
-                const isEmpty = !status.initialized && (await isUninitialised(server, inputs.nodes));
-                if (isEmpty) assertNoEarlierInitialisation(state);
-                const savedProgress: InitProgress = { ...unfinished, ...progress, clusterId };
-                const finished = isEmpty
-                    ? await initialiseAndFinish(id, server, inputs, client, now(), state)
-                    : await finishOrSaveProgress(id, savedProgress, { ...sharedOptions, server, admin });
-                await waitForRouting(server, inputs, { log });
-                return finished;
-            }
-            const { session, ...health } = await observeNode(server, state, client, now(), status, inputs);
-            const condition = determineCondition(health);
-            const currentAdmin = findCurrentAdmin(inputs, client, now());
-            // Recover if the node rejects the administrator's certificate (the condition "shut"). If the recovery token
-            // is valid, recover even when the login works: the role or policy may have been tampered with.
-            const shouldRecover =
-                recoveryToken !== undefined &&
-                (condition === "shut" ||
-                    (condition === "ready" &&
-                        currentAdmin !== undefined &&
-                        (await openRecoverySession(server, recoveryToken)) !== undefined));
-            if (shouldRecover) {
-                const admin = requireAdmin();
-                if (session !== undefined) await signOut(session);
-                return await finishInitialization({ ...sharedOptions, server, admin, progress });
-            }
-            if (!isHealthy(condition)) throw conditionError(condition, inputs.address);
-            if (session === undefined) {
-                // This call throws a clearer error if the certificate is missing or matches no administrator.
-                requireAdmin();
-                throw conditionError("shut", inputs.address);
-            }
-            const isHandover = isHandoverConfirmed(state, inputs, now());
-            await updateCluster({ ...sharedOptions, session, currentAdmin, isHandover, now: now() });
-            await signOut(session);
-            return { ...inputs, ...pickShareDelivery(state), clusterName, clusterId, condition, drifted: [] };
-        } finally {
-            server.close();
-        }
+        await assertSharesCanChange(state, inputs, context.now());
+        const configured = await updateConfiguration(id, state, inputs, context);
+        if (state.unfinished !== undefined) return configured;
+        // The shares come last, so that nothing about them can delay the removal of an administrator.
+        const updated = carryShares(state, configured);
+        if (!needsShareUpdate(state, inputs)) return updated;
+        if (findCurrentAdmin(inputs, context.client, context.now()))
+            return advanceShares(id, updated, context);
+        context.log?.(
+            "To go on with the recovery shares, run `pulumi up` as one of the new `administrators`.",
+        );
+        return { ...updated, shareStep: "update" };
     },
 
     // Deleting only removes the resource from the state. The component that runs the nodes destroys the cluster.
     delete: () => Promise.resolve(),
 };
+
+/** Applies all inputs but those of the recovery shares. Finishes an initialisation or a recovery, if one is due. */
+async function updateConfiguration(
+    id: string,
+    state: VaultInitializationState,
+    inputs: VaultInitializationInputs,
+    context: Context<VaultAccess>,
+): Promise<VaultInitializationState> {
+    const { client, now, log } = withDevelopmentIdentity(context, inputs);
+    const { recoveryToken } = client;
+    const { owner, clusterName, clusterId, unfinished } = state;
+    const sharedOptions = { inputs, recoveryToken, last: state, warn: log };
+    const requireAdmin = () => requireCurrentAdministrator(inputs.administrators, client.identity, now());
+    const server = client.open(inputs);
+    try {
+        const status = await readSealStatus(server);
+        if (status.initialized) assertSameCluster({ ...state, ...inputs }, status.cluster_id);
+        const isSameCluster = clusterId !== undefined && clusterId === status.cluster_id;
+        // Once shares have been replaced, the cluster may hold a snapshot with other shares than the state's.
+        const delivery = state.formerShares === undefined ? pickShareDelivery(state) : {};
+        const progress: InitProgress = { ...delivery, owner, isSameCluster };
+        if (unfinished !== undefined) {
+            const admin = requireAdmin();
+            if (!isSameCluster) assertSameAddress(state, inputs.address);
+            const isEmpty = !status.initialized && (await isUninitialised(server, inputs.nodes));
+            if (isEmpty) assertNoEarlierInitialisation(state);
+            const savedProgress: InitProgress = { ...unfinished, ...progress, clusterId };
+            const finished = isEmpty
+                ? await initialiseAndFinish(id, server, inputs, client, now(), state)
+                : await finishOrSaveProgress(id, savedProgress, { ...sharedOptions, server, admin });
+            await waitForRouting(server, inputs, { log });
+            return finished;
+        }
+        const { session, ...health } = await observeNode(server, state, client, now(), status, inputs);
+        const condition = determineCondition(health);
+        const currentAdmin = findCurrentAdmin(inputs, client, now());
+        // Recover if the node rejects the administrator's certificate (the condition "shut"). If the recovery token
+        // is valid, recover even when the login works: the role or policy may have been tampered with.
+        const shouldRecover =
+            recoveryToken !== undefined &&
+            (condition === "shut" ||
+                (condition === "ready" &&
+                    currentAdmin !== undefined &&
+                    (await openRecoverySession(server, recoveryToken)) !== undefined));
+        if (shouldRecover) {
+            const admin = requireAdmin();
+            if (session !== undefined) await signOut(session);
+            return await finishInitialization({ ...sharedOptions, server, admin, progress });
+        }
+        if (!isHealthy(condition)) throw conditionError(condition, inputs.address);
+        if (session === undefined) {
+            // This call throws a clearer error if the certificate is missing or matches no administrator.
+            requireAdmin();
+            throw conditionError("shut", inputs.address);
+        }
+        const isHandover = isHandoverConfirmed(state, inputs, now());
+        await updateCluster({ ...sharedOptions, session, currentAdmin, isHandover, now: now() });
+        await signOut(session);
+        return { ...inputs, ...pickShareDelivery(state), clusterName, clusterId, condition, drifted: [] };
+    } finally {
+        server.close();
+    }
+}
 
 /** Calls `sys/init` and finishes the initialisation. If a later step fails, the progress is saved in the state. */
 async function initialiseAndFinish(
@@ -300,16 +331,6 @@ function findCurrentAdmin(inputs: VaultInitializationInputs, { identity }: Vault
     return "refusal" in match ? undefined : match;
 }
 
-function assertAutoUnseal(status: SealStatus, address: string): void {
-    if (status.recovery_seal) return;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property: "address",
-        problem: `The node at ${address} does not unseal by itself: its configuration has no auto-unseal with a key service. Nothing was changed.`,
-        remedy: 'Add a seal to its configuration, for example `seal "awskms"`. Shares are then only for recovery, and no node waits for people to unseal it.',
-    });
-}
-
 /** Throws if the address changed during an unfinished initialisation: the stored root token is for the old cluster. */
 function assertSameAddress(state: VaultInitializationState, address: string): void {
     const { address: previousAddress, clusterId } = state;
@@ -320,16 +341,5 @@ function assertSameAddress(state: VaultInitializationState, address: string): vo
         property: "address",
         problem: `The cluster at ${address} ${relation} the one at ${previousAddress}, whose initialisation was started and is not finished. Nothing was changed.`,
         remedy: `Set \`address\` back to ${previousAddress} for one more run, which finishes it, then change it. To abandon that cluster and everything that its shares can open, run \`pulumi up --replace\` with this resource's URN: it starts over at ${address}.`,
-    });
-}
-
-function assertSameShareInputs(state: VaultInitializationState, inputs: VaultInitializationInputs): void {
-    const property = RECOVERY_INPUTS.find((name) => !isSameJson(state[name], inputs[name]));
-    if (property === undefined) return;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property,
-        problem: `${property} differs from what the cluster was initialised with.`,
-        remedy: SHARES_IMMUTABLE_MESSAGE,
     });
 }

@@ -80,6 +80,7 @@ export const initializationSchema = z.object({
         "Give a whole number, 2 to 254: a single share must never be enough.",
     ).optional(),
     pgpKeys: z.array(pgpKeySchema).min(1, { error: "Give one key for each share." }).optional(),
+    shareGeneration: integerSchema(1, 1000, "Give a whole number, 1 to 1000.").optional(),
     secretsManager: z
         .strictObject({
             prefix: z.string().regex(/^[A-Za-z0-9/_+=.@-]{1,480}$/, {
@@ -126,11 +127,14 @@ export const initializationSchema = z.object({
 /** The validated inputs. The resource's `check` step fills in `recoveryShares` and `recoveryThreshold`. */
 export type VaultInitializationInputs = Readonly<z.output<typeof initializationSchema>>;
 
-/**
- * The inputs that determine the recovery shares (the parts into which the cluster's recovery key is split). These
- * inputs cannot change, because the shares are created only once.
- */
-export const RECOVERY_INPUTS = ["recoveryShares", "recoveryThreshold", "pgpKeys", "secretsManager"] as const;
+/** The inputs that determine the recovery shares (the parts into which the cluster's recovery key is split). */
+export const RECOVERY_INPUTS = [
+    "recoveryShares",
+    "recoveryThreshold",
+    "pgpKeys",
+    "secretsManager",
+    "shareGeneration",
+] as const;
 
 /** The inputs during a preview, when some values may not be known yet. */
 type Planned = PlannedInputs<VaultInitializationInputs>;
@@ -169,7 +173,7 @@ export function validateInitialization(inputs: Planned, lastInputs: unknown): re
         ...validateShares(inputs),
         ...validateAutopilot(inputs),
         ...validateAuditDevices(inputs),
-        ...validateRecoveryUnchanged(withShareDefaults(inputs), lastInputs),
+        ...validateShareChange(withShareDefaults(inputs), lastInputs),
     ];
 }
 
@@ -234,19 +238,27 @@ function validateAuditDevices({ auditDevices, product }: Planned): readonly Chec
     return [];
 }
 
-/** Rejects changes to `RECOVERY_INPUTS`, which would have no effect on the existing shares. */
-function validateRecoveryUnchanged(inputs: Planned, lastInputs: unknown): readonly CheckFailure[] {
+/** Rejects changes to `RECOVERY_INPUTS`, unless PGP keys are involved: `assertSharesCanChange` checks those. */
+function validateShareChange(inputs: Planned, lastInputs: unknown): readonly CheckFailure[] {
     // On the first deployment there are no shares yet, so any value is allowed.
     if (typeof lastInputs !== "object" || lastInputs === null || !("recoveryShares" in lastInputs)) return [];
     const previous: Readonly<Record<string, unknown>> = { ...lastInputs };
+    const isDevelopment = inputs.development !== undefined || previous.development !== undefined;
+    if (!isDevelopment && (inputs.pgpKeys !== undefined || previous.pgpKeys !== undefined)) return [];
+    const reason = isDevelopment
+        ? "A development server keeps no recovery shares, so they cannot change, and `development` cannot be added or removed. Restore the previous value."
+        : `${PGP_KEYS_NEEDED.problem} ${PGP_KEYS_NEEDED.remedy}`;
     return RECOVERY_INPUTS.filter((property) => {
         const value: unknown = inputs[property];
         return isKnown(value) && !isSameJson(value, previous[property]);
-    }).map((property) => ({ property, reason: SHARES_IMMUTABLE_MESSAGE }));
+    }).map((property) => ({ property, reason }));
 }
 
-export const SHARES_IMMUTABLE_MESSAGE =
-    "The recovery shares were created when the cluster was initialised, and this change would not replace them. Restore the previous value. To replace the shares, ask their holders to run `bao operator rotate-keys -target=recovery` (Vault: `vault operator rekey -target=recovery`).";
+export const PGP_KEYS_NEEDED = {
+    problem:
+        "This change needs new recovery shares, which cannot go to Secrets Manager: the server would give them all, unencrypted, to the last holder who consents.",
+    remedy: "Restore the previous value, or set `pgpKeys` in place of `secretsManager`.",
+};
 
 function isHttpsOrigin(text: string): boolean {
     if (!URL.canParse(text)) return false;

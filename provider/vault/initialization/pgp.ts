@@ -74,7 +74,7 @@ export async function assertKeysCanEncrypt(
             throw new PortcullisError({
                 code: "InvalidInput",
                 property: `pgpKeys[${index}]`,
-                problem: `Cannot encrypt to the PGP key ${fingerprint} (${reason.slice(0, 200)}). The cluster was not initialised, because this key's share would have been lost.`,
+                problem: `Cannot encrypt to the PGP key ${fingerprint} (${reason.slice(0, 200)}). No shares were created, because this key's share would have been lost.`,
                 remedy: "Use a key with a valid encryption subkey: `gpg --quick-generate-key <address>` creates one, and `gpg --list-keys` marks it with [E].",
             });
         }

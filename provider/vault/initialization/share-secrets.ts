@@ -119,6 +119,32 @@ export async function openShareSecrets(
     };
 }
 
+/**
+ * Tags secrets whose shares no longer work. Their values stay, because older snapshots need them. A failure is only a
+ * warning, so that it does not keep the live shares out of the outputs.
+ */
+export async function markSecretsReplaced(
+    region: string,
+    names: readonly string[],
+    warn: ((text: string) => void) | undefined,
+): Promise<void> {
+    const sdk = await import("@aws-sdk/client-secrets-manager");
+    const client = new sdk.SecretsManagerClient({ ...awsClientSettings(TIMEOUTS), region });
+    const Tags = [{ Key: SHARE_STATUS_TAG, Value: "replaced" }];
+    for (const name of names) {
+        try {
+            await callAws("TagResource", name, [], () =>
+                client.send(new sdk.TagResourceCommand({ SecretId: name, Tags })),
+            );
+        } catch (error) {
+            if (!(error instanceof PortcullisError)) throw error;
+            warn?.(
+                `${error.problem} Its share no longer works. If the secret still exists, set its tag ${SHARE_STATUS_TAG} to "replaced".`,
+            );
+        }
+    }
+}
+
 /** Runs an AWS call, and converts its error to a PortcullisError with `secrets` redacted. */
 async function callAws<T>(
     operation: string,

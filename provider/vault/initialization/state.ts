@@ -1,9 +1,10 @@
 /** Defines the Pulumi state of the VaultInitialization resource. */
 import type { Condition } from "../client/condition";
+import type { SharesState } from "../shares/model";
 import type { VaultInitializationInputs } from "./inputs";
 import type { ShareDelivery } from "./record";
 
-export interface VaultInitializationState extends VaultInitializationInputs, ShareDelivery {
+export interface VaultInitializationState extends VaultInitializationInputs, ShareDelivery, SharesState {
     /** The name that the cluster reports. Absent while the initialisation is unfinished. */
     readonly clusterName?: string | undefined;
     /** The id that the cluster reports. May be absent while the initialisation is unfinished. */

@@ -21,6 +21,7 @@ export const vaultSubjects = (
             owner: "project/stack vault",
             recoveryShares: 3,
             recoveryThreshold: 2,
+            shareGeneration: 1,
             pgpKeys: [HOLDER_A, HOLDER_B, HOLDER_C].map(({ armored }) => normalisePgpKey(armored)),
             administrators: [
                 { name: "alice", certificatePem: given().holders.alice.certificatePem },

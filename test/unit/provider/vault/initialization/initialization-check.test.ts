@@ -265,18 +265,18 @@ describe("refusals", () => {
             { recoveryShares: 5, recoveryThreshold: 4, pgpKeys: undefined, secretsManager: place },
         ],
         ["secretsManager", { secretsManager: { ...place, prefix: "other" }, pgpKeys: undefined }],
-    ])("a change of %s, by which no share would be another", (property, more) => {
+    ])("a change of %s for shares in Secrets Manager", (property, more) => {
         const last = check(given(inSecrets())).inputs;
         const failures: readonly CheckFailure[] = check(given(more), last).failures;
         expect(failures.map((each) => each.property)).toEqual([property]);
-        expect(failures[0]?.reason).toMatch(/created when the cluster was initialised.*rotate-keys/);
+        expect(failures[0]?.reason).toMatch(/cannot go to Secrets Manager.*set `pgpKeys`/);
     });
 
-    test("a change of the holders, in whatever form their keys are given", () => {
+    test("a change of the holders is accepted", () => {
         const last = check(given()).inputs;
         expect(check(given(), last).failures).toEqual([]);
         const others = [KEYS[1], KEYS[0], KEYS[2]];
-        expect(check(given({ pgpKeys: others }), last).failures).toMatchObject([{ property: "pgpKeys" }]);
+        expect(check(given({ pgpKeys: others }), last).failures).toEqual([]);
     });
 });
 

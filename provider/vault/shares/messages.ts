@@ -1,0 +1,52 @@
+/** Tells the operator where a change of the recovery shares stands, and what comes next. */
+import type { VaultInitializationState } from "../initialization/state";
+import type { ShareSet } from "./model";
+import { buildRequest, getLiveShares, hasDelivery, isSameDelivery, type ShareInputs } from "./share-sets";
+
+const SEE_GUIDE = 'See "Replacing the recovery shares" in docs/vault-operations.md.';
+const COMMANDS = { openbao: "bao operator rotate-keys", vault: "vault operator rekey" };
+
+export const UNKNOWN_SHARES_NOTE = `The recovery shares were replaced outside this stack, so its outputs have none. To get new ones, list today's holders in \`pgpKeys\`, and raise \`shareGeneration\`. ${SEE_GUIDE}`;
+
+export function describeStart(live: ShareSet, inputs: ShareInputs): string {
+    const { recipients, threshold } = buildRequest(inputs);
+    const leaving = live.holders.filter((holder) => !recipients.includes(holder));
+    const joining = recipients.filter((holder) => !live.holders.includes(holder));
+    const remaining = live.holders.length - leaving.length;
+    const lines = [
+        `This update starts to replace the recovery shares with ${recipients.length} new ones, of which a recovery needs ${threshold}.`,
+        ...leaving.map((holder) => `  - ${holder}`),
+        ...joining.map((holder) => `  + ${holder}`),
+        `Next, today's holders consent. Their shares stay live until the new ones are verified. ${SEE_GUIDE}`,
+    ];
+    if (leaving.length > 0 && remaining < live.threshold)
+        lines.push(
+            `Warning: ${live.threshold} of today's holders must consent, and the new list keeps ${remaining}. So ${live.threshold - remaining} of those who leave must consent too: nothing else can replace the shares.`,
+        );
+    return lines.join("\n");
+}
+
+export function describeHoldersStep(state: VaultInitializationState): string {
+    const command = `${COMMANDS[state.product]} -target=recovery`;
+    const step =
+        state.shareStep === "consent"
+            ? `The new recovery shares need consent. ${getLiveShares(state).threshold} of today's holders submit their share with \`${command}\`.`
+            : `The new recovery shares need verification. ${buildRequest(state).threshold} of the new holders submit their new share with \`${command} -verify\`. From then on, those in \`encryptedShares\` no longer work.`;
+    return `${step} The output \`shareChange\` has what the holders need. When they are done, run \`pulumi up\`. ${SEE_GUIDE}`;
+}
+
+/** Says how the last change ended. Returns undefined if there was none. */
+export function describeOutcome(
+    recorded: ShareSet,
+    live: ShareSet,
+    { wasStarted, isCancelled }: { readonly wasStarted: boolean; readonly isCancelled: boolean },
+): string | undefined {
+    if (!isSameDelivery(recorded, live))
+        return hasDelivery(live)
+            ? "The new recovery shares are live, and the old ones no longer work. Save a snapshot now: restoring an older one brings the old shares back."
+            : "The cluster's recovery shares are not those that this stack had, which are now in `formerShares`.";
+    if (isCancelled)
+        return "The unfinished change of the recovery shares was cancelled. The shares are unchanged.";
+    if (!wasStarted) return undefined;
+    return "The server has dropped the change of the recovery shares, as it does when the active node changes. The shares are unchanged, and any new ones from that attempt are useless.";
+}
