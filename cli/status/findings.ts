@@ -4,6 +4,7 @@ import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-r
 import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, listValidEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
 import { joinNamesTruncated } from "../../provider/shared/text/join-names";
+import { findUnsettledShares } from "./recovery-shares";
 import type { Finding } from "./report";
 import { findUnfinishedComponents } from "./unfinished";
 
@@ -35,6 +36,7 @@ export function listFindings(
     return [
         ...checkDeployment(details),
         ...findUnfinishedComponents(details, components),
+        ...findUnsettledShares(details),
         ...checkComponentTypes(details),
         ...components.flatMap((component) => [
             ...checkReadable(component),

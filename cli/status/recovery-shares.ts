@@ -1,0 +1,21 @@
+/** Finds the Vault clusters whose recovery shares are being replaced, or are not the stack's. */
+import type { StateDetails } from "../../provider/engine/exported-state";
+import { filterByToken } from "../../provider/engine/stored-resources";
+import type { Finding } from "./report";
+
+export function findUnsettledShares({ state }: StateDetails): readonly Finding[] {
+    return filterByToken(state.resources, "vault:VaultInitialization").flatMap(
+        ({ name, outputs }): Finding[] => {
+            const base = { component: name, topic: "deployment", state: "attention" } as const;
+            if (outputs.shareStep !== undefined) {
+                const text =
+                    "A change of the recovery shares is unfinished: the stack's shares may no longer be the live ones.";
+                return [{ ...base, text, remedy: "Run `pulumi up`, which names the next step." }];
+            }
+            if (outputs.liveShares === undefined || outputs.adopt === true) return [];
+            const text = "The live recovery shares are not those that the program declares.";
+            const remedy = "List today's holders in `pgpKeys`, raise `shareGeneration`, and run `pulumi up`.";
+            return [{ ...base, text, remedy }];
+        },
+    );
+}
