@@ -14,6 +14,7 @@ import { findMoto, startMoto, type Moto, type RunningMoto } from "../../../tools
 import { getHealthStatus } from "../../../tools/services/vault/vault-calls";
 import { lastLine, runPython } from "../../../tools/services/shared/python";
 import { checkedInputs, contextOf, type State } from "../../support/vault/initialization-context";
+import { submitShares } from "../../support/vault/share-holders";
 import { rootFromShares } from "../../support/vault/vault-root";
 import { useVaultScene, type VaultScene } from "../../support/vault/vault-scene";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -101,6 +102,35 @@ describe("recovery shares in Secrets Manager", function () {
         // As after a state that was lost.
         const again = await vaultInitialization.create(given(server.url), contextOf(scene.alice));
         assert.deepEqual(again.state, state);
+    });
+
+    it("can be replaced by shares for PGP keys, and are then tagged and kept", async () => {
+        await accountWith([...RIGHTS, "GetSecretValue"]);
+        const { server, backDoor } = await scene.emptyNode();
+        let { state } = await vaultInitialization.create(given(server.url), contextOf(scene.alice));
+        const up = async (inputs = checkedInputs(scene.given(server.url))) =>
+            (state = await vaultInitialization.update("", state, inputs, contextOf(scene.alice)));
+        const readTag = async () => {
+            const client = new SecretsManagerClient({ region: REGION });
+            const { Tags } = await client.send(new DescribeSecretCommand({ SecretId: names[4] }));
+            return Tags?.find(({ Key }) => Key === "portcullis:recovery-share")?.Value;
+        };
+        const [initial, oldShares] = [state, await Promise.all(names.map(valueOf))];
+        await up();
+        assert.deepEqual(await up(given(server.url)), initial);
+
+        await submitShares(await up(), oldShares.slice(2));
+        await up();
+        assert.deepEqual([state.shareSecrets, await readTag()], [names, "held"]);
+        await submitShares(state, (await scene.sharesOf({ ...state, ...state.shareChange })).slice(1));
+        await up();
+        assert.deepEqual([state.shareSecrets, await readTag()], [undefined, "replaced"]);
+        assert.deepEqual(
+            await Promise.all((state.formerShares?.[0]?.shareSecrets ?? []).map(valueOf)),
+            oldShares,
+        );
+        assert.ok(await rootFromShares(backDoor, await scene.sharesOf(state)));
+        await assert.rejects(up(given(server.url)), /cannot go to Secrets Manager/);
     });
 
     it("need exactly those rights: without reading, and before anything is initialised", async () => {

@@ -17,6 +17,8 @@ export interface PgpHolders {
     readonly holders: readonly PgpHolder[];
     /** A key that can only sign. */
     readonly signOnly: string;
+    /** The folder with the keys, if gpg made them. */
+    readonly home?: string;
     readonly close: () => void;
 }
 
@@ -56,6 +58,7 @@ function byGpg(count: number): PgpHolders {
     make("signer", "ed25519", "sign");
     return {
         holders,
+        home,
         signOnly: gpg(["--export", "--armor", "signer@example.org"]),
         close: () => {
             spawnSync("gpgconf", ["--homedir", home, "--kill", "gpg-agent"]);
