@@ -85,6 +85,8 @@ export const loadBalancer = platform?.cluster.loadBalancerDnsName ?? "";
 export const sealKeyReplicas = platform?.cluster.kmsReplicaArns ?? {};
 /** The recovery shares, each encrypted to its holder's PGP key. */
 export const shares = platform?.initialization?.encryptedShares ?? [];
+/** What the holders need while their shares are being replaced. */
+export const shareChange = platform?.initialization?.shareChange.apply((change) => change ?? {}) ?? {};
 export const issuerRequest = platform?.issuer?.request ?? "";
 export const backups = platform?.kubernetes?.backup.bucketName ?? "";
 export const hostNames = platform?.kubernetes?.gateway?.hostNames ?? [];

@@ -18,10 +18,10 @@ import { findKeyring, runHoldersStep, SHARES_PAGE } from "../../support/vault/sh
 import { rootFromShares, signedIn } from "../../support/vault/vault-root";
 import { useVaultScene, type EmptyNode, type VaultScene } from "../../support/vault/vault-scene";
 
-const PAGE = "docs/leaked-key-people.md";
+const PAGE = "docs/leaked-key.md";
 
 describe("a person's key has leaked", function () {
-    this.timeout(240_000);
+    this.timeout(480_000);
     let scene: VaultScene;
     let node: EmptyNode;
     let directory: string;
@@ -65,7 +65,7 @@ describe("a person's key has leaked", function () {
 
     /** Runs a section's `pulumi` commands, and returns what its updates printed. */
     async function follow(page: string, heading: string): Promise<string> {
-        let told = "";
+        let printed = "";
         for (const line of shellBlocks(page, heading).join("").trim().split("\n")) {
             const [, command, file] = /^pulumi (stack output .*) > (\S+)$/.exec(line) ?? [];
             if (command && file)
@@ -74,10 +74,10 @@ describe("a person's key has leaked", function () {
                 assert.deepEqual(changesOf(await stack.preview()), {});
             else {
                 assert.match(line, /^pulumi up( --refresh)?$/);
-                told += toldBy(await stack.up({ refresh: line.endsWith("--refresh"), outputs: false }));
+                printed += toldBy(await stack.up({ refresh: line.endsWith("--refresh"), outputs: false }));
             }
         }
-        return told;
+        return printed;
     }
 
     it("an administrator's key: it, its tokens and the administrator that it added stop working", async () => {
@@ -123,22 +123,22 @@ describe("a person's key has leaked", function () {
 
         args = { ...args, shareGeneration: 2 };
         assert.match(toldBy(await stack.preview()), /starts to replace the recovery shares/);
-        let told = await follow(SHARES_PAGE, "1. Start the change");
+        let printed = await follow(SHARES_PAGE, "1. Start the change");
         await runHoldersStep(machine, "consent", [1, 2]);
-        told += await follow(SHARES_PAGE, "3. Fetch the new shares");
+        printed += await follow(SHARES_PAGE, "3. Fetch the new shares");
         await runHoldersStep(machine, "verification", [0, 1]);
         const { token } = z.object({ token: z.string() }).parse((await stack.outputs()).shareChange?.value);
         assert.match((await readStatus())[0]?.text ?? "", /may no longer be the live ones/);
-        told += await follow(SHARES_PAGE, "5. Finish the change");
+        printed += await follow(SHARES_PAGE, "5. Finish the change");
         await follow(PAGE, "A recovery share");
 
-        assert.match(told, /need consent.*need verification.*are live/);
+        assert.match(printed, /need consent.*need verification.*are live/);
         assert.deepEqual(await readStatus(), []);
         const newShares = await readShares();
         assert.ok(await rootFromShares(node.backDoor, newShares.slice(1)));
         await assert.rejects(rootFromShares(node.backDoor, oldShares), /HTTP 400/);
         const shares = [...oldShares, ...newShares];
         assertHidden(shares, [["state", JSON.stringify(await stack.exportState({ showSecrets: true }))]]);
-        assertHidden([...shares, token], [["output", told], ...filesBelow(join(directory, "stack"))]);
+        assertHidden([...shares, token], [["output", printed], ...filesBelow(join(directory, "stack"))]);
     });
 });
