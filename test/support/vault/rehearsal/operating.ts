@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
+import { shellBlocks } from "../../shared/pages";
 import { findUnloggedWrites } from "../cluster/audit-entries";
 import { issueCertificate, signIntermediate } from "./deploying";
 import {
@@ -16,7 +17,7 @@ import {
     waitForFullCluster,
     whileWriting,
 } from "./manual";
-import { OFFICE_ADDRESS, SERVER_NAME } from "./ground";
+import { API_PORT, OFFICE_ADDRESS, SERVER_NAME } from "./ground";
 import type { Platform } from "./platform";
 import { SEAL_PLUGIN_PATH, type Release } from "./release";
 import { setServerProgram } from "./server-program";
@@ -79,6 +80,25 @@ export async function interruptLeader(platform: Platform): Promise<readonly stri
         await pollUntil("the instance is gone", 3 * MINUTES, () => leader.state === "Terminated");
         assert.notEqual((await waitForFullCluster(platform)).id, leader.id);
     });
+}
+
+/** The third holder leaves. The other two consent and verify through the balancer, without an account. */
+export async function removeHolder(platform: Platform): Promise<void> {
+    const { workstation, holders } = platform;
+    const follow = (heading: string) => workstation.run(block("vault-operations", heading));
+    const followAsHolders = async (heading: string): Promise<void> => {
+        const settings = `unset VAULT_CLIENT_CERT VAULT_CLIENT_KEY; VAULT_ADDR=https://${SERVER_NAME}:${API_PORT} VAULT_CACERT=root-ca.pem GNUPGHOME=${holders.home ?? ""}`;
+        const commands = shellBlocks("docs/vault-operations.md", heading).join("");
+        await workstation.run(`(${settings}\nfor N in 0 1; do\n${commands}done)`);
+    };
+    workstation.edit("index.ts", ', "carol.asc"', "");
+    await follow("1. Start the change");
+    await followAsHolders("2. Today's holders consent");
+    await follow("3. Fetch the new shares");
+    await followAsHolders("4. The new holders verify");
+    assert.match(await follow("5. Finish the change"), /The new recovery shares are live/);
+    const shares = await workstation.run("pulumi stack output shares --json --show-secrets | jq -c .");
+    assert.equal(shares, await workstation.run("jq -c '.encryptedShares[:2]' change.json"));
 }
 
 export async function renewIntermediate(platform: Platform): Promise<void> {
