@@ -13,7 +13,7 @@ import { findOpenBao, findVault } from "../../../tools/services/vault/programs";
 import { findingsOf, findPkilint } from "../../oracles/pki/pkilint";
 import { findVerifiers, type Verifiers } from "../../oracles/pki/verifiers";
 import { packChain, PSS, RSA_KEY, signWithOpenSsl } from "../../support/pki/company-authorities";
-import { openOperator, type Operator } from "../../support/pki/signing";
+import { EC, openOperator, type Operator } from "../../support/pki/signing";
 import { requireProviders } from "../../support/shared/providers";
 import { foundOrSkip } from "../../support/shared/skip";
 import { VaultApi } from "../../support/vault/vault-api";
@@ -49,12 +49,9 @@ for (const [product, findProgram] of Object.entries({ OpenBao: findOpenBao, Vaul
         async function issueBelow(chain: readonly string[]) {
             const file = packChain(operator, chain.toReversed()).toString("base64");
             await stack.up({ program: program({ issuer: file, root: file }) });
+            operator.request("leaf", `/CN=shop.${DOMAIN}`, EC);
             const issue = () =>
-                api.ok("POST", "pki_private_issuer/issue/server", {
-                    common_name: `shop.${DOMAIN}`,
-                    key_type: "ec",
-                    key_bits: 256,
-                });
+                api.ok("POST", "pki_private_issuer/sign/server", { csr: operator.read("leaf.csr") });
             // Vault dates a leaf back by 30 seconds, and refuses while its issuer is younger than that.
             await pollUntil("the issuer signs", 60_000, () => issue().then(() => true), 2_000);
             const { certificate, ca_chain } = leafSchema.parse(await issue());
