@@ -62,7 +62,10 @@ export function parseDeclaredTrust(
         otherRoots,
         roots: parseBundle(root + otherRoots),
         folder: revocation && parseFolder(revocation),
-        lists: Object.entries(revocation?.lists ?? {}).map(parseList),
+        // A map loses its order on the way to the plugin.
+        lists: Object.entries(revocation?.lists ?? {})
+            .sort(([a], [b]) => (a < b ? -1 : 1))
+            .map(parseList),
         bucketName: revocation?.bucketName,
     };
 }

@@ -80,6 +80,12 @@ function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof progr
     return {
         CertIssuers: [{ vault: { vault } }],
         DevelopmentVault: [{ ...all.DevelopmentVault?.[0], image: { owner: "self", name: "own-*" } }],
+        OfflineAuthority: [
+            {
+                ...all.OfflineAuthority?.[0],
+                revocation: { url: "http://pki.example.org", bucketName: "pki.example.org" },
+            },
+        ],
         VaultBackup: [
             { ...all.VaultBackup?.[1], auth, drill: { ...DRILL, auth }, copyTo: { region: "eu-west-1" } },
         ],

@@ -36,8 +36,13 @@ const UNORDERED_LISTS = new Set([
     "holders",
     "protect",
 ]);
-/** It excludes the made authority of the program here, and has its own test: account-mfa/issuer.test.ts. */
-const TESTED_ELSEWHERE = ["AccountMfa authority.certificates"];
+const TESTED_ELSEWHERE = [
+    // It excludes the made authority of the program here: account-mfa/issuer.test.ts.
+    "AccountMfa authority.certificates",
+    // They need signed lists: offline-authority/trust.test.ts.
+    "OfflineAuthority revocation.lists",
+    "VaultMonitoring revocationLists",
+];
 const UNORDERED_TEXTS = [
     // Label matchers in PromQL.
     { part: /(?<=\{)\w+=\\?"[^{}]*(?=\})/g, separator: "," },

@@ -135,6 +135,23 @@ describe("revocation lists", () => {
         expect(listObjects()).toEqual(objects);
     });
 
+    test("mean the same in any order", async () => {
+        const {
+            lists: { root, intermediate },
+            program,
+        } = await deployPki();
+        const declare = async (lists: Record<string, string>) => {
+            const args = { namespace: "vault", nodes: 3, selector: { job: "vault" }, revocationLists: lists };
+            const { outputs } = await deploy(() => ({
+                ...program({ revocation: { url, lists } })(),
+                rules: new VaultMonitoring("vault", args).rules,
+            }));
+            // Prometheus evaluates each rule on its own.
+            return [outputs.lists, String(outputs.rules).split("\n").sort()];
+        };
+        expect(await declare({ root, intermediate })).toEqual(await declare({ intermediate, root }));
+    });
+
     test("can be served to VPC endpoints alone", async () => {
         const { lists, stack, update } = await deployPki();
         await update({
@@ -209,7 +226,7 @@ describe("revocation lists", () => {
             [{ root: tiers.root.pem }, /Expected a revocation list, but found CERTIFICATE/],
             [{ root: tiers.root.key }, /contains a private key/],
             [{ root: await signPartialList(tiers.root) }, /A critical extension limits it/],
-            [{ copy: lists.root }, /of the same authority as revocation.lists\["root"\]/],
+            [{ copy: lists.root }, /of the same authority as revocation.lists\["copy"\]/],
             [{ root: await signList(tiers.root, [], lists.root, daysFromNow(1)) }, /not valid before/],
         ];
         for (const [changed, reason] of cases) await refuse({ lists: changed }, reason);
