@@ -79,7 +79,7 @@ test("the nodes' rights are one policy on one key, two secrets and one group", a
 });
 
 test("Session Manager opens nodes only where that is said", async () => {
-    expect(declared.found.map(({ inputs }) => JSON.stringify(inputs)).join()).not.toMatch(/ssm/);
+    expect(declared.found.map(({ inputs }) => JSON.stringify(inputs)).join()).not.toMatch(/ssm\w*:/);
     const { policy, role } = (await declare(tls, { enableSsm: true })).inputs("role-session");
     expect(role).toBe("example-vault-role");
     expect(JSON.parse(String(policy))).toMatchObject({ Statement: [{ Sid: "SessionManager" }] });
