@@ -6,7 +6,7 @@ export const TOOL_STEPS = ["format", "build", "lint", "imports"] as const;
 export type ToolStep = (typeof TOOL_STEPS)[number];
 /**
  * The step "plain" repeats some end-to-end tests with ordinary `pulumi` commands instead of the test harness. The step
- * "slow" has the longest integration and end-to-end tests, which those two steps leave out.
+ * "slow" has the longest tests, which the steps of their suites leave out.
  */
 export type Step = ToolStep | TestSuite | "plain" | "slow";
 export const STEPS: readonly Step[] = [...TOOL_STEPS, ...TEST_SUITES, "plain", "slow"];
@@ -56,7 +56,7 @@ const DURATIONS: Readonly<Record<Step | ProductArea, string>> = {
     explore: "2 min",
     integration: "15 min",
     e2e: "20 min",
-    slow: "30 min; only when it or a product area is named",
+    slow: "40 min; only when it or a product area is named",
     rehearsal: "90 min, as root; only when it is named",
     plain: "4 min, if all of Pulumi is installed",
     outscale: "6 min",

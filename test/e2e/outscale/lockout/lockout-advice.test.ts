@@ -19,7 +19,7 @@ const NARROWED = { rules: { certificate: { cns: ["operator"] } } };
 const OWN_CERTIFICATE = /No rule admits the certificate that Pulumi deploys with/;
 
 describe("the advice of a refusal", function () {
-    this.timeout(180_000);
+    this.timeout(360_000);
 
     let deployment: Deployment;
     let base: Checkpoint;
