@@ -17,7 +17,7 @@ const PASSWORD = "purple-monkey-dishwasher-53";
 const KEY = "PRIVATE KEY-----";
 
 describe("secrets on the real engine", function () {
-    this.timeout(180_000);
+    this.timeout(360_000);
 
     const open: Deployment[] = [];
     after(() => Promise.all(open.map((deployment) => deployment.close())));

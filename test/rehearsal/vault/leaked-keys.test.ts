@@ -4,7 +4,7 @@ import { findOpenBao } from "../../../tools/services/vault/programs";
 import { findVerifiers, type Verifiers } from "../../oracles/pki/verifiers";
 import { foundOrSkip } from "../../support/shared/skip";
 import * as leaks from "../../support/vault/rehearsal/leaks";
-import { removeHolder } from "../../support/vault/rehearsal/operating";
+import { replaceHolder } from "../../support/vault/rehearsal/operating";
 import { StrictClient } from "../../support/vault/rehearsal/strict-client";
 import { deployExample } from "../../support/vault/rehearsal/suite";
 
@@ -27,5 +27,5 @@ describe("the Vault platform after a leak", function () {
     it("replaces the issuer, whose leaves are then refused", () => run(leaks.replaceIssuer));
     it("replaces the intermediate, whose whole tree is then refused", () => run(leaks.replaceIntermediate));
     it("moves to a new root, while a strict client never fails", () => run(leaks.replaceRoot));
-    it("replaces the recovery shares when a holder leaves", () => removeHolder(example.platform));
+    it("replaces the recovery shares when a holder leaves", () => replaceHolder(example.platform));
 });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
+import { makeGpgHolders } from "../../pki/pgp-holders";
 import { shellBlocks } from "../../shared/pages";
 import { findUnloggedWrites } from "../cluster/audit-entries";
 import { issueCertificate, signIntermediate } from "./deploying";
@@ -82,8 +83,8 @@ export async function interruptLeader(platform: Platform): Promise<readonly stri
     });
 }
 
-/** The third holder leaves. The other two consent and verify through the balancer, without an account. */
-export async function removeHolder(platform: Platform): Promise<void> {
+/** The third holder is replaced. The other two consent and verify through the balancer, without an account. */
+export async function replaceHolder(platform: Platform): Promise<void> {
     const { workstation, holders } = platform;
     const follow = (heading: string) => workstation.run(block("vault-operations", heading));
     const followAsHolders = async (heading: string): Promise<void> => {
@@ -91,14 +92,25 @@ export async function removeHolder(platform: Platform): Promise<void> {
         const commands = shellBlocks("docs/vault-operations.md", heading).join("");
         await workstation.run(`(${settings}\nfor N in 0 1; do\n${commands}done)`);
     };
-    workstation.edit("index.ts", ', "carol.asc"', "");
+    const {
+        holders: [successor],
+        close,
+    } = await makeGpgHolders(1);
+    platform.onClose(close);
+    assert.ok(successor);
+    workstation.write("dave.asc", successor.publicKey);
+    workstation.edit("index.ts", "carol.asc", "dave.asc");
     await follow("1. Start the change");
     await followAsHolders("2. Today's holders consent");
     await follow("3. Fetch the new shares");
     await followAsHolders("4. The new holders verify");
     assert.match(await follow("5. Finish the change"), /The new recovery shares are live/);
     const shares = await workstation.run("pulumi stack output shares --json --show-secrets | jq -c .");
-    assert.equal(shares, await workstation.run("jq -c '.encryptedShares[:2]' change.json"));
+    assert.equal(shares, await workstation.run("jq -c .encryptedShares change.json"));
+    assert.match(
+        await successor.decrypt((await workstation.run("jq -r '.[2]'", shares)).trim()),
+        /^[0-9a-f]{64,}/,
+    );
 }
 
 export async function renewIntermediate(platform: Platform): Promise<void> {
