@@ -57,7 +57,7 @@ const DURATIONS: Readonly<Record<Step | ProductArea, string>> = {
     integration: "15 min",
     e2e: "20 min",
     slow: "40 min; only when it or a product area is named",
-    rehearsal: "90 min, as root; only when it is named",
+    rehearsal: "2 hours, as root; only when it is named",
     plain: "4 min, if all of Pulumi is installed",
     outscale: "6 min",
     pki: "2 min",
@@ -73,7 +73,7 @@ const DURATIONS: Readonly<Record<Step | ProductArea, string>> = {
 export const HELP = [
     "npm test                       lint, the core unit tests and one end-to-end scenario: 3 min",
     "npm test -- <area> …           all tests of one or more product areas",
-    "npm run check                  what CI runs, all but slow and rehearsal: 45 min",
+    "npm run check                  what CI runs, all but slow and rehearsal: up to an hour",
     "npm run check -- <step> …      these steps, limited to any product areas that you also name:",
     "                               npm run check -- integration vault",
     "",
