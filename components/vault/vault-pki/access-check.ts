@@ -15,7 +15,7 @@ import {
 import type { VaultPkiArgs } from "./args";
 import type { AppRoleAccess } from "./auth/app-role";
 import { DRILL_CIDRS } from "./auth/cidrs";
-import { validateIssuer } from "./authority/issuer";
+import type { ValidatedIssuer } from "./authority/issuer";
 import type { LastUpdate } from "./last-update";
 import type { VaultPkiSettings } from "./settings";
 
@@ -40,10 +40,9 @@ export function checkAppRoles(
     { namespace, lastUpdate, ...context }: CheckContext,
     args: VaultPkiArgs,
     settings: VaultPkiSettings,
+    issuer: ValidatedIssuer | undefined,
 ): AppRoleCheck {
     const { name } = context;
-    const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
-    const issuer = args.signed && validateIssuer(args.signed, limits, new Date());
     const expiries = issuer ? listIssuerExpiries(name, issuer, settings) : [];
     // The namespaces are promises, which are never unknown.
     const toText = (value: string | typeof UNKNOWN): string => (value === UNKNOWN ? "" : value);

@@ -88,13 +88,13 @@ export class VaultPki extends pulumi.ComponentResource {
         const { guard, readChildren } = deployed;
         const namespace = lookUpNamespace(this, lookups, lastUpdate);
         const checkContext = { ...deployed, parent: this, namespace: namespace.path, lastUpdate };
-        const accessCheck = checkAppRoles(checkContext, args, settings);
+        const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
+        const issuer = args.signed && validateIssuer(args.signed, limits, new Date());
+        const accessCheck = checkAppRoles(checkContext, args, settings, issuer);
         this.stage = args.signed === undefined && signIssuer === undefined ? "requests" : "signed";
         const stillSigned = checkStillSigned(deployed, "certificates", args, () => {
             if (this.stage === "requests") warn(`${name}: ${formatUnsignedWarning()}`, this);
         });
-        const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
-        const issuer = args.signed && validateIssuer(args.signed, limits, new Date());
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
         const checks = Promise.all([accessCheck.passed, stillSigned, chainCheck]);
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
@@ -113,7 +113,7 @@ export class VaultPki extends pulumi.ComponentResource {
             guard,
             warn: warnWithName,
         };
-        const ca = createAuthority(name, args, settings, context, signIssuer);
+        const ca = createAuthority(name, args, settings, context, { validatedIssuer: issuer, signIssuer });
         ca.namespace.apply((path) => {
             if (path !== "" && settings.canaryMount !== undefined)
                 context.warn(formatNamespaceWarning(path, snapshot !== undefined));

@@ -7,7 +7,7 @@ import type { SignIssuer } from "../../../pki/offline-authority/development";
 import { withoutDependencies, type ResourceChain } from "../../../shared/chain";
 import type { VaultPkiArgs } from "../args";
 import type { PkiContext, Retention } from "../context";
-import { deriveIssuerName, validateIssuer, type ValidatedIssuer } from "./issuer";
+import { deriveIssuerName, type ValidatedIssuer } from "./issuer";
 import { parseVaultAddress, type VaultPkiSettings } from "../settings";
 import { declareSignedIssuer, type SignedIssuer } from "./signed-issuer";
 import type { TransformOptions } from "../transforms";
@@ -38,15 +38,16 @@ export function createAuthority(
     args: VaultPkiArgs,
     settings: VaultPkiSettings,
     context: PkiContext,
-    signIssuer?: SignIssuer,
+    {
+        validatedIssuer,
+        signIssuer,
+    }: { validatedIssuer: ValidatedIssuer | undefined; signIssuer: SignIssuer | undefined },
 ): Authority {
     // `chain` creates resources one at a time. `takeover` imports objects that exist in Vault but not in state.
     const { chain, takeover, warn } = context;
     const { Mount, pkisecret } = loadVault();
     const { mount: mountPath, leafLifetime } = settings;
-    const { domains } = settings.limits;
     const retention = { retainOnDelete: args.keepOnDestroy ?? true };
-    const validatedIssuer = args.signed && validateIssuer(args.signed, { domains, leafLifetime }, new Date());
     for (const warning of validatedIssuer?.warnings ?? []) warn(warning);
     const description = `${settings.organization}: issuing authority`;
     const mount = chain.add(
