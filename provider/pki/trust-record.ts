@@ -1,6 +1,6 @@
 /** Implements the TrustRecord resource, which stores the roots and revocation lists that an OfflineAuthority has deployed. */
 import { z } from "zod";
-import { findChangedProperties } from "../engine/changes";
+import { storeInputs } from "../shared/stored-inputs";
 import { checkInputs } from "../engine/inputs";
 import type { ResourceType } from "../engine/resource";
 
@@ -33,9 +33,5 @@ export const trustRecord: ResourceType<RecordedTrust, RecordedTrust, undefined> 
     token: "pki:TrustRecord",
     schema: trustRecordSchema,
     check: (inputs) => checkInputs(trustRecordSchema, inputs),
-    diff: (state, inputs) => ({ changed: findChangedProperties(state, inputs, PROPERTIES), replaces: [] }),
-    create: (inputs) => Promise.resolve({ id: "trust", state: inputs }),
-    read: (id, state) => Promise.resolve({ id, state }),
-    update: (_id, _state, inputs) => Promise.resolve(inputs),
-    delete: () => Promise.resolve(),
+    ...storeInputs<RecordedTrust>("trust", PROPERTIES),
 };

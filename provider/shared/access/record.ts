@@ -1,6 +1,6 @@
 /** Implements the AccessRecord resource, which stores who gets in at a component's gates. It creates nothing. */
 import { z } from "zod";
-import { findChangedProperties } from "../../engine/changes";
+import { storeInputs } from "../stored-inputs";
 import { checkInputs } from "../../engine/inputs";
 import type { ResourceType } from "../../engine/resource";
 import { accessSchema } from "./gate";
@@ -21,9 +21,5 @@ export const accessRecord: ResourceType<AccessRecordState, AccessRecordState, un
     token: "shared:AccessRecord",
     schema: accessRecordSchema,
     check: (inputs) => checkInputs(accessRecordSchema, inputs),
-    diff: (state, inputs) => ({ changed: findChangedProperties(state, inputs, PROPERTIES), replaces: [] }),
-    create: (inputs) => Promise.resolve({ id: "access", state: inputs }),
-    read: (id, state) => Promise.resolve({ id, state }),
-    update: (_id, _state, inputs) => Promise.resolve(inputs),
-    delete: () => Promise.resolve(),
+    ...storeInputs<AccessRecordState>("access", PROPERTIES),
 };

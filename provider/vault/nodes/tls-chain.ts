@@ -1,6 +1,6 @@
 /** Validates the chain of the Vault nodes' TLS certificate: its intermediates and its root. */
 import { X509Certificate } from "node:crypto";
-import { readNameConstraints, PURPOSE, findWeaknesses } from "../../pki/offline/certificate-rules";
+import { readNameConstraints, allowsPurpose, findWeaknesses } from "../../pki/offline/certificate-rules";
 import { NO_NAMES } from "../../pki/offline/general-names";
 import { findDisallowedNames } from "../../pki/offline/name-constraints";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
@@ -103,17 +103,13 @@ function findIntermediateProblems(
     authoritiesBelow: number,
     now: Date,
 ): readonly string[] {
-    const { extendedKeyUsage = [PURPOSE.any], basicConstraints } = certificate;
-    const pathLength = basicConstraints?.pathLength ?? Infinity;
-    const allowsServerAndClient =
-        extendedKeyUsage.includes(PURPOSE.any) ||
-        [PURPOSE.serverAuth, PURPOSE.clientAuth].every((purpose) => extendedKeyUsage.includes(purpose));
+    const pathLength = certificate.basicConstraints?.pathLength ?? Infinity;
     const problems = [...findCaProblems(certificate, now)];
     if (pathLength < authoritiesBelow) {
         const count = authoritiesBelow === 1 ? "1 authority is" : `${authoritiesBelow} authorities are`;
         problems.push(` has path length ${pathLength}, but ${count} below it`);
     }
-    if (!allowsServerAndClient)
+    if (!allowsPurpose(certificate, "serverAuth") || !allowsPurpose(certificate, "clientAuth"))
         problems.push(" does not allow both serverAuth and clientAuth for certificates below it");
     // Each weakness is a sentence. Its full stop is removed, because the caller adds one.
     return [...problems, ...findWeaknesses(certificate).map((weakness) => `: ${weakness.slice(0, -1)}`)];

@@ -1,6 +1,6 @@
 /** Implements the TlsFilesCheck resource, which validates the TLS files of Vault nodes before any node starts. */
 import { z } from "zod";
-import { findChangedProperties } from "../../engine/changes";
+import { storeInputs } from "../../shared/stored-inputs";
 import { checkInputs } from "../../engine/inputs";
 import type { ResourceType } from "../../engine/resource";
 import { validateTlsFiles, type TlsFiles } from "./tls-files";
@@ -24,10 +24,5 @@ export const tlsFilesCheck: ResourceType<TlsFiles, TlsFiles, undefined> = {
 
     check: (inputs, now) => checkInputs(schema, inputs, (planned) => validateTlsFiles(planned, now)),
 
-    diff: (state, inputs) => ({ changed: findChangedProperties(state, inputs, PROPERTIES), replaces: [] }),
-
-    create: (inputs) => Promise.resolve({ id: "tls-files", state: inputs }),
-    read: (id, state) => Promise.resolve({ id, state }),
-    update: (_id, _state, inputs) => Promise.resolve(inputs),
-    delete: () => Promise.resolve(),
+    ...storeInputs<TlsFiles>("tls-files", PROPERTIES),
 };
