@@ -1,4 +1,5 @@
-/** Records this version's public API and deployed Pulumi stacks in test/fixtures/, as the input of upgrade tests. */
+/** Records this version's public API, stored formats and Pulumi stacks in test/fixtures/, as the input of upgrade tests. */
+import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readPackageVersion } from "../cli/shared/version";
@@ -8,6 +9,7 @@ import { contract, declared, textOf } from "../test/support/shared/releases/cont
 import { runPortcullis, startPortcullis } from "../test/support/shared/portcullis";
 import { recordStack } from "../test/support/shared/releases/recorded-stack";
 import { programsOf, releaseOf, releasesWith, type Release } from "../test/support/shared/releases/releases";
+import { recordStoredFormats } from "../test/support/shared/releases/stored-formats";
 
 /** Copies the previous release's test programs to the new release, unless it already has programs. */
 function copyPrograms({ folder, name: releaseName }: Release): void {
@@ -59,6 +61,7 @@ async function main(): Promise<void> {
     const release = releaseOf(process.argv[2] ?? readPackageVersion());
     const { folder } = release;
     copyPrograms(release);
+    writeFileSync(join(folder, "commit.txt"), execFileSync("git", ["rev-parse", "HEAD"]));
     writeFileSync(join(folder, "contract.txt"), textOf(await contract()));
     writeFileSync(
         join(folder, "property-types.txt"),
@@ -80,6 +83,7 @@ async function main(): Promise<void> {
         });
         console.log(`Recorded the stack ${name}.`);
     }
+    await recordStoredFormats(release);
     console.log(`Everything is in ${folder}.`);
 }
 

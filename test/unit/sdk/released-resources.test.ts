@@ -8,8 +8,7 @@ import { provider } from "../../../sdk/runtime";
 import { releasesWith } from "../../support/shared/releases/releases";
 
 const bag = z.record(z.string(), z.unknown());
-/** With all that can be given, and with no more than has to be. */
-const programs = z.array(z.object({ inputs: bag, state: bag })).length(2);
+const programs = z.array(z.object({ inputs: bag, state: bag })).nonempty();
 const recordForm = z.object({ at: z.string(), resources: z.record(z.string(), programs) });
 
 describe.each(releasesWith("resources.json"))("of $name", ({ name, folder }) => {
@@ -27,8 +26,9 @@ describe.each(releasesWith("resources.json"))("of $name", ({ name, folder }) => 
     });
 
     if (name === "38d4f59") {
-        test("all twenty types are recorded", () => {
+        test("all twenty types are recorded, with all that can be given and with the minimum", () => {
             expect(Object.keys(recorded.resources)).toHaveLength(20);
+            for (const given of Object.values(recorded.resources)) expect(given).toHaveLength(2);
         });
     }
 

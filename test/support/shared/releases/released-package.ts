@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { runProgram } from "../../../../tools/pulumi/processes";
 import { ensureCached } from "../../../../tools/services/shared/program-cache";
+import { readCommit, releaseOf } from "./releases";
 
 const ROOT = resolve(__dirname, "../../../..");
 const NAME = "pulumi-portcullis";
@@ -16,15 +17,16 @@ export interface ReleasedPackage {
     readonly load: (subpath: string) => unknown;
 }
 
-/** Builds a commit of this repository's history once, and installs it in a new project in `workDir`. */
+/** Builds a release's commit once, and installs it in a new project in `workDir`. */
 export async function installRelease(
-    commit: string,
+    release: string,
     workDir: string,
 ): Promise<ReleasedPackage | { readonly missing: string }> {
+    const commit = readCommit(releaseOf(release));
     const built = await ensureCached(`release-${commit}`, "package.json", (folder) =>
         buildCommit(commit, folder),
     );
-    if ("why" in built) return { missing: `The release ${commit} cannot be built: ${built.why}.` };
+    if ("why" in built) return { missing: `The release ${release} cannot be built: ${built.why}.` };
     const modules = join(workDir, "node_modules");
     mkdirSync(modules, { recursive: true });
     cpSync(dirname(built.path), join(modules, NAME), { recursive: true });

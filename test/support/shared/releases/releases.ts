@@ -1,7 +1,9 @@
 /** The releases whose output test/fixtures holds; its README says what there is of each. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
+import { install } from "@sinonjs/fake-timers";
+import type { z } from "zod";
 
 const FIXTURES = resolve(__dirname, "../../../fixtures");
 const PREFIX = "released-";
@@ -36,6 +38,36 @@ export function releasesWith(file: string): readonly Release[] {
         .map((name) => releaseOf(name.slice(PREFIX.length)))
         .filter(({ folder }) => existsSync(join(folder, file)))
         .sort((one, other) => versionOf(one).localeCompare(versionOf(other), "en", { numeric: true }));
+}
+
+/** Returns the commit whose sources a release was recorded from. */
+export function readCommit({ name, folder }: Release): string {
+    return name in VERSIONS ? name : readFileSync(join(folder, "commit.txt"), "utf8").trim();
+}
+
+/** Writes a JSON file of a release, with the present time as `at`. */
+export function writeRecording({ folder }: Release, file: string, content: object): void {
+    writeFileSync(join(folder, file), `${JSON.stringify({ at: new Date(), ...content }, undefined, 1)}\n`);
+}
+
+/** Reads a JSON file of each release that has it. Throws if none has, because its tests would vanish unnoticed. */
+export function readRecordings<T extends object>(file: string, schema: z.ZodType<T>): (Release & T)[] {
+    const releases = releasesWith(file);
+    if (releases.length === 0) throw new Error(`No release has ${file}.`);
+    return releases.map((release) => ({
+        ...release,
+        ...schema.parse(JSON.parse(readFileSync(join(release.folder, file), "utf8"))),
+    }));
+}
+
+/** Sets this process's date to that of a recording for some work, so that nothing in it has expired. */
+export async function withRecordedDate<T>(at: string, work: () => T | Promise<T>): Promise<T> {
+    const clock = install({ now: new Date(at), toFake: ["Date"] });
+    try {
+        return await work();
+    } finally {
+        clock.uninstall();
+    }
 }
 
 export function programsOf({ folder }: Release): Programs {

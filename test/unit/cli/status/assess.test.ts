@@ -79,6 +79,7 @@ describe("an OUTSCALE account", () => {
         ["session", "38d4f59"],
         ["session", "35dc2186"],
         ["plugin-session", "35dc2186"],
+        ["session", "0.3.0"],
     ])("%s of %s has each credential once, and only its clients get in", (stack, release) => {
         const report = assess(readReleasedState(stack, release));
         expect(listWhat(report)).toEqual([
@@ -94,7 +95,7 @@ describe("an OUTSCALE account", () => {
         expect([report.state, report.findings]).toEqual(["ok", []]);
     });
 
-    test.each(["38d4f59", "35dc2186"])(
+    test.each(["38d4f59", "35dc2186", "0.3.0"])(
         "of %s lists the certificates that were issued elsewhere",
         (release) => {
             const state = readReleasedState("session", release);

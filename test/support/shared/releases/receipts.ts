@@ -1,0 +1,46 @@
+/** Records the receipts that drills leave in a bucket. */
+import { z } from "zod";
+import type { ObjectStore } from "../../../../provider/shared/bucket/store";
+import { writeReceipt } from "../../../../workloads/vault/snapshot-jobs/receipt";
+import { writeRecording, type Release } from "./releases";
+
+export const LOCATION = { prefix: "vault/", cluster: "main" };
+export const PASSED_DRILL = { snapshot: "20260615T120000Z-4711", at: "2026-06-15T13:00:00.000Z" };
+export const FAILED_DRILL = { snapshot: "20260622T120000Z-4812", at: "2026-06-22T13:00:00.000Z" };
+
+const objectsSchema = z.record(z.string(), z.string());
+/** The bucket's objects by key, after a drill that passed, and after the next one, which failed. */
+export const receiptsSchema = z.object({ passed: objectsSchema, failed: objectsSchema });
+
+/** Writes `receipts.json`. */
+export async function recordReceipts(release: Release): Promise<void> {
+    const passed = {};
+    await writeReceipt(createTextStore(passed), LOCATION, { ...PASSED_DRILL, result: "passed" });
+    const failed = { ...passed };
+    await writeReceipt(createTextStore(failed), LOCATION, { ...FAILED_DRILL, result: "failed" });
+    writeRecording(release, "receipts.json", { passed, failed });
+}
+
+/** Returns a bucket that keeps its texts in `objects`. */
+export function createTextStore(objects: Record<string, string>): ObjectStore {
+    const refuse = (): never => {
+        throw new Error("This bucket only lists, reads and writes texts.");
+    };
+    return {
+        put: (key, text) => {
+            objects[key] = text;
+            return Promise.resolve();
+        },
+        getText: (key) => Promise.resolve(objects[key]),
+        list: (prefix) =>
+            Promise.resolve(
+                Object.entries(objects)
+                    .filter(([key]) => key.startsWith(prefix))
+                    .map(([key, text]) => ({ key, size: text.length, lastModified: new Date(0) })),
+            ),
+        upload: refuse,
+        get: refuse,
+        delete: refuse,
+        close: () => undefined,
+    };
+}

@@ -1,0 +1,113 @@
+/** Records a copy of examples/vault with the files of its last run, and deploys such a copy under the package's mocks. */
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { z } from "zod";
+import { buildListTemplate, createList } from "../../../../cli/pki/sign/list-template";
+import { createCsr } from "../../../../provider/pki/offline/create-csr";
+import { getListAddress } from "../../../../provider/pki/offline/list-address";
+import { parseCertificate } from "../../../../provider/pki/x509/parsed-certificate";
+import { deploy, type DeployedResource } from "../../../../sdk/testing";
+import { runPulumiProgram } from "../../../../tools/quickstart/program";
+import { currentAuthority, DAY } from "../../pki/certificates";
+import { HOLDER_A, HOLDER_B, HOLDER_C } from "../../pki/pgp-keys";
+import { certified, makeTiers, signerOf, type Rung } from "../../pki/tiers";
+import { collectDeclaredNames } from "./declared-names";
+import { writeRecording, type Release } from "./releases";
+
+const EXAMPLE = resolve(__dirname, "../../../../examples/vault");
+const LISTS_URL = "http://example-revocation-lists.s3.eu-west-3.amazonaws.com/";
+const CONFIG = {
+    "aws:region": "eu-west-3",
+    binary: { url: "s3://example-artifacts/bao.tar.gz", sha256: "a1".repeat(32) },
+    people: {
+        oidc: {
+            issuer: "https://login.example.org",
+            clientId: "vault",
+            clientSecret: "opens-nothing",
+            mfa: { values: ["mfa"] },
+        },
+        groups: { developers: { policies: ["reader"] }, platform: { administrators: true } },
+    },
+};
+
+export const vaultExampleSchema = z.object({
+    at: z.string(),
+    config: z.record(z.string(), z.unknown()),
+    /** The certificates, revocation lists and PGP keys that the program reads, by file name. */
+    files: z.record(z.string(), z.string()),
+    declared: z.array(z.string()),
+});
+type ExampleInputs = Pick<z.output<typeof vaultExampleSchema>, "config" | "files">;
+
+export async function deployVaultExample(release: Release, { config, files }: ExampleInputs) {
+    const folder = mkdtempSync(join(tmpdir(), "portcullis-example-"));
+    try {
+        for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+        const declared = new Set<string>();
+        const program = () => {
+            collectDeclaredNames(declared);
+            return runPulumiProgram(join(release.folder, "programs", "vault", "index.ts"));
+        };
+        const { resources } = await deploy(program, { config: { ...config, folder } });
+        return { declared, resources };
+    } finally {
+        rmSync(folder, { recursive: true });
+    }
+}
+
+/** Writes `programs/vault/` and `vault-example.json`, and returns what the example deployed. */
+export async function recordVaultExample(release: Release): Promise<readonly DeployedResource[]> {
+    for (const name of ["index.ts", "kubernetes.ts", "Pulumi.yaml"])
+        cpSync(join(EXAMPLE, name), join(release.folder, "programs", "vault", name));
+    const inputs = { config: CONFIG, files: await createFiles() };
+    const { declared, resources } = await deployVaultExample(release, inputs);
+    const names = [...declared].filter((name) => !name.startsWith("was ")).sort();
+    writeRecording(release, "vault-example.json", { ...inputs, declared: names });
+    return resources;
+}
+
+async function createFiles(): Promise<Record<string, string>> {
+    const { root, intermediate, issuer, server } = await makeTiers();
+    const issuerRequest = await createCsr(
+        { tier: "issuer", subject: { commonName: "Example Vault Issuer" } },
+        issuer.key,
+    );
+    const getCrlUrl = ({ pem }: Rung) => getListAddress(LISTS_URL, parseCertificate(pem));
+    const administrator = await (
+        await currentAuthority()
+    ).issue("platform", { notAfter: new Date(Date.now() + 90 * DAY) });
+    return {
+        "root-ca.pem": root.pem,
+        "intermediate-ca.pem": await certified("intermediate", intermediate.request, root, {
+            permittedDnsDomains: ["priv.cloud.example.org", "vault.cloud.example.org", "cluster.local"],
+            crlUrl: getCrlUrl(root),
+        }),
+        "vault.pem": await certified("server", server.request, intermediate, {
+            names: { dnsNames: ["vault.cloud.example.org"], ipAddresses: ["127.0.0.1"] },
+            crlUrl: getCrlUrl(intermediate),
+        }),
+        "issuer.pem": await certified("issuer", issuerRequest, intermediate, {
+            crlUrl: getCrlUrl(intermediate),
+        }),
+        "root-ca.crl": await signEmptyList(root),
+        "intermediate-ca.crl": await signEmptyList(intermediate),
+        "administrator.pem": administrator.certificatePem,
+        "alice.asc": HOLDER_A.armored,
+        "bob.asc": HOLDER_B.armored,
+        "carol.asc": HOLDER_C.armored,
+    };
+}
+
+async function signEmptyList({ pem, key }: Rung): Promise<string> {
+    const template = buildListTemplate({
+        authority: parseCertificate(pem),
+        previous: undefined,
+        revoke: [],
+        validityMs: 180 * DAY,
+        now: new Date(),
+    });
+    const der = await createList(template, signerOf(key));
+    const lines = der.toString("base64").replaceAll(/.{1,64}/g, "$&\n");
+    return `-----BEGIN X509 CRL-----\n${lines}-----END X509 CRL-----\n`;
+}
