@@ -1,13 +1,12 @@
 /** Finds the Pulumi CLI. If there is none, installs the official release or builds the CLI from its Go module. */
 import { existsSync } from "node:fs";
-import { access, constants, rm } from "node:fs/promises";
+import { access, constants } from "node:fs/promises";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { silentProgress, type Progress } from "../progress";
 import { buildPulumi, BuildError } from "./install/build";
 import { installPulumi } from "./install/install";
 import { withLock } from "./lock";
-import { isPatched } from "./install/patched";
 import { runProgram } from "./processes";
 import { PINNED_VERSION } from "./install/version";
 
@@ -56,19 +55,17 @@ export function getDefaultCacheFolder(): string {
 /**
  * Returns the Pulumi CLI on PATH or in the cache. If there is none, installs or builds one into the cache, under a
  * lock, so that concurrent processes do the work once.
- * Portcullis 0.2.0 built the CLI with patched Go libraries. Such a CLI is never used, and is deleted from the cache.
  * @throws PulumiMissingError if both the installation and the build fail
  */
 export async function findPulumi(options: FindOptions = {}): Promise<PulumiCli> {
     const progress = options.progress ?? silentProgress;
     const searchPath = (options.environment ?? process.env).PATH ?? "";
     const commandOnPath = await findProgram("pulumi", searchPath);
-    if (commandOnPath !== undefined && !(await isPatched(commandOnPath)))
-        return inspectCli(commandOnPath, "path", searchPath);
+    if (commandOnPath !== undefined) return inspectCli(commandOnPath, "path", searchPath);
 
     const root = join(options.cache ?? getDefaultCacheFolder(), `v${PINNED_VERSION}`);
     const command = join(root, "bin", "pulumi");
-    if (!(await isUsable(command))) {
+    if (!existsSync(command)) {
         const installers = options.installers ?? { install: installPulumi, build: buildPulumi };
         const onWait = (): void => {
             progress.step("Waiting for another process that is getting the Pulumi CLI");
@@ -80,15 +77,10 @@ export async function findPulumi(options: FindOptions = {}): Promise<PulumiCli> 
     return inspectCli(command, origin, searchPath);
 }
 
-async function isUsable(command: string): Promise<boolean> {
-    return existsSync(command) && !(await isPatched(command));
-}
-
 async function installOrBuild(root: string, installers: Installers, progress: Progress): Promise<void> {
     const command = join(root, "bin", "pulumi");
     // Another process may have installed the CLI while this one waited for the lock.
-    if (await isUsable(command)) return;
-    await rm(command, { force: true });
+    if (existsSync(command)) return;
     const failures = ["no `pulumi` on PATH"];
     for (const method of ["install", "build"] as const) {
         try {

@@ -1,13 +1,4 @@
-import {
-    appendFileSync,
-    chmodSync,
-    existsSync,
-    mkdirSync,
-    mkdtempSync,
-    readFileSync,
-    rmSync,
-    writeFileSync,
-} from "node:fs";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "@jest/globals";
@@ -126,14 +117,4 @@ test("a CLI that does not run is named", async () => {
     await expect(find([], {}, join(root, "bin"))).rejects.toThrow(
         `${path} does not run: broken. Reinstall it.`,
     );
-});
-
-test("a CLI with patched libraries is replaced in the cache, also where PATH leads to it", async () => {
-    const bin = join(root, "cache", `v${PINNED_VERSION}`, "bin");
-    const command = fake(bin, "pulumi");
-    appendFileSync(command, `# =>\t${bin}/.pulumi.2623.changes/0\t(devel)\n`);
-    const calls: string[] = [];
-    expect(await find(calls, {}, bin)).toMatchObject({ command, origin: "built" });
-    expect(calls).toEqual(["install", "build"]);
-    expect(readFileSync(command, "utf8")).not.toContain("(devel)");
 });
