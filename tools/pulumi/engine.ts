@@ -115,6 +115,7 @@ const KILL_GRACE_MS = 5_000;
 /** The time that an inline program's connection to the engine stays open after the run. */
 const CLOSE_DELAY_MS = 1_000;
 const OPERATIONS_WITH_PROGRAM: readonly Operation[] = ["preview", "up"];
+const OPERATIONS_WITH_PLUGINS: readonly Operation[] = ["preview", "up", "refresh", "destroy"];
 
 /** Opens the stack in `options.directory`, and creates it first if it does not exist. */
 export async function openStack(options: StackOptions): Promise<EngineStack> {
@@ -212,7 +213,7 @@ class LocalStack implements EngineStack {
         if (pid === undefined || !this.activeRun) return [];
         this.activeRun.stopReason ??= "killed";
         ignoreKilledEngineErrors();
-        return killTree(pid);
+        return [...killTree(pid), ...this.folder.plugins.kill()];
     }
 
     private async execute(
@@ -240,6 +241,10 @@ class LocalStack implements EngineStack {
         const { envVars } = workspace;
         workspace.envVars = { ...envVars, ...options.environment };
         try {
+            if (OPERATIONS_WITH_PLUGINS.includes(operation)) {
+                const environment = { ...process.env, ...workspace.envVars };
+                Object.assign(workspace.envVars, await this.folder.plugins.beginRun(environment));
+            }
             const projectFiles = this.stackOptions.asProject?.(program);
             if (projectFiles) this.folder.writeFiles(projectFiles);
             const isInline = projectFiles === undefined && OPERATIONS_WITH_PROGRAM.includes(operation);
@@ -254,6 +259,8 @@ class LocalStack implements EngineStack {
         } finally {
             timers.forEach(clearTimeout);
             workspace.envVars = envVars;
+            if (run.stopReason === undefined) this.folder.plugins.endRun();
+            else this.folder.plugins.kill();
             // A failed program may still log to the engine, so close the connection later, unless the engine is gone.
             if (run.stopReason === undefined) setTimeout(inlineProgram.close, CLOSE_DELAY_MS).unref();
             else inlineProgram.close();

@@ -18,6 +18,7 @@ import { quoteForShell, writeLaunchers, writeExecutable } from "./launchers";
 import { buildAwsIsolationEnvironment } from "./aws-isolation";
 import { runProgram, type ProgramResult } from "./processes";
 import { NO_PLUGINS, type Plugins } from "./plugins";
+import { AttachedPlugins } from "./plugins/attached";
 import { mapValues } from "./plugins/values";
 import type { StackOptions } from "./stack-options";
 import { hasSecrets, readOutputs, getStateFilePath } from "./state-file";
@@ -27,6 +28,7 @@ const COMMAND_TIMEOUT_MS = 30_000;
 
 export interface StackFolder {
     readonly stack: Stack;
+    readonly plugins: AttachedPlugins;
     outputs(): Promise<OutputMap>;
     readonly stateFile: string;
     /** Returns the process id of the stack's most recent engine, which may have exited. */
@@ -124,6 +126,10 @@ export async function prepareStackFolder(options: StackOptions): Promise<StackFo
     disablePostUpdateQueries(stack);
     return {
         stack,
+        plugins: new AttachedPlugins([...plugins.standIns, ...Object.keys(plugins.bridged ?? {})], {
+            launchers: join(directory, "bin"),
+            project: projectFolder,
+        }),
         outputs: () => readDecryptedOutputs(statePath, command),
         stateFile: statePath,
         enginePid: () => readPid(pidFile),

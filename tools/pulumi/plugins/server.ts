@@ -16,7 +16,7 @@ import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as protocol from "@pulumi/pulumi/proto/provider_pb";
 import { Status } from "@pulumi/pulumi/proto/status_pb";
-import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
+import { PluginInfo, type PluginAttach } from "@pulumi/pulumi/proto/plugin_pb";
 import { Any } from "google-protobuf/google/protobuf/any_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { Struct, type JavaScriptValue } from "google-protobuf/google/protobuf/struct_pb";
@@ -73,6 +73,8 @@ interface ServedProvider {
     remove(urn: string, id: string, state: Properties): Promise<void>;
     /** Calls one of the provider's functions. */
     invoke?(token: string, inputs: Properties): Promise<Properties>;
+    /** Frees what `configure` started. */
+    close?(): void;
 }
 
 export interface CheckContext {
@@ -114,11 +116,29 @@ export function parseUrnType(urn: string): string {
     return urn.split("::")[2]?.split("$").at(-1) ?? "";
 }
 
-/** Listens on a free loopback port, and prints the port, which the engine reads from the first line of stdout. */
-export function servePlugin(provider: ServedProvider): void {
+/** An engine that starts a plugin passes its address as the last argument. One that attaches sends it in a call. */
+let engineAddress = process.argv.at(-1) ?? "";
+
+/**
+ * Listens on a free loopback port, and prints the port, which the engine reads from the first line of stdout.
+ *
+ * An engine that attaches opens one connection for each provider of the program, so each connection gets a provider
+ * with its own configuration. A line on stdin says that the run is over.
+ */
+export function servePlugin(createProvider: () => ServedProvider): void {
+    const providers = new Map<string, ServedProvider>();
+    const getProvider = (peer: string): ServedProvider => {
+        const provider = providers.get(peer) ?? createProvider();
+        providers.set(peer, provider);
+        return provider;
+    };
+    process.stdin.on("data", () => {
+        for (const provider of providers.values()) provider.close?.();
+        providers.clear();
+    });
     // Lift gRPC's limit on message size, which the inline code of a Lambda function would exceed.
     const server = new Server({ "grpc.max_receive_message_length": -1 });
-    server.addService(ResourceProviderService, createHandlers(provider));
+    server.addService(ResourceProviderService, createHandlers(getProvider));
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, port) => {
         if (error) throw error;
         process.stdout.write(`${port}\n`);
@@ -128,8 +148,7 @@ export function servePlugin(provider: ServedProvider): void {
 /** Logs a warning in the engine's diagnostics. */
 export function warn(message: string, urn = ""): Promise<void> {
     const request = new LogRequest().setSeverity(LogSeverity.WARNING).setMessage(message).setUrn(urn);
-    // The engine passes its address to a plugin as the last argument.
-    const engine = new EngineClient(process.argv.at(-1) ?? "", credentials.createInsecure());
+    const engine = new EngineClient(engineAddress, credentials.createInsecure());
     return new Promise((resolve) => {
         engine.log(request, () => {
             engine.close();
@@ -138,23 +157,34 @@ export function warn(message: string, urn = ""): Promise<void> {
     });
 }
 
-function createHandlers(provider: ServedProvider) {
+function createHandlers(getProvider: (peer: string) => ServedProvider) {
+    const handle = <Request, Response>(
+        respond: (request: Request, provider: ServedProvider) => MaybePromise<Response>,
+    ) => toGrpcHandler<Request, Response>((call) => respond(call.request, getProvider(call.getPeer())));
     return {
-        getPluginInfo: handle<Empty, PluginInfo>(() => new PluginInfo().setVersion(provider.version)),
-        diffConfig: handle<protocol.DiffRequest, protocol.DiffResponse>((request) => {
+        attach: handle<PluginAttach, Empty>((request) => {
+            engineAddress = request.getAddress();
+            return new Empty();
+        }),
+        getPluginInfo: handle<Empty, PluginInfo>((_request, provider) =>
+            new PluginInfo().setVersion(provider.version),
+        ),
+        diffConfig: handle<protocol.DiffRequest, protocol.DiffResponse>((request, provider) => {
             const replaced = provider.replacedSettings?.(
                 fromStruct(request.getOldInputs()),
                 fromStruct(request.getNews()),
             );
             return new protocol.DiffResponse().setReplacesList([...(replaced ?? [])]);
         }),
-        configure: handle<protocol.ConfigureRequest, protocol.ConfigureResponse>(async (request) => {
-            await provider.configure(asProperties(unwrapSecrets(fromStruct(request.getArgs()))));
-            return new protocol.ConfigureResponse()
-                .setAcceptsecrets(provider.acceptsSecrets ?? true)
-                .setSupportspreview(true);
-        }),
-        check: handle<protocol.CheckRequest, protocol.CheckResponse>(async (request) => {
+        configure: handle<protocol.ConfigureRequest, protocol.ConfigureResponse>(
+            async (request, provider) => {
+                await provider.configure(asProperties(unwrapSecrets(fromStruct(request.getArgs()))));
+                return new protocol.ConfigureResponse()
+                    .setAcceptsecrets(provider.acceptsSecrets ?? true)
+                    .setSupportspreview(true);
+            },
+        ),
+        check: handle<protocol.CheckRequest, protocol.CheckResponse>(async (request, provider) => {
             const [urn, news] = [request.getUrn(), fromStruct(request.getNews())];
             const context = { olds: fromStruct(request.getOlds()), seed: request.getRandomseed_asU8() };
             const { inputs, failures } = await provider.check(urn, news, context);
@@ -163,7 +193,7 @@ function createHandlers(provider: ServedProvider) {
             );
             return new protocol.CheckResponse().setInputs(toStruct(inputs)).setFailuresList(checkFailures);
         }),
-        diff: handle<protocol.DiffRequest, protocol.DiffResponse>(async (request) => {
+        diff: handle<protocol.DiffRequest, protocol.DiffResponse>(async (request, provider) => {
             const diff = await provider.diff(
                 request.getUrn(),
                 fromStruct(request.getOlds()),
@@ -178,14 +208,14 @@ function createHandlers(provider: ServedProvider) {
                 .setReplacesList([...diff.replaces])
                 .setDeletebeforereplace(diff.replaces.length > 0 && diff.deleteBeforeReplace === true);
         }),
-        create: handle<protocol.CreateRequest, protocol.CreateResponse>(async (request) => {
+        create: handle<protocol.CreateRequest, protocol.CreateResponse>(async (request, provider) => {
             const [urn, inputs] = [request.getUrn(), fromStruct(request.getProperties())];
             const created = request.getPreview()
                 ? { id: "", outs: await provider.preview(urn, inputs) }
                 : await provider.create(urn, inputs, request.getTimeout());
             return new protocol.CreateResponse().setId(created.id).setProperties(toStruct(created.outs));
         }),
-        read: handle<protocol.ReadRequest, protocol.ReadResponse>(async (request) => {
+        read: handle<protocol.ReadRequest, protocol.ReadResponse>(async (request, provider) => {
             const id = request.getId();
             const state = fromStruct(request.getProperties());
             const current = await provider.read(request.getUrn(), id, state, fromStruct(request.getInputs()));
@@ -195,7 +225,7 @@ function createHandlers(provider: ServedProvider) {
                 .setProperties(toStruct(current.outs))
                 .setInputs(toStruct(current.inputs));
         }),
-        update: handle<protocol.UpdateRequest, protocol.UpdateResponse>(async (request) => {
+        update: handle<protocol.UpdateRequest, protocol.UpdateResponse>(async (request, provider) => {
             const [urn, context] = [request.getUrn(), readChangeContext(request)];
             const [olds, news] = [fromStruct(request.getOlds()), fromStruct(request.getNews())];
             const outs = request.getPreview()
@@ -203,11 +233,11 @@ function createHandlers(provider: ServedProvider) {
                 : await provider.update(urn, context.id, olds, news, context, request.getTimeout());
             return new protocol.UpdateResponse().setProperties(toStruct(outs));
         }),
-        delete: handle<protocol.DeleteRequest, Empty>(async (request) => {
+        delete: handle<protocol.DeleteRequest, Empty>(async (request, provider) => {
             await provider.remove(request.getUrn(), request.getId(), fromStruct(request.getProperties()));
             return new Empty();
         }),
-        invoke: handle<protocol.InvokeRequest, protocol.InvokeResponse>(async (request) => {
+        invoke: handle<protocol.InvokeRequest, protocol.InvokeResponse>(async (request, provider) => {
             const token = request.getTok();
             const outputs = await provider.invoke?.(token, fromStruct(request.getArgs()));
             if (outputs === undefined) throw new Error(`This test plugin has no function ${token}.`);
@@ -218,9 +248,11 @@ function createHandlers(provider: ServedProvider) {
 }
 
 /** Turns a function into a gRPC handler. An error that it throws is sent to the engine as the call's error. */
-function handle<Request, Response>(respond: (request: Request) => Response | Promise<Response>) {
-    return ({ request }: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>): void => {
-        Promise.resolve(request)
+function toGrpcHandler<Request, Response>(
+    respond: (call: ServerUnaryCall<Request, Response>) => MaybePromise<Response>,
+) {
+    return (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>): void => {
+        Promise.resolve(call)
             .then(respond)
             .then(
                 (response) => {

@@ -13,7 +13,7 @@ const { AWS_REGION: region = "eu-west-3", PORTCULLIS_AWS_RECORD: logFile } = pro
 const log = logFile === undefined ? () => undefined : provider.createFileLog(logFile);
 const takenNames = new TakenNames(join(process.env.PULUMI_HOME ?? ".", "aws-names"), region);
 
-servePlugin({
+servePlugin(() => ({
     version,
     configure: () => undefined,
     check: (urn, news) => provider.check(urn, news, region),
@@ -54,4 +54,4 @@ servePlugin({
     async invoke(token, inputs) {
         return { ...provider.invoke(token, inputs, region), ...(await callHook("call", token, "", inputs)) };
     },
-});
+}));

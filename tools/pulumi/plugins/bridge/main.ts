@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { servePlugin } from "../server";
-import { isSameValue } from "../values";
+import { isSameValue, type Properties } from "../values";
 import { confineConfig, confineEnvironment } from "./aws-mock";
 import { Catalog } from "./catalog";
 import { toProviderConfig } from "./configure";
@@ -18,13 +18,6 @@ const packageJson = require.resolve(`@pulumi/${packageName}/package.json`);
 const { version } = z.object({ version: z.string() }).parse(JSON.parse(readFileSync(packageJson, "utf8")));
 const isAws = packageName === "aws";
 
-let configuredResources: BridgedResources | undefined;
-
-function requireResources(): BridgedResources {
-    if (configuredResources === undefined) throw new Error(`The ${packageName} provider is not configured.`);
-    return configuredResources;
-}
-
 /** Loads the provider's schemas, and caches them on disk: the AWS provider takes seconds and 500 MB to list them. */
 async function loadSchemas(callProvider: ProviderCall): Promise<Schemas> {
     const cacheFile = `${binary}.schemas`;
@@ -36,38 +29,68 @@ async function loadSchemas(callProvider: ProviderCall): Promise<Schemas> {
     return schemas;
 }
 
-servePlugin({
-    version,
-    acceptsSecrets: false,
-    // Changing the AWS region replaces all resources, because a provider in the new region cannot see them.
-    replacedSettings: (olds, news) => (isAws && !isSameValue(olds.region, news.region) ? ["region"] : []),
-    async configure(settings) {
-        // The `confine…` functions restrict the AWS provider to a local mock, with fake credentials.
-        const callProvider = await startTerraformProvider(
-            binary,
-            isAws ? confineEnvironment(process.env) : process.env,
-        );
-        const catalog = new Catalog(await loadSchemas(callProvider), new Typings(dirname(packageJson)));
-        const userConfig = toProviderConfig(settings, catalog.getConfigShape());
-        const config = toDynamicValue(isAws ? confineConfig(userConfig) : userConfig);
-        await requireSuccess((await callProvider("PrepareProviderConfig", { config })).diagnostics);
-        await requireSuccess(
-            (await callProvider("Configure", { terraformVersion: "1.11.0", config })).diagnostics,
-        );
-        configuredResources = new BridgedResources(
-            callProvider,
-            catalog,
-            join(process.env.PULUMI_HOME ?? tmpdir(), "archives"),
-        );
-    },
-    check: (urn, news, context) => requireResources().check(urn, news, context),
-    diff: (urn, olds, _oldInputs, news, context) => requireResources().diff(urn, olds, news, context),
-    preview: (urn, news, olds, context) =>
-        requireResources().preview(urn, news, olds && context && { olds, ...context }),
-    create: (urn, inputs) => requireResources().apply(urn, inputs),
-    read: (urn, id, state, inputs) => requireResources().read(urn, id, state, inputs),
-    update: async (urn, _id, olds, news, context) =>
-        (await requireResources().apply(urn, news, { olds, ...context })).outs,
-    remove: (urn, id, state) => requireResources().remove(urn, id, state),
-    invoke: (token, args) => requireResources().invoke(token, args),
+let catalog: Catalog | undefined;
+
+async function startProvider(settings: Properties, signal?: AbortSignal): Promise<BridgedResources> {
+    // The `confine…` functions restrict the AWS provider to a local mock, with fake credentials.
+    const environment = isAws ? confineEnvironment(process.env) : process.env;
+    const callProvider = await startTerraformProvider(binary, environment, signal);
+    catalog ??= new Catalog(await loadSchemas(callProvider), new Typings(dirname(packageJson)));
+    const userConfig = toProviderConfig(settings, catalog.getConfigShape());
+    const config = toDynamicValue(isAws ? confineConfig(userConfig) : userConfig);
+    await requireSuccess((await callProvider("PrepareProviderConfig", { config })).diagnostics);
+    await requireSuccess(
+        (await callProvider("Configure", { terraformVersion: "1.11.0", config })).diagnostics,
+    );
+    return new BridgedResources(callProvider, catalog, join(process.env.PULUMI_HOME ?? tmpdir(), "archives"));
+}
+
+const reusable: { readonly settings: Properties; readonly resources: BridgedResources }[] = [];
+
+/**
+ * Returns an earlier run's provider with these settings, or starts one. This is for the AWS provider, which is slow to
+ * start. Vault's must start anew: it would keep its token, and so hide a run in which it can no longer sign in.
+ */
+async function reuseProvider(settings: Properties): Promise<BridgedResources> {
+    const earlier = reusable.find((provider) => isSameValue(provider.settings, settings));
+    if (earlier !== undefined) return earlier.resources;
+    const resources = await startProvider(settings);
+    reusable.push({ settings, resources });
+    return resources;
+}
+
+servePlugin(() => {
+    const closing = new AbortController();
+    let configuredResources: BridgedResources | undefined;
+
+    function requireResources(): BridgedResources {
+        if (configuredResources === undefined)
+            throw new Error(`The ${packageName} provider is not configured.`);
+        return configuredResources;
+    }
+
+    return {
+        version,
+        acceptsSecrets: false,
+        // Changing the AWS region replaces all resources, because a provider in the new region cannot see them.
+        replacedSettings: (olds, news) => (isAws && !isSameValue(olds.region, news.region) ? ["region"] : []),
+        async configure(settings) {
+            configuredResources = await (isAws
+                ? reuseProvider(settings)
+                : startProvider(settings, closing.signal));
+        },
+        close: () => {
+            closing.abort();
+        },
+        check: (urn, news, context) => requireResources().check(urn, news, context),
+        diff: (urn, olds, _oldInputs, news, context) => requireResources().diff(urn, olds, news, context),
+        preview: (urn, news, olds, context) =>
+            requireResources().preview(urn, news, olds && context && { olds, ...context }),
+        create: (urn, inputs) => requireResources().apply(urn, inputs),
+        read: (urn, id, state, inputs) => requireResources().read(urn, id, state, inputs),
+        update: async (urn, _id, olds, news, context) =>
+            (await requireResources().apply(urn, news, { olds, ...context })).outs,
+        remove: (urn, id, state) => requireResources().remove(urn, id, state),
+        invoke: (token, args) => requireResources().invoke(token, args),
+    };
 });

@@ -40,10 +40,11 @@ const SEVERITY_CODES = { error: 1, warning: 2 };
  */
 const SUPERVISOR_SCRIPT = `trap '' INT; "$0" </dev/null & exec >/dev/null; read -r _; kill -9 $!; rm -rf "$PLUGIN_UNIX_SOCKET_DIR"`;
 
-/** Starts the provider, which then runs until this process exits. */
+/** Starts the provider, which then runs until `signal` aborts or this process exits. */
 export async function startTerraformProvider(
     binary: string,
     environment: Environment,
+    signal?: AbortSignal,
 ): Promise<ProviderCall> {
     const socketFolder = mkdtempSync(join(tmpdir(), "tf-"));
     const child = spawn("/bin/sh", ["-c", SUPERVISOR_SCRIPT, binary], {
@@ -70,6 +71,10 @@ export async function startTerraformProvider(
     const client = new Client(`unix:${socket}`, credentials.createInsecure(), {
         "grpc.max_receive_message_length": -1,
         "grpc.enable_http_proxy": 0,
+    });
+    signal?.addEventListener("abort", () => {
+        client.close();
+        child.stdin.end();
     });
     return (method, request) =>
         new Promise((resolve, reject) => {
