@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { createServer, type Server } from "node:net";
 import { isRunning } from "../../pulumi/processes";
 import { pollUntil } from "./poll";
 
@@ -91,28 +91,46 @@ async function waitUntilReady(
 
 /** The ports to try. They are below the ephemeral range, which outgoing connections could occupy at any time. */
 const [FIRST_PORT, LAST_PORT] = [10_000, 32_000];
-/** Starts at a random port, because several test processes look for ports concurrently. */
-let lastTried = randomInt(FIRST_PORT, LAST_PORT);
+const BLOCK_SIZE = 50;
+const BLOCK_COUNT = (LAST_PORT - FIRST_PORT) / BLOCK_SIZE;
+/** The ports of this process's blocks that it has not handed out yet. */
+const reservedPorts: number[] = [];
 
-/** Returns distinct free loopback ports. Later calls return different ports. */
+/** Returns free loopback ports that no other call gets, in this process or in another one that is running. */
 export async function findFreePorts(count: number): Promise<readonly number[]> {
     const ports: number[] = [];
     while (ports.length < count) {
-        // Copy the port to a local: concurrent calls advance `lastTried` during the await.
-        const port = lastTried < LAST_PORT ? lastTried + 1 : FIRST_PORT;
-        lastTried = port;
-        if (await isPortFree(port)) ports.push(port);
+        const port = reservedPorts.shift();
+        if (port === undefined) reservedPorts.push(...(await reserveBlock()));
+        else if (await isPortFree(port)) ports.push(port);
     }
     return ports;
 }
 
-export async function isPortFree(port: number, host = "127.0.0.1"): Promise<boolean> {
-    const server = createServer();
-    try {
-        await once(server.listen(port, host), "listening");
-    } catch {
-        return false;
+/** Reserves a block of ports by listening on its first one until this process exits. Returns the others. */
+async function reserveBlock(): Promise<readonly number[]> {
+    const offset = randomInt(BLOCK_COUNT);
+    for (let index = 0; index < BLOCK_COUNT; index++) {
+        const first = FIRST_PORT + ((offset + index) % BLOCK_COUNT) * BLOCK_SIZE;
+        const server = await tryListen(first, "127.0.0.1");
+        if (server === undefined) continue;
+        server.unref();
+        return Array.from({ length: BLOCK_SIZE - 1 }, (_unused, position) => first + 1 + position);
     }
+    throw new Error(`No port from ${FIRST_PORT} to ${LAST_PORT} is free. End the other test runs.`);
+}
+
+export async function isPortFree(port: number, host = "127.0.0.1"): Promise<boolean> {
+    const server = await tryListen(port, host);
+    if (server === undefined) return false;
     await once(server.close(), "close");
     return true;
+}
+
+function tryListen(port: number, host: string): Promise<Server | undefined> {
+    const server = createServer();
+    return once(server.listen(port, host), "listening").then(
+        () => server,
+        () => undefined,
+    );
 }
