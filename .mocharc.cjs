@@ -1,4 +1,4 @@
-// Mocha runs what meets real servers and the real engine: test/integration, test/explore, test/e2e.
+// Mocha runs what meets real servers and the real engine: test/integration, test/explore, test/e2e, test/rehearsal.
 
 // On a runner, previews do not warn of missing keys: tests get the same answers everywhere.
 delete process.env.CI;
@@ -13,8 +13,10 @@ process.env.GOGC ??= "1000";
 process.env.GOMEMLIMIT ??= "1GiB";
 
 module.exports = {
-    require: ["tsx/cjs"],
+    require: ["tsx/cjs", "./tools/short-stacks.cjs", "./tools/mocha/hooks.cjs"],
+    exit: true,
     extension: ["ts"],
-    timeout: 60_000,
+    // Generous, because several files share each core.
+    timeout: 180_000,
     slow: 5_000,
 };

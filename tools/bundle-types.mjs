@@ -2,7 +2,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
-import { fileURLToPath } from "node:url";
 import { rollup } from "rollup";
 import { dts } from "rollup-plugin-dts";
 
@@ -45,5 +44,3 @@ export async function bundleTypes() {
     });
     rmSync(TSC_OUTPUT, { recursive: true });
 }
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) await bundleTypes();

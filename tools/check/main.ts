@@ -1,128 +1,110 @@
-/** Implements `npm test` and `npm run check`: runs the selected steps in parallel, then prints the test counts. */
-import { readdirSync } from "node:fs";
-import { availableParallelism, tmpdir, totalmem } from "node:os";
-import { join } from "node:path";
+/** Implements `npm test` and `npm run check`: sets up, runs the tools, jest and mocha, and sums their counts. */
+import { randomInt } from "node:crypto";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { availableParallelism, constants, totalmem } from "node:os";
+import { delimiter, dirname, join } from "node:path";
 import { formatElapsed } from "../progress";
-import { listChangedPaths, selectAffectedTests } from "./changes";
-import type { Result } from "./commands";
-import { addCounts, applySkipPolicy, ZERO_COUNTS, type Counts } from "./counts";
-import { createJobs, type Plan, type Durations } from "./jobs";
-import { createPlan, withoutCompleted } from "./plan";
-import * as savedResults from "./saved-results";
-import { runJobs, type FinishedJob } from "./schedule";
-import { createRunFolder } from "./run-folder";
-import { DEFAULT_STEPS, HELP, parseArguments } from "./arguments";
+import { killAllDescendants, TERMINATION_SIGNALS } from "../pulumi/processes";
+import { fetchNodeRelease, NODE_24 } from "../services/shared/node-release";
+import { runCommand, runJest, runMocha, type TestRun } from "./commands";
+import { countFailures, sumCounts, type Counts } from "./counts";
+import { createPlan, HELP, isInSuite, isMostlyWaiting, UsageError, type Plan } from "./plan";
+import { selectPrograms } from "./programs";
+import { installPrograms } from "./setup";
+import { failUnlistedSkips, findSkipReason } from "./skips";
 
-/** Tests skip themselves if the machine lacks a program. PORTCULLIS_NO_SKIPS=1 counts those skips as failures. */
-const ALLOWS_SKIPS = process.env.PORTCULLIS_NO_SKIPS !== "1";
-/** Two jobs per core, because tests of servers mostly wait. The largest test needs 3 GiB of memory. */
-const MAX_PARALLEL_JOBS = Math.max(
-    1,
-    Math.min(2 * availableParallelism(), Math.floor(totalmem() / 3 / 1024 ** 3)),
-);
-const SLOWEST_JOBS_SHOWN = 20;
-/** How many shuffled deployment orders the crash-safety test tries in `npm test`. Thousands would take minutes. */
-const FAST_EXPLORE_RUNS = "300";
+/** Each core runs up to three test files with their servers, which need about 4 GiB together. */
+const CORES = Math.max(1, Math.min(availableParallelism(), Math.round(totalmem() / 4 / 1024 ** 3)));
+const REPORTS = join(".portcullis", "reports");
+const CODE_FOLDERS =
+    "provider workloads components policy sdk cli emulators generated test tools bench examples";
+const TOOLS = [
+    ["format", ["oxfmt", "--check"]],
+    // oxlint also checks types.
+    ["lint", ["oxlint"]],
+    ["imports", ["depcruise", "--config", ".dependency-cruiser.cjs", ...CODE_FOLDERS.split(" ")]],
+] as const;
 
-async function main([command, ...args]: readonly string[]): Promise<void> {
-    const isNpmTest = command === "test";
-    const selection = parseArguments(args, isNpmTest ? "fast" : "everything");
-    if (selection.type === "help") {
+async function runPlan(plan: Plan): Promise<Counts> {
+    const { steps, candidates } = plan;
+    const setup = sumCounts(await Promise.all([installPrograms(selectPrograms(plan)), buildPackage(plan)]));
+    if (setup.failed.length > 0) return setup;
+
+    const tools = TOOLS.filter(([step]) => steps.includes(step));
+    const counts = await Promise.all(tools.map(([step, command]) => runCommand(step, command)));
+    const tests = new Set(plan.tests);
+    if (steps.includes("rehearsal")) {
+        process.env.PORTCULLIS_SEED ??= String(randomInt(2 ** 31));
+        for (const path of candidates.filter(isRandom)) tests.add(path);
+    }
+    mkdirSync(REPORTS, { recursive: true });
+    counts.push(await runJest(describeRun("unit", [...tests].filter(isUnitTest))));
+    if (steps.includes("node24")) counts.push(await runOnNode24(candidates.filter(isUnitTest)));
+
+    const others = [...tests].filter((path) => !isUnitTest(path));
+    const working = describeRun(
+        "working",
+        others.filter((path) => !isMostlyWaiting(path)),
+    );
+    const waiting = describeRun("waiting", others.filter(isMostlyWaiting), 2 * CORES);
+    return sumCounts([...counts, ...(await Promise.all([working, waiting].map(runMocha)))]);
+}
+
+async function buildPackage({ steps, tests }: Plan): Promise<Counts> {
+    if (tests.length === 0 && !steps.includes("node24")) return countFailures();
+    // The type declarations take longer than the rest, and only the tests of packaging and pages read them.
+    const needsTypes = tests.some((path) => /^test\/(integration|rehearsal)\/shared\//.test(path));
+    return runCommand("build", ["node", "tools/build.mjs", ...(needsTypes ? [] : ["--quiet"])]);
+}
+
+function describeRun(name: string, files: readonly string[], workers = CORES): TestRun {
+    return { name: `${name} tests`, files, workers, reportFile: join(REPORTS, `${name}.json`) };
+}
+
+function isUnitTest(path: string): boolean {
+    return isInSuite(path, "unit");
+}
+
+/** Whether a test draws its cases from PORTCULLIS_SEED. */
+function isRandom(path: string): boolean {
+    return /from "(fast-check|.*\/seed)"/.test(readFileSync(path, "utf8"));
+}
+
+async function runOnNode24(files: readonly string[]): Promise<Counts> {
+    const release = await fetchNodeRelease(NODE_24);
+    if ("missing" in release) return countFailures(release.missing);
+    const PATH = [dirname(release.node), process.env.PATH].join(delimiter);
+    return runJest({ ...describeRun("node24", files), environment: { PATH } });
+}
+
+function printSummary(counts: Counts): void {
+    const { PORTCULLIS_NO_SKIPS: noSkips, PORTCULLIS_SEED: seed } = process.env;
+    const { passed, failed, skipped } = noSkips === "1" ? failUnlistedSkips(counts) : counts;
+    for (const title of skipped) console.log(`skipped: ${title} (${findSkipReason(title) ?? "see above"})`);
+    for (const failure of failed) console.log(`\nfailed: ${failure}`);
+    if (seed !== undefined) console.log(`\nPORTCULLIS_SEED=${seed} repeats this run's random cases.`);
+    console.log(`\nIt took ${formatElapsed(performance.now())}.`);
+    console.log(`${passed} passed, ${failed.length} failed, ${skipped.length} skipped`);
+    if (failed.length > 0) process.exitCode = 1;
+}
+
+async function main([command = "", ...words]: readonly string[]): Promise<void> {
+    if (words.some((word) => ["--help", "-h", "help"].includes(word))) {
         console.log(HELP);
         return;
     }
-    if (selection.type === "unknown") {
-        console.error(`Unknown: ${selection.words.join(" ")}\n\n${HELP}`);
-        process.exitCode = 2;
-        return;
-    }
-    // In CI, `npm test` runs first and saves its result; `npm run check` then runs only the remaining work.
-    const resultFile = savedResults.EARLIER_RESULT_FILE;
-    const npmTestResult =
-        isNpmTest || resultFile === undefined
-            ? { counts: ZERO_COUNTS, done: [] }
-            : savedResults.readEarlierResult(resultFile);
-    const testPaths = readdirSync("test", { recursive: true, encoding: "utf8" }).map((path) =>
+    process.on("exit", killAllDescendants);
+    for (const signal of TERMINATION_SIGNALS)
+        process.on(signal, () => process.exit(128 + constants.signals[signal]));
+    const paths = readdirSync("test", { recursive: true, encoding: "utf8" }).map((path) =>
         join("test", path),
     );
-    const requestedPlan = withoutCompleted(createPlan(selection, testPaths), npmTestResult.done);
-    // Without arguments, `npm run check` skips the tests of emulators and test tools that have not changed.
-    const plan = args.length === 0 && !isNpmTest ? withoutUnchangedToolTests(requestedPlan) : requestedPlan;
-    const { toolSteps, tests, pulumiCliTests } = requestedPlan;
-    const selectedWork = [...toolSteps, ...tests, ...pulumiCliTests, ...npmTestResult.done];
-    if (selectedWork.length === 0) throw new Error(`No such tests: ${args.join(" ")}.`);
-    if (selection.type === "fast") process.env.PORTCULLIS_EXPLORE_RUNS ??= FAST_EXPLORE_RUNS;
-    const { counts, seconds: durations } = await runPlan(plan, npmTestResult.done.includes("build"));
-    savedResults.saveDurations(durations);
-    printSlowest(durations);
-    if (isNpmTest && resultFile !== undefined) {
-        savedResults.writeEarlierResult(resultFile, {
-            counts,
-            done: ["build", ...plan.toolSteps, ...plan.tests],
-        });
-        console.log(
-            `\nTests so far: ${counts.passed + counts.failed + counts.skipped}. The remaining tests run in the next CI step.`,
-        );
-        if (counts.failed > 0) process.exitCode = 1;
-        return;
-    }
-    printSummary(addCounts(npmTestResult.counts, counts));
-}
-
-function withoutUnchangedToolTests(plan: Plan): Plan {
-    const tests = selectAffectedTests(listChangedPaths(), plan.tests);
-    const omitted = plan.tests.length - tests.length;
-    if (omitted > 0) {
-        console.log(
-            `Left out: ${omitted} files that test emulators and test tools, which have not changed. \`npm run check -- ${DEFAULT_STEPS.join(" ")}\` runs them too.`,
-        );
-    }
-    return { ...plan, tests };
-}
-
-async function runPlan(plan: Plan, isBuilt: boolean): Promise<{ counts: Counts; seconds: Durations }> {
-    const tempDir = createRunFolder(tmpdir());
-    let counts = ZERO_COUNTS;
-    const durations: Record<string, number> = {};
-    const started = performance.now();
-    const jobs = createJobs(plan, savedResults.loadDurations(), tempDir, { isBuilt });
-    let finishedJobs = 0;
-    const onEnd = ({ job: { name }, result, seconds: jobSeconds }: FinishedJob<Result>): void => {
-        finishedJobs += 1;
-        const notRunMessage = `${name}: not run, because something it needs failed`;
-        const notRunCounts = { ...ZERO_COUNTS, failed: 1, failures: [notRunMessage] };
-        counts = addCounts(counts, result?.counts ?? notRunCounts);
-        if (result !== undefined) Object.assign(durations, result.seconds ?? { [name]: jobSeconds });
-        const outcome = result === undefined ? "not run" : `${jobSeconds.toFixed(0)} s`;
-        console.log(`== ${finishedJobs} of ${jobs.length}: ${name}, ${outcome}`);
-    };
-    await runJobs(jobs, MAX_PARALLEL_JOBS, (result) => result.counts.failed > 0, onEnd);
-    console.log(`\nAll jobs took ${formatElapsed(performance.now() - started)}.`);
-    return { counts, seconds: durations };
-}
-
-function printSlowest(durations: Durations): void {
-    const slowest = Object.entries(durations).sort(([, a], [, b]) => b - a);
-    console.log("The slowest, in seconds (all of them are in .portcullis/check-seconds.json):");
-    for (const [name, value] of slowest.slice(0, SLOWEST_JOBS_SHOWN))
-        console.log(`${value.toFixed(1).padStart(7)}  ${name}`);
-}
-
-/** Prints the failures and the final line of counts, and sets the exit code. */
-function printSummary(counts: Counts): void {
-    for (const failure of counts.failures) console.log(`\nfailed: ${failure}`);
-    if (counts.skipped > 0 && !ALLOWS_SKIPS) {
-        console.log(
-            `\n${counts.skipped} were skipped and count as failed, because PORTCULLIS_NO_SKIPS is set. The output above names the program that each skipped test needs. Install those programs, or unset the variable.`,
-        );
-    }
-    const { passed, failed, skipped } = applySkipPolicy(counts, ALLOWS_SKIPS);
-    console.log(`\n${passed} passed, ${failed} failed, ${skipped} skipped`);
-    if (failed > 0) process.exitCode = 1;
+    printSummary(await runPlan(createPlan(command, words, paths)));
 }
 
 main(process.argv.slice(2)).catch((error: unknown) => {
-    console.error(error instanceof Error ? error.message : error);
-    console.log("0 passed, 1 failed, 0 skipped");
-    process.exitCode = 1;
+    if (error instanceof UsageError) {
+        console.error(`${error.message}\n\n${HELP}`);
+        process.exitCode = 2;
+    } else printSummary(countFailures(String(error)));
 });

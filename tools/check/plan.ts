@@ -1,40 +1,90 @@
-/** Selects the steps and test files that `npm test` or `npm run check` runs, from its parsed command line. */
-import type { Plan } from "./jobs";
-import { selectFastTests, TEST_SUITES, selectTests } from "./tests";
-import { SLOW_TESTS } from "./slow-tests";
-import { TOOL_STEPS, type ParsedArguments } from "./arguments";
+/** Turns the words after `npm test --` and `npm run check --` into steps and test files, which are chosen by folder. */
 
-/**
- * The end-to-end tests that the step named "plain" runs a second time, with ordinary `pulumi` commands instead of the
- * test harness. These tests cover what differs when Pulumi's Node language host runs the program: how the program
- * starts, and how its state and errors are reported.
- */
-const PULUMI_CLI_TEST_NAMES = ["main-job", "provider-core"];
+/** A test that is in no capability's folder belongs to "shared". */
+const CAPABILITIES = [
+    "outscale",
+    "pki",
+    "vault",
+    "kubernetes",
+    "aws",
+    "ssh",
+    "cloudhsm",
+    "fleet",
+    "shared",
+] as const;
+export type Capability = (typeof CAPABILITIES)[number];
 
-export function createPlan(
-    selection: Exclude<ParsedArguments, { type: "help" | "unknown" }>,
-    testPaths: readonly string[],
-): Plan {
-    if (selection.type === "fast")
-        return { toolSteps: ["lint"], tests: selectFastTests(testPaths), pulumiCliTests: [] };
-    // A step is a tool (such as lint) or a test suite (such as e2e). An area is a part of the product, such as vault.
-    const { steps, areas } = selection;
-    const suites = TEST_SUITES.filter((suite) => steps.includes(suite));
-    const pulumiCliTests = selectTests(testPaths, ["e2e"], areas).filter((path) =>
-        PULUMI_CLI_TEST_NAMES.some((name) => path.endsWith(`/${name}.test.ts`)),
-    );
-    return {
-        toolSteps: TOOL_STEPS.filter((step) => steps.includes(step)),
-        tests: [
-            ...selectTests(testPaths, suites, areas).filter((path) => !SLOW_TESTS.includes(path)),
-            ...(steps.includes("slow") ? selectTests(SLOW_TESTS, TEST_SUITES, areas) : []),
-        ],
-        pulumiCliTests: steps.includes("plain") ? pulumiCliTests : [],
-    };
+/** The folders of `test/` that CI runs. */
+const SUITES = ["unit", "explore", "integration", "e2e"] as const;
+const CI_STEPS = ["setup", "format", "lint", "imports", "node24", ...SUITES] as const;
+const STEPS = [...CI_STEPS, "rehearsal"] as const;
+export type Step = (typeof STEPS)[number];
+
+const AFTER_TEST = "--after-test";
+export const MAIN_JOB = "test/e2e/outscale/main-job.test.ts";
+
+export const HELP = `npm test                     the unit tests, and README's program on the real engine
+npm run check                what CI runs: every step but the rehearsal
+npm run check -- rehearsal   the other tests, and the random ones with a new seed
+
+Name steps or capabilities to run only those: npm run check -- integration vault
+
+Steps:         ${STEPS.join(" ")}
+Capabilities:  ${CAPABILITIES.join(" ")}
+${AFTER_TEST}   leaves out what \`npm test\` runs`;
+
+export interface Plan {
+    readonly steps: readonly Step[];
+    readonly capabilities: readonly Capability[];
+    /** The files to run on this process's Node. */
+    readonly tests: readonly string[];
+    /** All test files of the capabilities. */
+    readonly candidates: readonly string[];
 }
 
-/** Returns the plan without the steps and test files that have already run. */
-export function withoutCompleted(plan: Plan, completed: readonly string[]): Plan {
-    const isPending = (name: string): boolean => !completed.includes(name);
-    return { ...plan, toolSteps: plan.toolSteps.filter(isPending), tests: plan.tests.filter(isPending) };
+export class UsageError extends Error {}
+
+/** @param paths the files below `test/` */
+export function createPlan(command: string, words: readonly string[], paths: readonly string[]): Plan {
+    const validWords: readonly string[] = [...STEPS, ...CAPABILITIES, AFTER_TEST];
+    const unknown = words.filter((word) => !validWords.includes(word));
+    if (unknown.length > 0) throw new UsageError(`Unknown: ${unknown.join(" ")}`);
+
+    const named = CAPABILITIES.filter((name) => words.includes(name));
+    const capabilities = named.length > 0 ? named : CAPABILITIES;
+    const candidates = paths
+        .filter((path) => path.endsWith(".test.ts") && capabilities.includes(getCapability(path)))
+        .sort();
+    if (command === "test" && words.length === 0)
+        return { steps: [], capabilities, candidates, tests: candidates.filter(isInNpmTest) };
+
+    const namedSteps = STEPS.filter((step) => words.includes(step));
+    const defaultSteps = named.length > 0 ? SUITES : CI_STEPS;
+    const steps = new Set<Step>(namedSteps.length > 0 ? namedSteps : defaultSteps);
+    const tests = candidates.filter(
+        (path) => isInSuite(path, ...steps) && !(words.includes(AFTER_TEST) && isInNpmTest(path)),
+    );
+    if (tests.length === 0 && [...SUITES, "rehearsal" as const].some((suite) => steps.has(suite)))
+        throw new UsageError(`No such tests: ${words.join(" ")}`);
+    if (tests.some((path) => !isInSuite(path, "unit", "explore"))) steps.add("setup");
+    return { steps: [...steps], capabilities, candidates, tests };
+}
+
+export function isInSuite(path: string, ...suites: readonly Step[]): boolean {
+    return suites.some((suite) => path.startsWith(`test/${suite}/`));
+}
+
+/** Whether a test spends most of its time waiting for servers, so that several such tests can share a core. */
+export function isMostlyWaiting(path: string): boolean {
+    return /^test\/(integration|rehearsal\/\w+\/(platform|servers))\//.test(path);
+}
+
+function isInNpmTest(path: string): boolean {
+    return isInSuite(path, "unit") || path === MAIN_JOB;
+}
+
+/** Returns the first capability among the path's folders. */
+function getCapability(path: string): Capability {
+    const names = path.split("/").flatMap((folder) => CAPABILITIES.filter((name) => name === folder));
+    return names[0] ?? "shared";
 }

@@ -1,4 +1,5 @@
-/** Prepares a process for unit tests: registers tsx to load TypeScript, and skips stack traces that are never read. */
+/** Prepares a process for unit tests: registers tsx to load TypeScript, shortens stack traces, and sets the seed. */
+import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { register as registerCommonJs } from "tsx/cjs/api";
 import { register as registerEsm } from "tsx/esm/api";
@@ -9,8 +10,6 @@ registerCommonJs();
 registerEsm();
 delete process.env.TSX_TSCONFIG_PATH;
 
-// Pulumi's SDK tracks leaked promises by creating an Error for every resource property. These errors have no message.
-// Formatting their stacks with source maps took a third of the components' test time, so give them no stack.
-const formatStack = Error.prepareStackTrace;
-Error.prepareStackTrace = (error, frames) =>
-    error.message === "" || formatStack === undefined ? String(error) : formatStack(error, frames);
+const require = createRequire(import.meta.url);
+require("../short-stacks.cjs");
+require("../../test/support/shared/seed.ts");

@@ -4,7 +4,7 @@ import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import { after, afterEach, before, describe, it } from "mocha";
 import { findMoto } from "../../../tools/services/aws/moto";
-import { installPythonPackage, type PythonEnvironment } from "../../../tools/services/shared/python";
+import { findPythonTool, type PythonEnvironment } from "../../../tools/services/shared/python";
 import { callAws, type AwsCredentials } from "../../oracles/aws/boto";
 import type { Claims } from "../../support/aws/sign-in/saml-responses";
 import { signAssertions } from "../../oracles/aws/saml-sign";
@@ -30,7 +30,7 @@ describe("the emulated STS", () => {
     before(async function () {
         // The first run on a machine installs both.
         this.timeout(600_000);
-        [moto, signxml] = [await findMoto(), await installPythonPackage("signxml", "5.2.0")];
+        [moto, signxml] = [await findMoto(), await findPythonTool("signxml")];
         federation = await startFederation({ log: (line) => told.push(line) });
     });
     afterEach(() => {

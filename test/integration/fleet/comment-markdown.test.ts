@@ -4,8 +4,8 @@ import fc from "fast-check";
 import { before, describe, it } from "mocha";
 import { escapeMultiline } from "../../../provider/shared/text/escape-controls";
 import { formatPreviewComment } from "../../../cli/fleet/preview-comment";
-import { installPythonPackage } from "../../../tools/services/shared/python";
-import { CMARKGFM, renderMarkdown } from "../../oracles/fleet/markdown";
+import { findPythonTool } from "../../../tools/services/shared/python";
+import { renderMarkdown } from "../../oracles/fleet/markdown";
 import { foundOrSkip } from "../../support/shared/skip";
 
 const PIECES = [
@@ -126,7 +126,7 @@ describe("the comment of a pull request, rendered as GitHub does", function () {
     let python: string;
     before(async function () {
         this.timeout(300_000);
-        ({ python } = foundOrSkip(this, await installPythonPackage("cmarkgfm", CMARKGFM)));
+        ({ python } = foundOrSkip(this, await findPythonTool("cmarkgfm")));
     });
 
     it("has no markup of anybody's text, and always tells the refusal", () => {

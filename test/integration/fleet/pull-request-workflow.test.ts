@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { before, describe, it } from "mocha";
-import { installGoProgram } from "../../../tools/services/shared/go-program";
+import { findActionlint } from "../../../tools/services/shared/actionlint";
 import { readWorkflow, WORKFLOW } from "../../support/fleet/workflow";
+import { foundOrSkip } from "../../support/shared/skip";
 
 describe("the workflow for pull requests", () => {
     const workflow = readWorkflow();
@@ -74,16 +75,12 @@ describe("the workflow for pull requests", () => {
 
         before(async function () {
             this.timeout(20 * 60_000);
-            const found = await installGoProgram("github.com/rhysd/actionlint/cmd/actionlint", "1.7.12");
-            if ("missing" in found) {
-                console.log(`    skipped: ${found.missing}`);
-                this.skip();
-            } else actionlint = found.program;
+            actionlint = foundOrSkip(this, await findActionlint()).path;
         });
 
-        it("has no fault, and neither has the scheduled workflow", () => {
-            const scheduled = "examples/status/.github/workflows/status.yml";
-            const { stdout, stderr, status } = spawnSync(actionlint, ["-no-color", WORKFLOW, scheduled], {
+        it("has no fault, and neither have the scheduled workflow and this repository's own", () => {
+            const others = ["examples/status/.github/workflows/status.yml", ".github/workflows/check.yml"];
+            const { stdout, stderr, status } = spawnSync(actionlint, ["-no-color", WORKFLOW, ...others], {
                 encoding: "utf8",
             });
             assert.deepEqual([stdout, stderr, status], ["", "", 0]);

@@ -4,8 +4,7 @@ import { execFileSync } from "node:child_process";
 import * as fc from "fast-check";
 import { before, describe, it } from "mocha";
 import { buildSignedHeaders } from "../../../provider/outscale/api/signature";
-import { installPythonPackage } from "../../../tools/services/shared/python";
-import { OSC_SDK_PYTHON } from "../../oracles/outscale/osc_sdk_python";
+import { findPythonTool } from "../../../tools/services/shared/python";
 
 const SDK = "osc-sdk-python";
 
@@ -24,12 +23,12 @@ for case in json.load(sys.stdin):
 json.dump(signed, sys.stdout)
 `;
 
-describe(`the signature and ${SDK} ${OSC_SDK_PYTHON}`, function () {
+describe(`the signature and ${SDK}`, function () {
     this.timeout(180_000);
     let python: string;
 
     before(async function () {
-        const environment = await installPythonPackage(SDK, OSC_SDK_PYTHON);
+        const environment = await findPythonTool(SDK);
         if ("python" in environment) {
             python = environment.python;
             return;

@@ -12,8 +12,8 @@ import {
     type RunningEmulator,
 } from "../../../emulators/outscale";
 import { outcomeOf } from "../../oracles/outscale/https-client";
-import { OSC_SDK_PYTHON, SdkProcess, type SdkResult } from "../../oracles/outscale/osc_sdk_python";
-import { installPythonPackage } from "../../../tools/services/shared/python";
+import { SdkProcess, type SdkResult } from "../../oracles/outscale/osc_sdk_python";
+import { findPythonTool } from "../../../tools/services/shared/python";
 import { currentAuthority, type CurrentAuthority } from "../../support/pki/certificates";
 import { foundOrSkip } from "../../support/shared/skip";
 
@@ -39,7 +39,7 @@ class Sdk {
     }
 }
 
-describe(`osc-sdk-python ${OSC_SDK_PYTHON} against the emulator`, () => {
+describe("osc-sdk-python against the emulator", () => {
     let authority: CurrentAuthority;
     let folder: string | undefined;
     let emulator: RunningEmulator | undefined;
@@ -52,7 +52,7 @@ describe(`osc-sdk-python ${OSC_SDK_PYTHON} against the emulator`, () => {
 
     before(async function () {
         this.timeout(360_000);
-        const environment = foundOrSkip(this, await installPythonPackage("osc-sdk-python", OSC_SDK_PYTHON));
+        const environment = foundOrSkip(this, await findPythonTool("osc-sdk-python"));
         authority = await currentAuthority();
         const { certificatePem, privateKeyPem } = await authority.issue("alice");
         folder = mkdtempSync(join(tmpdir(), "osc-sdk-"));

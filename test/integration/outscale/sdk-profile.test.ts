@@ -16,9 +16,9 @@ import type { Client } from "../../../provider/outscale/profile/formats";
 import { sdkProfile, type SdkProfileState } from "../../../provider/outscale/profile/sdk-profile";
 import type { Context } from "../../../provider/engine/resource";
 import { callApi, outcomeOf, type CallOptions } from "../../oracles/outscale/https-client";
-import { OSC_CLI, runOscCli } from "../../oracles/outscale/osc_cli";
-import { OSC_SDK_PYTHON, runOscSdkPython } from "../../oracles/outscale/osc_sdk_python";
-import { installPythonPackage, runPython } from "../../../tools/services/shared/python";
+import { runOscCli } from "../../oracles/outscale/osc_cli";
+import { runOscSdkPython } from "../../oracles/outscale/osc_sdk_python";
+import { findPythonTool, type PythonTool, runPython } from "../../../tools/services/shared/python";
 import { currentAuthority, type Pair } from "../../support/pki/certificates";
 import { foundOrSkip } from "../../support/shared/skip";
 
@@ -104,16 +104,16 @@ describe("clients configured by SdkProfile", function () {
         await operator("UpdateApiAccessPolicy", policy);
     }
 
-    const kinds: [Client, string, string][] = [
-        ["osc-cli", "osc-sdk", OSC_CLI],
-        ["sdk", "osc-sdk-python", OSC_SDK_PYTHON],
+    const kinds: [Client, PythonTool][] = [
+        ["osc-cli", "osc-sdk"],
+        ["sdk", "osc-sdk-python"],
     ];
-    for (const [kind, name, version] of kinds) {
-        describe(`${name} ${version}`, () => {
+    for (const [kind, name] of kinds) {
+        describe(name, () => {
             let python: string;
             before(async function () {
                 this.timeout(360_000);
-                const environment = foundOrSkip(this, await installPythonPackage(name, version));
+                const environment = foundOrSkip(this, await findPythonTool(name));
                 ({ python } = environment);
                 states = [];
                 await writeAll();
@@ -173,7 +173,7 @@ describe("clients configured by SdkProfile", function () {
     }
 
     it("reads a profile of the SDKs' kind with osc-cli too, without a certificate and an endpoint", async function () {
-        const environment = foundOrSkip(this, await installPythonPackage("osc-sdk", OSC_CLI));
+        const environment = foundOrSkip(this, await findPythonTool("osc-sdk"));
         states = [];
         await write("sdk", "plain", { endpoint: undefined });
         // What it would call, and how it would sign, without calling anybody.

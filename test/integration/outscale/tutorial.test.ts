@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, before, beforeEach, describe, it } from "mocha";
 import { startOutscaleEmulator, type RunningEmulator } from "../../../emulators/outscale";
-import { installPythonPackage } from "../../../tools/services/shared/python";
+import { findPythonTool, type PythonTool } from "../../../tools/services/shared/python";
 import { outcomeOf } from "../../oracles/outscale/https-client";
-import { callOscCli, OSC_CLI } from "../../oracles/outscale/osc_cli";
-import { OSC_SDK_PYTHON, SdkProcess } from "../../oracles/outscale/osc_sdk_python";
+import { callOscCli } from "../../oracles/outscale/osc_cli";
+import { SdkProcess } from "../../oracles/outscale/osc_sdk_python";
 import { currentAuthority, type CurrentAuthority } from "../../support/pki/certificates";
 import { foundOrSkip } from "../../support/shared/skip";
 
@@ -81,13 +81,13 @@ function withSdk(python: string, home: string, emulator: RunningEmulator): Clien
     };
 }
 
-const CLIENTS: readonly (readonly [name: string, version: string, setUp: SetUp])[] = [
-    ["osc-sdk", OSC_CLI, withOscCli],
-    ["osc-sdk-python", OSC_SDK_PYTHON, withSdk],
+const CLIENTS: readonly (readonly [name: PythonTool, setUp: SetUp])[] = [
+    ["osc-sdk", withOscCli],
+    ["osc-sdk-python", withSdk],
 ];
 
-for (const [name, version, setUp] of CLIENTS) {
-    describe(`OUTSCALE's guide with ${name} ${version}`, () => {
+for (const [name, setUp] of CLIENTS) {
+    describe(`OUTSCALE's guide with ${name}`, () => {
         let python: string;
         let authority: CurrentAuthority;
         let home: string;
@@ -96,7 +96,7 @@ for (const [name, version, setUp] of CLIENTS) {
 
         before(async function () {
             this.timeout(360_000);
-            ({ python } = foundOrSkip(this, await installPythonPackage(name, version)));
+            ({ python } = foundOrSkip(this, await findPythonTool(name)));
             authority = await currentAuthority();
         });
         beforeEach(async () => {

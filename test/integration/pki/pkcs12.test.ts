@@ -13,7 +13,7 @@ import { pkcs12Bundle } from "../../../provider/pki/pkcs12-bundle";
 import { deriveKey, PURPOSE } from "../../../provider/pki/x509/pkcs12-kdf";
 import type { Context } from "../../../provider/engine/resource";
 import { findNss, type Nss } from "../../../tools/services/pki/nss";
-import { installPythonPackage } from "../../../tools/services/shared/python";
+import { findPythonTool } from "../../../tools/services/shared/python";
 import { fileOf, folder, openssl, skip, start, stop } from "../../support/pki/openssl";
 import { authority, client } from "../../support/pki/certificates";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -21,7 +21,6 @@ import { foundOrSkip } from "../../support/shared/skip";
 const PASSWORD = "correct 'horse' \"battery\" \\ $taple";
 const VARIABLE = "PORTCULLIS_TEST_PKCS12_PASSWORD";
 const NAME = "Alice d'Été";
-const CRYPTOGRAPHY = "50.0.2";
 
 const context: Context<unknown> = {
     client: undefined,
@@ -136,8 +135,8 @@ describe(`PKCS#12 files${skip}`, function () {
         }
     });
 
-    it(`are opened by cryptography ${CRYPTOGRAPHY}, whatever the password`, async function () {
-        const environment = foundOrSkip(this, await installPythonPackage("cryptography", CRYPTOGRAPHY));
+    it("are opened by Python's cryptography, whatever the password", async function () {
+        const environment = foundOrSkip(this, await findPythonTool("cryptography"));
         const passwords = fc.sample(fc.string({ unit: "grapheme-ascii", minLength: 12, maxLength: 128 }), 25);
         const [{ contents } = assert.fail()] = bundles;
         const others = await Promise.all(

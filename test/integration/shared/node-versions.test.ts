@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { before, describe, it } from "mocha";
-import { fetchNodeRelease } from "../../../tools/services/shared/node-release";
+import { fetchNodeRelease, NODE_22, NODE_24 } from "../../../tools/services/shared/node-release";
 import { foundOrSkip } from "../../support/shared/skip";
 
-const RELEASES = ["22.22.0", "24.21.0"];
+const RELEASES = [NODE_22, NODE_24];
 
 /** Serves a resource as the engine's plugin process would: makes an authority, and checks a client of it. */
 const SCRIPT = `

@@ -19,7 +19,7 @@ import { openRegistry } from "../../../workloads/ssh/workers/registry";
 import { openShareSecrets } from "../../../provider/vault/initialization/share-secrets";
 import { startInstanceMetadata, type RunningMetadata } from "../../../tools/services/aws/instance-metadata";
 import { findTinyproxy, startTinyproxy, type RunningProxy } from "../../../tools/services/shared/tinyproxy";
-import { fetchNodeRelease } from "../../../tools/services/shared/node-release";
+import { fetchNodeRelease, NODE_24 } from "../../../tools/services/shared/node-release";
 import { withEnvironment } from "../../support/shared/environment";
 import { MAIN, runPortcullis } from "../../support/shared/portcullis";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -153,7 +153,7 @@ describe("clients of AWS behind a proxy", () => {
 
     it("asks it directly also if Node 24 is set to use the proxy itself", async function () {
         this.timeout(400_000);
-        const { node } = foundOrSkip(this, await fetchNodeRelease("24.21.0"));
+        const { node } = foundOrSkip(this, await fetchNodeRelease(NODE_24));
         const env = {
             ...environment,
             no_proxy: "",

@@ -2,8 +2,6 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 
-export const CMARKGFM = "2025.10.22";
-
 /** The HTML of each text. `python` is an interpreter that has cmarkgfm. */
 export function renderMarkdown(python: string, texts: readonly string[]): readonly string[] {
     const html = execFileSync(python, [join(__dirname, "markdown.py")], {

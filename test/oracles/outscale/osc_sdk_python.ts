@@ -4,9 +4,6 @@ import type { ClientProcess } from "./osc_cli";
 import { lastLine, runPython } from "../../../tools/services/shared/python";
 import { PythonLines } from "../shared/python-lines";
 
-/** The version that tests install. */
-export const OSC_SDK_PYTHON = "0.42.0";
-
 const CALL = `
 import sys, requests
 from osc_sdk_python import Gateway

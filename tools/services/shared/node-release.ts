@@ -7,6 +7,9 @@ import { buildNpmEnvironment } from "./npm-environment";
 
 const run = promisify(execFile);
 
+export const NODE_22 = "22.22.0";
+export const NODE_24 = "24.21.0";
+
 /** The path of a Node binary, or the reason why it is missing. */
 type NodeRelease = { readonly node: string } | { readonly missing: string };
 

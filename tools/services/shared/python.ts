@@ -21,6 +21,24 @@ interface PackageOptions {
 /** Maps a package to an optional dependency that speeds it up. This C parser saves osc-sdk-python 3 s at startup. */
 const ACCELERATORS: Readonly<Record<string, string>> = { "osc-sdk-python": "ruamel.yaml.clib==0.2.15" };
 
+/** The packages that tests use as they come, with their versions. */
+const PYTHON_TOOLS = {
+    "ansible-core": "2.19.15",
+    cmarkgfm: "2025.10.22",
+    cryptography: "50.0.2",
+    // The last version whose types of the standard library know Python 3.8.
+    mypy: "1.14.1",
+    "osc-sdk": "1.11.0",
+    "osc-sdk-python": "0.42.0",
+    "policy-sentry": "0.15.2",
+    signxml: "5.2.0",
+} as const;
+export type PythonTool = keyof typeof PYTHON_TOOLS;
+
+export function findPythonTool(name: PythonTool): Promise<PythonEnvironment> {
+    return installPythonPackage(name, PYTHON_TOOLS[name]);
+}
+
 /** Installs the package into `~/.cache/portcullis/<name>-<version>[-<extra>…]`, unless it is cached. */
 export async function installPythonPackage(
     name: string,

@@ -24,12 +24,16 @@ cat >/dev/null
 kill $!
 `;
 
+export function fetchKeyringPackages(): ReturnType<typeof fetchDebianPackages> {
+    return fetchDebianPackages(PACKAGES);
+}
+
 /** Starts the service with its files in `home`. A keyring that starts locked stays locked: there is no prompt. */
 export async function startSecretService(
     home: string,
     { unlocked }: { readonly unlocked: boolean },
 ): Promise<SecretService | { readonly missing: string }> {
-    const packages = await fetchDebianPackages(PACKAGES);
+    const packages = await fetchKeyringPackages();
     if ("missing" in packages) return packages;
     const daemon = findPackagedFile(packages.folders, "bin/gnome-keyring-daemon");
     if (daemon === undefined) return { missing: "gnome-keyring has no daemon" };

@@ -11,9 +11,10 @@ import { SOURCE_HEADER, type AccountState } from "../../../../emulators/outscale
 import { AccountMfa, outscale, pki, type AccountMfaArgs } from "../../../../sdk";
 import type { UpResult } from "../../../../tools/pulumi/engine";
 import { callApi, outcomeOf } from "../../../oracles/outscale/https-client";
-import { OSC_CLI, runOscCli } from "../../../oracles/outscale/osc_cli";
-import { OSC_SDK_PYTHON, runOscSdkPython } from "../../../oracles/outscale/osc_sdk_python";
-import { installPythonPackage } from "../../../../tools/services/shared/python";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { runOscCli } from "../../../oracles/outscale/osc_cli";
+import { runOscSdkPython } from "../../../oracles/outscale/osc_sdk_python";
+import { findPythonTool } from "../../../../tools/services/shared/python";
 import { certificatesOf, EC, OFFICE } from "../../../support/outscale/account-program";
 import {
     changesOf,
@@ -205,21 +206,17 @@ describe("the guide to a multi-factor account, on the real engine", function () 
         });
     });
 
-    it("configures the operator's clients and browser, which get in with nothing else", async () => {
+    it("configures the operator's clients and browser, which get in with nothing else", async function () {
         await up(CLOSED_TO_THE_WORLD, true);
         const pfx = Buffer.from(String(last.outputs.pkcs12?.value), "base64");
         createSecureContext({ pfx, passphrase: PASSWORD });
         const { caFile } = deployment.emulator;
         const clients = [
-            ["osc-sdk", OSC_CLI, runOscCli, "secure-osc-cli"],
-            ["osc-sdk-python", OSC_SDK_PYTHON, runOscSdkPython, "secure-sdk"],
+            ["osc-sdk", runOscCli, "secure-osc-cli"],
+            ["osc-sdk-python", runOscSdkPython, "secure-sdk"],
         ] as const;
-        for (const [name, version, runClient, profile] of clients) {
-            const environment = await installPythonPackage(name, version);
-            if ("missing" in environment) {
-                console.log(`      not tried: ${environment.missing}`);
-                continue;
-            }
+        for (const [name, runClient, profile] of clients) {
+            const environment = foundOrSkip(this, await findPythonTool(name));
             const client = { python: environment.python, home: machine, caFile };
             // The one call that the guide tries, and one that manages access.
             for (const call of ["ReadVms", "ReadApiAccessRules"]) {

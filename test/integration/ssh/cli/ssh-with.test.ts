@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";
 import { runProgram } from "../../../../tools/pulumi/processes";
-import { installPythonPackage } from "../../../../tools/services/shared/python";
+import { findPythonTool } from "../../../../tools/services/shared/python";
 import { foundOrSkip } from "../../../support/shared/skip";
 import { SECRET, secretOf, sshScene, type SshScene } from "../../../support/ssh/ssh-scene";
 import { giveSshConfig } from "../../../support/ssh/ssh-user";
@@ -108,7 +108,7 @@ describe("portcullis ssh with", function () {
     it("lets Ansible run a playbook on all workers, with no inventory of one's own", async function () {
         // The first time, it is installed.
         this.timeout(400_000);
-        const { python } = foundOrSkip(this, await installPythonPackage("ansible-core", "2.19.15"));
+        const { python } = foundOrSkip(this, await findPythonTool("ansible-core"));
         writeFileSync(
             join(scene.home, "site.yml"),
             "- {hosts: workers, gather_facts: false, tasks: [{raw: touch played}]}\n",

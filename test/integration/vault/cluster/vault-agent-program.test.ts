@@ -7,16 +7,13 @@ import { promisify } from "node:util";
 import * as fc from "fast-check";
 import { describe, it } from "mocha";
 import { findMoto } from "../../../../tools/services/aws/moto";
-import { installPythonPackage } from "../../../../tools/services/shared/python";
+import { findPythonTool } from "../../../../tools/services/shared/python";
 import { AGENT } from "../../../support/vault/cluster/vault-agents";
 import { foundOrSkip } from "../../../support/shared/skip";
 
 const run = promisify(execFile);
 const FOLDER = dirname(AGENT);
 const MODULES = readdirSync(FOLDER).filter((name) => name.endsWith(".py"));
-
-/** The last version whose types of the standard library know Python 3.8. */
-const MYPY_VERSION = "1.14.1";
 
 /** Signs cases as the agent does and as botocore does, which takes the time from the header that it is given. */
 const ORACLE = `
@@ -83,8 +80,8 @@ json.dump(pairs, sys.stdout)
 describe("the node service's program", function () {
     this.timeout(300_000);
 
-    it(`is typed, and uses nothing that Python 3.8 lacks: mypy ${MYPY_VERSION}`, async function () {
-        const environment = foundOrSkip(this, await installPythonPackage("mypy", MYPY_VERSION));
+    it("passes mypy, and uses nothing that Python 3.8 lacks", async function () {
+        const environment = foundOrSkip(this, await findPythonTool("mypy"));
         // recover.py has no annotations.
         const typed = MODULES.filter((name) => name !== "recover.py").map((name) => join(FOLDER, name));
         const args = [

@@ -1,26 +1,43 @@
-/** The step "slow" takes its tests out of CI, and loses none. */
+/** Which tests and programs each command selects. */
 import { readdirSync } from "node:fs";
 import { expect, test } from "@jest/globals";
-import { parseArguments } from "../../../../tools/check/arguments";
-import { createPlan } from "../../../../tools/check/plan";
+import { createPlan, MAIN_JOB, UsageError } from "../../../../tools/check/plan";
+import { selectPrograms } from "../../../../tools/check/programs";
 
-const paths = readdirSync("test", { recursive: true, encoding: "utf8" }).map((path) => `test/${path}`);
+const PATHS = readdirSync("test", { recursive: true, encoding: "utf8" }).map((path) => `test/${path}`);
+const plan = (command: string, ...words: string[]) => createPlan(command, words, PATHS);
+const listPrograms = (...args: Parameters<typeof plan>) =>
+    selectPrograms(plan(...args)).map(({ name }) => name);
 
-function listTests(...args: string[]): readonly string[] {
-    const selection = parseArguments(args, "everything");
-    return selection.type === "custom" ? createPlan(selection, paths).tests : [];
-}
-
-test("each test file is in exactly one of CI, slow and rehearsal", () => {
-    const files = paths.filter((path) => path.endsWith(".test.ts") && !path.startsWith("test/fixtures/"));
-    expect([...listTests(), ...listTests("slow"), ...listTests("rehearsal")].sort()).toEqual(files.sort());
+test("the check and the rehearsal together run every test file once", () => {
+    const both = [...plan("check").tests, ...plan("check", "rehearsal").tests];
+    expect(both.sort()).toEqual(PATHS.filter((path) => path.endsWith(".test.ts")).sort());
 });
 
-test("a product area includes its own slow tests", () => {
-    const crash = "test/e2e/outscale/crash.test.ts";
-    expect([[], ["outscale"], ["vault"]].map((args) => listTests(...args).includes(crash))).toEqual([
-        false,
-        true,
-        false,
-    ]);
+test("CI's two commands together are the check", () => {
+    const rest = plan("check", "--after-test");
+    expect(plan("test").tests).toContain(MAIN_JOB);
+    expect([...plan("test").tests, ...rest.tests].sort()).toEqual(plan("check").tests);
+    expect(rest.steps).toEqual(plan("check").steps);
+});
+
+test("a capability selects the files whose first capability folder it is", () => {
+    const own = ["test/e2e/ssh/a.test.ts", "test/unit/cli/ssh/vault/b.test.ts"];
+    const paths = [...own, "test/e2e/status/c.test.ts", "test/rehearsal/ssh/d.test.ts"];
+    expect(createPlan("test", ["ssh"], paths).tests).toEqual(own);
+    expect(createPlan("check", ["shared"], paths).tests).toEqual([paths[2]]);
+    expect(createPlan("check", ["rehearsal", "ssh"], paths).tests).toEqual([paths[3]]);
+});
+
+test.each([["slow"], ["explore fleet"]])("`%s` is refused, instead of passing with no test", (words) => {
+    expect(() => plan("check", ...words.split(" "))).toThrow(UsageError);
+});
+
+test("each command installs only what it needs", () => {
+    expect(listPrograms("check", "unit")).toEqual([]);
+    expect(listPrograms("test")).toEqual(["the Pulumi CLI"]);
+    expect(listPrograms("test", "vault")).toContain("OpenBao");
+    expect(listPrograms("test", "outscale")).not.toContain("OpenBao");
+    expect(listPrograms("check")).not.toContain("the Kubernetes provider");
+    expect(listPrograms("check", "rehearsal")).toContain("the Kubernetes provider");
 });
