@@ -1,13 +1,24 @@
 /** Waits, and how they end where somebody cancels the deployment. */
+import { createRequire } from "node:module";
 import { expect, test } from "@jest/globals";
-import type * as Cancellation from "../../../../provider/engine/cancellation";
+import * as Cancellation from "../../../../provider/engine/cancellation";
 import { PortcullisError } from "../../../../provider/shared/errors";
 
-/** A copy of its own: what was cancelled stays so, and test files of a process share their modules. */
-const COPY: string = "../../../../provider/engine/cancellation?cancelled";
+/** Loads a private copy of the module: a cancellation is permanent, and test files share their modules. */
+function loadCopy(): typeof Cancellation {
+    const load = createRequire(__filename);
+    const path = load.resolve("../../../../provider/engine/cancellation");
+    const shared = load.cache[path];
+    Reflect.deleteProperty(load.cache, path);
+    try {
+        return load(path) as typeof Cancellation;
+    } finally {
+        load.cache[path] = shared;
+    }
+}
 
 test("waits end as soon as the deployment is cancelled, and none begins after that", async () => {
-    const { cancelWaits, cancellableSleep } = (await import(COPY)) as typeof Cancellation;
+    const { cancelWaits, cancellableSleep } = loadCopy();
     await cancellableSleep(1);
     const [first, second] = [cancellableSleep(3_600_000), cancellableSleep(3_600_000)];
     cancelWaits();
@@ -19,4 +30,5 @@ test("waits end as soon as the deployment is cancelled, and none begins after th
     await expect(second).rejects.toBeInstanceOf(PortcullisError);
     await expect(cancellableSleep(0)).rejects.toMatchObject(cancelled);
     cancelWaits();
+    await expect(Cancellation.cancellableSleep(0)).resolves.toBeUndefined();
 });
