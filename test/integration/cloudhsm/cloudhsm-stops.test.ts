@@ -10,6 +10,7 @@ import { sessionWithin } from "../../support/cloudhsm/hsm-session";
 import { ledgerOf, NEW_PASSWORD, requestOf, type HsmLocation } from "../../support/cloudhsm/hsm-world";
 import { inLanes } from "../../support/shared/lanes";
 import { seeded } from "../../support/shared/random";
+import { listSeeds } from "../../support/shared/seed";
 import { foundOrSkip } from "../../support/shared/skip";
 import { Stopped, Stopper, type Stop } from "../../support/shared/stopping";
 
@@ -151,7 +152,7 @@ describe("runs of approved operations", function () {
     });
 
     it("come to the same end in every order, stopped anywhere, two at a time", async () => {
-        for (let seed = 1; seed <= ORDERS; seed += 1) {
+        for (const seed of listSeeds(ORDERS)) {
             const random = seeded(seed);
             const at = runs.place();
             const signers = ["alice", "bob", "dave"];

@@ -4,18 +4,17 @@
  * touched, and some program still deploys.
  */
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { before, describe, it } from "mocha";
 import { findPulumi } from "../../../../tools/pulumi/cli";
 import { describeSequence, runSequence } from "../../../support/outscale/model/sequence";
 import { Tally } from "../../../support/outscale/model/tally";
 import { OPENING, skipWherePlain } from "../../../support/shared/deployment";
+import { listSeeds, SEED } from "../../../support/shared/seed";
 
 /** One for each way of serving the resources. */
-const FIXED_SEEDS = [300, 301, 302];
+const SEQUENCES = 3;
 
 const STEPS = Number(process.env.PORTCULLIS_MODEL_STEPS ?? "") || undefined;
-const SEED = Number(process.env.PORTCULLIS_MODEL_SEED ?? "") || undefined;
 
 describe("AccountMfa under random Pulumi commands", function () {
     this.timeout(600_000);
@@ -27,7 +26,7 @@ describe("AccountMfa under random Pulumi commands", function () {
     });
 
     if (STEPS === undefined) {
-        for (const seed of SEED === undefined ? FIXED_SEEDS : [SEED]) {
+        for (const seed of listSeeds(SEQUENCES)) {
             it(`keeps its promises with ${describeSequence(seed)}`, async () => {
                 const failure = await runSequence(seed, new Tally());
                 if (failure !== undefined) assert.fail(failure);
@@ -36,12 +35,11 @@ describe("AccountMfa under random Pulumi commands", function () {
         return;
     }
 
-    const first = SEED ?? randomInt(1_000, 200_000_000);
-    it(`keeps its promises for ${STEPS} steps, from seed ${first} on`, async function () {
+    it(`keeps its promises for ${STEPS} steps, from seed ${SEED} on`, async function () {
         this.timeout(0);
         const tally = new Tally();
         const failures: string[] = [];
-        for (let seed = first; tally.steps < STEPS; seed++) {
+        for (let seed = SEED; tally.steps < STEPS; seed++) {
             const failure = await runSequence(seed, tally);
             console.log(failure === undefined ? `${describeSequence(seed)} holds` : `\n${failure}\n`);
             if (failure !== undefined) failures.push(failure.split("\n", 1).join());

@@ -37,7 +37,7 @@ export async function runSequence(seed: number, tally: Tally): Promise<string | 
             "The steps, from README's program with the clients pipeline and ada:",
             ...lines,
             `The last output:\n${output}`,
-            `Run it again: PORTCULLIS_MODEL_SEED=${seed} npx mocha test/rehearsal/outscale/lockout/commands-model.test.ts`,
+            `Run it again: PORTCULLIS_SEED=${seed} npx mocha --bail test/rehearsal/outscale/lockout/commands-model.test.ts`,
         ].join("\n");
     try {
         let hasFailed = false;
