@@ -34,11 +34,21 @@ describe("refuses", () => {
     test("two commands at once", () => {
         expect(() => parse("preview", "up")).toThrow("One command at a time: preview or up.");
     });
+
+    test.each([
+        ["ssh vault", "One quickstart at a time: ssh or vault."],
+        ["vault recover", "`recover` is only for the OUTSCALE quickstart."],
+        ["vualt", "Quickstarts: outscale, ssh, credentials, vault, gateway, cloudhsm."],
+    ])("%s", (words, message) => {
+        expect(() => parse(...words.split(" "))).toThrow(message);
+    });
 });
 
 test("the help names every command, and fits a terminal of 80 columns", () => {
     expect(parse("--help")).toEqual({ kind: "help" });
     expect(parse("-h")).toEqual({ kind: "help" });
     for (const command of OUTSCALE_COMMANDS) expect(HELP).toContain(`npm run quickstart ${command} `);
+    for (const name of ["ssh", "credentials", "vault", "gateway", "cloudhsm"])
+        expect(HELP).toContain(`npm run quickstart ${name} `);
     for (const line of HELP.split("\n")) expect(line.length).toBeLessThanOrEqual(80);
 });
