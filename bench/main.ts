@@ -10,6 +10,7 @@ import { parseOptions, USAGE, type BenchOptions } from "./options";
 import { previewNew, previewPlugin, previewUnchanged, previewPluginUnchanged } from "./outscale/previews";
 import { providerBytes } from "./outscale/provider-bytes";
 import { refreshCalls } from "./outscale/refresh";
+import { packageSize } from "./package-size";
 import { formatJsonLine, formatTable } from "./report";
 import { measureAll } from "./run";
 import type { Scope } from "./scope";
@@ -47,6 +48,7 @@ const BENCHMARKS: readonly Benchmark[] = [
     credentials.concurrentBenchmark,
     credentials.profilesBenchmark,
     sshRotation,
+    packageSize,
 ];
 const NAMES = BENCHMARKS.map(({ name }) => name);
 

@@ -19,10 +19,6 @@ const certificates = z.record(
     z.object({ certificatePem: z.string(), privateKeyPem: z.string() }),
 );
 
-/** Packages and kilobytes that may come with this one, itself among them, besides what @pulumi/pulumi brings. */
-const MOST_PACKAGES = 30;
-const MOST_KILOBYTES = 20 * 1024;
-
 /** Package managers besides npm, in versions that run on Node 20. */
 const MANAGERS = {
     pnpm: () => installNpmPackage("pnpm", "10.34.10"),
@@ -64,22 +60,6 @@ describe("the package, installed", function () {
 
     const tarball = () => join(root, readdirSync(root).find((name) => name.endsWith(".tgz")) ?? "");
     const released = () => `git+file://${repository}#release`;
-
-    it("is light", () => {
-        const folder = join(root, "light");
-        installIn(folder, "npm install");
-        const fewer = sizeOf(join(folder, "node_modules"));
-        installIn(folder, installCommand("npm", "a tarball", tarball()));
-        const more = sizeOf(join(folder, "node_modules"));
-        assert.ok(
-            more.packages - fewer.packages <= MOST_PACKAGES,
-            `${more.packages - fewer.packages} packages`,
-        );
-        assert.ok(
-            more.kilobytes - fewer.kilobytes <= MOST_KILOBYTES,
-            `${more.kilobytes - fewer.kilobytes} KB`,
-        );
-    });
 
     for (const [manager, from, source] of [
         ["npm", "a tarball", tarball],
@@ -166,12 +146,4 @@ describe("the package, installed", function () {
 function releaseTo(repository: string): void {
     const env = { ...process.env, ...NAMED, GIT_DIR: repository };
     execFileSync("node", ["tools/release.mjs"], { env, stdio: "pipe" });
-}
-
-function sizeOf(modules: string): { readonly packages: number; readonly kilobytes: number } {
-    const manifests = readdirSync(modules, { recursive: true, encoding: "utf8" }).filter((path) =>
-        /(^|node_modules\/)(@[^/]+\/)?[^/]+\/package\.json$/.test(path),
-    );
-    const kilobytes = Number.parseInt(execFileSync("du", ["-sk", modules], { encoding: "utf8" }), 10);
-    return { packages: manifests.length, kilobytes };
 }

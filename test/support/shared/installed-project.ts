@@ -11,6 +11,9 @@ import { runProgram } from "../../../tools/pulumi/processes";
 import { buildEngineEnvironment, createEngineFolders } from "../../../tools/pulumi/workspace";
 import { buildNpmEnvironment } from "../../../tools/services/shared/npm-environment";
 
+/** npm ignores versions published after this day, so that ranges always resolve alike. Raise it with package-lock.json. */
+const REGISTRY_DATE = "2026-12-27";
+
 /** The settings that `pulumi new typescript` writes. */
 const TEMPLATE = {
     compilerOptions: {
@@ -84,6 +87,7 @@ export function installIn(folder: string, command: string, tools?: string): void
         env: {
             ...buildNpmEnvironment(),
             PATH: path.join(delimiter),
+            npm_config_before: REGISTRY_DATE,
             npm_config_prefer_offline: "true",
             // pnpm would otherwise leave a store at the top of the project's file system.
             ...(tools !== undefined && { npm_config_store_dir: join(tools, "store") }),
