@@ -15,12 +15,6 @@ export interface Progress {
     fail(text: string): void;
 }
 
-export interface ProgressOptions {
-    readonly environment?: Readonly<Record<string, string | undefined>>;
-    /** Returns the current time in milliseconds. */
-    readonly now?: () => number;
-}
-
 /** A progress display that prints nothing. */
 export const silentProgress: Progress = {
     step: () => undefined,
@@ -30,11 +24,11 @@ export const silentProgress: Progress = {
 };
 
 /** Creates a progress display. It uses colours only on a terminal, and not if NO_COLOR is set or TERM is `dumb`. */
-export function createProgress(stream: OutputStream, options: ProgressOptions = {}): Progress {
-    const environment = options.environment ?? process.env;
+export function createProgress(stream: OutputStream): Progress {
+    const environment = process.env;
     return stream.isTTY === true && environment.TERM !== "dumb"
         ? createTerminalProgress(stream, (environment.NO_COLOR ?? "") === "")
-        : createPipeProgress(stream, options.now ?? Date.now);
+        : createPipeProgress(stream);
 }
 
 const [RED, GREEN, CYAN] = [31, 32, 36];
@@ -71,11 +65,11 @@ function createTerminalProgress(stream: OutputStream, useColor: boolean): Progre
     };
 }
 
-function createPipeProgress(stream: OutputStream, now: () => number): Progress {
+function createPipeProgress(stream: OutputStream): Progress {
     let [stepText, printedAt] = ["", 0];
     return {
         step(text, detail) {
-            const time = now();
+            const time = Date.now();
             if (text === stepText && time - printedAt < 15_000) return;
             stepText = text;
             printedAt = time;
