@@ -5,9 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { MAIN } from "../test/support/shared/portcullis";
 import type { Benchmark } from "./figure";
-import { COMPONENT_NAME, formatClientName } from "./outscale/account-program";
 import { prepareDeployedAccount } from "./outscale/deployed-account";
-import { withInputs } from "./outscale/state";
 import { summarizePairs, timePairs } from "./pairs";
 import type { Scope } from "./scope";
 
@@ -42,12 +40,7 @@ export const statusGrowth: Benchmark = {
 async function prepareExport(scope: Scope, clientCount: number) {
     scope.progress.step(`preparing ${clientCount} clients`);
     const stack = await prepareDeployedAccount(scope, scope.createFolder(), clientCount);
-    const cns = Array.from({ length: clientCount }, (_, index) => formatClientName(index));
-    const holders = Object.fromEntries(cns.map((name) => [name, name]));
-    const state = withInputs(await stack.exportState(), `${COMPONENT_NAME}-rule-certificate-1`, {
-        cns,
-        holders,
-    });
+    const state = await stack.exportState();
     const file = join(scope.createFolder(), "state.json");
     // `pulumi stack export` indents by four spaces.
     writeFileSync(file, JSON.stringify(state, undefined, 4));

@@ -1,6 +1,7 @@
 /** Quickly prepares an AccountMfa stack with many clients: deploys one client, and adds the others to the state. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
+import type { RunningEmulator } from "../../emulators/outscale";
 import { clientCertificate, type ClientCertificateState } from "../../provider/pki/client-certificate";
 import { storedCertificates } from "../../provider/outscale/stored-certificates";
 import { summarizeAccess } from "../../provider/outscale/plan/access-summary";
@@ -15,6 +16,7 @@ import { replaceWithCopies, readOutputs, encodeSecret, withInputs, type Resource
 const UP_TIMEOUT_MS = 10 * 60_000;
 
 const authorityStateSchema = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
+const rulesSchema = z.array(z.looseObject({ name: z.string() }));
 
 /** Creates the deployed stack in `directory`. All clients share the default rule. */
 export async function prepareDeployedAccount(
@@ -49,17 +51,33 @@ export async function prepareDeployedAccount(
         certificatePem,
         authorityPems: [authority.certificatePem],
     }));
-    const { rules } = storedCertificates.unpack(readOutputs(deployment, `${COMPONENT_NAME}-settled`));
+    // The default rule admits the clients by their common names.
+    const cns = holders.map(({ commonName }) => commonName);
+    const settled = storedCertificates.unpack(readOutputs(deployment, `${COMPONENT_NAME}-settled`));
+    const rules = rulesSchema
+        .parse(settled.rules)
+        .map((stored) => (stored.name === rule.name ? { ...stored, cns } : stored));
     // Summarize who has access. `holders` are the clients; `stays` lists callers that default rules admit (none).
     const access = { rules: [rule], holders, authorities: {}, stays: [] };
     const summary = summarizeAccess(access, undefined, new Date());
     const withClients = replaceWithCopies(deployment, toDynamicType(clientCertificate.token), copies);
+    const withRule = withInputs(withClients, `${COMPONENT_NAME}-rule-${rule.name}`, {
+        cns,
+        holders: Object.fromEntries(cns.map((name) => [name, name])),
+    });
+    setCommonNames(emulator, cns);
     // Two more resources list the clients, and must be updated to match: "-plan" checks the access rules before a
     // change, and "-settled" verifies afterwards that the identities in `protect` still have access.
-    const withUpdatedPlan = withInputs(withClients, `${COMPONENT_NAME}-plan`, { ...summary });
+    const withUpdatedPlan = withInputs(withRule, `${COMPONENT_NAME}-plan`, { ...summary });
     const settledInputs = storedCertificates.pack({ rules, protect });
     await stack.importState(withInputs(withUpdatedPlan, `${COMPONENT_NAME}-settled`, settledInputs));
     return stack;
+}
+
+/** Makes the account's certificate rule match the state, because a preview also reads the live rules. */
+function setCommonNames({ account }: RunningEmulator, cns: readonly string[]): void {
+    const rules = account.rules().map((rule) => (rule.Cns.length === 0 ? rule : { ...rule, Cns: cns }));
+    account.restore({ ...account.snapshot(), rules });
 }
 
 function toResourceCopy(client: string, { commonName, ...issued }: ClientCertificateState): ResourceCopy {
