@@ -138,9 +138,10 @@ describe("signing in by forms", () => {
         provider.settings.latencyMs = 10_000;
         const reason = new Error("gone");
         const signal = AbortSignal.any([AbortSignal.timeout(20_000), abortedSoon(reason)]);
-        const started = Date.now();
+        let answers = 0;
+        provider.settings.pages = () => void (answers += 1);
         await assert.rejects(signIn("keycloak", personWith(ANSWERS), signal), reason);
-        assert.ok(Date.now() - started < 5_000);
+        assert.equal(answers, 0, "it waited for the page");
     });
 });
 

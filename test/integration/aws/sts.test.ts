@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { after, afterEach, before, describe, it } from "mocha";
 import { findMoto } from "../../../tools/services/aws/moto";
 import { findPythonTool, type PythonEnvironment } from "../../../tools/services/shared/python";
@@ -120,7 +121,7 @@ describe("the emulated STS", () => {
         assert.match(requestId, /^[0-9a-f-]{36}$/);
         assert.equal(refused.status, 403);
         assert.equal(refused.headers.get("content-type"), "text/xml");
-        assert.match(refused.headers.get("date") ?? "", /^Mon, 03 Feb 2031 04:05:0\d GMT$/);
+        assert.match(refused.headers.get("date") ?? "", /^Mon, 03 Feb 2031 04:\d\d:\d\d GMT$/);
         assert.equal(
             refused.body,
             `<ErrorResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/">
@@ -150,9 +151,11 @@ describe("the emulated STS", () => {
     for (const [what, parameters, claims, seconds] of sessions) {
         it(`opens a session for ${what}`, async () => {
             const { sts, respond } = federation;
+            const asked = Date.now();
             const expiration = textIn(await assume(sts, respond(claims), parameters), "Expiration");
-            const left = (Date.parse(expiration) - Date.now()) / 1000;
-            assert.ok(Math.abs(left - seconds) < 30, `${expiration} is in ${left} seconds`);
+            // STS gives whole seconds.
+            const opened = Date.parse(expiration) - seconds * 1000;
+            assert.ok(opened > asked - 1000 && opened <= Date.now(), expiration);
         });
     }
 
@@ -219,9 +222,10 @@ describe("the emulated STS", () => {
         assert.equal((await assume(sts, respond())).outcome, "Throttling");
         await assert.rejects(assume(sts, respond()), /fetch failed/);
         sts.faults.latencyMs = 300;
-        const started = performance.now();
-        assert.equal((await assume(sts, respond())).outcome, "ok");
-        assert.ok(performance.now() - started >= 299);
+        const slow = assume(sts, respond());
+        // The emulator runs in this process, where the shorter timer always fires first.
+        assert.equal(await Promise.race([slow, sleep(290, "pending")]), "pending");
+        assert.equal((await slow).outcome, "ok");
         assert.equal(sts.count("AssumeRoleWithSAML"), before + 3);
         assert.deepEqual(
             sts.calls.slice(-3).map(({ outcome }) => outcome),

@@ -183,7 +183,8 @@ describe("the emulated cloudhsm-cli", () => {
         const command = await emulate("--hsms", "2");
         assert.equal(command, join(cluster.folder, "cluster", "cloudhsm-cli"));
         /** When a token was made, and how many HSMs made it. */
-        const token = (): readonly number[] => {
+        const assertToken = (hsms: number, leadSeconds: number): void => {
+            const asked = Math.floor(Date.now() / 1_000);
             const path = join(cluster.folder, "token");
             const args = ["quorum", "token-sign", "generate", "--service", "registration", "--token", path];
             const env = { PATH: process.env.PATH, CLOUDHSM_ROLE: "admin", CLOUDHSM_PIN: `admin:${PASSWORD}` };
@@ -192,13 +193,13 @@ describe("the emulated cloudhsm-cli", () => {
                 tokens: [{ approval_data: string }];
             };
             const data = Buffer.from(tokens[0].approval_data, "base64");
-            return [data.length / 80, Number(data.readBigUInt64BE(64)) - Date.now() / 1_000];
+            assert.equal(data.length / 80, hsms);
+            const made = Number(data.readBigUInt64BE(64)) - leadSeconds;
+            assert.ok(made >= asked && made <= Date.now() / 1_000, `made at ${made}, asked at ${asked}`);
         };
         execFileSync(command, ["cluster", "activate", "--password", PASSWORD]);
-        const [records, lead = NaN] = token();
-        assert.deepEqual([records, Math.abs(lead) < 10], [2, true]);
+        assertToken(2, 0);
         assert.equal(await emulate("--hsms", "3", "--advance", "1h"), command);
-        const [more, later = NaN] = token();
-        assert.deepEqual([more, Math.abs(later - 3_600) < 10], [3, true]);
+        assertToken(3, 3_600);
     });
 });

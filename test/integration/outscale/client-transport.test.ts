@@ -9,6 +9,7 @@ import {
     type Socket,
 } from "node:net";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { mock } from "node:test";
 import { TLSSocket } from "node:tls";
 import { promisify } from "node:util";
 import { afterEach, before, describe, it } from "mocha";
@@ -62,6 +63,7 @@ describe("the OUTSCALE client over TLS", () => {
         ]);
     });
     afterEach(() => {
+        mock.reset();
         for (const { server, sockets } of running.splice(0)) {
             server.close();
             for (const socket of sockets) socket.destroy();
@@ -236,12 +238,13 @@ describe("the OUTSCALE client over TLS", () => {
 
     it("gives a try its time and no more", async () => {
         const { port, names } = await serve(() => undefined);
-        const started = Date.now();
+        const timers = mock.method(globalThis, "setTimeout");
         const short = { timeoutMs: 300 };
         await assert.rejects(client(port, {}, short).call("ReadCas", {}), /did not answer within 0.3 s/);
         await assert.rejects(client(port, {}, short).call("CreateCa", { CaPem: "" }), AnswerLost);
         assert.equal(names.length, 2);
-        assert(Date.now() - started < 2_000);
+        const deadlines = timers.mock.calls.filter(({ arguments: [, ms] }) => ms === short.timeoutMs);
+        assert.equal(deadlines.length, 2);
     });
 
     it("counts an answer that trickles as none when the time is over", async () => {
@@ -342,12 +345,13 @@ describe("the OUTSCALE client over TLS", () => {
         };
         const script = `
             const { createOutscaleApi } = require("./provider/outscale/api/client.ts");
-            createOutscaleApi(JSON.parse(process.env.SETTINGS)).call("ReadCas", {}).then(() => console.log(Date.now()));`;
+            createOutscaleApi(JSON.parse(process.env.SETTINGS)).call("ReadCas", {})
+                .then(() => setImmediate(() => console.log("active:", process.getActiveResourcesInfo())));`;
         const environment = { ...process.env, SETTINGS: JSON.stringify(settings) };
         const child = await promisify(execFile)(process.execPath, ["-r", "tsx/cjs", "-e", script], {
             env: environment,
         });
-        const lingeredMs = Date.now() - Number(child.stdout);
-        assert(lingeredMs < 2_000, `it lingered for ${lingeredMs} ms`);
+        assert.match(child.stdout, /^active:/);
+        assert.doesNotMatch(child.stdout, /TCP|Timeout/);
     });
 });

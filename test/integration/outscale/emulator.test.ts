@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { Agent, request } from "node:https";
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type TLSSocket } from "node:tls";
 import { afterEach, before, beforeEach, describe, it } from "mocha";
 import { startOutscaleEmulator, type RunningEmulator } from "../../../emulators/outscale";
@@ -229,9 +230,10 @@ describe("the OUTSCALE emulator over TLS", () => {
             ["429/25", "503/6", "500/2000", "200"],
         );
         emulator.faults.latencyMs = 150;
-        const started = performance.now();
-        await call("ReadVms");
-        assert.ok(performance.now() - started >= 145);
+        const slow = call("ReadVms");
+        // The emulator runs in this process, where the shorter timer always fires first.
+        assert.equal(await Promise.race([slow, sleep(140, "pending")]), "pending");
+        assert.equal(await slow, "200");
     });
 
     it("does not execute after the stop what it was dawdling over", async () => {

@@ -14,6 +14,9 @@ import { after, afterEach, before, describe, it } from "mocha";
 const SOURCE = resolve(__dirname, "..", "..", "..", "provider", "engine", "engine-watchdog.ts");
 /** As Pulumi's own server keeps the process alive. */
 const SERVES = `require("node:net").createServer().listen(0, "127.0.0.1");`;
+/** Prints a line after each wait that ran to its end. */
+const REPORTS_WAITS = `const timers = require("node:timers/promises"), { setTimeout: wait } = timers;
+    timers.setTimeout = (...args) => wait(...args).then(() => console.log("waited"));`;
 /** Longer than between two questions to the engine. */
 const WHILE = 2_500;
 
@@ -58,18 +61,11 @@ describe("the process of dynamic resources", function () {
         assert.equal((await lines.next()).value, word);
     }
 
-    /** Resolves with the milliseconds until it ended. */
-    async function untilEnd(): Promise<number> {
-        const from = Date.now();
-        await saying("ended");
-        return Date.now() - from;
-    }
-
-    it("ends with the engine, through a shell in between", async () => {
-        await start(SERVES);
+    it("ends with the engine without a wait, through a shell in between", async () => {
+        await start(`${SERVES}\n${REPORTS_WAITS}`);
         engine.close();
         child.stdin.destroy();
-        assert.ok((await untilEnd()) < WHILE);
+        await saying("ended");
     });
 
     it("lives while the engine does, though its input has ended, and ends with it then", async () => {
@@ -77,7 +73,7 @@ describe("the process of dynamic resources", function () {
         await sleep(WHILE);
         assert.equal(child.exitCode, null);
         engine.close();
-        await untilEnd();
+        await saying("ended");
     });
 
     it("lets a call that is under way come to its end", async () => {
@@ -87,11 +83,11 @@ describe("the process of dynamic resources", function () {
         engine.close();
         child.stdin.destroy();
         await saying("finished");
-        await untilEnd();
+        await saying("ended");
     });
 
     it("is not kept alive by the watch", async () => {
         await start("");
-        await untilEnd();
+        await saying("ended");
     });
 });

@@ -256,18 +256,19 @@ test("a certificate without a common name that can be relied on", () => {
     expect(explained({}, [nameless]).identities[0]?.certificate?.commonName).toBeNull();
 });
 
-test("250 rules and identities take moments, not minutes", () => {
-    const many = Array.from({ length: 250 }, (_, index) => index);
-    const rules = many.map((index) =>
-        index % 2 === 0
-            ? rule(`aar-${index}`, { IpRanges: [`192.0.2.${index}/32`] })
-            : rule(`aar-${index}`, { CaIds: ["ca-a"], IpRanges: [`198.51.100.${index}/32`] }),
-    );
-    const identities = many.map((index) => alice({ name: `person ${index}` }));
-    const started = process.cpuUsage();
-    const report = explained({ rules }, identities);
-    const { user, system } = process.cpuUsage(started);
-    expect(report.rules.every(({ without }) => without.length === 250)).toBe(true);
-    // Two seconds on a busy machine; to decide anew for each rule that might go takes two minutes.
-    expect((user + system) / 1e6).toBeLessThan(20);
+test("an identity is not evaluated anew for each rule that might be removed", () => {
+    const countAddressReads = (ruleCount: number): number => {
+        const rules = Array.from({ length: ruleCount }, (_, index) =>
+            index > 0
+                ? rule(`aar-${index}`, { IpRanges: [`192.0.2.${index}/32`] })
+                : rule(`aar-${index}`, { CaIds: ["ca-a"], IpRanges: [`198.51.100.${index}/32`] }),
+        );
+        let reads = 0;
+        const identity = Object.defineProperty(alice(), "sourceIp", { get: () => void (reads += 1) });
+        const report = explained({ rules }, [identity]);
+        expect(report.rules.map(({ without }) => without.length)).toEqual(rules.map(() => 1));
+        return reads;
+    };
+    expect(countAddressReads(4)).toBeGreaterThan(0);
+    expect(countAddressReads(250)).toBe(countAddressReads(4));
 });

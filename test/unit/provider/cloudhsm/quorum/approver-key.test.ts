@@ -1,5 +1,5 @@
 /** Signatures over a digest that is given, held against the openssl command. */
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { createHash, sign } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,10 +14,6 @@ if (approver === undefined) throw new Error("no approver");
 const { key, privatePem, publicPem } = approver;
 
 test("has the bytes of openssl pkeyutl with digest:sha256", () => {
-    if (spawnSync("openssl", ["version"]).status !== 0) {
-        console.log("skipped: there is no openssl command");
-        return;
-    }
     const folder = mkdtempSync(join(tmpdir(), "portcullis-digest-"));
     const digest = createHash("sha256").update("a token").digest();
     writeFileSync(join(folder, "digest"), digest);
