@@ -1,5 +1,6 @@
 /** Runs one node of a test Vault cluster on a separate loopback address, with the production configuration. */
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { PLACEHOLDERS } from "../../../components/vault/vault-cluster/node/server-config";
 import { PORTS } from "../../../components/vault/vault-cluster/node/settings";
@@ -105,7 +106,7 @@ export function createClusterNode(options: NodeOptions): ClusterNode {
         stop: () => terminate("SIGINT"),
         destroy: async () => {
             await terminate("SIGKILL");
-            rmSync(directory, { recursive: true, force: true });
+            await rm(directory, { recursive: true, force: true });
         },
     };
 }
