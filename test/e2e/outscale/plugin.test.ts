@@ -132,7 +132,7 @@ describe("the plugin", function () {
             ],
             [({ key }) => ({ key: { ...key, tag: "other" } }), { key: ["tag"] }],
             [({ key }) => ({ key: { ...key, state: "INACTIVE" as never } }), { key: ["state"] }],
-            [({ key }) => ({ key: { ...key, expirationDate: "2035-01-01" } }), { key: ["expirationDate"] }],
+            [({ key }) => ({ key: { ...key, expirationDate: "2099-01-01" } }), { key: ["expirationDate"] }],
             [({ profile }) => ({ profile: { ...profile, region: "us-east-2" } }), { profile: ["region"] }],
             [({ profile }) => ({ profile: { ...profile, profile: "others" } }), { profile: ["profile"] }],
         ];
