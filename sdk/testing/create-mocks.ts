@@ -6,6 +6,7 @@ import { PortcullisError } from "../../provider/shared/errors";
 import { describeDeployment, type Deployment } from "./deployment";
 import type { MockOptions } from "./options";
 import { createLocator } from "./parents";
+import { createProviders } from "./providers/create-providers";
 import { Run } from "./run";
 import { EMPTY_STATE } from "./state";
 
@@ -25,7 +26,7 @@ const UNHANDLED_REFUSAL_MS = 1000;
 /** Creates mocks for the first deployment of one program. */
 export function createMocks(options: MockOptions = {}): PortcullisMocks {
     let timer: NodeJS.Timeout | undefined;
-    const run = new Run(EMPTY_STATE, options, (error) => {
+    const run = new Run(EMPTY_STATE, createProviders(EMPTY_STATE, options), (error) => {
         // This also keeps the SDK from reporting the unresolved outputs as leaked promises when the process exits.
         void pulumi.log.error(String(error));
         // A test that waits inside `apply` has no promise that could reject. Only an uncaught error reaches it.
@@ -76,6 +77,6 @@ function previewError(): PortcullisError {
         code: "InvalidInput",
         problem:
             "These mocks cannot run a preview, because Pulumi does not tell mocks which inputs are unknown.",
-        remedy: "Pass false as the argument `preview` of `setMocks`.",
+        remedy: "Use the function `preview` of pulumi-portcullis/testing, or pass false as the argument `preview` of `setMocks`.",
     });
 }

@@ -1,29 +1,15 @@
 /** Deploys a program to mocks, and then changes to it, each against the state of the one before. */
-import * as pulumi from "@pulumi/pulumi";
-import { TESTING_MOCKS } from "../../provider/engine/classes/engine";
-import { PortcullisError } from "../../provider/shared/errors";
 import { describeDeployment, type Deployment } from "./deployment";
-import { createMonitorMethods } from "./monitor";
-import type { MockOptions } from "./options";
+import type { DeployOptions } from "./options";
+import { previewChange, type Preview } from "./preview";
+import { startProgram, verifyProgram, type Program } from "./program";
+import { createProviders } from "./providers/create-providers";
 import { Run } from "./run";
 import { withLocalStorage } from "./sdk-internals";
 import { EMPTY_STATE, type StackState } from "./state";
-import { asProperties, revealSecrets, type Properties } from "./values";
+import { asProperties, revealSecrets } from "./values";
 
-/** A function that declares resources. It may be asynchronous, and may return the stack's outputs. */
-export type Program = () => unknown;
-
-export interface DeployOptions extends MockOptions {
-    /**
-     * The stack's configuration, as in its settings file: `{ "aws:region": "us-east-1", subnetIds: ["subnet-0a"] }`. A key
-     * without a colon belongs to the project. Default: none.
-     */
-    readonly config?: Readonly<Record<string, unknown>>;
-    /** The project's name. Default: `project`. */
-    readonly project?: string;
-    /** The stack's name. Default: `stack`. */
-    readonly stack?: string;
-}
+export type { DeployOptions, Program };
 
 /** A mocked stack. It always shows its last successful deployment. */
 export interface TestStack extends Deployment {
@@ -34,6 +20,11 @@ export interface TestStack extends Deployment {
      * @param options replace those of `deploy`, for this update
      */
     update(program: Program, options?: Omit<DeployOptions, "project" | "stack">): Promise<void>;
+    /**
+     * Previews a changed program, as `pulumi preview` would. It rejects like `update`, and changes nothing.
+     * @param options replace those of `deploy`, for this preview
+     */
+    preview(program: Program, options?: Omit<DeployOptions, "project" | "stack">): Promise<Preview>;
 }
 
 /**
@@ -50,6 +41,8 @@ export async function deploy(program: Program, options: DeployOptions = {}): Pro
             return last.deployment.resources;
         },
         admits: (...args) => last.deployment.admits(...args),
+        preview: (changedProgram, changedOptions) =>
+            previewChange(changedProgram, last.state, { ...options, ...changedOptions }),
         async update(changedProgram, changedOptions) {
             last = await runProgram(changedProgram, last.state, { ...options, ...changedOptions });
         },
@@ -57,47 +50,12 @@ export async function deploy(program: Program, options: DeployOptions = {}): Pro
 }
 
 function runProgram(program: Program, before: StackState, options: DeployOptions) {
-    const { project = "project", stack = "stack", config = {} } = options;
     return withLocalStorage(async () => {
-        const run = new Run(before, options);
-        // These two methods are never called, because the monitor's own methods are replaced.
-        const unused = () => run.fail(new Error("This version of @pulumi/pulumi is not supported."));
-        const mocks = { newResource: unused, call: unused, [TESTING_MOCKS]: true };
-        await pulumi.runtime.setMocks(mocks, project, stack, false, "organization");
-        Object.assign(pulumi.runtime.getMonitor() ?? {}, createMonitorMethods(run, before));
-        pulumi.runtime.setAllConfig(toRuntimeConfig(config, project));
-        const returned = pulumi.runtime.runInPulumiStack(async () => {
-            try {
-                return await program();
-            } catch (error) {
-                return run.fail(error);
-            }
-        });
+        const run = new Run(before, createProviders(before, options));
+        const returned = startProgram(run, program, options);
         const state = await run.finish(returned);
-        if (pulumi.log.hasErrors()) throw new Error("The program logged an error, which fails a deployment.");
-        // The one resource is the stack itself.
-        if (state.resources.length <= 1) throw emptyProgramError();
+        verifyProgram(run);
         const outputs = revealSecrets(asProperties(await returned));
         return { state, outputs, deployment: describeDeployment(state) };
-    });
-}
-
-/** Pulumi's engine gives a program full keys, and structured values as JSON. */
-function toRuntimeConfig(config: Properties, project: string): Record<string, string> {
-    return Object.fromEntries(
-        Object.entries(config)
-            .filter(([, value]) => value !== undefined)
-            .map(([key, value]) => [
-                key.includes(":") ? key : `${project}:${key}`,
-                typeof value === "string" ? value : JSON.stringify(value),
-            ]),
-    );
-}
-
-function emptyProgramError(): PortcullisError {
-    return new PortcullisError({
-        code: "InvalidInput",
-        problem: "The program declared no resources. A module runs only the first time that it is imported.",
-        remedy: "In jest, call `jest.resetModules()` before the import. Otherwise export the program as a function, and call that.",
     });
 }

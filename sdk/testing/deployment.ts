@@ -4,8 +4,8 @@ import { readAccess } from "../../provider/read-access";
 import type { Caller } from "../../provider/shared/access/admits";
 import { decideAdmission } from "./admission";
 import { parseTypeToken } from "./resource-types";
-import { exportResources, type StackState } from "./state";
-import { revealSecrets, type Properties } from "./values";
+import { exportResources, type StackState, type StoredResource } from "./state";
+import { decodeUnknowns, revealSecrets, type Properties } from "./values";
 
 /** A resource or a component. Secrets are in plaintext. */
 export interface DeployedResource {
@@ -38,23 +38,29 @@ export interface Deployment {
 export function describeDeployment({ resources }: StackState): Deployment {
     const components = readAccess(exportResources(resources));
     return {
-        resources: resources.map(({ type, name, inputs, outputs }) => {
-            const token = parseTypeToken(type);
-            return {
-                type: token === undefined ? type : `${PACKAGE}:${token}`,
-                name,
-                inputs: toPublicProperties(inputs),
-                outputs: toPublicProperties(outputs),
-            };
-        }),
+        resources: resources.map(describeResource),
         admits: (component, caller, { gate, at = new Date() } = {}) =>
             decideAdmission(components, { component, caller, gate, at }),
     };
 }
 
+export function describeResource({ type, name, inputs, outputs }: StoredResource): DeployedResource {
+    return {
+        type: toPublicType(type),
+        name,
+        inputs: toPublicProperties(inputs),
+        outputs: toPublicProperties(outputs),
+    };
+}
+
+export function toPublicType(type: string): string {
+    const token = parseTypeToken(type);
+    return token === undefined ? type : `${PACKAGE}:${token}`;
+}
+
 /** Names that start with "__" are internal to Pulumi or to this package. */
 function toPublicProperties(properties: Properties): Properties {
     return Object.fromEntries(
-        Object.entries(revealSecrets(properties)).filter(([name]) => !name.startsWith("__")),
+        Object.entries(decodeUnknowns(revealSecrets(properties))).filter(([name]) => !name.startsWith("__")),
     );
 }

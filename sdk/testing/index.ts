@@ -5,3 +5,4 @@ export { deploy, type DeployOptions, type Program, type TestStack } from "./depl
 export type { AdmitsOptions, Deployment, DeployedResource } from "./deployment";
 export { DeploymentError } from "./deployment-error";
 export type { MockOptions, OwnMocks } from "./options";
+export { preview, type PlannedChange, type Preview } from "./preview";

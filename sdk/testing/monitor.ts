@@ -10,22 +10,26 @@ import { parseResourceName } from "../../provider/engine/exported-state";
 import { DeploymentError } from "./deployment-error";
 import type { Run } from "./run";
 import { Struct } from "./sdk-internals";
-import type { Registration, StackState, StoredResource } from "./state";
-import { asText, type Properties } from "./values";
+import type { Registration, StoredResource } from "./state";
+import { asText, encodeUnknowns, serializeValues, type Properties } from "./values";
 
 type Reply = (error: unknown, response?: object) => void;
 type WireProperties = ReturnType<RegisterResourceRequest["getObject"]>;
 
 /** Returns the methods that replace those of the SDK's mock monitor. */
-export function createMonitorMethods(run: Run, before: StackState): object {
-    const deployed = new Map(before.resources.map((resource) => [resource.urn, resource]));
+export function createMonitorMethods(run: Run): object {
+    const deployed = new Map(run.before.resources.map((resource) => [resource.urn, resource]));
     /** The URN under which each declared resource was deployed, or else its new URN. */
     const formerUrns = new Map<string, string>();
+    const claimed = new Set<StoredResource>();
 
     const register = (resource: Registration, aliases: readonly string[]): Promise<StoredResource> => {
         const { urn, name } = resource;
         if (formerUrns.has(urn)) return run.fail(new DeploymentError(name, `It is declared twice: ${urn}`));
         const old = [urn, ...aliases].map((candidate) => deployed.get(candidate)).find(Boolean);
+        if (old !== undefined && claimed.has(old))
+            return run.fail(new DeploymentError(name, `It is declared twice, through an alias: ${old.urn}`));
+        if (old !== undefined) claimed.add(old);
         formerUrns.set(urn, old?.urn ?? urn);
         return run.register(resource, old);
     };
@@ -38,6 +42,9 @@ export function createMonitorMethods(run: Run, before: StackState): object {
                 isCustom: request.getCustom(),
                 existingId: emptyToUndefined(request.getImportid()),
                 ignoredInputs: request.getIgnorechangesList(),
+                replacingInputs: request.getReplaceonchangesList(),
+                dependencies: request.getDependenciesList(),
+                propertyDependencies: parsePropertyDependencies(request),
                 isProtected: (request.hasProtect() ? request.getProtect() : parent?.isProtected) === true,
                 isRetained:
                     (request.hasRetainondelete() ? request.getRetainondelete() : parent?.isRetained) === true,
@@ -56,7 +63,7 @@ export function createMonitorMethods(run: Run, before: StackState): object {
         readResource: serve(async (request: ReadResourceRequest) => {
             const resource = parseRequest(request, request.getProperties());
             const { urn, outputs } = await register(
-                { ...resource, isCustom: true, existingId: request.getId() },
+                { ...resource, isCustom: true, isRead: true, existingId: request.getId() },
                 [],
             );
             const properties = await toWire(outputs);
@@ -103,6 +110,14 @@ function parseRequest(request: RegisterResourceRequest | ReadResourceRequest, in
     };
 }
 
+function parsePropertyDependencies(request: RegisterResourceRequest): Record<string, readonly string[]> {
+    const byProperty: Record<string, readonly string[]> = {};
+    request.getPropertydependenciesMap().forEach((dependencies, name) => {
+        byProperty[name] = dependencies.getUrnsList();
+    });
+    return byProperty;
+}
+
 /** Lists a resource's own aliases, and those that follow from a renamed or moved parent. */
 function listAliases(request: RegisterResourceRequest, formerUrns: ReadonlyMap<string, string>): string[] {
     const [type, name, parent] = [request.getType(), request.getName(), request.getParent()];
@@ -137,11 +152,11 @@ function formatUrn(parent: string, type: string, name: string): string {
 }
 
 function fromWire(properties: WireProperties): Properties {
-    return properties === undefined ? {} : pulumi.runtime.deserializeProperties(properties);
+    return properties === undefined ? {} : encodeUnknowns(pulumi.runtime.deserializeProperties(properties));
 }
 
 async function toWire(properties: Properties): Promise<unknown> {
-    return Struct.fromJavaScript(await pulumi.runtime.serializeProperties("outputs", properties));
+    return Struct.fromJavaScript(await serializeValues(properties));
 }
 
 /** Protocol buffers have an empty string for a field that is not set. */

@@ -1,11 +1,14 @@
-/** Defines the options that `deploy` and `createMocks` share. */
+/** Defines the options of `deploy`, `preview` and `createMocks`. */
 import type * as pulumi from "@pulumi/pulumi";
 
 type Answer<T> = T | undefined | Promise<T | undefined>;
 
 /** Mocks as `pulumi.runtime.setMocks` takes them, except that they may leave out any method, answer or property. */
 export interface OwnMocks {
-    /** Called for each new or changed resource, except this package's own custom resources. */
+    /**
+     * Called for each new or changed resource, except this package's own custom resources. A preview calls it only
+     * for those that are read or imported.
+     */
     newResource?(args: pulumi.runtime.MockResourceArgs): Answer<Partial<pulumi.runtime.MockResourceResult>>;
     /** Called for each function of a provider, such as `aws.getRegion`. */
     call?(args: pulumi.runtime.MockCallArgs): Answer<pulumi.runtime.MockCallResult>;
@@ -16,4 +19,16 @@ export interface MockOptions {
     readonly mocks?: OwnMocks;
     /** The IP address from which Pulumi calls the emulated OUTSCALE account. Default: `203.0.113.9`. */
     readonly sourceAddress?: string;
+}
+
+export interface DeployOptions extends MockOptions {
+    /**
+     * The stack's configuration, as in its settings file: `{ "aws:region": "us-east-1", subnetIds: ["subnet-0a"] }`. A key
+     * without a colon belongs to the project. Default: none.
+     */
+    readonly config?: Readonly<Record<string, unknown>>;
+    /** The project's name. Default: `project`. */
+    readonly project?: string;
+    /** The stack's name. Default: `stack`. */
+    readonly stack?: string;
 }

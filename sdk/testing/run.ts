@@ -1,12 +1,10 @@
-/** Carries out one mocked deployment: passes each resource to its provider, and stops at the first failure. */
+/** Carries out one mocked deployment or preview: passes each resource to its provider, and stops at the first failure. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { DeploymentError } from "./deployment-error";
-import type { MockOptions } from "./options";
-import { OtherProviders } from "./other-providers";
-import { PackageProviders, type ProviderResult } from "./package-providers";
-import { parseTypeToken } from "./resource-types";
+import type { Providers } from "./providers/contract";
 import type { Registration, StackState, StoredResource } from "./state";
+import { findProtectionFailure, type Step } from "./steps";
 import { markSecrets, type Properties } from "./values";
 
 /**
@@ -16,22 +14,22 @@ import { markSecrets, type Properties } from "./values";
 export class Run {
     /** The resources that the program has declared so far, by URN. */
     readonly resources = new Map<string, StoredResource>();
-    readonly #packageProviders: PackageProviders;
-    readonly #otherProviders: OtherProviders;
-    /** The deployed resources that the program has declared again, and that were not replaced. */
-    readonly #surviving = new Set<StoredResource>();
+    readonly #steps: Step[] = [];
+    /** The deployed resources that the program has not declared again. */
+    readonly #undeclared: Set<StoredResource>;
+    /** The deployed resources that were replaced, and must still be deleted. */
+    readonly #replaced = new Set<StoredResource>();
     readonly #failure: Promise<never>;
     #reject: (error: unknown) => void = () => undefined;
     #hasFailed = false;
     #requests = 0;
 
     constructor(
-        private readonly before: StackState,
-        { mocks, sourceAddress }: MockOptions,
+        readonly before: StackState,
+        private readonly providers: Providers,
         private readonly onFailure: (error: unknown) => void = () => undefined,
     ) {
-        this.#packageProviders = new PackageProviders(before, sourceAddress);
-        this.#otherProviders = new OtherProviders(mocks);
+        this.#undeclared = new Set(before.resources);
         this.#failure = new Promise((_resolve, reject) => (this.#reject = reject));
         // Avoid an unhandled rejection: `finish` reports the failure.
         this.#failure.catch(() => undefined);
@@ -50,16 +48,23 @@ export class Run {
         const resource = old === undefined ? declared : keepIgnoredInputs(declared, old);
         this.#requests += 1;
         if (this.#hasFailed) return this.fail(undefined);
-        const { leavesOld, ...result } = await this.#apply(resource, old).catch((error: unknown) =>
-            this.fail(new DeploymentError(resource.name, error)),
-        );
-        if (old !== undefined && leavesOld !== true) this.#surviving.add(old);
+        const {
+            operation,
+            replaces = [],
+            leavesOld,
+            ...result
+        } = await this.providers
+            .apply(resource, old)
+            .catch((error: unknown) => this.fail(new DeploymentError(resource.name, error)));
+        if (old !== undefined) this.#undeclared.delete(old);
+        if (old !== undefined && leavesOld === true) this.#replaced.add(old);
         // A component keeps its last outputs until it registers new ones.
         const outputs = resource.isCustom
             ? markSecrets(result.outputs, {}, resource.secretOutputs ?? [])
             : (old?.outputs ?? {});
         const stored = { ...resource, ...result, outputs, firstName: old?.firstName ?? resource.name };
         this.resources.set(resource.urn, stored);
+        if (operation !== "same") this.#steps.push({ operation, resource: stored, old, replaces });
         return resource.isCustom ? stored : { ...stored, outputs: result.outputs };
     }
 
@@ -72,34 +77,42 @@ export class Run {
             return { outputs: Object.fromEntries(entries) };
         }
         const reason = "No mock answers this function. Return its result from `call` in the option `mocks`.";
-        return (await this.#otherProviders.call(args)) ?? this.fail(new DeploymentError(args.token, reason));
+        return (await this.providers.call(args)) ?? this.fail(new DeploymentError(args.token, reason));
+    }
+
+    /** Waits for the program, and lists its steps and the deletions that would follow. Rejects with the first failure. */
+    async listSteps(program?: Promise<unknown>): Promise<readonly Step[]> {
+        await Promise.race([this.#failure, this.#waitUntilIdle(program)]);
+        const deletions = [...this.#undeclared]
+            .reverse()
+            .map((old): Step => ({ operation: "delete", resource: old, old, replaces: [] }));
+        return [...this.#steps, ...deletions].filter(({ resource }) => resource.isRead !== true);
+    }
+
+    /** Like `listSteps`, but also rejects if `protect` forbids a step. A preview ends here. */
+    async checkSteps(program?: Promise<unknown>): Promise<readonly Step[]> {
+        const steps = await this.listSteps(program);
+        for (const step of steps) {
+            const failure = findProtectionFailure(step);
+            if (failure !== undefined) throw new DeploymentError(step.resource.name, failure);
+        }
+        return steps;
     }
 
     /** Waits for the program, then deletes what it no longer declares. Rejects with the run's first failure. */
     async finish(program?: Promise<unknown>): Promise<StackState> {
-        await Promise.race([this.#failure, this.#waitUntilIdle(program)]);
-        const removed = this.before.resources.filter((old) => !this.#surviving.has(old)).reverse();
-        const protectedResource = removed.find(
-            ({ urn, isProtected }) => isProtected && !this.resources.has(urn),
-        );
-        if (protectedResource !== undefined)
-            throw new DeploymentError(protectedResource.name, "It is protected, so it cannot be deleted.");
+        await this.checkSteps(program);
+        const removed = this.before.resources
+            .filter((old) => this.#undeclared.has(old) || this.#replaced.has(old))
+            .reverse();
         const removedUrns = new Set(removed.map(({ urn }) => urn));
         for (const old of removed) {
-            const token = parseTypeToken(old.type);
-            if (token === undefined || old.isRetained || removedUrns.has(old.deletedWith ?? "")) continue;
-            await this.#packageProviders.delete(token, old).catch((error: unknown) => {
+            if (old.isRetained || removedUrns.has(old.deletedWith ?? "")) continue;
+            await this.providers.delete(old).catch((error: unknown) => {
                 throw new DeploymentError(old.name, error);
             });
         }
-        return { resources: [...this.resources.values()], ...this.#packageProviders.snapshot() };
-    }
-
-    #apply(resource: Registration, old: StoredResource | undefined): Promise<ProviderResult> {
-        const token = resource.isCustom ? parseTypeToken(resource.type) : undefined;
-        return token === undefined
-            ? this.#otherProviders.apply(resource, old)
-            : this.#packageProviders.apply(token, resource, old);
+        return { resources: [...this.resources.values()], ...this.providers.snapshot() };
     }
 
     /** The SDK waits only for resources that are declared already, but an answer can lead to more. */

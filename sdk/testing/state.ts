@@ -9,7 +9,7 @@ export interface Registration {
     readonly type: string;
     readonly name: string;
     readonly isCustom: boolean;
-    /** The inputs, with secrets marked. */
+    /** The inputs, with secrets marked. In a preview, Pulumi's sentinel stands for each unknown value. */
     readonly inputs: Properties;
     /** The URN of its parent. */
     readonly parent?: string | undefined;
@@ -17,10 +17,18 @@ export interface Registration {
     readonly provider?: string | undefined;
     /** The id of the existing object that the program reads or imports. */
     readonly existingId?: string | undefined;
+    /** Whether the program only reads the object, with `get`. */
+    readonly isRead?: boolean;
+    /** The URNs of the resources that it waits for, including those in `propertyDependencies`. */
+    readonly dependencies?: readonly string[];
+    /** The URNs of the resources from which each input comes. */
+    readonly propertyDependencies?: Readonly<Record<string, readonly string[]>>;
     /** The option `additionalSecretOutputs`. */
     readonly secretOutputs?: readonly string[];
     /** The option `ignoreChanges`. */
     readonly ignoredInputs?: readonly string[];
+    /** The option `replaceOnChanges`. */
+    readonly replacingInputs?: readonly string[];
     readonly isProtected?: boolean;
     /** The option `retainOnDelete`. */
     readonly isRetained?: boolean;

@@ -1,4 +1,4 @@
-/** Converts between plain values and the form in which Pulumi's SDK passes secrets to mocks. */
+/** Converts between plain values and the form in which Pulumi's SDK passes secrets and unknown values. */
 import * as pulumi from "@pulumi/pulumi";
 
 export type Properties = Readonly<Record<string, unknown>>;
@@ -24,6 +24,39 @@ export function markSecrets(outputs: Properties, inputs: Properties, names: read
             return [name, needsMark ? { [specialSigKey]: specialSecretSig, value } : value];
         }),
     );
+}
+
+/** Replaces each `pulumi.unknown` with the sentinel that providers get. */
+export function encodeUnknowns(properties: Properties): Properties {
+    return asProperties(
+        mapLeaves(properties, (leaf) => (pulumi.isUnknown(leaf) ? pulumi.runtime.unknownValue : leaf)),
+    );
+}
+
+/** Replaces each sentinel with `pulumi.unknown`. */
+export function decodeUnknowns(properties: Properties): Properties {
+    return asProperties(
+        mapLeaves(properties, (leaf) => (leaf === pulumi.runtime.unknownValue ? pulumi.unknown : leaf)),
+    );
+}
+
+/** Returns the properties as the engine gets them. The SDK awaits every single value, so plain data bypasses it. */
+export async function serializeValues(properties: Properties): Promise<Properties> {
+    return isJson(properties)
+        ? properties
+        : await pulumi.runtime.serializeProperties("properties", properties);
+}
+
+function isJson(value: unknown): boolean {
+    if (Array.isArray(value)) return value.every(isJson);
+    if (isPlainObject(value)) return Object.values(value).every(isJson);
+    return value === null || ["string", "number", "boolean"].includes(typeof value);
+}
+
+function mapLeaves(value: unknown, convert: (leaf: unknown) => unknown): unknown {
+    if (Array.isArray(value)) return value.map((item) => mapLeaves(item, convert));
+    if (!isPlainObject(value)) return convert(value);
+    return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, mapLeaves(part, convert)]));
 }
 
 /** Returns the value if it is a plain object, and an empty object otherwise. */

@@ -47,7 +47,7 @@ export function renderIndexPage(
         "Programs can declare these too. Where a component makes them for you, the page says so.",
         renderTable(["resource", "import from", ""], resourceRows),
         "## Unit tests",
-        "`pulumi-portcullis/testing` exports `deploy` and `createMocks`: see [Unit tests of your program](../unit-tests.md).",
+        "`pulumi-portcullis/testing` exports `deploy`, `preview` and `createMocks`: see [Unit tests of your program](../unit-tests.md).",
         "",
     ].join("\n\n");
 }

@@ -360,7 +360,7 @@ describe("the package", function () {
         });
 
         it("in jest's default sandbox", () => {
-            assert.match(run("jest", "-i", "access.test.js", "ssh.test.js"), /^Tests: +4 passed, 4 total$/m);
+            assert.match(run("jest", "-i", "access.test.js", "ssh.test.js"), /^Tests: +5 passed, 5 total$/m);
         });
 
         it("with mocha", () => {

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, it, jest } from "@je
 import * as pulumi from "@pulumi/pulumi";
 import { SshCertificates, SshKeyRotation } from "../../../../sdk/aws";
 import { HsmCluster } from "../../../../sdk/cloudhsm";
-import { createMocks, deploy, type Caller, type Program } from "../../../../sdk/testing";
+import { createMocks, deploy, preview, type Caller, type Program } from "../../../../sdk/testing";
 import { withLocalStorage } from "../../../../sdk/testing/sdk-internals";
 import { OfflineAuthority, VaultCluster, VaultInitialization, VaultPki } from "../../../../sdk/vault";
 import { currentAuthority } from "../../../support/pki/certificates";
@@ -98,15 +98,23 @@ afterEach(() => void jest.restoreAllMocks());
 
 describe.each([...REFERENCE_PROGRAMS, ...Object.keys(OTHER_PROGRAMS)])("%s", (name) => {
     it(
-        "deploys with complete inputs, and again without a change",
+        "deploys what its preview plans, with complete inputs, and again without a change",
         async () => {
             const program = await loadProgram(name);
+            const { changes } = await preview(program);
             const stack = await deploy(program);
             const describeResources = () =>
                 Object.fromEntries(
                     stack.resources.map((each) => [`${each.type} ${each.name}`, JSON.stringify(each.inputs)]),
                 );
             const first = describeResources();
+            expect(changes.length).toBeGreaterThan(1);
+            expect(
+                changes.filter(
+                    (each) => each.operation !== "create" || !(`${each.type} ${each.name}` in first),
+                ),
+            ).toEqual([]);
+            expect((await stack.preview(program)).changes).toEqual([]);
             // The snapshot job's source code has the word in it.
             const incomplete = Object.entries(first).filter(
                 ([key, inputs]) =>
@@ -219,6 +227,7 @@ it("refuses to replace all of Vault's administrators, without a server", async (
             administrators: [{ name, authorityPem: authority.certificatePem, commonNames: [name] }],
         });
     const stack = await deploy(program("ada"));
+    await expect(stack.preview(program("grace"))).rejects.toThrow("would lock out");
     await expect(stack.update(program("grace"))).rejects.toThrow("would lock out");
     expect(["ada", "grace"].map((subject) => stack.admits("vault", { subject }))).toEqual([true, false]);
 });

@@ -5,45 +5,13 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, jest } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { AccountMfa, Provider, type AccountMfaArgs } from "../../../../sdk";
+import { AccountMfa, Provider } from "../../../../sdk";
 import { FederatedCredentials } from "../../../../sdk/aws";
 import { createMocks, deploy, DeploymentError, type Caller } from "../../../../sdk/testing";
 import { withLocalStorage } from "../../../../sdk/testing/sdk-internals";
 import { metadataOf } from "../../../support/aws/sign-in/saml-metadata";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
-
-/** RSA keys would take seconds. */
-const EC = { keyAlgorithm: "EC-P256" } as const;
-const FORGETFUL = { rules: { certificate: { cns: ["pipeline"] } } };
-
-const account =
-    (args: Partial<AccountMfaArgs> = {}, name = "account", opts: pulumi.ComponentResourceOptions = {}) =>
-    () => {
-        const standard = {
-            authority: EC,
-            clients: { operator: EC, pipeline: EC },
-            backupIpRanges: ["192.0.2.10/32"],
-        };
-        return { certificates: new AccountMfa(name, { ...standard, ...args }, opts).certificates };
-    };
-
-const sso = (subjects: string[], allowLockout?: string) => () =>
-    new FederatedCredentials("sso", {
-        oidc: { issuer: "https://login.example.org", clientIds: ["aws"] },
-        roles: {
-            admin: { subjects, managedPolicies: { all: "arn:aws:iam::aws:policy/AdministratorAccess" } },
-        },
-        ...(allowLockout !== undefined && { allowLockout }),
-    });
-
-class Bucket extends pulumi.CustomResource {
-    declare readonly arn: pulumi.Output<string>;
-    declare readonly domain: pulumi.Output<string>;
-
-    constructor(name: string, opts?: pulumi.CustomResourceOptions) {
-        super("aws:s3/bucket:Bucket", name, { arn: undefined, domain: undefined }, opts);
-    }
-}
+import { account, Bucket, EC, FORGETFUL, sso } from "./fixture";
 
 beforeEach(() => {
     for (const method of ["log", "warn", "error"] as const) jest.spyOn(console, method).mockReturnValue();
@@ -62,7 +30,9 @@ describe("deploy", () => {
     it("leaves the stack as it was after a refusal, and deletes what an update removes", async () => {
         const stack = await deploy(account());
         const { outputs } = stack;
-        await expect(stack.update(account(FORGETFUL))).rejects.toThrow(DeploymentError);
+        const refused = stack.update(account(FORGETFUL));
+        await expect(refused).rejects.toThrow(DeploymentError);
+        await expect(refused).rejects.toThrow("would lock out operator. Nothing was changed.");
         await stack.update(account({ backupIpRanges: ["192.0.2.11/32"] }));
         expect(stack.outputs).toEqual(outputs);
         const addresses = ["192.0.2.10", "192.0.2.11"];
@@ -118,7 +88,7 @@ describe("deploy", () => {
             rules: { office },
             protect: [{ client: "operator", sourceIp: "198.51.100.7" }],
         });
-        await expect(deploy(program)).rejects.toThrow(DeploymentError);
+        await expect(deploy(program)).rejects.toThrow("would lock out Pulumi itself");
         const stack = await deploy(program, { sourceAddress: "198.51.100.7" });
         expect(stack.admits("account", { certificate: "operator", address: "203.0.113.9" })).toBe(false);
     });
@@ -177,6 +147,12 @@ describe("deploy", () => {
     it("refuses to delete a protected resource", async () => {
         const stack = await deploy(() => [new Bucket("logs", { protect: true }), new Bucket("other")]);
         await expect(stack.update(() => new Bucket("other"))).rejects.toThrow("logs: It is protected");
+    });
+
+    it("refuses two resources that claim the same deployed one", async () => {
+        const stack = await deploy(() => new Bucket("a"));
+        const program = () => ["b", "c"].map((name) => new Bucket(name, { aliases: [{ name: "a" }] }));
+        await expect(stack.update(program)).rejects.toThrow("declared twice, through an alias");
     });
 
     it("puts the user's mocks on top of the built-in ones", async () => {

@@ -18,7 +18,7 @@ import * as root from "../../../../sdk";
 import * as aws from "../../../../sdk/aws";
 import * as cloudhsm from "../../../../sdk/cloudhsm";
 import * as kubernetes from "../../../../sdk/kubernetes";
-import { deploy } from "../../../../sdk/testing";
+import { deploy, preview } from "../../../../sdk/testing";
 import * as vault from "../../../../sdk/vault";
 import { makeApprovers, policyOf } from "../../../support/cloudhsm/quorum";
 import { currentAuthority } from "../../../support/pki/certificates";
@@ -192,8 +192,19 @@ describe.each(CLASSES)("%s", (kind, Class) => {
             });
             const { outputs } = stack;
             expect(names.filter((name) => outputs[name] === undefined)).toEqual([]);
+            expect((await stack.preview(program)).changes).toEqual([]);
             await stack.update(program);
             expect(stack.outputs).toEqual(outputs);
+            expect(readdirSync(folder)).toEqual([]);
+        },
+        LIMIT,
+    );
+
+    it(
+        "is planned by a first preview, which writes no file",
+        async () => {
+            const { changes } = await preview(await loadProgram());
+            expect(changes).toContainEqual(expect.objectContaining({ operation: "create", name: "main" }));
             expect(readdirSync(folder)).toEqual([]);
         },
         LIMIT,
@@ -268,6 +279,7 @@ it("tells who approves in a QuorumPolicy, and refuses to replace them all", asyn
     };
     const stack = await deploy(program(["ada", "bob", "carol"]));
     expect(["ada", "dave"].map((approver) => stack.admits("quorum", { approver }))).toEqual([true, false]);
+    await expect(stack.preview(program(["dave", "erin", "frank"]))).rejects.toThrow("would lock out");
     await expect(stack.update(program(["dave", "erin", "frank"]))).rejects.toThrow("would lock out");
 });
 
