@@ -2,6 +2,8 @@
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
+/** The calendar repeats every 28 years. */
+const CALENDAR_CYCLE_DAYS = 28 * 365.25;
 
 /** The range of values that one field of a schedule accepts. */
 export interface CronField {
@@ -61,7 +63,13 @@ export function getCronIntervals(text: string): RunIntervals | undefined {
         if (!months.has(date.getUTCMonth() + 1)) return false;
         return areBothRestricted ? matchesDay || matchesWeekday : matchesDay && matchesWeekday;
     };
-    return computeRunIntervals(listTimesOfDay(minutes, hours), runsOn);
+    // If only the weekday matters, two weeks contain every interval.
+    const repeatsWeekly = days.size === DAYS.max && months.size === MONTHS.max;
+    return computeRunIntervals(
+        listTimesOfDay(minutes, hours),
+        runsOn,
+        repeatsWeekly ? 14 : CALENDAR_CYCLE_DAYS,
+    );
 }
 
 /** Returns whether a day field is unrestricted. A star with a step above 1 counts as restricted. */
@@ -79,20 +87,22 @@ function listTimesOfDay(minutes: ReadonlySet<number>, hours: ReadonlySet<number>
 
 /**
  * Returns the intervals of a job that runs at `times` (milliseconds since midnight, ascending) on the days that
- * `runsOn` accepts. Returns undefined if the job never runs. Scans 28 years and a day, because the calendar repeats
- * every 28 years.
+ * `runsOn` accepts. Returns undefined if the job never runs.
+ * @param scannedDays how many days to scan after the first one
  */
 export function computeRunIntervals(
     times: readonly number[],
     runsOn: (date: Date) => boolean,
+    scannedDays = CALENDAR_CYCLE_DAYS,
 ): RunIntervals | undefined {
     const [firstTimeOfDay = 0] = times;
     const lastTimeOfDay = times.at(-1) ?? 0;
     // Collect the gaps between runs on the same day. The loop below adds the gaps between days.
     const intervals = new Set(times.slice(1).map((time, index) => time - (times[index] ?? 0)));
     let previousRunDate: number | undefined;
-    const end = Date.UTC(2029, 0, 1);
-    for (let date = Date.UTC(2001, 0, 1); date <= end; date += DAY_MS) {
+    const start = Date.UTC(2001, 0, 1);
+    const end = start + scannedDays * DAY_MS;
+    for (let date = start; date <= end; date += DAY_MS) {
         if (!runsOn(new Date(date))) continue;
         if (previousRunDate !== undefined)
             intervals.add(date + firstTimeOfDay - (previousRunDate + lastTimeOfDay));
