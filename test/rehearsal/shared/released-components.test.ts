@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, it } from "mocha";
 import { OPENING } from "../../support/shared/deployment";
-import { simulate, type RunOptions } from "../../support/shared/ordinary/engine";
+import { simulate, type RunOptions } from "../../support/shared/ordinary/simulate";
 import { describeSteps } from "../../support/shared/ordinary/rules";
 import { installRelease } from "../../support/shared/releases/released-package";
 import { releasesWith } from "../../support/shared/releases/releases";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { z } from "zod";
 import { toExportedState, type ExportedResource } from "../../../provider/engine/exported-state";
 import { REGION } from "../../../tools/services/aws/moto-calls";
-import { simulate } from "../shared/ordinary/engine";
+import { simulate } from "../shared/ordinary/simulate";
 
 /** Calls the AWS SDK for Python, and returns the answer. */
 export type CallAws = (service: string, operation: string, parameters: object) => Promise<unknown>;

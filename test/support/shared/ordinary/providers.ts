@@ -1,5 +1,9 @@
-/** What the simulated engine knows of providers: which changes replace a resource, and by what its service knows it. */
+/** Strict providers for the engine of sdk/testing: they know which changes replace a resource, and what services refuse. */
 import { isDnsLabel, isSubdomain } from "../../../../components/kubernetes/api/names";
+import type { ProviderResult, Providers } from "../../../../sdk/testing/providers/contract";
+import { EMPTY_STATE, type Registration, type StoredResource } from "../../../../sdk/testing/state";
+import { listForcedReplaces } from "../../../../sdk/testing/steps";
+import { serializeValues } from "../../../../sdk/testing/values";
 import * as aws from "../../../../tools/pulumi/plugins/aws/provider";
 import {
     asProperties,
@@ -9,11 +13,12 @@ import {
     type Properties,
 } from "../../../../tools/pulumi/plugins/values";
 
-export interface Resource {
-    readonly urn: string;
-    readonly type: string;
-    readonly name: string;
-    readonly inputs: Properties;
+type Resource = Pick<Registration, "urn" | "type" | "name" | "inputs">;
+
+export interface ProviderOptions {
+    readonly isPreview?: boolean;
+    /** More outputs of a resource. */
+    readonly outputs?: (resource: Resource) => Properties | undefined;
 }
 
 const REGION = "eu-west-3";
@@ -61,18 +66,65 @@ const metadataOf = (inputs: Properties): Properties => asProperties(unwrapSecret
 
 export const writeOnlyInputs = (type: string): readonly string[] => lookUp(WRITE_ONLY, type) ?? [];
 
-export function isReplaced(
-    { urn, type, inputs }: Resource,
-    old: Resource & { readonly outputs: Properties },
-): boolean {
-    if (type.startsWith("aws:")) {
-        // The provider reads the default of a property that was taken away.
-        return aws.diff(urn, { ...old.outputs, ...old.inputs }, inputs).replaces.length > 0;
-    }
-    if ((lookUp(REPLACING, type) ?? []).some((name) => !isSameValue(old.inputs[name], inputs[name])))
-        return true;
-    if (!type.startsWith("kubernetes:")) return false;
-    return ["name", "namespace"].some((name) => metadataOf(old.inputs)[name] !== metadataOf(inputs)[name]);
+export function createStrictProviders(options: ProviderOptions): Providers {
+    return {
+        apply: (resource, old) => applyResource(resource, old, options),
+        delete: () => Promise.resolve(),
+        call: ({ token, inputs }) =>
+            Promise.resolve(token.startsWith("aws:") ? aws.invoke(token, inputs, REGION) : {}),
+        snapshot: () => EMPTY_STATE,
+    };
+}
+
+async function applyResource(
+    declared: Registration,
+    old: StoredResource | undefined,
+    options: ProviderOptions,
+): Promise<ProviderResult> {
+    const given = Object.entries(declared.inputs).filter(([key]) => !key.startsWith("__"));
+    const inputs = await serializeValues(Object.fromEntries(given));
+    if (declared.type.endsWith(":Refusal"))
+        throw Object.assign(new Error(String(inputs.message)), { name: "Refusal" });
+    const resource = { ...declared, inputs };
+    const changed = old ? listChanged(old.inputs, inputs) : [];
+    if (old && changed.length === 0)
+        return {
+            operation: "same",
+            id: old.id,
+            outputs: resource.isCustom ? old.outputs : {},
+            checkedInputs: inputs,
+        };
+    // `replaceOnChanges` is only followed where it keeps a failed update from counting as done.
+    const forced = listForcedReplaces(resource, changed).filter((key) =>
+        writeOnlyInputs(resource.type).includes(key),
+    );
+    const replaces = old && resource.isCustom ? [...forced, ...listReplaces(resource, old)] : [];
+    const { id, outputs } = computeOutputs(
+        resource,
+        replaces.length === 0 ? old : undefined,
+        options.isPreview ?? false,
+    );
+    return {
+        operation: old === undefined ? "create" : replaces.length === 0 ? "update" : "replace",
+        id,
+        outputs: resource.isCustom ? { ...outputs, ...options.outputs?.(resource) } : {},
+        checkedInputs: inputs,
+        replaces,
+    };
+}
+
+export function listChanged(olds: Properties, news: Properties): readonly string[] {
+    return Object.keys({ ...olds, ...news }).filter((key) => !isSameValue(olds[key], news[key]));
+}
+
+function listReplaces({ urn, type, inputs }: Resource, old: StoredResource): readonly string[] {
+    // The provider reads the default of a property that was taken away.
+    if (type.startsWith("aws:")) return aws.diff(urn, { ...old.outputs, ...old.inputs }, inputs).replaces;
+    const identifying = type.startsWith("kubernetes:") ? ["name", "namespace"] : [];
+    return [
+        ...(lookUp(REPLACING, type) ?? []).filter((name) => !isSameValue(old.inputs[name], inputs[name])),
+        ...identifying.filter((name) => metadataOf(old.inputs)[name] !== metadataOf(inputs)[name]),
+    ];
 }
 
 /** Undefined where a second object can stand beside the first. */
@@ -111,7 +163,7 @@ export function findFaults({ urn, type, name, inputs }: Resource): readonly stri
 }
 
 /** The id and outputs after a creation, or after an update of `old`. A preview knows little of either. */
-export function apply(
+function computeOutputs(
     { urn, type, name, inputs }: Resource,
     old: { readonly id: string; readonly outputs: Properties } | undefined,
     isPreview: boolean,
@@ -128,8 +180,4 @@ export function apply(
     if (!type.startsWith("kubernetes:") || inputs.metadata === undefined || isPreview)
         return { id, outputs: inputs };
     return { id, outputs: { ...inputs, metadata: { ...metadataOf(inputs), uid: id }, status: READY } };
-}
-
-export function invoke(token: string, inputs: unknown): Properties {
-    return token.startsWith("aws:") ? aws.invoke(token, inputs, REGION) : {};
 }

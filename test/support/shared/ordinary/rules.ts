@@ -1,6 +1,6 @@
 /** What a run of the simulated engine must not do, as lists of faults. */
 import { isUnknown, isSameValue } from "../../../../tools/pulumi/plugins/values";
-import type { Run, State, Step, Stored } from "./engine";
+import type { Run, State, Step, Stored } from "./simulate";
 import { identityOf, writeOnlyInputs } from "./providers";
 
 export const describeSteps = (steps: readonly Step[]): readonly string[] =>
@@ -49,6 +49,7 @@ export function findSpread(unknown: Run, source: string, known: readonly Run[]):
     const stepsOf = ({ urn }: Stored) => steps.filter(({ resource }) => resource.urn === urn);
     const reached = [...unknown.state.values()].flatMap((resource) =>
         Object.keys(resource.inputs)
+            .filter((key) => resource.ignoredInputs?.includes(key) !== true)
             .filter(
                 (key) =>
                     holdsUnknown(resource.inputs[key]) ||

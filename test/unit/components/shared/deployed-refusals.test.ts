@@ -3,7 +3,7 @@
 import { afterEach, expect, test } from "@jest/globals";
 import { findUnsentPassword } from "../../../../components/cloudhsm/hsm-cluster/sent-password";
 import { setWarningFormatter } from "../../../../components/shared/warn";
-import { simulate, type State } from "../../../support/shared/ordinary/engine";
+import { simulate, type State } from "../../../support/shared/ordinary/simulate";
 import { classOf } from "./declare";
 
 const EMPTY: State = new Map();

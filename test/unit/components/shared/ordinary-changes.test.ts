@@ -1,10 +1,10 @@
 /** Every component through ordinary changes of a deployed stack, argument by argument, as their description lists them. */
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
 import { isObject } from "../../../../components/shared/arguments/type-guards";
-import { simulate, type Run, type State } from "../../../support/shared/ordinary/engine";
+import { simulate, type Run, type State } from "../../../support/shared/ordinary/simulate";
 import {
     listOthers,
     listPositions,
@@ -42,9 +42,11 @@ class Source extends pulumi.CustomResource {
 
 let subjects: Readonly<Record<string, Subject>>;
 beforeAll(async () => {
+    for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();
     subjects = await createSubjects();
 }, 60_000);
 afterAll(removeMaterial);
+afterAll(() => void jest.restoreAllMocks());
 
 const TIMEOUT_MS = 300_000;
 
@@ -82,7 +84,7 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
     const optional = new Map<string, Position>();
     const refusals = new Map<string, string>();
 
-    beforeAll(async () => {
+    async function findPositions(): Promise<void> {
         const sample = (key: string): unknown => (isUntried(key) ? "" : findSample(`${kind}.${key}`));
         for (const program of subject().programs) {
             for (const position of listPositions(program, { of: ARGUMENTS[kind] ?? {} }, sample)) {
@@ -96,7 +98,10 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
                     optional.set(key, position);
             }
         }
-    }, 300_000);
+    }
+    // The runner calls `beforeAll` even for the components that `-t` leaves out.
+    let finding: Promise<void> | undefined;
+    beforeEach(() => (finding ??= findPositions()), TIMEOUT_MS);
     afterAll(() => {
         deployments.clear();
     }, TIMEOUT_MS);
@@ -124,11 +129,15 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         TIMEOUT_MS,
     );
 
-    test("shows no change in a second preview", () =>
-        expectNoFaults(optional.values(), async ({ program }, state) => [
-            ...(await deploy(program)).errors,
-            ...describeSteps((await run(state, program, { isPreview: true })).steps),
-        ]));
+    test(
+        "shows no change in a second preview",
+        () =>
+            expectNoFaults(optional.values(), async ({ program }, state) => [
+                ...(await deploy(program)).errors,
+                ...describeSteps((await run(state, program, { isPreview: true })).steps),
+            ]),
+        TIMEOUT_MS,
+    );
 
     /** Programs with another value of the argument, or of any part of it. */
     async function listNeighbours({ key, program, path, described }: Position): Promise<readonly Args[]> {
@@ -147,26 +156,30 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         return others;
     }
 
-    test("keeps an unknown argument to what it decides", () =>
-        expectNoFaults(
-            [...positions.values()].filter(({ described }) => described.plain !== true),
-            async (position, state) => {
-                const unknown = await run(state, position.program, {
-                    isPreview: true,
-                    unknown: position.path,
-                });
-                if (unknown.refusal !== undefined)
-                    return /plain/.test(unknown.refusal) ? [] : [unknown.refusal];
-                const known: Run[] = [];
-                for (const other of await listNeighbours(position)) {
-                    if (findSpread(unknown, SOURCE, known).length === 0) break;
-                    known.push(await run(state, other, { isPreview: true }));
-                }
-                return findSpread(unknown, SOURCE, known).filter(
-                    (fault) => !matches(DECIDED, `${position.key}: ${fault}`),
-                );
-            },
-        ));
+    test(
+        "keeps an unknown argument to what it decides",
+        () =>
+            expectNoFaults(
+                [...positions.values()].filter(({ described }) => described.plain !== true),
+                async (position, state) => {
+                    const unknown = await run(state, position.program, {
+                        isPreview: true,
+                        unknown: position.path,
+                    });
+                    if (unknown.refusal !== undefined)
+                        return /plain/.test(unknown.refusal) ? [] : [unknown.refusal];
+                    const known: Run[] = [];
+                    for (const other of await listNeighbours(position)) {
+                        if (findSpread(unknown, SOURCE, known).length === 0) break;
+                        known.push(await run(state, other, { isPreview: true }));
+                    }
+                    return findSpread(unknown, SOURCE, known).filter(
+                        (fault) => !matches(DECIDED, `${position.key}: ${fault}`),
+                    );
+                },
+            ),
+        TIMEOUT_MS,
+    );
 
     const failed = new Set<string>();
 
@@ -196,19 +209,23 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         return { faults, isRefused: false };
     }
 
-    test("gets and loses each optional argument in one deployment, also after a failed update", () =>
-        expectNoFaults(optional.values(), async ({ key, program, path }, state) => {
-            const without = withValue(program, path, undefined);
-            const results = [
-                await findFaults(key, state, without),
-                await findFaults(key, (await deploy(without)).state, program),
-            ];
-            const isOutdated = matches(REFUSED, key) && !results.some(({ isRefused }) => isRefused);
-            return [
-                ...results.flatMap(({ faults }) => faults),
-                ...(isOutdated ? ["It is no longer refused."] : []),
-            ];
-        }));
+    test(
+        "gets and loses each optional argument in one deployment, also after a failed update",
+        () =>
+            expectNoFaults(optional.values(), async ({ key, program, path }, state) => {
+                const without = withValue(program, path, undefined);
+                const results = [
+                    await findFaults(key, state, without),
+                    await findFaults(key, (await deploy(without)).state, program),
+                ];
+                const isOutdated = matches(REFUSED, key) && !results.some(({ isRefused }) => isRefused);
+                return [
+                    ...results.flatMap(({ faults }) => faults),
+                    ...(isOutdated ? ["It is no longer refused."] : []),
+                ];
+            }),
+        TIMEOUT_MS,
+    );
 
     const findHarm = (result: Run, isLabel = false): readonly string[] => [
         ...result.errors,
@@ -216,18 +233,25 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         ...findLosses(result, isLabel),
     ];
 
-    test("loses nothing to a renamed label or a reordered list", () =>
-        expectNoFaults(positions.values(), async ({ program, path, described }, state) => {
-            const value = valueAt(program, path);
-            if (Array.isArray(value))
-                return findHarm(await run(state, withValue(program, path, value.toReversed())));
-            if (described.kind !== "table" || !isObject(value)) return [];
-            const renamed = Object.entries(value).map(([label, entry], index) => [
-                index === 0 ? "renamed" : label,
-                entry,
-            ]);
-            return findHarm(await run(state, withValue(program, path, Object.fromEntries(renamed))), true);
-        }));
+    test(
+        "loses nothing to a renamed label or a reordered list",
+        () =>
+            expectNoFaults(positions.values(), async ({ program, path, described }, state) => {
+                const value = valueAt(program, path);
+                if (Array.isArray(value))
+                    return findHarm(await run(state, withValue(program, path, value.toReversed())));
+                if (described.kind !== "table" || !isObject(value)) return [];
+                const renamed = Object.entries(value).map(([label, entry], index) => [
+                    index === 0 ? "renamed" : label,
+                    entry,
+                ]);
+                return findHarm(
+                    await run(state, withValue(program, path, Object.fromEntries(renamed))),
+                    true,
+                );
+            }),
+        TIMEOUT_MS,
+    );
 
     test(
         "loses nothing when it is renamed with an alias, or says which argument to set",

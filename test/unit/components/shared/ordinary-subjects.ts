@@ -1,6 +1,6 @@
 /** The table of the test of ordinary changes: each component's programs, and the arguments to which a rule does not apply. */
 import { metadataOf } from "../../../support/aws/sign-in/saml-metadata";
-import type { RunOptions } from "../../../support/shared/ordinary/engine";
+import type { RunOptions } from "../../../support/shared/ordinary/simulate";
 import { Secret } from "../../../support/shared/ordinary/positions";
 import { DRILL } from "../../../support/vault/snapshot/backup-arguments";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";

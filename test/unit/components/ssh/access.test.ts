@@ -13,7 +13,7 @@ import {
     type SshCertificatesArgs,
     type SshKeyRotationArgs,
 } from "../../../../sdk/aws";
-import { simulate, type RunOptions, type State } from "../../../support/shared/ordinary/engine";
+import { simulate, type RunOptions, type State } from "../../../support/shared/ordinary/simulate";
 import { describeSteps } from "../../../support/shared/ordinary/rules";
 
 type Program = () => void;

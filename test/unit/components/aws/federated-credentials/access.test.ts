@@ -8,7 +8,7 @@ import { FederatedCredentials } from "../../../../../components/aws/federated-cr
 import { setWarningFormatter } from "../../../../../components/shared/warn";
 import { metadataOf } from "../../../../support/aws/sign-in/saml-metadata";
 import { authority, pairOf, rsaKey, type Pair } from "../../../../support/pki/certificates";
-import { simulate, type State } from "../../../../support/shared/ordinary/engine";
+import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 
 type Args = FederatedCredentialsArgs;
 type Roles = Args["roles"];

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { describeClusterAccess } from "../../../../../components/cloudhsm/hsm-cluster/access";
 import type { HsmClusterArgs } from "../../../../../components/cloudhsm/hsm-cluster/args";
 import { HsmCluster } from "../../../../../components/cloudhsm/hsm-cluster/hsm-cluster";
-import { simulate, type State } from "../../../../support/shared/ordinary/engine";
+import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 import { ceremony, LEAST } from "./fixture";
 
 // Pulumi's marker of an unknown value, which its types leave out.

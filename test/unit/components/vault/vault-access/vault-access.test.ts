@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { assertMayImport } from "../../../../../components/vault/vault-access/takeover";
 import { deploy } from "../../../../../sdk/testing";
 import { VaultAccess, type VaultAccessArgs } from "../../../../../sdk/vault";
-import { simulate } from "../../../../support/shared/ordinary/engine";
+import { simulate } from "../../../../support/shared/ordinary/simulate";
 
 const OIDC = { issuer: "https://login.example.org", clientId: "vault", clientSecret: "purple-monkey" };
 const SHOP = { namespace: "shop", serviceAccount: "api", policies: ["shop"] };

@@ -7,7 +7,7 @@ import { VaultCluster } from "../../../../../components/vault/vault-cluster/vaul
 import { admitsCaller, type Caller } from "../../../../../provider/shared/access/admits";
 import { accessSchema } from "../../../../../provider/shared/access/gate";
 import { currentAuthority } from "../../../../support/pki/certificates";
-import { simulate, type State } from "../../../../support/shared/ordinary/engine";
+import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 import {
     CLUSTER,
     clusterArgs,

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
 import { VaultPki } from "../../../../../components/vault/vault-pki/vault-pki";
 import { accessRecordSchema } from "../../../../../provider/shared/access/record";
-import { simulate, type State } from "../../../../support/shared/ordinary/engine";
+import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 import { declare } from "./declared";
 import { LEAST } from "./fixture";
 import { made, signed, useSignedIssuer, warned } from "./signed-fixture";

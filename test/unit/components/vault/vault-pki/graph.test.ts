@@ -3,7 +3,7 @@ import { describe, expect, test } from "@jest/globals";
 import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
 import { VaultPki } from "../../../../../components/vault/vault-pki/vault-pki";
 import { settled } from "../../../../support/shared/components/children";
-import { simulate } from "../../../../support/shared/ordinary/engine";
+import { simulate } from "../../../../support/shared/ordinary/simulate";
 import { declare } from "./declared";
 import { LEAST } from "./fixture";
 import { made, signed, warned, useSignedIssuer } from "./signed-fixture";

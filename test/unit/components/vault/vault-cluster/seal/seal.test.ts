@@ -10,7 +10,7 @@ import {
     type Run,
     type RunOptions,
     type State,
-} from "../../../../../support/shared/ordinary/engine";
+} from "../../../../../support/shared/ordinary/simulate";
 import { describeSteps } from "../../../../../support/shared/ordinary/rules";
 import { clusterArgs, tlsFiles } from "../../../../../support/vault/cluster/cluster-arguments";
 import { declare } from "../declare";
