@@ -33,8 +33,12 @@ function readSources(names: readonly string[]): Sources {
     return Object.fromEntries(names.map((name) => [name, read(name)]));
 }
 
+let installedService: PackedService | undefined;
+
 /** Returns the same bytes on every machine. They depend on no setting, so no program can exceed a secret's 64 KB. */
-export function packService(sources = readServiceSources()): PackedService {
+export function packService(sources?: Sources): PackedService {
+    // Compressing is slow, and the package's own files do not change.
+    if (sources === undefined) return (installedService ??= packService(readServiceSources()));
     const json = Buffer.from(JSON.stringify(sources));
     return { value: compressToBase64(json), sha256: createHash("sha256").update(json).digest("hex") };
 }
