@@ -41,7 +41,7 @@ export class PackageProviders {
         resource: Registration,
         old: StoredResource | undefined,
     ): Promise<ProviderResult> {
-        return keyFilesInMemory.run(this.#keyFiles, async () => {
+        return keyFilesInMemory.run(this.#keyFiles, async (): Promise<ProviderResult> => {
             const provider = this.#createProvider(token, resource);
             // Given the stack's name, a provider would run the Pulumi CLI to read the state.
             const { [STACK_INPUT]: _stack, ...programInputs } = revealSecrets(resource.inputs);

@@ -177,7 +177,7 @@ describe("a preview of a change", () => {
         ["VaultPki", {}, { authMount: "other" }],
     ])("refuses a lock-out at %s, from %j to %j", async (kind, before, after) => {
         const args = programs(await tlsFiles())[kind]?.[0];
-        const program = (more: Bag) => () => void new (classOf(kind))("main", { ...args, ...more }, {});
+        const program = (more: Bag) => () => new (classOf(kind))("main", { ...args, ...more }, {});
         const stack = await deploy(program(before));
         const refused = stack.preview(program(after));
         await expect(refused).rejects.toThrow(DeploymentError);
