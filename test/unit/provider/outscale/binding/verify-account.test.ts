@@ -2,7 +2,8 @@
 import { describe, expect, it } from "@jest/globals";
 import { OutscaleAccount } from "../../../../../emulators/outscale";
 import { deriveAccountId } from "../../../../../emulators/outscale/calls/accounts";
-import { outscale } from "../../../../../sdk";
+import { outscale, Provider } from "../../../../../sdk";
+import { deploy } from "../../../../../sdk/testing";
 import { EC, OFFICE } from "../../../../support/outscale/account-program";
 import { rejection, setRules, startProcess } from "../../../../support/outscale/outscale";
 import { allow } from "../../../../support/outscale/rights";
@@ -46,6 +47,15 @@ describe("another account's credentials", () => {
         await expect(preview()).rejects.toThrow(
             new RegExp(`${getId(stack.account)}, and .* ${other.accessKey} refuses`),
         );
+    });
+
+    it("are refused if a resource loses its explicit provider", async () => {
+        const program = (isExplicit: boolean) => () => {
+            const provider = new Provider("shop");
+            new outscale.ApiAccessRule("office", { ipRanges: [OFFICE] }, isExplicit ? { provider } : {});
+        };
+        const stack = await deploy(program(true));
+        await expect(stack.update(program(false))).rejects.toThrow("This stack belongs to");
     });
 
     it("are recognised by the stack's objects if the key may not read the account's id", async () => {

@@ -108,6 +108,14 @@ describe("the final proof", () => {
     });
 });
 
+it("a rule that has reopened the account is deleted again, unless nobody is protected", async () => {
+    const stack = await openDeployed();
+    putRule(stack.account, { ipRanges: ["0.0.0.0/0"], description: "by hand" });
+    expect(await stack.expectRefusal(mfa({ protect: [] }))).toContain("`protect` is empty");
+    await stack.up();
+    expect(stack.listAdmitted()).toEqual(["ci", "operator"]);
+});
+
 it("an older release's rule admits any holder until a client leaves, and from then on only the clients", async () => {
     const stack = new AccountStack();
     await stack.up(mfa({ onlyClients: false }));

@@ -59,3 +59,14 @@ it("deletes the rule once a deployment has emptied its `protect`", async () => {
     await stack.up(program());
     expect(stack.account.rules().map(({ IpRanges }) => IpRanges)).toEqual([["192.0.2.1"]]);
 });
+
+it("does not give an adopted rule its original criteria back if those lock somebody out", async () => {
+    const stack = await openStack();
+    const found = { caIds: [], cns: [], ipRanges: ["192.0.2.9"], description: "by hand" };
+    stack.resources = stack.resources.map((resource) =>
+        resource.name === "gate" && resource.type.endsWith(":ApiAccessRule")
+            ? { ...resource, outputs: { ...resource.outputs, found } }
+            : resource,
+    );
+    expect(await stack.expectRefusal(program())).toMatch(/would lock out visitor[^]*change the rule/);
+});
