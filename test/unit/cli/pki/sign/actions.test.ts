@@ -1,16 +1,26 @@
 /** `portcullis sign` changes no file if it refuses, never overwrites a key, and never forgets a revocation. */
-import { createPrivateKey, createPublicKey } from "node:crypto";
+import { createPrivateKey, createPublicKey, generateKeyPairSync } from "node:crypto";
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { mock } from "node:test";
 import { afterEach, beforeAll, beforeEach, describe, expect, it, jest } from "@jest/globals";
 import { signCsr, signRoot, type CsrFlags, type RootFlags } from "../../../../../cli/pki/sign/actions";
+import { collectDomain, collectRange } from "../../../../../cli/pki/sign/constraint-flags";
 import { addSignature } from "../../../../../cli/pki/sign/create-certificate";
 import { signList, type ListFlags } from "../../../../../cli/pki/sign/sign-list";
 import { createCsr } from "../../../../../provider/pki/offline/create-csr";
-import { sequence } from "../../../../../provider/pki/x509/der-writer";
-import { parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
+import { parseChildren, requireElement } from "../../../../../provider/pki/x509/der";
+import {
+    element,
+    explicit,
+    integer,
+    octetString,
+    oid,
+    sequence,
+} from "../../../../../provider/pki/x509/der-writer";
+import { EXTENSION, parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
+import { encodePem } from "../../../../../provider/pki/x509/pem";
 import { parseRevocationList, readSerialNumber } from "../../../../../provider/pki/x509/revocation-list";
 import { authority, DAY, daysFromNow, NOW } from "../../../../support/pki/certificates";
 import { makeTiers, signerOf, type Tiers } from "../../../../support/pki/tiers";
@@ -48,6 +58,14 @@ beforeAll(async () => {
     files["outside.csr"] = await request("vault", "vault.example.com");
     files["nameless.csr"] = await request("vault");
     files["misleading.csr"] = await request("vault\u202Egro.elpmaxe", "vault.example.org");
+    files["ed25519.key"] = String(
+        generateKeyPairSync("ed25519").privateKey.export({
+            type: "pkcs8",
+            format: "pem",
+            cipher: "aes-256-cbc",
+            passphrase: PASSPHRASE,
+        }),
+    );
     files["plain.key"] = tiers.intermediate.key;
     files["no-lists.pem"] = (await authority({ keyUsage: KEY_CERT_SIGN }, tiers.root.key)).pem;
     files["expired.pem"] = (await authority({ notAfter: daysFromNow(-1) }, tiers.root.key)).pem;
@@ -123,6 +141,7 @@ describe("sign csr", () => {
         ["cannot be written", { out: "no/new.pem" }],
         ["does not match the certificate of --ca", { key: "root.key" }],
         ["does not contain an encrypted PEM private key", { key: "plain.key" }],
+        ["type of key is not supported", { key: "ed25519.key" }],
         ["does not decrypt", { passphraseVariable: "SHORT" }],
         ['"UNSET" is not set', { passphraseVariable: "UNSET" }],
         ["Missing key", { key: undefined }],
@@ -136,6 +155,49 @@ describe("sign csr", () => {
         ["no effect without DNS domains", { tier: "issuer", csr: "issuer.csr", permittedIp: ["10.0.0.0/8"] }],
         ["the new certificate", { validity: -1_000 }],
     ])("refuses: %s", (reason, change) => expectRefusal(() => sign(change), reason));
+
+    const [dnsName, email] = [
+        element(0x82, Buffer.from("a.example.org")),
+        element(0x81, Buffer.from("a@example.org")),
+    ];
+    it.each([
+        ["neither DNS names nor IP addresses", "server", "2.5.29.17", [sequence(dnsName, email)]],
+        ["A requested extension is malformed", "server", "2.5.29.17", [Buffer.of(0x30, 9)]],
+        [
+            "extensions in the certificate request are malformed",
+            "server",
+            "2.5.29.17",
+            [sequence(dnsName), sequence(email)],
+        ],
+        [
+            "name constraints other than permitted",
+            "issuer",
+            EXTENSION.nameConstraints,
+            [sequence(explicit(1, sequence(dnsName)))],
+        ],
+    ] as const)("refuses a request's extension: %s", async (reason, tier, id, values) => {
+        const { subject, publicKey } = parseCertificate(tiers.server.pem);
+        const extensions = sequence(...values.map((value) => sequence(oid(id), octetString(value))));
+        const extensionRequest = sequence(oid("1.2.840.113549.1.9.14"), element(0x31, extensions));
+        const info = sequence(
+            integer(0),
+            subject,
+            publicKey.export({ type: "spki", format: "der" }),
+            explicit(0, extensionRequest),
+        );
+        fs.writeFileSync(
+            at("server.csr"),
+            encodePem("CERTIFICATE REQUEST", await addSignature(info, signerOf(tiers.server.key))),
+        );
+        await expectRefusal(() => sign({ tier }), reason);
+    });
+
+    it("takes no constraint that is malformed, or permits everything", () => {
+        for (const domain of ["*.example.org", "a.org,b.org"])
+            expect(() => collectDomain(domain)).toThrow("is not a DNS domain");
+        for (const range of ["0.0.0.0/0", "office"])
+            expect(() => collectRange(range)).toThrow("is not an IP range");
+    });
 
     it("keeps a file that appears while it waits for consent", async () => {
         onSummary = () => {
@@ -184,6 +246,7 @@ describe("sign root", () => {
         ["is not overwritten", { out: "root.pem" }],
         ["--passphrase-variable: The new passphrase has fewer than 12", { passphraseVariable: "SHORT" }],
         ["Invalid --common-name", { commonName: "x".repeat(65) }],
+        ["cannot be written", { key: "no/new.key" }],
         ["Invalid --country", { country: "France" }],
         ["no effect without DNS domains", { permittedIp: ["10.0.0.0/8"] }],
         ["the new certificate", { key: "root.key", validity: -1_000 }],
@@ -217,6 +280,24 @@ describe("sign crl", () => {
         ["must be a file", { out: "-" }],
         ["Mount its disk", { out: "stick/root.crl" }],
     ])("refuses: %s", (reason, change) => expectRefusal(() => sign(change), reason));
+
+    it.each([
+        ["has a critical extension", "300f0603551d1c0101ff040530038101ff"],
+        ["is a delta list", "300a0603551d1b0403020101"],
+    ])("does not continue a list that %s", async (reason, extension) => {
+        const [signed] = parseChildren(parseRevocationList(read("root.crl"), "list").der);
+        const fields = parseChildren(requireElement(signed).raw)
+            .slice(0, -1)
+            .map(({ raw }) => raw);
+        const changed = sequence(...fields, explicit(0, sequence(Buffer.from(extension, "hex"))));
+        fs.writeFileSync(at("root.crl"), await addSignature(changed, signerOf(tiers.root.key)));
+        await expectRefusal(sign, reason);
+    });
+
+    it("does not continue a list that is cut short", async () => {
+        fs.writeFileSync(at("root.crl"), parseRevocationList(read("root.crl"), "list").der.subarray(0, 100));
+        await expectRefusal(sign, "It is cut short");
+    });
 
     it("does not start over behind a broken link", async () => {
         fs.symlinkSync("stick/root.crl", at("link.crl"));

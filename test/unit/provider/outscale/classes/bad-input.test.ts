@@ -62,6 +62,18 @@ it.each([
         mfa({ protect: [{ client: "nobody" }] }),
         /`protect` names the client "nobody", .*Use one of: operator, ci\./,
     ],
+    [
+        "rules whose names collide",
+        () =>
+            mfa({
+                authority: {
+                    certificates: { "eu-a": authority.certificatePem, a: authority.certificatePem },
+                },
+                clients: {},
+                rules: { ops: {}, "ops-eu": {} },
+            })(),
+        /would have the same name, "ops-eu-a"/,
+    ],
 ])("AccountMfa names %s", async (_what, program, reason) => {
     const stack = new AccountStack();
     expect(await stack.expectRefusal(program)).toMatch(reason);

@@ -43,6 +43,16 @@ describe("a generation in use", () => {
     });
 });
 
+it("a stack that has lost its state is told why the closed account refuses its authority", async () => {
+    const stack = await openDeployed();
+    const ca = stack.find("account-ca-1");
+    stack.resources = [];
+    const process = stack.startProvider();
+    await expect(process.getProvider(ca).create({ ...ca.checkedInputs })).rejects.toThrow(
+        "already restricts API access",
+    );
+});
+
 describe("a component that has changed its URN without an alias", () => {
     const ALIAS = 'aliases: [{ name: "account" }]';
 
