@@ -1,0 +1,152 @@
+/** Tests that later runs of VaultInitialization touch only their own cluster, and lock no administrator out. */
+import { describe, expect, test } from "@jest/globals";
+import type { VaultAccess } from "../../../../../provider/vault/client/connect";
+import { vaultInitialization } from "../../../../../provider/vault/initialization/initialization";
+import type { State } from "../../../../support/vault/initialization-context";
+import { answerInTurn, refuse, type Script } from "../scripted-server";
+import { STATUS } from "../snapshot/fixture";
+import { EMPTY_NODE, LOGIN, OWNER, READ_RECORD, SHARES, SIGNED_IN, useCluster } from "./fixture";
+
+const { vault, isRevoked, listRevokedAccessors, admit, buildInputs, buildState, buildContext } = useCluster();
+const update = (state: Partial<State> = {}, changes: object = {}, access: Partial<VaultAccess> = {}) =>
+    vaultInitialization.update("id", buildState(state), buildInputs(changes), buildContext(access));
+const preview = async (state: Partial<State> = {}, changes: object = {}) =>
+    vaultInitialization.verify?.(buildState(state), buildInputs(changes), buildContext());
+const refresh = (state: Partial<State>) => vaultInitialization.read("id", buildState(state), buildContext());
+/** Returns an address that differs from the declared one, and still leads to the scripted server. */
+const getFormerAddress = () => `${vault.target.address}/`;
+
+test.each(Object.entries({ preview, update, refresh }))(
+    "%s refuses another cluster at the address",
+    async (_title, run) => {
+        await expect(run({ clusterId: "first" })).rejects.toThrow(
+            "is not the one that this stack initialised",
+        );
+        expect(vault.listCalls()).toEqual(["GET sys/seal-status"]);
+    },
+);
+
+test("preview refuses a new address that leads to an empty node", async () => {
+    vault.answer({ "GET sys/seal-status": EMPTY_NODE });
+    await expect(preview({ address: getFormerAddress() })).rejects.toThrow("is not initialised");
+});
+
+test.each<[string, Script]>([
+    ["is not initialised", { "GET sys/seal-status": EMPTY_NODE }],
+    ["is sealed", { "GET sys/seal-status": { ...STATUS, sealed: true } }],
+    ["was removed", { "GET sys/health": { removed_from_cluster: true } }],
+    ["cannot find an active node", { [LOGIN]: refuse(500) }],
+    ["rejected the administrator", { [LOGIN]: refuse(403) }],
+])("nothing is written to a node that %s", async (reason, script) => {
+    vault.answer(script);
+    await expect(update()).rejects.toThrow(reason);
+    expect(vault.listWrites()).toEqual([]);
+});
+
+test("a refresh of an empty node keeps the resource and its shares", async () => {
+    vault.answer({ "GET sys/seal-status": EMPTY_NODE });
+    expect((await refresh({}))?.state).toMatchObject({ condition: "uninitialised", encryptedShares: SHARES });
+});
+
+describe("administrators", () => {
+    test.each(Object.entries({ preview, update }))(
+        "%s refuses to replace all of them",
+        async (_title, run) => {
+            await expect(run({}, admit("bob"))).rejects.toMatchObject({ code: "Lockout" });
+            expect(vault.listWrites()).toEqual([]);
+        },
+    );
+
+    test("one who is removed loses the role, and then the tokens", async () => {
+        const state = await update(admit("alice", "bob"));
+        expect(vault.listCalls(/^DELETE|revoke-accessor/)).toEqual([
+            "DELETE auth/cert/certs/administrator-bob",
+            "POST auth/token/revoke-accessor",
+        ]);
+        expect(listRevokedAccessors()).toEqual(["bob"]);
+        expect(state.encryptedShares).toEqual(SHARES);
+    });
+
+    test("all are restored, and none removed, if the remaining one can no longer sign in", async () => {
+        vault.answer({ [LOGIN]: answerInTurn(SIGNED_IN, refuse(403)) });
+        await expect(update(admit("alice", "bob"))).rejects.toMatchObject({ code: "Lockout" });
+        expect(vault.listCalls(/^DELETE|revoke-accessor/)).toEqual([]);
+        expect(vault.listWrites().at(-1)).toBe("POST auth/cert/certs/administrator-bob");
+    });
+
+    test("a role that was changed by hand loses its tokens, except Pulumi's own", async () => {
+        vault.answer({ "GET auth/cert/certs/administrator-alice": { data: { certificate: "other" } } });
+        await update();
+        expect(listRevokedAccessors()).toEqual(["alice"]);
+    });
+
+    test.each([
+        [["undeclaredAdministrators"], false, 1],
+        [["undeclaredAdministrators"], true, 0],
+        [[], false, 0],
+    ])("with drift %j and adopt: %s, %i undeclared ones are removed", async (drifted, adopt, count) => {
+        vault.answer({
+            "GET auth/cert/certs": { data: { keys: ["administrator-alice", "administrator-bob"] } },
+        });
+        await update({ drifted }, { adopt });
+        expect(vault.listCalls(/^DELETE/)).toHaveLength(count);
+    });
+
+    test("a recovery replaces them, and revokes their tokens and its own", async () => {
+        await update(admit("bob"), {}, { recoveryToken: "s.root" });
+        expect(vault.listCalls(/^DELETE auth/)).toEqual(["DELETE auth/cert/certs/administrator-bob"]);
+        expect(listRevokedAccessors()).toEqual(["bob"]);
+        expect(isRevoked("s.root")).toBe(true);
+    });
+});
+
+test("the nodes' role is removed once it is no longer declared", async () => {
+    await update({ node: { authorityPem: vault.target.caCertificatePem, dnsNames: ["vault.example.org"] } });
+    expect(vault.listCalls(/^DELETE/)).toEqual(["DELETE auth/cert/certs/node"]);
+});
+
+test("a leftover root token is revoked only once the administrator has all permissions", async () => {
+    vault.answer({ [READ_RECORD]: { data: { owner: OWNER, complete: false, rootAccessor: "left" } } });
+    const healthy = vault.script;
+    vault.answer({ "POST sys/capabilities-self": { data: {} } });
+    await expect(update()).rejects.toThrow("lacks permissions");
+    expect(listRevokedAccessors()).toEqual([]);
+    vault.answer(healthy);
+    await update();
+    expect(listRevokedAccessors()).toEqual(["left"]);
+});
+
+describe("an unfinished initialisation", () => {
+    const unfinished = { rootToken: "s.root" };
+
+    test("is finished with the stored root token, and waits for the balancer", async () => {
+        const state = await update({ unfinished }, { nodes: 3 });
+        expect([state.unfinished, state.encryptedShares]).toEqual([undefined, SHARES]);
+        expect(isRevoked("s.root")).toBe(true);
+        expect(vault.listCalls(/sys\/leader/)).toHaveLength(30);
+    });
+
+    test.each<[string, () => Promise<unknown>, string]>([
+        [
+            "at another address",
+            () => update({ unfinished, clusterId: undefined, address: getFormerAddress() }),
+            "cannot be confirmed",
+        ],
+        ["with lost shares", () => update({ unfinished: { lost: true } }), "shares are lost"],
+        ["with other shares", () => update({ unfinished }, { shareGeneration: 2 }), "is unfinished"],
+        [
+            "with other shares, at preview",
+            () => preview({ unfinished }, { shareGeneration: 2 }),
+            "is unfinished",
+        ],
+    ])("is refused %s, before its root token is sent", async (_title, run, reason) => {
+        await expect(run()).rejects.toThrow(reason);
+        expect(vault.listCalls(/^(?!GET sys\/seal-status)/)).toEqual([]);
+    });
+
+    test("does not start over on an empty node", async () => {
+        vault.answer({ "GET sys/seal-status": EMPTY_NODE });
+        await expect(update({ unfinished })).rejects.toThrow("is not initialised, although");
+        expect(vault.listWrites()).toEqual([]);
+    });
+});

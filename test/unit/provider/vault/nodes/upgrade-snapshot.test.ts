@@ -1,0 +1,86 @@
+/** Tests that NodeRelease lets an upgrade start only after a good snapshot of the right cluster. */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { beforeEach, expect, test } from "@jest/globals";
+import type { VaultAccess } from "../../../../../provider/vault/client/connect";
+import { nodeRelease, type NodeReleaseInputs } from "../../../../../provider/vault/nodes/node-release";
+import { useTemporaryFolders } from "../../../cleanup";
+import { EMPTY_NODE, useCluster } from "../initialization/fixture";
+import { refuse, type Script } from "../scripted-server";
+import { buildArchive, DOWNLOAD, LEADER, STATUS } from "../snapshot/fixture";
+
+const { vault, buildContext } = useCluster();
+const createFolder = useTemporaryFolders();
+let folder: string;
+let inputs: NodeReleaseInputs;
+
+beforeEach(async () => {
+    folder = createFolder();
+    inputs = {
+        cluster: "vault",
+        nodes: 3,
+        image: "new",
+        program: "2.6.2",
+        content: "0",
+        architecture: "x86_64",
+        instanceTypes: ["m6i.large"],
+        rolling: true,
+        region: "eu-west-3",
+        providerRegion: "eu-west-3",
+        snapshot: { ...vault.target, serverName: "", folder },
+    };
+    vault.answer({ [DOWNLOAD]: await buildArchive() });
+});
+
+function connect(access: Partial<VaultAccess> = {}) {
+    const context = buildContext(access);
+    return { ...context, client: () => context.client };
+}
+const buildState = () => ({ ...inputs, image: "old", clusterId: "own" });
+const create = () => nodeRelease.create(inputs, connect());
+const update = () => nodeRelease.update("vault", buildState(), inputs, connect());
+const preview = async () => nodeRelease.verify?.(buildState(), inputs, connect());
+
+test.each(Object.entries({ create, update }))(
+    "%s saves a snapshot that only its owner can read",
+    async (_title, run) => {
+        await run();
+        const files = readdirSync(folder).map((name) => join(folder, name));
+        expect(files.map((file) => [readFileSync(file), statSync(file).mode & 0o777])).toEqual([
+            [vault.script[DOWNLOAD], 0o600],
+        ]);
+    },
+);
+
+test.each(Object.entries({ preview, create, update }))(
+    "%s refuses to save another cluster",
+    async (_title, run) => {
+        vault.answer({ "GET sys/seal-status": { ...STATUS, cluster_id: "other", cluster_name: "other" } });
+        await expect(run()).rejects.toMatchObject({
+            code: "AmbiguousMatch",
+            property: "upgrades.snapshotFolder",
+        });
+        expect(vault.listCalls(/login|snapshot/)).toEqual([]);
+    },
+);
+
+test.each<[string, Script, RegExp]>([
+    ["the node is empty", { "GET sys/seal-status": EMPTY_NODE }, /had data/],
+    ["the download is denied", { [DOWNLOAD]: refuse(403) }, /HTTP 403/],
+    [
+        "the archive is damaged",
+        { [DOWNLOAD]: Buffer.from("damaged") },
+        /no node was replaced.*(archive|gzip)/,
+    ],
+    ["the archive is stale", { "GET sys/leader": { ...LEADER, raft_applied_index: 43 } }, /an old copy/],
+])("the upgrade stops, and leaves no file, if %s", async (_title, script, reason) => {
+    vault.answer(script);
+    await expect(update()).rejects.toThrow(reason);
+    expect(readdirSync(folder)).toEqual([]);
+});
+
+test("the upgrade stops without an administrator's certificate", async () => {
+    await expect(
+        nodeRelease.update("vault", buildState(), inputs, connect({ identity: undefined })),
+    ).rejects.toThrow("Missing administrator certificate");
+});
