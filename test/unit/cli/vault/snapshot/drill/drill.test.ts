@@ -1,0 +1,103 @@
+/** Tests that a drill starts only for a harmless snapshot, passes only if the data matches, and leaves no data. */
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeEach, expect, test } from "@jest/globals";
+import { drillSnapshot } from "../../../../../../cli/vault/snapshot/drill/drill";
+import type { Manifest } from "../../../../../../provider/vault/snapshot/manifest";
+import { useTemporaryFolders } from "../../../../cleanup";
+import { refuse, useScriptedServer, type Script } from "../../../../provider/vault/scripted-server";
+import {
+    ACTIVE_NODE,
+    buildArchive,
+    DOWNLOAD,
+    LEADER,
+    MemoryStore,
+    OTHER_KEY,
+    READ_CANARY,
+    RESTORE,
+} from "../../../../provider/vault/snapshot/fixture";
+
+const vault = useScriptedServer();
+const createFolder = useTemporaryFolders();
+const inventory = { mounts: { "kv/": "kv" }, auth: {}, policies: [], issuers: {}, namespaces: [] };
+let workDir: string;
+
+/** The temporary root token is not in the snapshot, so only the drill's role can read the canary. */
+const serveCanary = (nonce?: string): Script => ({
+    [READ_CANARY]: ({ token }) =>
+        token === "s.root" ? refuse(403) : { data: nonce && { nonce, written_at: "" } },
+});
+
+beforeEach(async () => {
+    workDir = createFolder();
+    vault.answer({
+        ...ACTIVE_NODE,
+        ...serveCanary("saved"),
+        [DOWNLOAD]: await buildArchive(),
+        "POST sys/init": { root_token: "s.root" },
+        "POST auth/approle/login": { auth: { client_token: "s.drill" } },
+        "GET sys/mounts": { data: { "kv/": { type: "kv" } } },
+        "GET sys/auth": { data: {} },
+    });
+});
+
+/** Writes a server program that listens as the drill configures it, and relays to the scripted server. */
+function writeRelay(): string {
+    const path = join(createFolder(), "server.cjs");
+    const source = `#!${process.execPath}
+const { readFileSync } = require("node:fs");
+const [, port] = /api_addr.*:(\\d+)/.exec(readFileSync("server.hcl", "utf8"));
+const files = { cert: readFileSync("tls.pem"), key: readFileSync("tls.key") };
+require("node:tls").createServer(files, (client) => {
+    const server = require("node:net").connect(${new URL(vault.plainAddress).port}, "127.0.0.1");
+    require("node:stream").pipeline(client, server, client, () => {});
+}).listen(Number(port), "127.0.0.1");
+`;
+    writeFileSync(path, source, { mode: 0o700 });
+    return path;
+}
+
+async function drill(changes: Partial<Manifest> = {}) {
+    const store = new MemoryStore();
+    return drillSnapshot({
+        store,
+        snapshot: store.addSnapshot(await buildArchive(), 1, { inventory, ...changes }),
+        login: { by: "approle", mount: "approle", roleId: "role-id", secretId: "secret-id" },
+        node: { program: writeRelay(), seal: { type: "awskms", settings: [] }, workDir, environment: {} },
+        isolated: false,
+        report: () => undefined,
+    });
+}
+
+test.each<[string, Partial<Manifest>]>([
+    ["can act on other systems", { inventory: { ...inventory, mounts: { "db/": "database" } } }],
+    ["does not record its mounts", { inventory: undefined }],
+    ["does not match its manifest", { sha256: "0".repeat(64) }],
+])("no server is started: %s", async (reason, changes) => {
+    await expect(drill(changes)).rejects.toThrow(reason);
+    expect(vault.listCalls()).toEqual([]);
+});
+
+test("a snapshot that matches its manifest passes", async () => {
+    expect(await drill()).toMatchObject({ inventory });
+    expect(vault.listWrites()).toEqual(["POST sys/init", RESTORE]);
+    expect(readdirSync(workDir)).toEqual([]);
+});
+
+test("a snapshot is not sent to a server with another seal key", async () => {
+    vault.answer({ [DOWNLOAD]: await buildArchive({}, { sealKey: OTHER_KEY }) });
+    await expect(drill()).rejects.toThrow("is not the snapshot's");
+    expect(vault.listWrites()).toEqual(["POST sys/init"]);
+});
+
+test.each<[string, Script]>([
+    ["its last entry is 41", { "GET sys/leader": { ...LEADER, raft_applied_index: 41 } }],
+    ["cannot sign in", { "POST auth/approle/login": refuse(400) }],
+    ["its canary is missing", serveCanary()],
+    ["its canary is a different one", serveCanary("other")],
+    ["the mount kv/ is missing", { "GET sys/mounts": { data: {} } }],
+])("the drill fails: %s", async (reason, script) => {
+    vault.answer(script);
+    await expect(drill()).rejects.toThrow(reason);
+    expect(readdirSync(workDir)).toEqual([]);
+});

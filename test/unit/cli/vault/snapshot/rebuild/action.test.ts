@@ -1,0 +1,89 @@
+/** Tests that `portcullis snapshot rebuild` changes only a group of VaultCluster whose name was confirmed. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "@jest/globals";
+import { rebuild, type RebuildFlags } from "../../../../../../cli/vault/snapshot/rebuild/action";
+import { SETTINGS_FILE } from "../../../../../../provider/vault/nodes/deployed-settings";
+import { useTemporaryFolders } from "../../../../cleanup";
+import { Reply, useScriptedServer, type Script } from "../../../../provider/vault/scripted-server";
+import { buildArchive, MemoryStore, SEAL_KEY } from "../../../../provider/vault/snapshot/fixture";
+import { runAction } from "../run-action";
+
+const server = useScriptedServer();
+const createFolder = useTemporaryFolders();
+const nest = (path: string, text = "") =>
+    path.split("/").reduceRight((inner, tag) => `<${tag}>${inner}</${tag}>`, text);
+const buildXml = (path: string, text = "") => Buffer.from(nest(`Response/${path}`, text));
+const describeGroup = (targetGroup: string) =>
+    buildXml(
+        "AutoScalingGroups/member",
+        nest("MixedInstancesPolicy/LaunchTemplate/LaunchTemplateSpecification/LaunchTemplateId", "lt-1") +
+            nest("TargetGroupARNs/member", targetGroup),
+    );
+const settings = {
+    path: SETTINGS_FILE,
+    content: JSON.stringify({ nodes: 3, kmsKeyArn: SEAL_KEY, binary: {} }),
+};
+const ARCHIVE = "GET backup/vault/20260101T000000Z-42.snap";
+const listChanges = () => server.listCalls(/^(?!GET|Describe)/);
+
+/** Rebuilds a group without nodes. AWS denies the first change, which ends the run. */
+async function run(flags: Partial<RebuildFlags>, script: Script): Promise<string> {
+    const archive = await buildArchive();
+    const { manifest } = new MemoryStore().addSnapshot(archive);
+    server.answer({
+        [ARCHIVE]: archive,
+        [`${ARCHIVE}.json`]: manifest,
+        "GET sys/seal-status": { initialized: false, sealed: true },
+        DescribeAutoScalingGroups: describeGroup("targets"),
+        DescribeLaunchTemplateVersions: buildXml(
+            "userData",
+            btoa(JSON.stringify({ write_files: [settings] })),
+        ),
+        DescribeInstances: buildXml("instancesSet"),
+        DescribeTargetHealth: buildXml("TargetHealthDescriptions"),
+        DescribeSnapshots: buildXml("snapshotSet"),
+        DescribeKey: { KeyMetadata: { KeyState: "Enabled" } },
+        CreateOrUpdateTags: new Reply(403, buildXml("Code", "AccessDenied")),
+        ...script,
+    });
+    const vaultCaFile = join(createFolder(), "ca.pem");
+    writeFileSync(vaultCaFile, server.target.caCertificatePem);
+    const defaults = {
+        group: "vault",
+        groupRegion: "eu-west-3",
+        confirm: "vault",
+        prefix: "",
+        vaultAddress: server.target.address,
+        vaultCaFile,
+        s3Endpoint: server.plainAddress,
+    };
+    return runAction(() =>
+        rebuild({ name: manifest.id, bucket: "backup", cluster: "vault" }, { ...defaults, ...flags }),
+    );
+}
+
+test("a rebuild considers only its cluster's instances, and stops if it cannot record its progress", async () => {
+    await expect(run({}, {})).rejects.toThrow("AWS refused autoscaling:CreateOrUpdateTags");
+    expect(listChanges()).toEqual(["CreateOrUpdateTags"]);
+    expect(server.calls.find(({ line }) => line === "DescribeInstances")?.bytes.toString()).toContain(
+        "vault-cluster&Filter.1.Value.1=vault&",
+    );
+});
+
+test.each<[string, Partial<RebuildFlags>, Script]>([
+    ["not the name you gave", { confirm: "other" }, {}],
+    ["Unknown region", { groupRegion: "nowhere" }, {}],
+    ["There is no Auto Scaling group", {}, { DescribeAutoScalingGroups: buildXml("AutoScalingGroups") }],
+    [
+        "was not created by VaultCluster",
+        {},
+        { DescribeLaunchTemplateVersions: buildXml("userData", "other") },
+    ],
+    ["has no target group", {}, { DescribeAutoScalingGroups: describeGroup("") }],
+    ["is in the state Disabled", {}, { DescribeKey: { KeyMetadata: { KeyState: "Disabled" } } }],
+    ["does not match its manifest", {}, { [ARCHIVE]: Buffer.from("damaged") }],
+])("nothing is changed: %s", async (reason, flags, script) => {
+    await expect(run(flags, script)).rejects.toThrow(reason);
+    expect(listChanges()).toEqual([]);
+});

@@ -1,0 +1,191 @@
+/** Tests what `portcullis snapshot restore` checks before it replaces a server's data, and what it waits for. */
+import { writeFileSync } from "node:fs";
+import { devNull } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
+import { restore, restoreFromFile } from "../../../../../../cli/vault/snapshot/restore/command";
+import type { RestoreFlags } from "../../../../../../cli/vault/snapshot/settings";
+import { useEnvironment, useTemporaryFolders } from "../../../../cleanup";
+import {
+    answerInTurn,
+    refuse,
+    useScriptedServer,
+    type Script,
+} from "../../../../provider/vault/scripted-server";
+import {
+    ACTIVE_NODE,
+    buildArchive,
+    DOWNLOAD,
+    LOCATION,
+    MemoryStore,
+    OTHER_KEY,
+    READ_CANARY,
+    RESTORE,
+    STATUS,
+} from "../../../../provider/vault/snapshot/fixture";
+import { runAction } from "../run-action";
+
+const vault = useScriptedServer();
+const createFolder = useTemporaryFolders();
+const setVariable = useEnvironment();
+const MEMBERS = "GET sys/storage/raft/configuration";
+const MARKER = "cubbyhole/portcullis-restore";
+const listMembers = (...ids: string[]) => ({
+    data: { config: { servers: ids.map((id) => ({ node_id: id })) } },
+});
+const listRestores = () => vault.listCalls(/^POST sys\/storage/);
+const CANARY = { data: { nonce: "saved", written_at: "" } };
+let archive: Buffer;
+let file: string;
+let flags: RestoreFlags;
+
+// The server is a single node of another cluster, with the snapshot's seal key.
+beforeEach(async () => {
+    const folder = createFolder();
+    const [vaultCaFile, tokenFile] = [join(folder, "ca.pem"), join(folder, "token")];
+    writeFileSync(vaultCaFile, vault.target.caCertificatePem);
+    writeFileSync(tokenFile, "s.root");
+    flags = {
+        prefix: "",
+        json: true,
+        confirm: "vault",
+        vaultAddress: vault.target.address,
+        vaultCaFile,
+        tokenFile,
+    };
+    file = join(folder, "vault.snap");
+    archive = await buildArchive();
+    vault.answer({
+        ...ACTIVE_NODE,
+        "GET sys/health": () => (listRestores().length > 0 ? STATUS : { ...STATUS, cluster_id: "new" }),
+        [MEMBERS]: listMembers("a"),
+        [DOWNLOAD]: await buildArchive({ "core/cluster/local/info": "new" }),
+        [READ_CANARY]: answerInTurn(undefined, CANARY),
+    });
+});
+
+function restoreLocal(changes: Partial<RestoreFlags> = {}): Promise<string> {
+    writeFileSync(file, archive);
+    return runAction(() => restoreFromFile(file, { ...flags, ...changes }));
+}
+
+function restoreStored(changes: Partial<RestoreFlags> = {}, stored = archive): Promise<string> {
+    const { key, manifest } = new MemoryStore().addSnapshot(archive);
+    vault.answer({ [`GET backup/${key}`]: stored, [`GET backup/${key}.json`]: manifest });
+    const bucket = { ...LOCATION, bucket: "backup", region: "eu-west-3", s3Endpoint: vault.plainAddress };
+    return runAction(() => restore(manifest.id, { ...flags, ...changes, ...bucket }));
+}
+
+describe.each([
+    ["a file", restoreLocal],
+    ["a bucket", restoreStored],
+])("from %s", (_source, run) => {
+    test("the archive is sent once, without force", async () => {
+        await run();
+        expect(listRestores()).toEqual([RESTORE]);
+        expect(vault.calls.find(({ line }) => line === RESTORE)?.bytes).toEqual(archive);
+    });
+
+    test("nothing is sent if another name is confirmed", async () => {
+        await expect(run({ confirm: "other" })).rejects.toThrow("Nothing was restored");
+        expect(vault.listWrites()).toEqual([]);
+    });
+
+    test("the token is not sent without verified TLS", async () => {
+        await expect(run({ vaultAddress: vault.plainAddress })).rejects.toThrow("does not begin with https");
+        setVariable("VAULT_SKIP_VERIFY", "true");
+        await expect(run()).rejects.toThrow("VAULT_SKIP_VERIFY is set");
+        expect(vault.listCalls(/sys\//)).toEqual([]);
+    });
+
+    test.each<[string, Script]>([
+        ["is sealed", { "GET sys/health": { ...STATUS, sealed: true } }],
+        ["is not initialised", { "GET sys/health": { ...STATUS, initialized: false } }],
+        ["has 3 nodes", { [MEMBERS]: listMembers("a", "b", "c") }],
+        ["cannot read how many nodes", { [MEMBERS]: refuse(403) }],
+        ["The token cannot read", { [DOWNLOAD]: refuse(403), [READ_CANARY]: refuse(403) }],
+    ])("nothing is sent: %s", async (reason, script) => {
+        vault.answer(script);
+        await expect(run()).rejects.toThrow(reason);
+        expect(vault.listWrites()).toEqual([]);
+    });
+
+    test("nothing is sent to a server with another seal key", async () => {
+        vault.answer({ [DOWNLOAD]: await buildArchive({}, { sealKey: OTHER_KEY }) });
+        await expect(run()).rejects.toThrow("is not the snapshot's");
+        expect(vault.listWrites()).toEqual([]);
+    });
+
+    test.each<[string, string, Partial<RestoreFlags>, string]>([
+        ["awskms", "shamir", { forceShamir: true }, "Do not force"],
+        ["shamir", "awskms", { forceShamir: true }, "without a seal block"],
+        ["shamir", "shamir", {}, "other Shamir unseal keys"],
+    ])("a snapshot of %s is not forced on a server of %s with %j", async (saved, type, changes, reason) => {
+        archive = await buildArchive({ "core/seal-config": JSON.stringify({ type: saved }) });
+        vault.answer({
+            [RESTORE]: refuse(400, "another seal key"),
+            "GET sys/seal-status": { type, sealed: true },
+        });
+        await expect(run(changes)).rejects.toThrow(reason);
+        expect(listRestores()).toEqual([RESTORE]);
+    });
+
+    test("--force-shamir forces a Shamir snapshot only if its keys are the obstacle", async () => {
+        archive = await buildArchive({ "core/seal-config": '{"type":"shamir"}' });
+        vault.answer({
+            [RESTORE]: answerInTurn(refuse(403), refuse(400, "another seal key")),
+            "GET sys/seal-status": { type: "shamir", sealed: true },
+        });
+        await expect(run({ forceShamir: true })).rejects.toThrow("HTTP 403");
+        expect(await run({ forceShamir: true })).toContain('"sealed":true');
+        expect(listRestores()).toEqual([RESTORE, RESTORE, `${RESTORE}-force`]);
+    });
+});
+
+test("an object that differs from its manifest never arrives whole", async () => {
+    await expect(restoreStored({}, Buffer.alloc(archive.length))).rejects.toThrow(
+        "does not match its manifest",
+    );
+    expect(listRestores()).toEqual([]);
+});
+
+test("a file that changes after its check never arrives whole", async () => {
+    vault.answer({
+        [`POST ${MARKER}`]: () => {
+            writeFileSync(file, Buffer.alloc(archive.length));
+            return {};
+        },
+    });
+    await expect(restoreLocal()).rejects.toThrow("changed after it was checked");
+    expect(vault.listWrites()).toEqual([`POST ${MARKER}`, `DELETE ${MARKER}`]);
+});
+
+test("a missing file, a device and a truncated file are refused before any call", async () => {
+    await expect(runAction(() => restoreFromFile(file, flags))).rejects.toThrow("ENOENT");
+    await expect(runAction(() => restoreFromFile(devNull, flags))).rejects.toThrow("a pipe or a device");
+    archive = archive.subarray(0, -20);
+    await expect(restoreLocal()).rejects.toThrow("not a complete snapshot");
+    expect(vault.listCalls()).toEqual([]);
+});
+
+describe("a server that accepts the snapshot, but keeps its old data,", () => {
+    /** Lets the restore's deadline pass, so that it gives up after this answer. */
+    function answerLate(data: unknown) {
+        if (listRestores().length > 0) jest.spyOn(Date, "now").mockReturnValue(Date.now() + 3_600_000);
+        return { data };
+    }
+    afterEach(() => {
+        jest.restoreAllMocks();
+    });
+
+    test.each([
+        ["a file", restoreLocal],
+        ["a bucket", restoreStored],
+    ])("fails a restore from %s", async (_source, run) => {
+        vault.answer({
+            [READ_CANARY]: () => answerLate({ nonce: "old", written_at: "" }),
+            [`GET ${MARKER}`]: () => answerLate(vault.listBodies(`POST ${MARKER}`)[0]),
+        });
+        await expect(run()).rejects.toThrow("not serving the restored data");
+    });
+});

@@ -1,0 +1,241 @@
+"""Tests the steps of a node that cannot be undone. AWS, the servers, the clock and systemd are mocks."""
+import base64
+import gzip
+import hashlib
+import json
+import os
+import ssl
+import tempfile
+import unittest
+from pathlib import Path
+from unittest.mock import Mock, call, patch
+
+import agent
+import boot
+import bootstrap
+import tls_files
+from aws import Failure
+from decisions import View
+
+with patch.object(Path, "read_text", return_value='{"data": "", "configuration": "", "unit": "", "user": "vault"}'):
+    import recover
+
+NOW = 6000
+
+
+def build_view(leader="b", voters="abc", alive="abc", since=""):
+    """Each letter is a node, and "a" is the one under test."""
+    return View("active", since, leader, frozenset(voters), frozenset(voters), frozenset(alive))
+
+
+class Isolated(unittest.TestCase):
+    def setUp(self):
+        self.addCleanup(patch.stopall)
+        patch("socket.socket", side_effect=AssertionError("no test may open a socket")).start()
+        self.run_program = patch("subprocess.run").start()
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+
+    def list_commands(self):
+        return [" ".join(each.args[0][:2]) for each in self.run_program.call_args_list]
+
+
+class AgentTest(Isolated):
+    def setUp(self):
+        super().setUp()
+        self.clock = patch("agent.time").start()
+        self.clock.time.return_value = self.clock.monotonic.return_value = NOW
+        self.node = node = agent.Node.__new__(agent.Node)
+        node.settings = {"nodes": 3, "product": "vault", "rolling": True, "lifecycleHook": "leave", "joinHook": "join"}
+        node.id, node.address = "a", "own"
+        node.aws, node.group, node.cluster = Mock(), Mock(), Mock()
+        node.cluster.read_server_state.return_value = "open"
+        node.group.list_instances.return_value = {}
+
+
+class Leaving(AgentTest):
+    def notify(self, *views):
+        self.node.aws.read_metadata.side_effect = {"autoscaling/target-lifecycle-state": "Terminated"}.get
+        self.node.cluster.read_view.side_effect = views
+        self.node.handle_notices()
+
+    def assert_stays(self, *calls):
+        self.assertEqual(self.node.cluster.call_signed_in.call_args_list, list(calls))
+        self.node.group.complete_hook.assert_not_called()
+        self.assertEqual(self.list_commands(), [])
+
+    def test_leaves_in_its_turn_then_stops_and_completes_the_hook(self):
+        self.clock.time.return_value = NOW - 3
+        self.notify(build_view(), build_view())
+        self.clock.sleep.assert_called_once_with(3)
+        self.node.cluster.call_signed_in.assert_called_once_with(
+            "active", "POST", "sys/storage/raft/remove-peer", {"server_id": "a"}, NOW + 1.5
+        )
+        self.assertEqual(self.list_commands(), ["systemctl stop"])
+        self.node.group.complete_hook.assert_called_once_with("leave")
+
+    def test_stays_without_a_notice(self):
+        self.node.aws.read_metadata.return_value = ""
+        self.node.handle_notices()
+        self.assert_stays()
+
+    def test_stays_while_the_quorum_needs_it(self):
+        for view in (None, build_view(alive="ab"), build_view(voters="ab")):
+            self.notify(view, build_view())
+            self.assert_stays()
+
+    def test_stays_if_the_cluster_changes_before_its_turn(self):
+        for view in (None, build_view(alive="ab"), build_view(leader="a"), build_view(voters="abcd", alive="abcd")):
+            self.notify(build_view(), view)
+            self.assert_stays()
+
+    def test_delays_the_termination_even_if_it_cannot_sign_in(self):
+        self.notify(None)
+        self.clock.monotonic.return_value += 60
+        with self.assertRaisesRegex(Failure, "denied"):
+            self.notify(Failure("denied"))
+        self.node.group.extend_hook.assert_called_once_with("leave")
+        self.assert_stays()
+
+    def test_a_leader_steps_down_first(self):
+        self.notify(build_view(leader="a"))
+        self.assert_stays(call("own", "PUT", "sys/step-down"))
+
+    def test_a_new_or_lone_leader_keeps_the_lead(self):
+        self.notify(build_view(leader="a", since="1970-01-01T01:39:59Z"))
+        self.notify(build_view(leader="a", alive="a"))
+        self.assert_stays()
+
+    def test_a_standby_does_not_make_the_leader_step_down(self):
+        self.node.aws.read_metadata.side_effect = {"events/recommendations/rebalance": "soon"}.get
+        self.node.cluster.read_view.return_value = build_view()
+        self.node.handle_notices()
+        self.assert_stays()
+
+    def test_holds_the_instance_until_the_audit_log_is_sent(self):
+        self.node.settings["audit"] = {"file": "audit.log"}
+        patch("agent.Backlog").start().return_value.is_empty.side_effect = [False, True]
+        self.notify(build_view(voters="bc"))
+        self.node.group.complete_hook.assert_not_called()
+        self.notify()
+        self.node.group.complete_hook.assert_called_once_with("leave")
+
+
+class Membership(AgentTest):
+    def check(self, *views):
+        for view in views:
+            self.node.cluster.read_view.return_value = view
+            self.node.check_membership()
+
+    def test_completes_the_launch_only_as_a_live_voter(self):
+        self.node.cluster.read_server_state.return_value = "uninitialised"
+        self.node.cluster.is_new.return_value = False
+        self.check(None, build_view(alive="bc"), build_view()._replace(voters=frozenset("bc")))
+        self.node.group.complete_hook.assert_not_called()
+        self.check(build_view())
+        self.node.group.complete_hook.assert_called_once_with("join")
+
+    def test_is_replaced_only_after_three_absences_in_a_row(self):
+        absent = build_view(voters="bc")
+        self.check(absent, absent, None, absent, absent)
+        self.node.group.request_replacement.assert_not_called()
+        self.check(absent)
+        self.node.group.request_replacement.assert_called_once_with()
+        self.assertEqual(self.list_commands(), ["systemctl stop"])
+
+    def test_the_leader_is_protected_and_upgraded_last(self):
+        old, new = ("", "template", 1, "old"), ("", "template", 2, "new")
+        self.node.completed_launch_hook = True
+        self.node.group.list_instances.side_effect = [{"a": old, "b": new, "c": last} for last in (old, new, new)]
+        self.check(build_view(leader="a"), build_view(leader="a", alive="ab"))
+        self.node.group.set_protection.assert_called_once_with(True)
+        self.node.group.request_replacement.assert_not_called()
+        self.check(build_view(leader="a"))
+        self.node.group.request_replacement.assert_called_once_with()
+
+
+class Recovery(Isolated):
+    def setUp(self):
+        super().setUp()
+        self.peers = self.folder / "data/raft/peers.json"
+        self.peers.parent.mkdir(parents=True)
+        settings = self.folder / "node.json"
+        settings.write_text('{"region": "", "clusterName": ""}')
+        patch.dict(recover.PLACES, settings=str(settings)).start()
+        group = Mock(instance_id="a", list_hosts=lambda: ["b", "c"])
+        group.aws.read_metadata.return_value = "own"
+        patch.multiple(recover, DATA=str(self.folder / "data"), Aws=Mock(), Group=Mock(return_value=group)).start()
+        patch("recover.read_last_entry", return_value=(3, 42)).start()
+        patch("os.sync").start()
+        self.request = patch("recover.request", return_value=(200, {})).start()
+        self.ask_peer = patch("recover.send_request", return_value=(200, "{}")).start()
+
+    def test_does_not_take_the_lead_from_an_active_node(self):
+        self.ask_peer.side_effect = [OSError(), (200, '{"is_self": true}')]
+        with self.assertRaisesRegex(SystemExit, "has a quorum"):
+            recover.lead()
+        self.assertEqual((self.list_commands(), self.peers.exists()), ([], False))
+
+    def test_takes_the_lead_only_with_a_copy_of_its_data(self):
+        self.run_program.side_effect = [None, OSError("disk full"), None]
+        with self.assertRaisesRegex(OSError, "disk full"):
+            recover.lead()
+        self.assertEqual(self.list_commands(), ["systemctl stop", "cp -aT", "systemctl start"])
+        self.assertFalse(self.peers.exists())
+        self.run_program.side_effect = lambda command, **_: command[0] == "cp" and os.mkdir(command[-1])
+        recover.lead()
+        self.assertEqual(json.loads(self.peers.read_text()), [{"id": "a", "address": "own:8201"}])
+
+    def test_asks_for_no_share_except_on_the_active_node(self):
+        for leader, reason in (({}, "No node is active"), ({"leader_address": "b"}, "on the active node")):
+            self.request.return_value = (200, leader)
+            with self.assertRaisesRegex(SystemExit, reason):
+                recover.generate_root_token()
+
+    def test_closes_generate_root_again_after_an_interruption(self):
+        configuration = patch("recover.CONFIGURATION", self.folder / "server.hcl").start()
+        configuration.write_text("ui = false")
+        self.request.side_effect = [(403, {}), (200, {}), (403, {})]
+        with self.assertRaises(EOFError), recover.generate_root_allowed():
+            raise EOFError
+        self.assertEqual(configuration.read_text(), "ui = false")
+        self.assertEqual(self.list_commands(), ["systemctl reload"] * 2)
+
+
+class Installation(Isolated):
+    def test_installs_no_program_or_plugin_with_another_digest(self):
+        patch("boot.LIBRARY", str(self.folder)).start()
+        patch("boot.download", lambda _url, _region, path: Path(path).write_text("other")).start()
+        for install in (boot.install_program, boot.install_plugin):
+            with self.assertRaisesRegex(Failure, "has the digest"):
+                install({"url": "https://example.org/bao", "sha256": "0" * 64}, "", str(self.folder / "bao"))
+            self.assertEqual(os.listdir(self.folder), [])
+
+    def test_refuses_a_program_that_is_not_as_declared(self):
+        for output, reason in (
+            (b"Vault v2.7.0", "is not the program of openbao"),
+            (b"OpenBao v2.6.2", "2.7.0 was declared"),
+            (b"OpenBao v2.7.0", "no built-in AWS KMS seal"),
+        ):
+            self.run_program.return_value.stdout = output
+            with self.assertRaisesRegex(SystemExit, reason):
+                boot.check_program("bao", {"product": "openbao", "binary": {"version": "2.7.0"}})
+
+    def test_accepts_only_the_service_with_the_declared_digest(self):
+        aws = Mock()
+        aws.call_json.return_value = {"SecretString": base64.b64encode(gzip.compress(b"{}")), "Versions": []}
+        self.assertEqual(bootstrap.fetch_service(aws, "secret", hashlib.sha256(b"{}").hexdigest()), b"{}")
+        with self.assertRaisesRegex(Failure, "no version has the SHA-256"):
+            bootstrap.fetch_service(aws, "secret", "0" * 64)
+
+    def test_keeps_its_tls_files_if_the_new_ones_do_not_work(self):
+        patch("tls_files.TLS_FOLDER", str(self.folder)).start()
+        (self.folder / "certificate.pem").write_text("working")
+        with self.assertRaises(ssl.SSLError):
+            tls_files.install_files(dict.fromkeys(tls_files.FILE_NAMES.values(), "damaged"), "vault.example.org")
+        self.assertEqual([file.read_text() for file in self.folder.iterdir()], ["working"])
+
+
+if __name__ == "__main__":
+    unittest.main(buffer=True)
