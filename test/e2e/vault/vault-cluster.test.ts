@@ -249,21 +249,6 @@ describe("VaultCluster on the real engine", function () {
         assert.doesNotMatch(toldBy(left), /will be replaced/);
     });
 
-    it("refuses at preview what no node could start from", async () => {
-        const arm = { instanceTypes: ["m7g.large", "c7g.large", "r7g.large"] };
-        const { message } = await failureOf(stack.preview({ program: program(arm) }));
-        assert.match(message, /instanceTypes: The image is for x86_64, but m7g\.large, .* are for arm64/);
-        const frankfurt = clusterArgs(tls).subnets.map(({ id, availabilityZone }) => ({
-            id,
-            availabilityZone: availabilityZone.replace("west-3", "central-1"),
-        }));
-        const elsewhere = await failureOf(stack.preview({ program: program({ subnets: frankfurt }) }));
-        assert.match(
-            elsewhere.message,
-            /subnets: They are in eu-central-1, but the AWS provider uses eu-west-3/,
-        );
-    });
-
     it("hides the private key, in whatever it keeps, shows or tells", async () => {
         const diff = await stack.preview({ program: program({ volumeSize: 30 }), diff: true });
         const renewed = await tlsFiles();
@@ -299,64 +284,17 @@ describe("VaultCluster on the real engine", function () {
         );
     });
 
-    describe("refuses at preview, with the remedy", () => {
-        const refusals: readonly (readonly [string, () => Partial<VaultClusterArgs>, RegExp])[] = [
-            ["an even number of nodes", () => ({ nodes: 4 }), /nodes: Invalid value 4\. .* Use 3, 5 or 7/],
-            [
-                "two zones",
-                () => ({ subnets: clusterArgs(tls).subnets.slice(0, 2) }),
-                /subnets: They are in eu-west-3a and eu-west-3b\. .* Give subnets in at least 3 zones\./,
-            ],
-            [
-                "two types",
-                () => ({ instanceTypes: ["m6i.large", "m5.large"] }),
-                /instanceTypes: There are only 2\. .* Give at least 3, preferably ten\./,
-            ],
-            [
-                "clients from everywhere",
-                () => ({ clients: { cidrs: ["0.0.0.0/0"] } }),
-                /clients\.cidrs\[0\]: This is every address.* Give the clients' private network/,
-            ],
-            [
-                "autopilot that removes living nodes",
-                () => ({ autopilot: { deadServerLastContactThreshold: "10s" } }),
-                /autopilot\.deadServerLastContactThreshold: Below one minute, .* Use 2m to 15m/,
-            ],
-            [
-                "another product, also if no node is to be replaced",
-                () => ({ product: "vault", upgrades: { rolling: false } }),
-                /product: The cluster "example-vault" runs "openbao"\. .* Set product: "openbao"\./,
-            ],
-            [
-                "a server certificate of another name",
-                () => ({ serverName: "vault.example.org" }),
-                /certificate: Not valid for vault\.example\.org, .* Issue one with that DNS name/,
-            ],
-        ];
-        for (const [title, changes, said] of refusals) {
-            it(title, async () => {
-                const before = record().length;
-                const { message } = await failureOf(stack.preview({ program: program(changes()) }));
-                assert.match(message, said);
-                assert.match(
-                    message,
-                    /VaultCluster "example-vault" is refused|'example-vault-tls-check' has/,
-                );
-                assert.equal(record().length, before);
-            });
-        }
-
-        it("several of them at once", async () => {
-            const changes = { nodes: 6, instanceTypes: ["m5.large"], clients: { cidrs: ["::/0"] } };
-            const { message } = await failureOf(stack.preview({ program: program(changes) }));
-            for (const said of [
-                /for 3 reasons:/,
-                /- nodes: /,
-                /- instanceTypes: /,
-                /- clients\.cidrs\[0\]: /,
-            ])
-                assert.match(message, said);
-        });
+    // The other refusals are in test/unit/components/vault/vault-cluster/refused-updates.test.ts.
+    it("refuses another product at preview, also if no node is to be replaced", async () => {
+        const before = record().length;
+        const changed = program({ product: "vault", upgrades: { rolling: false } });
+        const { message } = await failureOf(stack.preview({ program: changed }));
+        assert.match(message, /VaultCluster "example-vault" is refused/);
+        assert.match(
+            message,
+            /product: The cluster "example-vault" runs "openbao"\. .* Set product: "openbao"\./,
+        );
+        assert.equal(record().length, before);
     });
 
     describe("protects the key and the data", () => {
