@@ -4,9 +4,11 @@ import * as pulumi from "@pulumi/pulumi";
 import type { CertIssuersArgs } from "../../../../components/kubernetes/cert-issuers/args";
 import { CertIssuers } from "../../../../components/kubernetes/cert-issuers/cert-issuers";
 import { GatewayTls } from "../../../../components/kubernetes/gateway-tls/gateway-tls";
+import { TrustBundle } from "../../../../components/kubernetes/trust-bundle/trust-bundle";
 import { deploy } from "../../../../sdk/testing";
 import { PLAIN } from "../../../support/kubernetes/gateway-arguments";
-import { ACME, VAULT } from "../../../support/kubernetes/issuer-arguments";
+import { ACME, IRSA, VAULT } from "../../../support/kubernetes/issuer-arguments";
+import { currentAuthority } from "../../../support/pki/certificates";
 import { recordOptions, scriptProviders, useQuietConsole } from "../vault/scripted-providers";
 
 /** Scripts a cluster in which nothing becomes ready. */
@@ -117,4 +119,24 @@ describe("GatewayTls", () => {
         await expect(stack.update(declare("old", "renamed"), cluster)).rejects.toThrow("would be replaced");
         expect(cluster.changed).toEqual([]);
     });
+});
+
+test.each<[string, (name: string, opts: pulumi.ComponentResourceOptions, roots: string) => pulumi.Resource]>([
+    [
+        "would no longer trust the issuers",
+        (name, opts) =>
+            new CertIssuers(name, { letsEncrypt: { ...ACME, zones: [...ACME.zones], identity: IRSA } }, opts),
+    ],
+    [
+        "ConfigMaps that pods mount would be deleted",
+        (name, opts, roots) => new TrustBundle(name, { roots }, opts),
+    ],
+])("a rename is refused: %s", async (reason, declare) => {
+    const roots = (await currentAuthority()).certificatePem;
+    const stack = await deploy(() => void declare("first", {}, roots));
+    const cluster = scriptProviders();
+    await expect(
+        stack.update(() => void declare("second", { aliases: [{ name: "first" }] }, roots), cluster),
+    ).rejects.toThrow(reason);
+    expect(cluster.changed).toEqual([]);
 });

@@ -38,9 +38,12 @@ test.each<[string, () => unknown, string]>([
     expect(vault.changed).toEqual([]);
 });
 
-test("a group's alias is deleted before its replacement, since a group can have only one", async () => {
+test("groups and configurations are replaced instead of updated, and an alias is deleted first", async () => {
     const { opts, listWith } = recordOptions();
     await deploy(() => declare({}, opts));
+    expect(listWith("replaceOnChanges")).toEqual(
+        expect.arrayContaining(["access-config-oidc", "access-group-platform", "access-members-platform"]),
+    );
     expect(listWith("deleteBeforeReplace")).toContain("access-members-platform");
 });
 

@@ -218,6 +218,13 @@ test("keeps a given seal key, and gives nodes no other key than the running ones
     expect(aws.changed).toEqual([]);
 });
 
+test("refuses to drop a replica of the seal key", async () => {
+    const replicated = await deploy(declare({ seal: { replicaRegions: ["eu-west-1"] } }));
+    const aws = scriptProviders();
+    await expect(replicated.update(declare(), aws)).rejects.toThrow("replica in eu-west-1 would be deleted");
+    expect(aws.changed).toEqual([]);
+});
+
 describe("a new stack", () => {
     test.each<[string, Changes, Lookups]>([
         ["is not in this stack's state", {}, {}],

@@ -22,7 +22,7 @@ export const EMPTY_NODE = { initialized: false, sealed: true, recovery_seal: tru
 
 type Name = "alice" | "bob";
 
-/** Scripts a healthy cluster that this stack has initialised. Pulumi signs in as Alice, and "s.root" is a root token. */
+/** Scripts this stack's healthy cluster. Pulumi signs in as Alice, and root tokens start with "s.root". */
 export function useCluster() {
     const vault = useScriptedServer();
     let people: Record<Name, Pair>;
@@ -45,9 +45,14 @@ export function useCluster() {
             },
             "GET portcullis/probe": () => ({ data: vault.listBodies("POST portcullis/probe").at(-1) }),
             "GET auth/token/lookup-self": ({ token }) =>
-                token === "s.root" && isRevoked(token)
+                String(token).startsWith("s.root") && isRevoked(token)
                     ? refuse(403)
-                    : { data: { accessor: "own", policies: token === "s.root" ? ["root"] : [] } },
+                    : {
+                          data: {
+                              accessor: "own",
+                              policies: String(token).startsWith("s.root") ? ["root"] : [],
+                          },
+                      },
             // Each administrator has one other token, whose accessor is the administrator's name.
             "GET auth/token/accessors": { data: { keys: ["own", "alice", "bob"] } },
             "POST auth/token/lookup-accessor": ({ body: { accessor } }) => {

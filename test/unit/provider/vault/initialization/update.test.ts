@@ -150,3 +150,8 @@ describe("an unfinished initialisation", () => {
         expect(vault.listWrites()).toEqual([]);
     });
 });
+
+test("a recovery token that was not needed is revoked too", async () => {
+    await update({ unfinished: { rootToken: "s.root" } }, {}, { recoveryToken: "s.root-2" });
+    expect([isRevoked("s.root"), isRevoked("s.root-2")]).toEqual([true, true]);
+});

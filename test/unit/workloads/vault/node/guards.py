@@ -11,6 +11,7 @@ from pathlib import Path
 from unittest.mock import Mock, call, patch
 
 import agent
+import audit
 import boot
 import bootstrap
 import tls_files
@@ -201,6 +202,44 @@ class Recovery(Isolated):
             raise EOFError
         self.assertEqual(configuration.read_text(), "ui = false")
         self.assertEqual(self.list_commands(), ["systemctl reload"] * 2)
+
+
+class AuditLog(Isolated):
+    def setUp(self):
+        super().setUp()
+        self.log, self.rotated = self.folder / "audit.log", self.folder / "audit.log-1700000000"
+        self.rotated.write_text('{"entry": 1}\n')
+        self.log.write_text('{"entry": 2}\n')
+        patch("audit_backlog.STATE_FILE", str(self.folder / "position.json")).start()
+        self.send = patch("audit.Aws").start().return_value.call_json
+        self.send.return_value = {}
+        self.shipper = audit.Shipper({"logGroup": "audit", "file": str(self.log)}, "")
+
+    def test_deletes_a_file_only_after_its_entries_were_accepted(self):
+        self.send.side_effect = [Failure("outage"), {"rejectedLogEventsInfo": {"tooOld": 1}}, {}, {}]
+        for reason in ("outage", "rejected"):
+            with self.assertRaisesRegex(Failure, reason):
+                self.shipper.send_chunk()
+            self.assertEqual((self.rotated.exists(), self.shipper.backlog.position.offset), (True, 0))
+        self.shipper.send_chunk()
+        self.shipper.send_chunk()
+        self.assertEqual((self.rotated.exists(), self.shipper.backlog.is_empty()), (False, True))
+
+    def test_keeps_a_rotated_file_that_the_server_may_still_write(self):
+        self.log.write_text("")
+        self.shipper.send_chunk()
+        self.shipper.send_chunk()
+        self.assertTrue(self.rotated.exists())
+
+    def test_gives_up_entries_only_for_a_full_disk_and_records_the_loss(self):
+        disk = Mock(total=100, free=20)
+        patch("shutil.disk_usage", return_value=disk).start()
+        self.shipper.free_disk()
+        self.assertTrue(self.rotated.exists())
+        disk.free = 19
+        self.shipper.free_disk()
+        self.assertEqual((self.rotated.exists(), self.log.exists()), (False, True))
+        self.assertEqual([loss["bytes"] for loss in self.shipper.backlog.losses], [13])
 
 
 class Installation(Isolated):
