@@ -1,6 +1,6 @@
-/** Tests that `portcullis snapshot prune` and `verify` pass their options on to the bucket's checks. */
+/** Tests that `portcullis snapshot prune`, `copy` and `verify` pass their options on to the bucket's checks. */
 import { beforeEach, expect, test } from "@jest/globals";
-import { prune, verify } from "../../../../../cli/vault/snapshot/actions";
+import { copy, prune, verify } from "../../../../../cli/vault/snapshot/actions";
 import { useScriptedServer } from "../../../provider/vault/scripted-server";
 import { buildArchive, LOCATION, MemoryStore } from "../../../provider/vault/snapshot/fixture";
 import { runAction } from "./run-action";
@@ -39,4 +39,23 @@ test("verify fails for a changed snapshot", async () => {
     await expect(runAction(() => verify(OLDEST, buildFlags()))).rejects.toThrow(
         "does not match its manifest",
     );
+});
+
+test("copy refuses its source as the target, which it would prune", async () => {
+    await expect(runAction(() => copy({ ...buildFlags(), toBucket: "backup", keepLast: 1 }))).rejects.toThrow(
+        "name the same bucket",
+    );
+    expect(s3.listCalls()).toEqual([]);
+});
+
+test("copy prunes only the target", async () => {
+    s3.answer({
+        "GET second/": s3.script["GET backup/"],
+        "POST second/": Buffer.from("<DeleteResult></DeleteResult>"),
+    });
+    await runAction(() => copy({ ...buildFlags(), toBucket: "second", keepLast: 2 }));
+    expect(s3.listWrites()).toEqual([
+        expect.stringContaining(" second/"),
+        expect.stringContaining(" second/"),
+    ]);
 });

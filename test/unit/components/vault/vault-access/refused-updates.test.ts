@@ -1,4 +1,5 @@
 /** Tests that VaultAccess refuses updates that would shut people or workloads out. */
+import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { VaultAccess } from "../../../../../components/vault/vault-access/vault-access";
@@ -51,4 +52,14 @@ test("a client secret that is given as plain text reaches the provider as a secr
     const found = await children((opts) => new VaultAccess("access", ACCESS, opts));
     const holders = found.filter(({ inputs }) => JSON.stringify(inputs).includes(ACCESS.oidc.clientSecret));
     expect(holders).toMatchObject([{ name: "access-config-oidc", secretInputs: ["dataJson"] }]);
+});
+
+test.each([
+    ["a malformed key", { kty: "EC" }],
+    ["only signs with RSA and ECDSA", generateKeyPairSync("ed25519").publicKey.export({ format: "jwk" })],
+])("refuses a cluster's key: %s", async (reason, key) => {
+    const main = { ...ACCESS.workloads.main, publicKeys: [JSON.stringify({ keys: [key] })] };
+    const vault = scriptProviders();
+    await expect(deploy(() => declare({ workloads: { main } }), vault)).rejects.toThrow(reason);
+    expect(vault.changed).toEqual([]);
 });

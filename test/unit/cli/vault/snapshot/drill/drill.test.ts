@@ -3,6 +3,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "@jest/globals";
 import { drillSnapshot } from "../../../../../../cli/vault/snapshot/drill/drill";
+import type { NodeOptions } from "../../../../../../cli/vault/snapshot/drill/node";
 import type { Manifest } from "../../../../../../provider/vault/snapshot/manifest";
 import { useTemporaryFolders } from "../../../../cleanup";
 import { refuse, useScriptedServer, type Script } from "../../../../provider/vault/scripted-server";
@@ -57,13 +58,19 @@ require("node:tls").createServer(files, (client) => {
     return path;
 }
 
-async function drill(changes: Partial<Manifest> = {}) {
+async function drill(changes: Partial<Manifest> = {}, node: Partial<NodeOptions> = {}) {
     const store = new MemoryStore();
     return drillSnapshot({
         store,
         snapshot: store.addSnapshot(await buildArchive(), 1, { inventory, ...changes }),
         login: { by: "approle", mount: "approle", roleId: "role-id", secretId: "secret-id" },
-        node: { program: writeRelay(), seal: { type: "awskms", settings: [] }, workDir, environment: {} },
+        node: {
+            program: writeRelay(),
+            seal: { type: "awskms", settings: [] },
+            workDir,
+            environment: {},
+            ...node,
+        },
         isolated: false,
         report: () => undefined,
     });
@@ -100,4 +107,23 @@ test.each<[string, Script]>([
     vault.answer(script);
     await expect(drill()).rejects.toThrow(reason);
     expect(readdirSync(workDir)).toEqual([]);
+});
+
+const sha256 = "0".repeat(64);
+const locatePlugin = (key: string) => ({
+    key,
+    sha256,
+    location: { bucket: "plugins", region: "eu-west-3", endpoint: vault.plainAddress },
+});
+
+test.each<[string, () => Partial<NodeOptions>]>([
+    ["plugin has the SHA-256", () => ({ plugin: { path: writeRelay(), sha256 } })],
+    ["cannot be read and run", () => ({ plugin: { path: join(workDir, "missing"), sha256 } })],
+    ["cannot be downloaded", () => ({ plugin: locatePlugin("missing") })],
+    ["cannot be unpacked", () => ({ plugin: locatePlugin("other.tgz") })],
+    ["Cannot create a folder", () => ({ workDir: join(workDir, "missing") })],
+])("no server is started: %s", async (reason, getOptions) => {
+    vault.answer({ "GET plugins/other.tgz": await buildArchive() });
+    await expect(drill({}, getOptions())).rejects.toThrow(reason);
+    expect([vault.listCalls(/sys\//), readdirSync(workDir)]).toEqual([[], []]);
 });

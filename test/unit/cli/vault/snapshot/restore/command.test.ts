@@ -189,3 +189,23 @@ describe("a server that accepts the snapshot, but keeps its old data,", () => {
         await expect(run()).rejects.toThrow("not serving the restored data");
     });
 });
+
+test.each([
+    ["\n", "is empty"],
+    ["s.root\nmore", "Invalid token"],
+])("the token %j is refused", async (token, reason) => {
+    const tokenFile = join(createFolder(), "token");
+    writeFileSync(tokenFile, token);
+    await expect(restoreLocal({ tokenFile })).rejects.toThrow(reason);
+    expect(vault.listCalls()).toEqual([]);
+});
+
+test("a snapshot is not sent again after a lost answer", async () => {
+    vault.answer({
+        [RESTORE]: () => {
+            throw new Error("The connection is cut.");
+        },
+    });
+    await expect(restoreLocal()).rejects.toThrow("it may have been restored");
+    expect(listRestores()).toEqual([RESTORE]);
+});
