@@ -1,0 +1,98 @@
+/** Tests the changes to deployed SSH components that would delete keys which are still in use. */
+import { describe, expect, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
+import {
+    SshCertificates,
+    SshKeyRotation,
+    type SshCertificatesArgs,
+    type SshKeyRotationArgs,
+} from "../../../../sdk/aws";
+import { deploy } from "../../../../sdk/testing";
+import { deployWatched } from "../aws/watched-stack";
+
+const vpc = { subnetIds: ["subnet-0a"], securityGroupIds: ["sg-0a"] };
+const buildInvalidVpc = () => ({ ...vpc, subnetIds: [pulumi.output("vpc-0a")] });
+
+describe("SshCertificates", () => {
+    const declare =
+        (
+            change: Partial<SshCertificatesArgs> = {},
+            name = "ssh",
+            opts: pulumi.ComponentResourceOptions = {},
+        ) =>
+        () => {
+            const args = {
+                authorities: ["2026"],
+                principals: ["ec2-user"],
+                callers: { ci: "ci" },
+                vpc,
+                ...change,
+            };
+            new SshCertificates(name, args, opts);
+        };
+
+    test("refuses to move its authorities out of KMS, and an invalid ID in an output", async () => {
+        const stack = await deployWatched(declare());
+        await stack.expectRefusal(declare({ vault: {} }), "The authorities are in KMS");
+        await stack.expectRefusal(() => {
+            declare({ vpc: buildInvalidVpc() })();
+        }, "subnetIds");
+    });
+
+    test("refuses to move its authorities within Vault, also by a new name", async () => {
+        const stack = await deployWatched(declare({ vault: {} }));
+        await stack.expectRefusal(declare({ vault: { mounts: "other" } }), "their keys cannot move");
+        await expect(
+            stack.update(declare({ vault: {} }, "renamed", { aliases: [{ name: "ssh" }] })),
+        ).rejects.toThrow(/vault\.mounts: .*was called "ssh"/);
+    });
+
+    test("changes the signer only after the workers are verified, and keeps deleted keys recoverable", async () => {
+        const children: pulumi.ResourceTransformationArgs[] = [];
+        await deploy(declare({}, "ssh", { transformations: [(child) => void children.push(child)] }));
+        const find = (prefix: string) => children.find(({ name }) => name.startsWith(`ssh-${prefix}`));
+        const listDependencies = (prefix: string) => {
+            const dependencies: unknown[] = [find(prefix)?.opts.dependsOn].flat();
+            return children
+                .filter(({ resource }) => dependencies.includes(resource))
+                .map(({ name }) => name)
+                .join();
+        };
+        expect(listDependencies("settled")).toMatch(/ssh-workers-policy.*ssh-trust-policy/);
+        expect(listDependencies("verified")).toMatch("ssh-settled");
+        expect(listDependencies("signer-function")).toMatch(/ssh-verified.*ssh-signer-policy/);
+        expect(find("settled")?.props.lifecycleScope).toBe("CRUD");
+        expect(find("authority-2026")?.props.deletionWindowInDays).toBe(30);
+    });
+});
+
+describe("SshKeyRotation", () => {
+    const declare =
+        (change: Partial<SshKeyRotationArgs> = {}) =>
+        () => {
+            new SshKeyRotation("ssh", { user: "ec2-user", readers: { ci: "ci" }, vpc, ...change });
+        };
+
+    test("refuses key options that have expired, and an invalid ID in an output", async () => {
+        const stack = await deployWatched(declare());
+        await stack.expectRefusal(declare({ keyOptions: 'expiry-time="20200101"' }), "keyOptions");
+        await stack.expectRefusal(() => {
+            declare({ vpc: buildInvalidVpc() })();
+        }, "subnetIds");
+    });
+
+    test("keeps its own KMS key readable when another is given, because it encrypts the current SSH key", async () => {
+        const stack = await deploy(declare());
+        await stack.update(
+            declare({
+                kmsKeyArn: "arn:aws:kms:eu-west-3:123456789012:key/11111111-2222-3333-4444-555555555555",
+            }),
+        );
+        const read = (suffix: string) =>
+            stack.resources.find(({ name }) => name === `ssh-${suffix}`)?.outputs;
+        expect(read("key")).toMatchObject({ deletionWindowInDays: 30 });
+        expect(read("secret")).toMatchObject({ recoveryWindowInDays: 30 });
+        for (const policy of ["function-policy", "reader-ci"])
+            expect(read(policy)?.policy).toContain(read("key")?.arn);
+    });
+});
