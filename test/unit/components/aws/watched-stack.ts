@@ -1,7 +1,17 @@
 /** Deploys a program on mocks, and checks that refused updates send nothing to the providers. */
-import { expect } from "@jest/globals";
+import { afterAll, beforeAll, expect, jest } from "@jest/globals";
 import { deploy, type Program } from "../../../../sdk/testing/deploy";
 import type { OwnMocks } from "../../../../sdk/testing/options";
+
+/** Hides the tables and warnings of deployments. Call it at the top of a test file. */
+export function useSilentConsole(): void {
+    beforeAll(() => {
+        for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();
+    });
+    afterAll(() => {
+        jest.restoreAllMocks();
+    });
+}
 
 export async function deployWatched(first: Program, mocks: OwnMocks = {}) {
     const stack = await deploy(first, { mocks });

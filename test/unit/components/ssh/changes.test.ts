@@ -8,7 +8,9 @@ import {
     type SshKeyRotationArgs,
 } from "../../../../sdk/aws";
 import { deploy } from "../../../../sdk/testing";
-import { deployWatched } from "../aws/watched-stack";
+import { deployWatched, useSilentConsole } from "../aws/watched-stack";
+
+useSilentConsole();
 
 const vpc = { subnetIds: ["subnet-0a"], securityGroupIds: ["sg-0a"] };
 const buildInvalidVpc = () => ({ ...vpc, subnetIds: [pulumi.output("vpc-0a")] });

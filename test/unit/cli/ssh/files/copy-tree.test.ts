@@ -99,6 +99,24 @@ describe("copyTrees", () => {
         expect(readFileSync(draft)).toHaveLength(300_000);
     });
 
+    it("refuses a target of the wrong kind, and leaves it as it was", async () => {
+        writeFileSync(join(folder, "to", "from"), "kept");
+        mkdirSync(join(folder, "to", "file"));
+        await expect(copy(LOCAL_FILES)).rejects.toThrow("is not a folder, but");
+        await expect(copy(LOCAL_FILES, "from/file")).rejects.toThrow("exists, and is not a file");
+
+        const [source, target] = [join(folder, "from", "file"), join(folder, "to", "from")];
+        const options = {
+            from: LOCAL_FILES,
+            to: LOCAL_FILES,
+            signal: new AbortController().signal,
+            onProgress: () => undefined,
+            onFailure: () => undefined,
+        };
+        await expect(copyTrees([source, source], target, false, options)).rejects.toThrow("is not a folder.");
+        expect(readFileSync(target, "utf8")).toBe("kept");
+    });
+
     it("refuses a folder that leads back into itself, and a link to nothing", async () => {
         symlinkSync("..", join(folder, "from", "up"));
         await expect(copy(LOCAL_FILES)).rejects.toThrow("is a link to a folder that contains it");

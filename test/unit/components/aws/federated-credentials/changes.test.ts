@@ -4,7 +4,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { FederatedCredentials, type FederatedCredentialsArgs } from "../../../../../sdk/aws";
 import { metadataOf } from "../../../../support/aws/sign-in/saml-metadata";
 import { makeHolders } from "../../../../support/shared/holders";
-import { deployWatched, type WatchedStack } from "../watched-stack";
+import { deployWatched, useSilentConsole, type WatchedStack } from "../watched-stack";
+
+useSilentConsole();
 
 const READ = "arn:aws:iam::aws:policy/ReadOnlyAccess";
 const BILLING = "arn:aws:iam::aws:policy/job-function/Billing";

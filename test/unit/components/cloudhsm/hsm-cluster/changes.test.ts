@@ -3,7 +3,9 @@ import { beforeAll, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { HsmCluster, type HsmClusterArgs } from "../../../../../sdk/cloudhsm";
 import { makeHolders, type Holders } from "../../../../support/shared/holders";
-import { deployWatched, type WatchedStack } from "../../aws/watched-stack";
+import { deployWatched, useSilentConsole, type WatchedStack } from "../../aws/watched-stack";
+
+useSilentConsole();
 import { LEAST } from "./fixture";
 
 const PASSWORD = "purplemonkey53";

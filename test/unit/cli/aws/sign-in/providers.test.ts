@@ -1,0 +1,195 @@
+/** Tests that a sign-in tries a password once, sends it only to its provider, and verifies what comes back. */
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
+import type { FailureReason } from "../../../../../cli/aws/sign-in/failure";
+import { createOidcProvider } from "../../../../../cli/aws/sign-in/oidc/sign-in";
+import { createIdentityProvider } from "../../../../../cli/aws/sign-in/providers";
+import {
+    startIdentityProvider,
+    type MockIdentityProvider,
+} from "../../../../../tools/services/aws/identity-provider";
+import type { Reply, SignInSettings } from "../../../../../tools/services/aws/identity-provider/pages";
+import { json } from "../../../../support/aws/sign-in/authenticator-pages";
+import { personWith, refusalOf, sessionInMemory } from "../../../../support/aws/sign-in/sign-in";
+
+const ANSWERS = { password: "correct horse", code: "123456" };
+const { signal } = new AbortController();
+
+let provider: MockIdentityProvider;
+let other: MockIdentityProvider;
+let defaults: SignInSettings;
+let session: ReturnType<typeof sessionInMemory>;
+beforeAll(async () => {
+    [provider, other] = await Promise.all([
+        startIdentityProvider(() => "cmVzcG9uc2U="),
+        startIdentityProvider(() => ""),
+    ]);
+    defaults = { ...provider.settings, pages: () => undefined };
+});
+beforeEach(() => {
+    Object.assign(provider.settings, defaults);
+    session = sessionInMemory();
+});
+afterAll(() => Promise.all([provider.end(), other.end()]));
+
+function signIn(
+    kind: keyof MockIdentityProvider["urls"],
+    settings = {},
+    caPem = `${provider.caPem}\n${other.caPem}`,
+) {
+    return createIdentityProvider({ kind, url: provider.urls[kind], ...settings }, { caPem }).signIn(
+        personWith(ANSWERS),
+        signal,
+        session,
+    );
+}
+
+describe.each(["keycloak", "adfs", "okta"] as const)("%s", (kind) => {
+    test.each<[Partial<SignInSettings>, FailureReason, string]>([
+        [{ password: "another" }, "wrongPassword", "rejected this user name"],
+        [{ isPasswordExpired: true }, "wrongPassword", "new password"],
+        [{ factor: "code", code: "654321" }, "secondFactor", "rejected the one-time code"],
+        [{ factor: "securityKey" }, "secondFactor", "OpenID Connect"],
+    ])(
+        "stops after one password at a server with %j, also with stale cookies",
+        async (settings, reason, phrase) => {
+            Object.assign(provider.settings, settings);
+            session.state = "stale";
+            const attempts = provider.countPasswordAttempts();
+            expect(await refusalOf(signIn(kind), reason)).toContain(phrase);
+            expect([provider.countPasswordAttempts() - attempts, session.state]).toEqual([1, "stale"]);
+        },
+    );
+});
+
+const showForm = (action: string, more = ""): Reply => ({
+    body: `<form method="post" action="${action}"><input name="username"><input type="password" name="password"></form>${more}`,
+});
+const DEVICES = ["old phone", "new phone"].map(
+    (name, id) =>
+        `<input type="radio" name="selectedCredentialId" id="d${id}" value="${id}"><label for="d${id}">${name}</label>`,
+);
+const CODE_PAGE = { body: `<form method="post">${DEVICES.join("")}<input name="otp"></form>` };
+
+test.each<[string, (method: string) => Reply, FailureReason, string]>([
+    ["a form for another host", () => showForm(other.urls.adfs), "answer", "neither the configured provider"],
+    [
+        "a password that is forwarded",
+        (method) => (method === "GET" ? showForm("/login") : { status: 307, location: other.urls.adfs }),
+        "answer",
+        "forwards a form",
+    ],
+    [
+        "a redirect to HTTP",
+        () => ({ status: 302, location: other.urls.adfs.replace("https", "http") }),
+        "answer",
+        "does not use HTTPS",
+    ],
+    ["an oversized page", () => ({ body: "<br>".repeat(5_001) }), "answer", "too large"],
+    [
+        "a password that the page repeats",
+        () => showForm("/login", '<p id="input-error">Not correct horse</p>'),
+        "wrongPassword",
+        '"Not …"',
+    ],
+    ["a wrong code, by its device", () => CODE_PAGE, "secondFactor", 'code from "old phone"'],
+    [
+        "a choice of passkeys only",
+        () => ({
+            body: '<form id="kc-select-credential-form" method="post"><button name="authenticationExecution" value="1">Passkey</button></form>',
+        }),
+        "secondFactor",
+        "aws login",
+    ],
+])("refuses %s", async (_case, reply, reason, phrase) => {
+    provider.settings.pages = ({ method }) => reply(method);
+    expect(await refusalOf(signIn("keycloak"), reason)).toContain(phrase);
+    expect([other.log, session.state]).toEqual([[], undefined]);
+});
+
+test("sends no password over HTTP, to an untrusted server, or for a name that ADFS cannot take", async () => {
+    const attempts = provider.countPasswordAttempts();
+    expect(() => signIn("okta", { url: provider.urls.okta.replace("https", "http") })).toThrow(
+        "must start with https://",
+    );
+    await expect(signIn("okta", {}, other.caPem)).rejects.toThrow("certificate");
+    await refusalOf(signIn("adfs", { username: "ada" }), "settings");
+    expect(provider.countPasswordAttempts()).toBe(attempts);
+});
+
+test("refuses a name that matches two authenticators", async () => {
+    provider.settings.pages = () => CODE_PAGE;
+    expect(await refusalOf(signIn("keycloak", { authenticator: "phone" }), "secondFactor")).toContain(
+        "exactly one",
+    );
+});
+
+describe("OpenID Connect", () => {
+    const clientSecret = "secret-of-the-client";
+    const encode = (part: object) => Buffer.from(JSON.stringify(part)).toString("base64url");
+    const issueToken = (claims: object) =>
+        json({
+            access_token: "a",
+            token_type: "bearer",
+            id_token: `${encode({ alg: "RS256" })}.${encode(claims)}.c2ln`,
+        });
+
+    /** The browser comes back twice: first with a wrong state, then with the right one. */
+    function signInByBrowser(respond: (claims: object, form: URLSearchParams) => Reply) {
+        const issuer = provider.urls.adfs;
+        const iat = Math.floor(Date.now() / 1_000);
+        let nonce: string | null = null;
+        provider.settings.pages = ({ method, form }) =>
+            method === "GET"
+                ? json({
+                      issuer,
+                      authorization_endpoint: `${issuer}/authorize`,
+                      token_endpoint: `${issuer}/token`,
+                  })
+                : respond({ iss: issuer, aud: "aws", sub: "ada", iat, exp: iat + 300, nonce }, form);
+        const openBrowser = async ({ searchParams }: URL) => {
+            nonce = searchParams.get("nonce");
+            for (const query of [
+                "code=wrong&state=wrong",
+                `code=right&state=${searchParams.get("state") ?? ""}`,
+            ])
+                await (await fetch(`${searchParams.get("redirect_uri") ?? ""}?${query}`)).text();
+            return searchParams.has("code_challenge") || Promise.reject(new Error("PKCE is missing."));
+        };
+        const settings = { issuer: new URL(issuer), clientId: "aws", clientSecret, flow: "browser" } as const;
+        return createOidcProvider(settings, provider, openBrowser).signIn(personWith(), signal, session);
+    }
+
+    test("redeems only the code that comes with its state", async () => {
+        const forms: object[] = [];
+        await signInByBrowser((claims, form) => {
+            forms.push(Object.fromEntries(form));
+            return issueToken(claims);
+        });
+        expect(forms).toMatchObject([
+            { code: "right", code_verifier: expect.any(String), client_secret: clientSecret },
+        ]);
+    });
+
+    test.each([{ nonce: "other" }, { aud: "other" }, { exp: 1 }])(
+        "refuses an ID token with %j",
+        async (change) => {
+            expect(
+                await refusalOf(
+                    signInByBrowser((claims) => issueToken({ ...claims, ...change })),
+                    "answer",
+                ),
+            ).toContain("claim");
+            expect(session.state).toBeUndefined();
+        },
+    );
+
+    test("explains a rejected client secret without repeating it", async () => {
+        const rejection = json({ error: "invalid_client", error_description: `Not ${clientSecret}` }, 400);
+        expect(
+            await refusalOf(
+                signInByBrowser(() => rejection),
+                "answer",
+            ),
+        ).toMatch(/"Not …".*--client-secret-file/);
+    });
+});
