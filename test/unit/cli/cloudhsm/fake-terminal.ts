@@ -17,7 +17,7 @@ export function mockTerminal(folder: string, answer: () => string): void {
     // Linux and macOS each report that this process is in the foreground.
     const readFile = (...args: Parameters<typeof readFileSync>) =>
         args[0] === "/proc/self/stat" ? "1 (node) R 1 1 1 1 1" : readFileSync(...args);
-    jest.spyOn(fs, "readFileSync").mockImplementation(readFile as typeof readFileSync);
+    jest.spyOn(fs, "readFileSync").mockImplementation(readFile);
     jest.spyOn(childProcess, "execFileSync").mockReturnValue("1 1");
 
     const openStream = (descriptor: number) => {

@@ -33,6 +33,13 @@ describe("SshCertificates", () => {
             new SshCertificates(name, args, opts);
         };
 
+    test.each(["with space", "n".repeat(33)])(
+        "refuses the name %s, which AWS would not take",
+        async (name) => {
+            await expect(deploy(declare({}, name))).rejects.toThrow("named after the component");
+        },
+    );
+
     test("refuses to move its authorities out of KMS, and an invalid ID in an output", async () => {
         const stack = await deployWatched(declare());
         await stack.expectRefusal(declare({ vault: {} }), "The authorities are in KMS");

@@ -155,9 +155,9 @@ describe("after an operation", () => {
         const { id, state } = await create(approve(CREATE_USER));
         const context = cluster.createContext();
         const moved = { ...state, ledger: `${ledger}.new` };
-        await expect(approvedOperation.update?.(id, state, moved, context)).rejects.toThrow("ledger");
+        await expect(approvedOperation.update(id, state, moved, context)).rejects.toThrow("ledger");
         writeFileSync(ledger, "");
-        await expect(approvedOperation.read?.(id, state, context)).rejects.toThrow("ledger");
+        await expect(approvedOperation.read(id, state, context)).rejects.toThrow("ledger");
     });
 
     test("does not delete a user again who was recreated by hand", async () => {

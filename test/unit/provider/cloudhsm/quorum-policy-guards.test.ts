@@ -15,9 +15,9 @@ beforeEach(() => {
 
 const create = () => quorumPolicy.create(INPUTS, cluster.createContext());
 const update = async (state = STATE, context = cluster.createContext()) =>
-    quorumPolicy.update?.(CLUSTER, state, INPUTS, context);
+    quorumPolicy.update(CLUSTER, state, INPUTS, context);
 const refresh = async (state = STATE, context = cluster.createContext()) =>
-    quorumPolicy.read?.(CLUSTER, state, context);
+    quorumPolicy.read(CLUSTER, state, context);
 const preview = async (state = STATE, context = cluster.createContext()) =>
     quorumPolicy.verify?.(state, INPUTS, context);
 

@@ -55,10 +55,13 @@ test.each<[string, Change, string]>([
             saml: undefined,
             oidc: { issuer: "https://sso.example.org", clientIds: ["aws"] },
             roles: { admin: { subjects: ["ada"] } },
-        } as unknown as Change,
+        },
         "pulumi state unprotect",
     ],
 ])("refuses %s", (_case, change, reason) => deployed.expectRefusal(declare(change), reason));
+
+test("refuses a name that IAM would not take for the provider", () =>
+    deployed.expectRefusal(declare({}, "with space"), "Invalid provider name"));
 
 test("shows no secret value in the refusal of exchanged labels", () =>
     deployed.expectRefusal(() => {

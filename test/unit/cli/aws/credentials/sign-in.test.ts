@@ -1,0 +1,99 @@
+/** Tests that the credentials command does not lock an account by repeating a wrong password. */
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
+import { buildRequest, parseFlags } from "../../../../../cli/aws/credentials/flags";
+import { accountPathPrefix } from "../../../../../cli/aws/credentials/shared-sign-in";
+import { signInForRoles } from "../../../../../cli/aws/credentials/sign-in";
+import { tryLock } from "../../../../../cli/aws/session/lock";
+import { SessionStore } from "../../../../../cli/aws/session/store";
+import {
+    startIdentityProvider,
+    type MockIdentityProvider,
+} from "../../../../../tools/services/aws/identity-provider";
+import { refusalOf } from "../../../../support/aws/sign-in/sign-in";
+import { useTemporaryFolders } from "../../../cleanup";
+import { mockSpawn } from "../../shared/fake-processes";
+import { useFakeAws } from "../fake-aws";
+
+const aws = useFakeAws();
+const createFolder = useTemporaryFolders();
+let provider: MockIdentityProvider;
+let folder: string;
+
+function writeAskpass(password: string): void {
+    writeFileSync(join(folder, "askpass"), `#!/bin/sh\necho ${password}\n`, { mode: 0o700 });
+}
+
+beforeEach(async () => {
+    provider = await startIdentityProvider(() => "");
+    folder = createFolder();
+    writeFileSync(join(folder, "ca.pem"), provider.caPem);
+    writeAskpass("wrong");
+    // The keyring is empty.
+    mockSpawn(() => ({ stdout: "{}" }));
+});
+afterEach(async () => {
+    jest.restoreAllMocks();
+    await provider.end();
+});
+
+function buildOptions(change: Readonly<Record<string, string>> = {}) {
+    const flags = {
+        provider: "okta",
+        url: provider.urls.okta,
+        user: "ada",
+        ca: join(folder, "ca.pem"),
+        askpass: join(folder, "askpass"),
+        ...change,
+    };
+    const args = parseFlags(Object.entries(flags).map(([name, value]) => `--${name}=${value}`));
+    return {
+        args,
+        request: buildRequest(args, aws.url),
+        store: new SessionStore(folder, "file"),
+        signal: new AbortController().signal,
+        waitLimitMs: 0,
+    };
+}
+
+test("a caller that was waiting gets the failure, and does not try the password at another app", async () => {
+    await refusalOf(signInForRoles(buildOptions()), "wrongPassword");
+    await refusalOf(signInForRoles(buildOptions({ url: `${provider.urls.okta}3` })), "wrongPassword");
+    expect(provider.countPasswordAttempts()).toBe(1);
+});
+
+test("stops asking a program after three wrong passwords", async () => {
+    let message = "";
+    for (let run = 0; run < 4; run += 1) {
+        message = await refusalOf(signInForRoles(buildOptions()), "wrongPassword");
+        // A later process ignores the failures from before its start.
+        for (const name of readdirSync(folder)) if (name.endsWith(".failure")) rmSync(join(folder, name));
+    }
+    expect(message).toContain("not asked again");
+    expect(provider.countPasswordAttempts()).toBe(3);
+});
+
+test("does not sign in while another caller does", async () => {
+    const options = buildOptions();
+    const lock = tryLock(`${accountPathPrefix(folder, options.request.provider)}.lock`);
+    await refusalOf(signInForRoles(options).finally(lock?.release), "busy");
+    expect(provider.log).toEqual([]);
+});
+
+test("sends no empty password", async () => {
+    writeAskpass("");
+    expect(await refusalOf(signInForRoles(buildOptions()), "noTerminal")).toContain("No password");
+    expect(provider.log).toEqual([]);
+});
+
+test.each<[string, () => Record<string, string>]>([
+    ["--flow does not apply", () => ({ flow: "device" })],
+    ["Missing: --client-id", () => ({ provider: "oidc" })],
+    ["--port must be", () => ({ provider: "oidc", "client-id": "aws", port: "65536" })],
+    ["The CA file", () => ({ ca: join(folder, "missing") })],
+    ["cannot be run", () => ({ askpass: join(folder, "missing") })],
+])("sends nothing with wrong settings: %s", async (reason, change) => {
+    expect(await refusalOf(signInForRoles(buildOptions(change())), "settings")).toContain(reason);
+    expect(provider.log).toEqual([]);
+});
