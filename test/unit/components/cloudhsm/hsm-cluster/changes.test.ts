@@ -1,4 +1,5 @@
 /** Tests the changes that a deployed HsmCluster refuses, most of which would lose keys. */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { beforeAll, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { HsmCluster, type HsmClusterArgs } from "../../../../../sdk/cloudhsm";
@@ -119,4 +120,16 @@ test("refuses a password that the state has, but that KMS has not accepted", asy
 test("records the password that KMS has accepted", () => {
     const record = deployed.stack.resources.find(({ name }) => name === "keys-sent-password");
     expect(record?.outputs).toEqual({ keyStorePassword: PASSWORD });
+});
+
+test("changes no client's rule before a lock-out is refused", async () => {
+    // A late item of `protect` gives a rule that does not wait for the check the time to change.
+    const resolveLate = async () => {
+        for (let turn = 0; turn < 200; turn += 1) await nextTurn();
+        return "sg-0a";
+    };
+    await deployed.expectRefusal(
+        declare(() => ({ clientSecurityGroupIds: { runner: "sg-0c" }, protect: [resolveLate()] })),
+        "lock out",
+    );
 });
