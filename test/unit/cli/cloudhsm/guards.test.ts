@@ -1,4 +1,5 @@
 /** Tests what `portcullis propose` refuses to write, and what `portcullis approve` and its agent refuse to sign. */
+import { generateKeyPairSync } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
@@ -15,6 +16,7 @@ import { openExchange } from "../../../../provider/cloudhsm/exchange/exchange";
 import { readApprovalFiles } from "../../../../provider/cloudhsm/manifest/approval-files";
 import { manifestText, type Manifest } from "../../../../provider/cloudhsm/manifest/manifest";
 import { policyDigest } from "../../../../provider/cloudhsm/quorum/policy";
+import { spkiToSshPublicKey } from "../../../../workloads/ssh/certificates/kms-authority";
 import { approvalData, policyOf, signersIn, tokenText } from "../../../support/cloudhsm/quorum";
 import { useTemporaryFolders } from "../../cleanup";
 import {
@@ -134,6 +136,12 @@ const TOKEN_CASES: Case[] = [
 describe("approving a manifest", () => {
     const approve = (more: ApproveFlags = {}) => runApprove(locate("manifest.json"), { ...flags, ...more });
 
+    test("overwrites no file that has the approval's name", async () => {
+        await prepare({ approvers: [], accepted: POLICY });
+        write("manifest.json.admin1.sig", "an approval of an earlier manifest");
+        await expectRefusal(approve, "is not overwritten");
+    });
+
     test("writes the approval, and records the policy", async () => {
         await prepare({ approvers: [] });
         await approve();
@@ -179,6 +187,34 @@ describe("signing a token file", () => {
     test.each(TOKEN_CASES)("refuses %s", async (_case, setup, reason) => {
         await prepare(setup);
         await expectRefusal(sign, reason);
+    });
+
+    test("refuses an approver's key that the HSMs would not accept, in every mode", async () => {
+        const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+        const sshKeys = [spkiToSshPublicKey(publicKey.export({ type: "spki", format: "der" }))];
+        const approvers = POLICY.approvers.map((approver, index) =>
+            index === 0 ? { ...approver, sshKeys } : approver,
+        );
+        await prepare({ policy: { ...POLICY, approvers } });
+        write("key.pem", privateKey.export({ type: "pkcs8", format: "pem" }).toString());
+        const reason = "not your registered key";
+        await expectRefusal(sign, reason);
+        await expectRefusal(() => runApprove(undefined, { ...flags, watch: folder, for: 0 }), reason);
+        for (const token of [
+            locate("token.json"),
+            write("registration.json", createRegistration("admin1")()),
+        ])
+            await expectRefusal(() => runApprove(token, { ...flags, username: "admin1" }), reason);
+    });
+
+    test("refuses an SSH key, and a missing user name or policy", async () => {
+        await prepare();
+        await expectRefusal(() => sign({ sshKey: locate("key.pem") }), "do not accept SSH signatures");
+        await expectRefusal(() => runApprove(locate("token.json"), flags), "Missing --username");
+        await expectRefusal(
+            () => runApprove(locate("token.json"), { manifest: locate("manifest.json") }),
+            "Missing approval policy",
+        );
     });
 
     test.each<ApproveFlags>([{}, { yes: true }])(

@@ -1,4 +1,6 @@
 /** Tests when the fleet commands leave accounts alone, and that they keep secrets, with Pulumi replaced by spies. */
+import childProcess, { type ChildProcess } from "node:child_process";
+import { EventEmitter } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
@@ -12,7 +14,7 @@ import {
 import { runFleetInWorker, type RunFlags } from "../../../../cli/fleet/fleet-run";
 import { runFleetStatus } from "../../../../cli/fleet/fleet-status";
 import type { FleetOperation } from "../../../../sdk/fleet/engine";
-import { openProject } from "../../../../sdk/fleet/project";
+import { loadProgram, openProject } from "../../../../sdk/fleet/project";
 import { useEnvironment, useTemporaryFolders } from "../../cleanup";
 import { captureCommand, mockSpawn } from "../shared/fake-processes";
 
@@ -180,4 +182,30 @@ test("status calls an unreadable state unknown, and shows no secret", async () =
 test("refuses a source that is no Pulumi project", async () => {
     await expect(openProject({})).rejects.toThrow("has no folder");
     await expect(openProject({ workDir: createFolder() })).rejects.toThrow("has no Pulumi.yaml");
+});
+
+test("refuses a program that cannot be loaded, or is no function", async () => {
+    const path = join(createFolder(), "program.cjs");
+    writeFileSync(path, "module.exports = 1;");
+    await expect(loadProgram(path)).rejects.toThrow("is not a function");
+    await expect(loadProgram(`${path}.missing`)).rejects.toThrow("cannot be loaded");
+});
+
+test("passes the first Ctrl-C to its worker as a stop, and only the second as an interruption", async () => {
+    const sent: string[] = [];
+    const worker = Object.assign(new EventEmitter(), {
+        connected: true,
+        send: (message: string) => sent.push(message),
+    });
+    const fork = jest.spyOn(childProcess, "fork").mockReturnValue(worker as unknown as ChildProcess);
+    const earlierListeners = process.listenerCount("SIGINT");
+    const result = captureCommand(() => runFleetInWorker("up", file, {}));
+    const onSignal = process.listeners("SIGINT")[earlierListeners];
+    onSignal?.("SIGINT");
+    onSignal?.("SIGINT");
+    worker.emit("exit", null);
+    expect(await result).toMatchObject({ exitCode: 1 });
+    expect(sent).toEqual(["stop", "interrupt"]);
+    // Otherwise the terminal would signal Pulumi itself.
+    expect(fork.mock.calls[0]?.[2]).toMatchObject({ detached: true });
 });

@@ -13,6 +13,7 @@ const SIGNER = "arn:aws:lambda:eu-west-3:123456789012:function:signer";
 
 test.each([
     ["a secret that is denied", "ssh-key", ACCESS_DENIED, "`readers`"],
+    ["a secret that holds no key", "ssh-key", { body: '{"SecretString":"a password"}' }, "SSH key"],
     ["a signer that is denied", SIGNER, ACCESS_DENIED, "`callPolicy`"],
     [
         "a signer that refuses",

@@ -225,3 +225,15 @@ describe("after an interrupted run", () => {
         expect([tried, listEvents()]).toEqual([["admin3"], ["begun", "undone"]]);
     });
 });
+
+test("leaves an operation as begun if the connection breaks, and its outcome cannot be read", async () => {
+    const session = await cluster.createContext().client.open(CLUSTER);
+    const lost = new PortcullisError({ code: "Unreachable", problem: "The CLI exited.", remedy: "" });
+    cluster.afterChange = () => {
+        throw lost;
+    };
+    const users = () => (cluster.changes.length === 0 ? session.users() : Promise.reject(lost));
+    const context = cluster.createContext({ open: () => Promise.resolve({ ...session, users }) });
+    await expect(create(approve(DELETE_APPROVER), context)).rejects.toThrow("not known whether it succeeded");
+    expect(listEvents()).toEqual(["begun"]);
+});

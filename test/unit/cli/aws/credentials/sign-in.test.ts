@@ -97,3 +97,7 @@ test.each<[string, () => Record<string, string>]>([
     expect(await refusalOf(signInForRoles(buildOptions(change())), "settings")).toContain(reason);
     expect(provider.log).toEqual([]);
 });
+
+test("refuses a client secret in an argument", () => {
+    expect(() => buildOptions({ "client-secret": "hunter2" })).toThrow("Other users can see arguments");
+});

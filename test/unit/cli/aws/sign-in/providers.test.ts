@@ -84,6 +84,8 @@ test.each<[string, (method: string) => Reply, FailureReason, string]>([
         "answer",
         "does not use HTTPS",
     ],
+    ["a redirect loop", () => ({ status: 302, location: "/again" }), "answer", "redirects too often"],
+    ["an outage", () => ({ status: 503 }), "unreachable", "is down"],
     ["an oversized page", () => ({ body: "<br>".repeat(5_001) }), "answer", "too large"],
     [
         "a password that the page repeats",
@@ -114,6 +116,12 @@ test("sends no password over HTTP, to an untrusted server, or for a name that AD
     await expect(signIn("okta", {}, other.caPem)).rejects.toThrow("certificate");
     await refusalOf(signIn("adfs", { username: "ada" }), "settings");
     expect(provider.countPasswordAttempts()).toBe(attempts);
+});
+
+test("stops when a push is denied", async () => {
+    Object.assign(provider.settings, { factor: "push", approvesPush: false, pollsUntilPushResponse: 0 });
+    expect(await refusalOf(signIn("okta"), "secondFactor")).toContain("approve");
+    expect(session.state).toBeUndefined();
 });
 
 test("refuses a name that matches two authenticators", async () => {

@@ -99,6 +99,15 @@ describe("copyTrees", () => {
         expect(readFileSync(draft)).toHaveLength(300_000);
     });
 
+    it("refuses a device, and a source whose name the target cannot take", async () => {
+        const device: CopySide = { ...LOCAL_FILES, stat: () => LOCAL_FILES.stat("/dev/null") };
+        await expect(copy(device, "from/file")).rejects.toThrow("neither a file nor a folder");
+        await expect(
+            copy(LOCAL_FILES, "from/file", { ...LOCAL_FILES, isValidName: () => false }),
+        ).rejects.toThrow("not a valid file name");
+        expect(readdirSync(join(folder, "to"))).toEqual([]);
+    });
+
     it("refuses a target of the wrong kind, and leaves it as it was", async () => {
         writeFileSync(join(folder, "to", "from"), "kept");
         mkdirSync(join(folder, "to", "file"));

@@ -110,3 +110,22 @@ test("refuses a new provider name that follows from a renamed parent", async () 
     };
     await (await deployWatched(declareIn("old"))).expectRefusal(declareIn("new"), 'Set it to "old-sso"');
 });
+
+test("holds every role and attachment with its protected anchor, so that `destroy` deletes none", async () => {
+    const children: pulumi.ResourceTransformationArgs[] = [];
+    await deployWatched(() => {
+        pulumi.runtime.registerStackTransformation((child) => void children.push(child));
+        declare()();
+    });
+    const anchor = children.find(({ name }) => name === "sso-anchor")?.opts;
+    const held: unknown[] = [anchor?.dependsOn].flat();
+    expect(anchor?.protect).toBe(true);
+    expect(children.filter(({ resource }) => held.includes(resource)).map(({ name }) => name)).toEqual([
+        "sso-admin",
+        "sso-reader",
+        "sso-reader-read",
+        "sso-reader-bills",
+        "sso-guard-dev",
+        "sso-guard-prod",
+    ]);
+});

@@ -1,9 +1,10 @@
 /** Tests what is never typed into the CloudHSM CLI, on a scripted terminal. */
-import { writeFileSync } from "node:fs";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, jest, test } from "@jest/globals";
 import { CliProcess } from "../../../../../provider/cloudhsm/cli/cli-process";
 import { createSession } from "../../../../../provider/cloudhsm/cli/session";
+import { openTranscript } from "../../../../../provider/cloudhsm/cli/transcript";
 import { connectHsm } from "../../../../../provider/cloudhsm/connect";
 import { useTemporaryFolders } from "../../../cleanup";
 
@@ -63,4 +64,16 @@ test("tries a wrong password once in a run, because the HSMs lock the user, and 
     await expect(client.open("cluster-likphkxygsn")).rejects.toThrow("Login failed: [password]");
     await expect(client.open("cluster-likphkxygsn")).rejects.toThrow("Login failed: [password]");
     expect(typed).toEqual(["login --username admin --role admin", PASSWORD]);
+});
+
+test("does not take an unknown list of users for an empty one", async () => {
+    const { cli } = scriptCli('{ "error_code": 0, "data": {} }');
+    await expect(createSession(cli, "admin").users()).rejects.toThrow("undocumented format");
+});
+
+test("keeps a transcript private, and without passwords", () => {
+    const path = join(createFolder(), "transcript");
+    openTranscript(path, [PASSWORD])(`echoed ${PASSWORD}`);
+    expect(readFileSync(path, "utf8")).toContain("echoed [password]");
+    expect(statSync(path).mode & 0o777).toBe(0o600);
 });

@@ -65,3 +65,11 @@ test("writes a new key as pending, and takes a denied call for neither a missing
         VersionStages: ["AWSPENDING"],
     });
 });
+
+test("makes no key current that could not be recorded", async () => {
+    world.around = (call) => {
+        if (call === "put") throw new Error("The table is gone.");
+    };
+    await expect(world.rotate("new")).rejects.toThrow("The table is gone.");
+    expect(world.labelled("AWSCURRENT")).toBe("old");
+});
