@@ -1,4 +1,4 @@
-/** Five nodes of the real server, from the configuration of real nodes: what kills and full disks do to them. */
+/** Five nodes of the real server, from the configuration of real nodes: kills, replacements and full disks. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync, statSync } from "node:fs";
@@ -9,7 +9,11 @@ import { getRecoverySocketPath } from "../../../../components/vault/vault-cluste
 import { buildAutopilotBody } from "../../../../provider/vault/initialization/configure";
 import { resolveAutopilot } from "../../../../provider/vault/initialization/autopilot";
 import { pollUntil } from "../../../../tools/services/shared/poll";
-import { keepConfiguration, type VaultCluster } from "../../../../tools/services/vault/vault-cluster";
+import {
+    keepConfiguration,
+    withFastAutopilot,
+    type VaultCluster,
+} from "../../../../tools/services/vault/vault-cluster";
 import { ground, type Ground } from "../../../support/vault/cluster/cluster-ground";
 import { lost, startWriter, type Writer } from "../../../support/vault/cluster/cluster-writer";
 import { rootFromShares } from "../../../support/vault/vault-root";
@@ -158,6 +162,78 @@ describe("a cluster of five nodes", function () {
         await writer.stop();
         assert.deepEqual(await lost(cluster, writer), []);
         await cluster.waitUntilSettled();
+    });
+
+    // Each case goes on from the one before, and the last one leaves two nodes.
+    describe("whose nodes come and go, as spot instances do", function () {
+        this.timeout(360_000);
+        const addTwo = () => Promise.all([1, 2].map(() => cluster.add({ change: withFastAutopilot })));
+        const destroyTwo = async (): Promise<void> => {
+            const nodes = [await cluster.leader(), ...(await followers()).slice(0, 1)];
+            await Promise.all(nodes.map((node) => cluster.destroy(node)));
+        };
+
+        before(async () => {
+            const decision = resolveAutopilot(5);
+            assert(decision.accepted);
+            const body = {
+                ...buildAutopilotBody(decision.configuration),
+                // The least that the server takes: with five minutes, the default, the later tests would wait for as long.
+                dead_server_last_contact_threshold: "60s",
+                server_stabilization_time: "1s",
+            };
+            await cluster.call("PUT", "sys/storage/raft/autopilot/configuration", { body });
+        });
+
+        it("has five voters and all data after ten replacements, of every node twice", async () => {
+            writer = startWriter(cluster, "replaced");
+            const gone: string[] = [];
+            for (let round = 0; round < 5; round++) {
+                // Replacements are started first, and each node leaves Raft before it is ended: as its service does it.
+                await addTwo();
+                await cluster.waitUntilSettled();
+                for (const node of cluster.nodes().slice(0, 2)) {
+                    await cluster.remove(node.id);
+                    await cluster.destroy(node);
+                    await cluster.waitUntilSettled();
+                    gone.push(node.id);
+                }
+            }
+            await writer.stop();
+            const servers = await cluster.servers();
+            assert.equal(gone.length, 10);
+            assert.equal(servers.filter(({ voter }) => voter).length, 5);
+            assert.deepEqual(
+                servers.filter(({ node_id: id }) => gone.includes(id)),
+                [],
+            );
+            assert(writer.acknowledged().size > 100);
+            assert.deepEqual(await lost(cluster, writer), []);
+        });
+
+        it("lives on where two are killed, replaced without a word to Raft, and two more are killed", async () => {
+            writer = startWriter(cluster, "untold");
+            await destroyTwo();
+            await addTwo();
+            // Seven voters would need four: with the dead among them, another two would end the cluster.
+            await cluster.waitUntilSettled(180_000);
+            assert.equal((await cluster.servers()).length, 5);
+            await destroyTwo();
+            await pollUntil("writes go on", 30_000, () => cluster.write("after", "written"));
+            await writer.stop();
+            assert.deepEqual(await lost(cluster, writer), []);
+        });
+
+        it("lives on where nothing replaces those two, and a third is killed", async () => {
+            writer = startWriter(cluster, "drought");
+            // Five voters would need three: the dead are to be out of the count, which a larger minimum forbids.
+            await cluster.waitUntilSettled(180_000);
+            assert.equal((await cluster.servers()).length, 3);
+            await cluster.destroy(await cluster.leader());
+            await pollUntil("writes go on", 30_000, () => cluster.write("after", "written"));
+            await writer.stop();
+            assert.deepEqual(await lost(cluster, writer), []);
+        });
     });
 });
 
