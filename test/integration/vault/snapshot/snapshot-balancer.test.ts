@@ -1,5 +1,9 @@
-/** The package's Vault clients behind HAProxy, on five OpenBao nodes whose own addresses drop every connection. */
+/**
+ * The package's Vault clients behind HAProxy, on five OpenBao nodes whose own addresses drop every connection. The cluster
+ * is then restored to three nodes that clients reach directly.
+ */
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { createReadStream, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -23,11 +27,12 @@ import {
     type BalancerSettings,
     type Haproxy,
 } from "../../../../tools/services/vault/haproxy";
+import { initialiseVault } from "../../../../tools/services/vault/vault-calls";
 import { withFastAutopilot, type VaultCluster } from "../../../../tools/services/vault/vault-cluster";
 import { foundOrSkip } from "../../../support/shared/skip";
 import { ground, type Ground } from "../../../support/vault/cluster/cluster-ground";
 import { checkedInputs, contextOf } from "../../../support/vault/initialization-context";
-import { createBucket } from "../../../support/vault/snapshot/s3-calls";
+import { createBucket, objectKeys, s3Call, uploadsIn } from "../../../support/vault/snapshot/s3-calls";
 import { openSilentAddress, type SilentAddress } from "../../../support/vault/silent-address";
 import { snapshotProgram, type SnapshotProgram } from "../../../support/vault/snapshot/snapshot-program";
 import { prepareRole, type AppRole } from "../../../support/vault/snapshot/snapshot-role";
@@ -46,6 +51,8 @@ describe("behind a balancer, with nodes that clients cannot reach", function () 
     let role: AppRole;
     /** The address of a balancer that picks a node at random. */
     let address: string;
+    /** Whether new nodes advertise their own address. */
+    let areNodesReachable = false;
 
     async function startBalancer(settings: Partial<BalancerSettings> = {}): Promise<string> {
         const listen = `127.0.0.1:${(await findFreePorts(1))[0]}`;
@@ -71,16 +78,19 @@ describe("behind a balancer, with nodes that clients cannot reach", function () 
         serverName: cluster.tls.serverName,
         caCertificatePem: cluster.tls.authorities,
     });
+    const buildEnvironment = (url: string) => ({
+        ...CREDENTIALS,
+        VAULT_ADDR: url,
+        VAULT_CACERT: cluster.tls.paths.authorities,
+        VAULT_TLS_SERVER_NAME: cluster.tls.serverName,
+        PORTCULLIS_SNAPSHOT_ROLE_ID_FILE: role.roleIdFile,
+        PORTCULLIS_SNAPSHOT_SECRET_ID_FILE: role.secretIdFile,
+        PORTCULLIS_SNAPSHOT_BUCKET: BUCKET,
+        PORTCULLIS_SNAPSHOT_CLUSTER: "main",
+        PORTCULLIS_SNAPSHOT_S3_ENDPOINT: at.moto.url,
+    });
     const run = (url: string, ...args: readonly string[]) =>
-        program.run([...args, "--bucket", BUCKET, "--cluster", "main", "--s3-endpoint", at.moto.url], {
-            ...CREDENTIALS,
-            VAULT_ADDR: url,
-            VAULT_CACERT: cluster.tls.paths.authorities,
-            VAULT_TLS_SERVER_NAME: cluster.tls.serverName,
-            VAULT_TOKEN: cluster.token,
-            PORTCULLIS_SNAPSHOT_ROLE_ID_FILE: role.roleIdFile,
-            PORTCULLIS_SNAPSHOT_SECRET_ID_FILE: role.secretIdFile,
-        });
+        program.run(args, { ...buildEnvironment(url), VAULT_TOKEN: cluster.token });
     const succeeds = async (url: string, ...args: readonly string[]): Promise<void> => {
         const { code, err } = await run(url, ...args);
         assert.equal(code, 0, err);
@@ -94,14 +104,17 @@ describe("behind a balancer, with nodes that clients cannot reach", function () 
             nodes: 5,
             // Clusters of earlier releases have standbys that answer reads from their own, older data.
             change: (configuration) =>
-                withFastAutopilot(configuration)
-                    .replace(/^api_addr .*$/m, `api_addr = "https://${silent.host}"`)
-                    .replace(/^disable_standby_reads .*$/m, ""),
+                areNodesReachable
+                    ? withFastAutopilot(configuration)
+                    : withFastAutopilot(configuration)
+                          .replace(/^api_addr .*$/m, `api_addr = "https://${silent.host}"`)
+                          .replace(/^disable_standby_reads .*$/m, ""),
         });
         program = snapshotProgram(directory);
         await createBucket(at.moto.url, BUCKET);
         role = await prepareRole(directory, (await cluster.leader()).url, cluster.token);
         address = await startBalancer();
+        assert.ok(await cluster.write("survivor", "still here"));
     });
     after(async () => {
         for (const balancer of balancers) await balancer.end("SIGKILL");
@@ -196,7 +209,7 @@ describe("behind a balancer, with nodes that clients cannot reach", function () 
         await pollUntil("it is back", 30_000, async () => (await leader.health()) === 429);
     });
 
-    // Last, because it revokes the root token.
+    // This revokes the root token, until the restore below brings it back.
     it("VaultInitialization takes the cluster over and follows changes, and an upgrade gets its snapshot", async () => {
         const authority = createOpensslAuthority(join(directory, "people"));
         const [alice, bob] = [authority.client("alice"), authority.client("bob")];
@@ -252,5 +265,108 @@ describe("behind a balancer, with nodes that clients cannot reach", function () 
         const context = { ...contextWith(), client: () => contextWith().client };
         await nodeRelease.update("vault", release, { ...release, image: "ubuntu (ami-2)" }, context);
         await checkArchive(createReadStream(join(folder, readdirSync(folder)[0] ?? "")));
+    });
+
+    describe("and after the loss of all nodes, with new ones that they can reach", () => {
+        const save = (url: string, watch?: (text: string) => void) =>
+            program.run(["save"], buildEnvironment(url), watch);
+
+        it("a restore brings the cluster back into one new node, which the others join", async () => {
+            for (const balancer of balancers.splice(0)) await balancer.end("SIGKILL");
+            for (const node of cluster.nodes()) await cluster.destroy(node);
+
+            areNodesReachable = true;
+            const first = await cluster.add();
+            const { token: VAULT_TOKEN } = await initialiseVault(first.url);
+            const restored = await program.run(["restore", "latest", "--confirm", "main"], {
+                ...buildEnvironment(first.url),
+                VAULT_TOKEN,
+            });
+            assert.equal(restored.code, 0, restored.err);
+            // Until it starts anew, it speaks to other nodes by keys that the snapshot has replaced.
+            await first.stop();
+            await first.start();
+            await Promise.all([cluster.add(), cluster.add()]);
+            await cluster.waitUntilSettled();
+            assert.equal((await cluster.servers()).length, 3);
+            // By the root token of before: tokens are those of the snapshot.
+            assert.equal(await cluster.read("survivor"), "still here");
+            assert.equal(await cluster.write("after", "the loss"), true);
+        });
+
+        it("a save comes from the node that leads, whichever was asked, under the one name of all certificates", async () => {
+            const stored = await objectKeys(at.moto.url, BUCKET);
+            const leader = await cluster.leader();
+            for (const node of cluster.nodes()) {
+                const saved = await save(node.url);
+                assert.equal(saved.code, 0, saved.err);
+                assert.equal(saved.events[0]?.address, leader.url);
+            }
+            assert.equal((await objectKeys(at.moto.url, BUCKET)).length, stored.length + 6);
+            // Names hold at the leader too: that it is called by its address makes no other name good.
+            const [standby] = cluster.nodes().filter((node) => node !== leader);
+            const wrong = await program.run(["save"], {
+                ...buildEnvironment(standby?.url ?? ""),
+                VAULT_TLS_SERVER_NAME: "other.test",
+            });
+            assert.equal(wrong.code, 1);
+            assert.match(String(wrong.events.at(-1)?.problem), /TLS certificate of .* could not be verified/);
+        });
+
+        it("a stored snapshot of another cluster is refused before anything is sent", async () => {
+            const manifest = `/${BUCKET}/${[...(await objectKeys(at.moto.url, BUCKET))].sort().at(-1) ?? ""}`;
+            const text = await s3Call(at.moto.url, "GET", manifest);
+            await s3Call(at.moto.url, "PUT", manifest, text.replace(/("clusterId": ")[^"]{8}/, "$100000000"));
+            try {
+                const foreign = await run(
+                    (await cluster.leader()).url,
+                    "restore",
+                    "latest",
+                    "--confirm",
+                    "main",
+                );
+                assert.equal(foreign.code, 1, foreign.err);
+                assert.match(
+                    String(foreign.events.at(-1)?.problem),
+                    /from another cluster, and this one has 3 nodes.*Nothing was sent\./,
+                );
+                const names = foreign.events.map(({ event }) => event);
+                assert.deepEqual(names, ["active-node", "failed"]);
+            } finally {
+                await s3Call(at.moto.url, "PUT", manifest, text);
+            }
+        });
+
+        it("a save stores nothing if the leader dies under it; the next one is the new leader's", async () => {
+            await cluster.call("PUT", "sys/mounts/bulk", { body: { type: "kv", options: { version: "1" } } });
+            const value = randomBytes(384 * 1024).toString("base64");
+            for (let index = 0; index < 90; index += 1) {
+                await cluster.call("PUT", `bulk/${index}`, {
+                    body: { value: `${index}${value.slice(index * 7)}` },
+                });
+            }
+            const stored = await objectKeys(at.moto.url, BUCKET);
+            const leader = await cluster.leader();
+            let killed = false;
+            const saved = await save(leader.url, (text) => {
+                if (killed || !text.includes('"streaming"')) return;
+                killed = true;
+                leader.process().signal("SIGKILL");
+            });
+            assert.equal(killed, true);
+            assert.equal(saved.code, 1, saved.err);
+            assert.match(
+                String(saved.events.at(-1)?.problem),
+                /No answer to GET sys\/storage\/raft\/snapshot/,
+            );
+            assert.deepEqual(await objectKeys(at.moto.url, BUCKET), stored);
+            assert.equal(await uploadsIn(at.moto.url, BUCKET), 0);
+
+            const [other] = cluster.nodes().filter((node) => node.isRunning());
+            const next = await save(other?.url ?? "");
+            assert.equal(next.code, 0, next.err);
+            assert.notEqual(next.events[0]?.address, leader.url);
+            assert.equal((await objectKeys(at.moto.url, BUCKET)).length, stored.length + 2);
+        });
     });
 });
