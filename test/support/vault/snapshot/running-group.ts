@@ -8,17 +8,18 @@ import { mkdirSync } from "node:fs";
 import { connect, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { listChildren, listElements, readChildText, readText } from "../../../../cli/aws/api/xml";
+import { readText } from "../../../../cli/aws/api/xml";
 import { renderServerConfig } from "../../../../components/vault/vault-cluster/node/server-config";
 import { JOIN_TAG, PORTS } from "../../../../components/vault/vault-cluster/node/settings";
 import { buildUserData } from "../../../../components/vault/vault-cluster/node/user-data";
 import { errorResponse, type AwsCall, type Handler } from "../../../../tools/services/aws/mock/calls";
 import type { MotoProxy } from "../../../../tools/services/aws/mock/moto-proxy";
-import { callQuery, CREDENTIALS } from "../../../../tools/services/aws/moto-calls";
+import { CREDENTIALS } from "../../../../tools/services/aws/moto-calls";
 import type { VaultProgram } from "../../../../tools/services/vault/programs";
 import { withFastAutopilot } from "../../../../tools/services/vault/vault-cluster";
 import { createClusterNode, type ClusterNode } from "../../../../tools/services/vault/vault-node";
 import type { ClusterTls } from "../../../../tools/services/vault/vault-tls";
+import { MotoGroup } from "../cluster/moto-group";
 import { forwarder } from "../forwarder";
 import { listOf, success } from "../rehearsal/cloud/xml";
 
@@ -41,19 +42,15 @@ export interface RunningGroup {
     readonly address: string;
     readonly nodes: () => readonly ClusterNode[];
     /** Calls moto in the group's region. */
-    readonly query: (
-        service: string,
-        action: string,
-        form?: Readonly<Record<string, string>>,
-    ) => Promise<string>;
+    readonly query: MotoGroup["query"];
     readonly close: () => Promise<void>;
 }
 
 /** Creates the group in the region of its key. */
 export async function startGroup(options: GroupOptions): Promise<RunningGroup> {
     const [, , , region = ""] = options.keyArn.split(":");
-    const query: RunningGroup["query"] = (service, Action, form) =>
-        callQuery(options.motoUrl, service, { Action, Version: VERSIONS[service] ?? "", ...form }, region);
+    const group = new MotoGroup(options.motoUrl, region);
+    const { query } = group;
     const template = await createGroup(query, options, region);
     const nodes = new Map<string, ClusterNode>();
     const rebooting = new Set<string>();
@@ -61,17 +58,7 @@ export async function startGroup(options: GroupOptions): Promise<RunningGroup> {
     const terminated = new Set<string>();
     let healthy: readonly ClusterNode[] = [];
     const reconcile = async (): Promise<void> => {
-        const xml = await query("ec2", "DescribeInstances", {
-            "Filter.1.Name": "instance-state-name",
-            "Filter.1.Value.1": "running",
-        });
-        const instances = listElements(xml, "instancesSet").flatMap((set) => listChildren(set, "item"));
-        const addresses = new Map(
-            instances.map((each) => [
-                readChildText(each, "instanceId"),
-                readChildText(each, "privateIpAddress"),
-            ]),
-        );
+        const addresses = new Map((await group.listInstances()).map(({ id, address }) => [id, address]));
         for (const node of nodes.values()) {
             if (addresses.has(node.id)) continue;
             nodes.delete(node.id);
@@ -104,21 +91,9 @@ export async function startGroup(options: GroupOptions): Promise<RunningGroup> {
         // moto replaces a terminated instance even if the group is to have none. Let it scale in first.
         "ec2:TerminateInstances": async (call, next) => {
             if (call.region !== region) return next();
-            for (const id of listOf(call, "InstanceId")) terminated.add(id);
-            const ids = listOf(call, "InstanceId").map(
-                (id, index) => [`InstanceIds.member.${index + 1}`, id] as const,
-            );
-            const group = { AutoScalingGroupName: GROUP };
-            await query("autoscaling", "SetInstanceProtection", {
-                ...group,
-                ...Object.fromEntries(ids),
-                ProtectedFromScaleIn: "false",
-            });
-            const DesiredCapacity = readText(
-                await query("autoscaling", "DescribeAutoScalingGroups"),
-                "DesiredCapacity",
-            );
-            await query("autoscaling", "SetDesiredCapacity", { ...group, DesiredCapacity });
+            const ids = listOf(call, "InstanceId");
+            for (const id of ids) terminated.add(id);
+            await group.scaleIn(ids);
             return next();
         },
         "autoscaling:CancelInstanceRefresh": inRegion((call) =>
@@ -160,12 +135,6 @@ export async function startGroup(options: GroupOptions): Promise<RunningGroup> {
         },
     };
 }
-
-const VERSIONS: Readonly<Record<string, string>> = {
-    ec2: "2016-11-15",
-    autoscaling: "2011-01-01",
-    elasticloadbalancing: "2015-12-01",
-};
 
 /** Returns the parameters that name the launch template. */
 async function createGroup(
