@@ -13,7 +13,7 @@ import { choosePlugins } from "../../../tools/pulumi/plugins";
 import { asProperties } from "../../../tools/pulumi/plugins/values";
 import { pollUntil } from "../../../tools/services/shared/poll";
 import { certificateDefinitions } from "../../support/kubernetes/crds";
-import { BUILDING, openKubernetes, type KubernetesGround } from "../../support/kubernetes/kubernetes";
+import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
 
 const WORK_DIR = resolve(__dirname, "..", "..", "..");
@@ -187,10 +187,51 @@ describe("the life of a GatewayTls, with the real provider", function () {
         assert.match(await readSpec(), /edge-web-tls/);
     });
 
+    it("stays on the old certificate until an update that was killed is run again", async () => {
+        settings = { ...settings, listener: "app" };
+        const kill = async () => {
+            await pollUntil(
+                "the new Certificate exists",
+                120_000,
+                async () => (await read(certificateOf("app"))) !== undefined,
+            );
+            stack.kill();
+        };
+        await Promise.all([assert.rejects(stack.up(), { reason: "killed" }), kill()]);
+        assert.match(await readSpec(), /edge-web-tls/);
+        await stack.cancel();
+        await setReady("app");
+        process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS = "true";
+        try {
+            await stack.up();
+        } finally {
+            delete process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS;
+        }
+        assert.match(await readSpec(), /edge-app-tls/);
+        await stack.refresh({ clearPendingCreates: true });
+        // The provider keeps the variable among its settings.
+        assert.deepEqual(changesOf(await stack.up()), { update: 1 });
+        await stack.preview({ expectNoChanges: true });
+    });
+
     it("moves without a certificate with waitForReady: false", async () => {
         settings = { ...settings, listener: "www", changes: { waitForReady: false } };
         await stack.up();
         assert.match(await readSpec(), /edge-www-tls/);
+    });
+
+    it("names a field that somebody else changed, and is clean once it is changed back", async () => {
+        const setClass = async (gatewayClassName: string) => {
+            const { apiVersion, kind, name } = GATEWAY;
+            const gateway = { apiVersion, kind, metadata: { name, namespace }, spec: { gatewayClassName } };
+            await running?.client.apply(gateway, { ...TEST, force: true });
+            await stack.refresh();
+        };
+        await setClass("cilium");
+        // The provider's preview is a dry run, which meets the field's new manager.
+        await assert.rejects(stack.preview(), /conflict with "test": \.spec\.gatewayClassName/);
+        await setClass("istio");
+        await stack.preview({ expectNoChanges: true });
     });
 
     it("is gone after destroy", async () => {
