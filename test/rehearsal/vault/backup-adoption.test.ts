@@ -27,7 +27,7 @@ describe("a VaultBackup after a lost state, on the real AWS provider", function 
         await aws?.end();
     });
 
-    it("imports the bucket, its key and the drill's role, outside the provider's region too", async () => {
+    it("imports both buckets, their keys and the drill's role, in and outside the provider's region", async () => {
         assert.ok(aws);
         const { authorities } = await tlsFiles();
         const auth = { appRole: { secretStore: { name: "store" }, remoteKey: "platform/vault" } };
@@ -35,6 +35,7 @@ describe("a VaultBackup after a lost state, on the real AWS provider", function 
             const backup = new VaultBackup("backup", {
                 bucketName: "example-backup",
                 region: "eu-central-1",
+                copyTo: { region: "eu-west-3" },
                 namespace: "vault",
                 oidcProviderArn: "arn:aws:iam::123456789012:oidc-provider/oidc.example.org/id/ABC",
                 vault: { address: "https://vault.example.org:8200", caBundle: authorities },
@@ -46,7 +47,7 @@ describe("a VaultBackup after a lost state, on the real AWS provider", function 
                 },
                 adopt,
             });
-            return Promise.resolve({ kmsKeyArn: backup.kmsKeyArn });
+            return Promise.resolve({ kmsKeyArn: backup.kmsKeyArn, copyKmsKeyArn: backup.copyKmsKeyArn });
         };
         const options = { awsMock: aws, providers: ["aws", "kubernetes"] } as const;
 
@@ -54,6 +55,8 @@ describe("a VaultBackup after a lost state, on the real AWS provider", function 
         const exclude = ["**VaultBackup$kubernetes:**", "**:Anchor::**"];
         const first = await open(program(true), { ...options, stack: "first" });
         const { outputs } = await first.up({ program: program(false), exclude });
+        assert.match(String(outputs.kmsKeyArn?.value), /^arn:aws:kms:eu-central-1:/);
+        assert.match(String(outputs.copyKmsKeyArn?.value), /^arn:aws:kms:eu-west-3:/);
         assert.deepEqual(
             changesOf(await first.preview({ exclude })),
             {},
@@ -65,9 +68,11 @@ describe("a VaultBackup after a lost state, on the real AWS provider", function 
         const imported = adopted.resources.filter(({ operation }) => operation === "import");
         assert.deepEqual([...new Set(imported.map(({ urn }) => urn.split("::").at(-1)))].sort(), [
             "backup-bucket",
+            "backup-copy-bucket",
+            "backup-copy-key",
             "backup-drill-role",
             "backup-key",
         ]);
-        assert.equal(adopted.outputs.kmsKeyArn?.value, outputs.kmsKeyArn?.value);
+        assert.deepEqual(adopted.outputs, outputs);
     });
 });

@@ -1,13 +1,16 @@
 /** The life of VaultBackup with EKS Pod Identity, on a real Kubernetes API server. No job runs. */
+import assert from "node:assert/strict";
 import { join } from "node:path";
 import { Key } from "@pulumi/aws/kms/key";
 import { Provider } from "@pulumi/kubernetes/provider";
 import { z } from "zod";
-import { VaultBackup } from "../../../../sdk/kubernetes";
+import { VaultBackup, type VaultBackupArgs } from "../../../../sdk/kubernetes";
 import { getPath, REGION } from "../../../../tools/services/aws/moto-calls";
 import { backupDefinitions } from "../../kubernetes/crds";
 import { openKubernetes } from "../../kubernetes/kubernetes";
-import { APP_ROLE, DRILL } from "./backup-arguments";
+import { changesOf } from "../../shared/deployment";
+import { APP_ROLE, DRILL, POD } from "./backup-arguments";
+import { readExample } from "./backup-pages";
 import { tlsFiles } from "../cluster/cluster-arguments";
 import { callIam, listElements } from "../../aws/lives/account";
 import type { Life } from "../../aws/lives/life";
@@ -34,6 +37,8 @@ function expectFacts(cluster: string, jobs: readonly string[], lock: readonly st
 export const VAULT_BACKUP: Life<Facts> = {
     component: "VaultBackup",
     plugins: { providers: ["aws", "kubernetes"], realKubernetes: true },
+    ownCase:
+        "takes the manual's program with every pod setting, other CAs and a new name, and returns to Pod Identity",
     async prepare({ aws, directory, hook, onEnd }) {
         const definitions = [await backupDefinitions()];
         const kubernetes = await openKubernetes(hook, join(directory, "kubernetes"), definitions, ["vault"]);
@@ -65,6 +70,18 @@ export const VAULT_BACKUP: Life<Facts> = {
             return listElements(await getPath(aws.url, "s3", `/${bucket}?object-lock`).catch(String), "Days");
         }
 
+        const withArgs = (args: VaultBackupArgs, name = "backup") => ({
+            outputs: false,
+            program: () => {
+                const providers = [new Provider("cluster", { kubeconfig: kubernetes.kubeconfig })];
+                new VaultBackup(name, args, {
+                    providers,
+                    aliases: name === "backup" ? [] : [{ name: "backup" }],
+                });
+                return Promise.resolve();
+            },
+        });
+
         return {
             declare(version, protection) {
                 const tolerations = [{ key: "backups" }, { key: "spot" }];
@@ -77,6 +94,8 @@ export const VAULT_BACKUP: Life<Facts> = {
                     vault: { address: "https://vault.example.org:8200", caBundle: authorities },
                     auth: APP_ROLE,
                     pod: { tolerations, labels: { team: "platform" } },
+                    // The lock has no protection of its own, and must outlast the refused `destroy`.
+                    ...(version === "updated" && { objectLock: { mode: "GOVERNANCE", days: 1 } as const }),
                     ...protection,
                 };
                 const more = version === "extended" && {
@@ -101,10 +120,40 @@ export const VAULT_BACKUP: Life<Facts> = {
             expected: {
                 first: expectFacts("blue", ["prune", "save"]),
                 extended: expectFacts("blue", ["drill", "prune", "save"], ["7"]),
-                updated: expectFacts("green", ["prune", "save"]),
+                updated: expectFacts("green", ["prune", "save"], ["1"]),
                 destroyed: { associations: [], trusted: [], jobs: [], locks: [] },
             },
             deniedCall: "iam:UpdateAssumeRolePolicy",
+            async runOwnCase(deployUpdated, stack) {
+                // `POD` has the strings that the type lists.
+                const shown = {
+                    ...readExample("docs/snapshots.md", authorities),
+                    bucketName: BUCKET,
+                    auth: readExample("docs/snapshots-jobs.md", authorities).auth,
+                    pod: POD,
+                } as VaultBackupArgs;
+                await stack.up(withArgs(shown));
+                await stack.refresh();
+
+                const changed = { ...shown, vault: { ...shown.vault, caBundle: `# Root\n${authorities}` } };
+                const update = await stack.up({ ...withArgs(changed), diff: true });
+                assert.deepEqual(changesOf(update), { replace: 1 }, update.stdout);
+                const bundle = {
+                    apiVersion: "v1",
+                    kind: "ConfigMap",
+                    namespace: "vault",
+                    name: "backup-vault-ca",
+                };
+                assert.match(JSON.stringify(await kubernetes.client.read(bundle)), /# Root/);
+
+                await assert.rejects(
+                    stack.preview(withArgs(changed, "snapshots")),
+                    /clusterName: .* Set it to "backup".*objectName: .* Set it to "backup"/s,
+                );
+                const kept = { ...changed, clusterName: "backup", objectName: "backup" };
+                assert.deepEqual(changesOf(await stack.preview(withArgs(kept, "snapshots"))), {});
+                await deployUpdated();
+            },
         };
     },
 };
