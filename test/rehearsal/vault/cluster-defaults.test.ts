@@ -1,4 +1,7 @@
-/** A VaultCluster that leaves out what it can, on the real AWS provider and a mock of AWS. No node boots here. */
+/**
+ * A VaultCluster that looks up its image, instance types and zones, on the real AWS provider and a mock of AWS. It has a
+ * replica of its key and a server in S3, and later an audit log. No node boots here.
+ */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -14,9 +17,11 @@ import { Record as DnsRecord } from "@pulumi/aws/route53/record";
 import { Zone } from "@pulumi/aws/route53/zone";
 import * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
+import { packService } from "../../../components/vault/vault-cluster/node/service";
 import { VaultCluster, type VaultClusterArgs } from "../../../sdk/vault";
-import type { EngineStack } from "../../../tools/pulumi/engine";
+import type { EngineStack, UpResult } from "../../../tools/pulumi/engine";
 import { startAwsMock, type AwsMock } from "../../../tools/services/aws/mock";
+import { errorResponse } from "../../../tools/services/aws/mock/calls";
 import { publishUbuntu } from "../../../tools/services/aws/mock/images";
 import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { findMoto } from "../../../tools/services/aws/moto";
@@ -29,9 +34,23 @@ import { requireProviders } from "../../support/shared/providers";
 import { failureOf, toldBy } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
 import { CLUSTER, SERVER_NAME, tlsFiles } from "../../support/vault/cluster/cluster-arguments";
+import {
+    listLogGroups,
+    listReadableFolders,
+    readServiceSecret,
+} from "../../support/vault/cluster/mock-account";
 import { carryOutRefreshes, type MockRefreshes } from "../../support/vault/cluster/mock-refreshes";
 
 const ALLOW_ALL = { Version: "2012-10-17", Statement: [{ Effect: "Allow", Action: "*", Resource: "*" }] };
+const EVIDENCE = {
+    audit: { retention: "400d" },
+    alarms: { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" },
+};
+
+const locateBinary = (folder: string) => ({
+    url: `s3://programs/${folder}/vault_1.21.4_linux_amd64.zip`,
+    sha256: "a1".repeat(32),
+});
 
 /** Returns what a run printed. `toldBy` gives JSON, in which quotes are escaped. */
 const readText = (run: Parameters<typeof toldBy>[0]): string => toldBy(run).replaceAll('\\"', '"');
@@ -54,6 +73,8 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
     let stack: EngineStack;
     let end: (() => Promise<void>) | undefined;
     let args: VaultClusterArgs;
+    let created: UpResult;
+    let logGroupName: unknown;
     let newerImageId: string;
     let ownRecord: Variant = {};
 
@@ -114,18 +135,23 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
                 url: cluster.url,
                 balancer: cluster.loadBalancerDnsName,
                 release: cluster.nodeRelease,
+                kmsKeyArn: cluster.kmsKeyArn,
+                replica: cluster.kmsReplicaArns["eu-central-1"],
+                tlsSecretArn: cluster.tlsSecretArn,
+                nodeRoleArn: cluster.nodeRoleArn,
+                logGroup: cluster.auditLogGroupName,
                 elsewhere: elsewhere.zoneId,
                 taken: taken.zoneId,
                 publicZone: publicZone.zoneId,
             });
         };
-    const output = async (name: string): Promise<string> => String((await stack.outputs())[name]?.value);
+    const output = (name: string): string => String(created.outputs[name]?.value);
     const refusalOf = async (changes: Partial<VaultClusterArgs>): Promise<string> =>
         (await failureOf(stack.preview({ program: program(changes, ownRecord) }))).message;
     const lastForm = (action: string) => aws.calls.findLast((call) => call.action === action)?.form ?? {};
     const readRecords = async (zone = "privateZoneId"): Promise<string> =>
         (
-            await fetch(`${aws.url}/2013-04-01/hostedzone/${await output(zone)}/rrset`, {
+            await fetch(`${aws.url}/2013-04-01/hostedzone/${output(zone)}/rrset`, {
                 headers: {
                     authorization: "AWS4-HMAC-SHA256 Credential=test/20260101/us-east-1/route53/aws4_request",
                 },
@@ -150,7 +176,9 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
             mode: "ha",
             nodes: 3,
             product: "vault",
-            binary: { url: "https://example.org/vault_1.21.4_linux_amd64.zip", sha256: "a1".repeat(32) },
+            binary: locateBinary("old"),
+            ui: true,
+            seal: { replicaRegions: ["eu-central-1"] },
             serverName: SERVER_NAME,
             clients: { cidrs: ["10.1.0.0/16"] },
             tls: await tlsFiles(),
@@ -165,14 +193,26 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
 
     it("is deployed in one update with its VPC, subnets, zone and boundary", async () => {
         await stack.preview();
-        assert.doesNotMatch(toldBy(await stack.up()), /not associated|newer image/);
+        created = await stack.up();
+        assert.doesNotMatch(toldBy(created), /not associated|newer image/);
         assert.equal((await refreshes.instances()).length, 3);
-        assert.equal(lastForm("CreateRole").PermissionsBoundary, await output("permissionsBoundary"));
+        assert.equal(lastForm("CreateRole").PermissionsBoundary, output("permissionsBoundary"));
         const types = Object.entries(lastForm("CreateAutoScalingGroup")).filter(([key]) =>
             key.endsWith(".InstanceType"),
         );
         assert.ok(types.length >= 3 && types.length <= 10, `${types.length} types`);
-        assert.ok((await readRecords()).includes(await output("balancer")));
+        assert.ok((await readRecords()).includes(output("balancer")));
+    });
+
+    it("replicates the seal key", () => {
+        assert.match(output("kmsKeyArn"), /:eu-west-3:\d+:key\/mrk-/);
+        assert.equal(output("replica"), output("kmsKeyArn").replace("eu-west-3", "eu-central-1"));
+    });
+
+    it("stores the nodes' service in a secret, and does not print it", async () => {
+        const { value } = packService();
+        assert.equal(await readServiceSecret(aws, output("tlsSecretArn")), value);
+        assert.ok(!toldBy(created).includes(value.slice(0, 80)));
     });
 
     it("keeps its image and types when there are newer ones, and names the newer image", async () => {
@@ -199,9 +239,9 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
     });
 
     it("refuses a public zone and a taken name, and warns of a zone of another VPC", async () => {
-        assert.match(await refusalOf({ privateZoneId: await output("publicZone") }), /is public/);
-        assert.match(await refusalOf({ privateZoneId: await output("taken") }), /already has a CNAME/);
-        const elsewhere = program({ privateZoneId: await output("elsewhere"), deletionProtection: false });
+        assert.match(await refusalOf({ privateZoneId: output("publicZone") }), /is public/);
+        assert.match(await refusalOf({ privateZoneId: output("taken") }), /already has a CNAME/);
+        const elsewhere = program({ privateZoneId: output("elsewhere"), deletionProtection: false });
         assert.match(toldBy(await stack.preview({ program: elsewhere })), /not associated/);
     });
 
@@ -213,9 +253,9 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
             AWS_DEFAULT_REGION: "eu-west-3",
             HOME: directory,
             PATH: `${directory}:${process.env.PATH ?? ""}`,
-            ZONE_ID: await output("taken"),
+            ZONE_ID: output("taken"),
             SERVER_NAME,
-            BALANCER: await output("balancer"),
+            BALANCER: output("balancer"),
         };
         const [commands = ""] = shellBlocks("docs/vault-aws.md", "From a record of your own");
         await promisify(execFile)("bash", ["-ec", commands], { env });
@@ -226,29 +266,62 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
     });
 
     it("refuses subnets of two VPCs", async () => {
-        const [first = "", second = ""] = (await output("subnetIds")).split(",");
+        const [first = "", second = ""] = output("subnetIds").split(",");
         assert.match(
             await refusalOf({ subnetIds: [first, second, NETWORK.subnets[2].id] }),
             /in another VPC/,
         );
     });
 
-    it("keeps its nodes and its record after a lost state", async () => {
-        const [subnetIds, privateZoneId, permissionsBoundary] = [
-            (await output("subnetIds")).split(","),
-            await output("privateZoneId"),
-            await output("permissionsBoundary"),
-        ];
-        const second = await open("second", () => {
-            const providers = [new Provider("own", { region: "eu-west-3" })];
-            const given = { subnetIds, privateZoneId, permissionsBoundary, adopt: true };
-            const cluster = new VaultCluster(CLUSTER, { ...args, ...given }, { providers });
-            return Promise.resolve({ release: cluster.nodeRelease });
+    it("warns without an audit log, and previews that adding one replaces the nodes", async () => {
+        assert.match(toldBy(created), /the audit log stays on each node/);
+        assert.match(toldBy(await stack.preview({ program: program(EVIDENCE) })), /will be replaced.*audit/);
+    });
+
+    it("keeps the previous server readable until an upgrade has succeeded", async () => {
+        args = { ...args, ...EVIDENCE, binary: locateBinary("new") };
+        const allow = aws.use({
+            "ec2:CreateLaunchTemplateVersion": (call) =>
+                errorResponse(call, "UnauthorizedOperation", "No.", 403),
         });
-        await second.up();
-        assert.equal((await second.outputs()).release?.value, await output("release"));
-        assert.equal(refreshes.count(), 0);
-        assert.ok((await readRecords()).includes(await output("balancer")));
+        assert.match((await failureOf(stack.up()).finally(allow)).message, /UnauthorizedOperation/);
+        assert.ok((await listReadableFolders(aws, output("nodeRoleArn"))).includes("old"));
+        logGroupName = (await stack.up()).outputs.logGroup?.value;
+        assert.deepEqual(await listReadableFolders(aws, output("nodeRoleArn")), ["new"]);
+    });
+
+    it("has the audit log and the alarms of both regions after that upgrade", async () => {
+        assert.deepEqual(await listLogGroups(aws), [{ logGroupName, retentionInDays: 400 }]);
+        const rules = aws.calls.filter(({ action }) => action === "PutRule").map(({ region }) => region);
+        assert.deepEqual(rules.sort(), ["eu-central-1", "eu-west-3", "eu-west-3"]);
+        assert.deepEqual(changesOf(await stack.preview()), {});
+    });
+
+    it("keeps its nodes, record, keys, secrets and log group after a lost state", async () => {
+        const given = {
+            subnetIds: output("subnetIds").split(","),
+            privateZoneId: output("privateZoneId"),
+            permissionsBoundary: output("permissionsBoundary"),
+        };
+        const declare = (adopt: boolean) => () => {
+            const providers = [new Provider("own", { region: "eu-west-3" })];
+            const cluster = new VaultCluster(CLUSTER, { ...args, ...given, adopt }, { providers });
+            return Promise.resolve({ release: cluster.nodeRelease, logGroup: cluster.auditLogGroupName });
+        };
+        const [instances, count, from] = [await refreshes.instances(), refreshes.count(), aws.calls.length];
+        const second = await open("second", declare(true));
+        const { outputs, resources } = await second.up();
+        assert.equal(outputs.release?.value, (await stack.outputs()).release?.value);
+        assert.deepEqual([await refreshes.instances(), refreshes.count()], [instances, count]);
+        assert.ok((await readRecords()).includes(output("balancer")));
+        const keys = resources
+            .filter(({ operation, type }) => operation === "import" && type.startsWith("aws:kms/"))
+            .map(({ urn }) => urn.split("::").at(-1));
+        assert.deepEqual(new Set(keys), new Set([`${CLUSTER}-key`, `${CLUSTER}-key-eu-central-1`]));
+        assert.ok(!aws.calls.slice(from).some(({ action }) => action === "CreateSecret"));
+        assert.equal(outputs.logGroup?.value, logGroupName);
+        assert.equal((await listLogGroups(aws)).length, 1);
+        assert.deepEqual(changesOf(await second.preview({ program: declare(false) })), {});
     });
 
     it("refuses to drop its record, and hands it over as the warning says", async () => {
@@ -262,15 +335,21 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
             resources.filter(({ operation }) => /create|replace|delete/.test(operation)),
             [],
         );
-        assert.ok((await readRecords()).includes(await output("balancer")));
+        assert.ok((await readRecords()).includes(output("balancer")));
         ownRecord = { hasZoneId: false, recordUrn };
     });
 
     it("moves to the image that the preview named, and says when that one is gone", async () => {
+        args = { ...args, audit: undefined, alarms: undefined };
+        const count = refreshes.count();
         await stack.up({ program: program({ image: { ubuntu: "26.04", serial: "20261210" } }, ownRecord) });
         assert.equal(lastForm("CreateLaunchTemplateVersion")["LaunchTemplateData.ImageId"], newerImageId);
-        assert.equal(refreshes.count(), 1);
+        assert.equal(refreshes.count(), count + 1);
         await callEc2(aws.url, "DeregisterImage", { ImageId: newerImageId });
         assert.match(await refusalOf({}), /is no longer available.*serial: "20261101"/);
+    });
+
+    it("has kept the log group, which left the program with that move", async () => {
+        assert.deepEqual(await listLogGroups(aws), [{ logGroupName, retentionInDays: 400 }]);
     });
 });
