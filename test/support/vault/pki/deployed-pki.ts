@@ -88,7 +88,8 @@ export function deployPki() {
         update: (changes?: Changes, options?: ProgramOptions) =>
             stack.up({ ...withArgs(changes, options), outputs: false }),
         assertClean: async (changes?: Changes): Promise<void> => {
-            assert.deepEqual(changesOf(await stack.preview({ ...withArgs(changes), refresh: true })), {});
+            const preview = await stack.preview({ ...withArgs(changes), refresh: true, diff: true });
+            assert.deepEqual(changesOf(preview), {}, preview.stdout);
         },
     };
 }

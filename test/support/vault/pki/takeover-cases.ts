@@ -61,18 +61,10 @@ export function addTakeoverCases(pki: DeployedPki): void {
 
     it("recovers from a lost state, in which the AppRoles stay what they are", async () => {
         const roleId = readOutput("certManagerRoleId");
-        await forgetAllBut(() => false);
+        // That `destroy` emptied the state, and left everything in Vault.
         await deploy();
         await assertIssues();
         assert.equal(readOutput("certManagerRoleId"), roleId);
-    });
-
-    it("recovers from a destroy with the same key and certificate", async () => {
-        await pki.stack.command(["destroy", "--exclude-protected", "--yes", "--skip-preview"]);
-        await pki.stack.preview(withArgs());
-        await deploy();
-        await assertIssues();
-        await assertClean();
     });
 
     it("goes on from an update that created an AppRole and could not record it", async () => {
@@ -117,5 +109,13 @@ export function addTakeoverCases(pki: DeployedPki): void {
         assert.notDeepEqual((await pki.api.ok("LIST", "second/keys")).keys, keys);
         await deploy();
         assert.deepEqual([await listKeys(), readOutput("issued")], [keys, issuerPath]);
+    });
+
+    it("recovers from a destroy with the same key and certificate", async () => {
+        await pki.stack.command(["destroy", "--exclude-protected", "--yes", "--skip-preview"]);
+        await pki.stack.preview(withArgs());
+        await deploy();
+        await assertIssues();
+        await assertClean();
     });
 }
