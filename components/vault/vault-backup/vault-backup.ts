@@ -102,7 +102,8 @@ export class VaultBackup extends pulumi.ComponentResource {
         const { tags = {}, deletionProtection = true, objectLock } = args;
         const protection = deletionProtection ? ({ protect: true } as const) : {};
         const context: ComponentContext = { name, parent: this, tags, protection };
-        const location = lookUpLocation(settings, this);
+        // The keys need the location, and the buckets their keys, so no storage changes before the checks have passed.
+        const location = gate(lookUpLocation(settings, this));
 
         const { bucket, key, bucketConfig } = createBackupStorage(context, location, settings, objectLock);
         const copy =

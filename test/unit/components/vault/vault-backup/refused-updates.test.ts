@@ -23,12 +23,12 @@ beforeAll(async () => {
     stack = await deploy(declare());
 });
 
-test("the copy's bucket cannot move to another region, and the jobs stay as they are", async () => {
+test("the copy's bucket cannot move to another region, and nothing changes", async () => {
     const providers = scriptProviders();
     await expect(
         stack.update(declare({ copyTo: { ...copyTo, region: "eu-north-1" } }), providers),
     ).rejects.toThrow("S3 cannot move it");
-    expect(providers.changed.filter((name) => name.endsWith("-job"))).toEqual([]);
+    expect(providers.changed).toEqual([]);
 });
 
 test.each([
