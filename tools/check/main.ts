@@ -8,7 +8,7 @@ import { killAllDescendants, TERMINATION_SIGNALS } from "../pulumi/processes";
 import { fetchNodeRelease, NODE_24 } from "../services/shared/node-release";
 import { runCommand, runJest, runMocha, type TestRun } from "./commands";
 import { countFailures, sumCounts, type Counts } from "./counts";
-import { createPlan, HELP, isInSuite, isMostlyWaiting, UsageError, type Plan } from "./plan";
+import { ARGUMENT_SWEEP, createPlan, HELP, isInSuite, isMostlyWaiting, UsageError, type Plan } from "./plan";
 import { selectPrograms } from "./programs";
 import { installPrograms } from "./setup";
 import { failUnlistedSkips, findSkipReason } from "./skips";
@@ -38,8 +38,11 @@ async function runPlan(plan: Plan): Promise<Counts> {
         for (const path of candidates.filter(isRandom)) tests.add(path);
     }
     mkdirSync(REPORTS, { recursive: true });
-    counts.push(await runJest(describeRun("unit", [...tests].filter(isUnitTest))));
-    if (steps.includes("node24")) counts.push(await runOnNode24(candidates.filter(isUnitTest)));
+    // Side by side, so that no core idles while the longest file finishes.
+    const unitRuns = [runJest(describeRun("unit", [...tests].filter(isUnitTest)))];
+    if (steps.includes("node24"))
+        unitRuns.push(runOnNode24(candidates.filter((path) => isUnitTest(path) && path !== ARGUMENT_SWEEP)));
+    counts.push(...(await Promise.all(unitRuns)));
 
     const others = [...tests].filter((path) => !isUnitTest(path));
     const working = describeRun(
@@ -67,7 +70,7 @@ function isUnitTest(path: string): boolean {
 
 /** Whether a test draws its cases from PORTCULLIS_SEED. */
 function isRandom(path: string): boolean {
-    return /from "(fast-check|.*\/seed)"/.test(readFileSync(path, "utf8"));
+    return isInSuite(path, "explore") || /from "(fast-check|.*\/seed)"/.test(readFileSync(path, "utf8"));
 }
 
 async function runOnNode24(files: readonly string[]): Promise<Counts> {

@@ -23,6 +23,17 @@ export type Step = (typeof STEPS)[number];
 const AFTER_TEST = "--after-test";
 export const MAIN_JOB = "test/e2e/outscale/main-job.test.ts";
 
+/** It changes every argument of every component, which takes minutes, so it runs on one version of Node only. */
+export const ARGUMENT_SWEEP = "test/unit/components/shared/ordinary-changes.test.ts";
+/** The unit tests that declare every component many times. `npm test` leaves them to the check. */
+const SWEEPS = [
+    ARGUMENT_SWEEP,
+    "test/unit/components/shared/defaults.test.ts",
+    "test/unit/components/shared/map-order.test.ts",
+    "test/unit/sdk/plugin/construct.test.ts",
+    "test/unit/sdk/testing/components.test.ts",
+];
+
 export const HELP = `npm test                     the unit tests, and README's program on the real engine
 npm run check                what CI runs: every step but the rehearsal
 npm run check -- rehearsal   the other tests, and the random ones with a new seed
@@ -74,13 +85,13 @@ export function isInSuite(path: string, ...suites: readonly Step[]): boolean {
     return suites.some((suite) => path.startsWith(`test/${suite}/`));
 }
 
-/** Whether a test spends most of its time waiting for servers, so that several such tests can share a core. */
+/** Whether a test spends most of its time waiting for servers or providers, so that several such tests can share a core. */
 export function isMostlyWaiting(path: string): boolean {
-    return /^test\/(integration|rehearsal\/\w+\/(platform|servers))\//.test(path);
+    return /^test\/(integration|rehearsal\/\w+\/(platform|servers))\/|-life\.test\.ts$/.test(path);
 }
 
 function isInNpmTest(path: string): boolean {
-    return isInSuite(path, "unit") || path === MAIN_JOB;
+    return (isInSuite(path, "unit") && !SWEEPS.includes(path)) || path === MAIN_JOB;
 }
 
 /** Returns the first capability among the path's folders. */

@@ -5,7 +5,7 @@
 const { setTimeout, clearTimeout } = globalThis;
 
 /** Generous, because tests share a busy machine. The last argument of a test or hook overrides it. */
-const DEFAULT_TIMEOUT_MS = 120_000;
+const DEFAULT_TIMEOUT_MS = 300_000;
 
 function withTimeout(body, timeoutMs = DEFAULT_TIMEOUT_MS) {
     return async (...args) => {

@@ -4,17 +4,17 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, afterEach, before, describe, it } from "mocha";
-import { vaultInitialization } from "../../../provider/vault/initialization/initialization";
-import { ROTATION_PATHS } from "../../../provider/vault/shares/rotation-api";
-import { findMoto, startMoto, type RunningMoto } from "../../../tools/services/aws/moto";
-import { pollUntil } from "../../../tools/services/shared/poll";
-import { findOpenBao, findVault, NEWEST_OPENBAO_VERSION } from "../../../tools/services/vault/programs";
-import { findSealPlugin } from "../../../tools/services/vault/seal-plugin";
-import { startVaultCluster, type VaultCluster } from "../../../tools/services/vault/vault-cluster";
-import { foundOrSkip } from "../../support/shared/skip";
-import { checkedInputs, contextOf } from "../../support/vault/initialization-context";
-import { findKeyring, runHoldersStep } from "../../support/vault/share-holders";
-import { useVaultScene, type VaultScene } from "../../support/vault/vault-scene";
+import { vaultInitialization } from "../../../../provider/vault/initialization/initialization";
+import { ROTATION_PATHS } from "../../../../provider/vault/shares/rotation-api";
+import { findMoto, startMoto, type RunningMoto } from "../../../../tools/services/aws/moto";
+import { pollUntil } from "../../../../tools/services/shared/poll";
+import { findOpenBao, findVault, NEWEST_OPENBAO_VERSION } from "../../../../tools/services/vault/programs";
+import { findSealPlugin } from "../../../../tools/services/vault/seal-plugin";
+import { startVaultCluster, type VaultCluster } from "../../../../tools/services/vault/vault-cluster";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { checkedInputs, contextOf } from "../../../support/vault/initialization-context";
+import { findKeyring, runHoldersStep } from "../../../support/vault/share-holders";
+import { useVaultScene, type VaultScene } from "../../../support/vault/vault-scene";
 
 const PRODUCTS = [
     ["OpenBao 2.6", findOpenBao, undefined],

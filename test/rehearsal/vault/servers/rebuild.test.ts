@@ -3,20 +3,20 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
-import { listElements, readText } from "../../../cli/aws/api/xml";
-import { vaultInitialization } from "../../../provider/vault/initialization/initialization";
-import { findMoto } from "../../../tools/services/aws/moto";
-import { REGION } from "../../../tools/services/aws/moto-calls";
-import { findOpenBao, findVault } from "../../../tools/services/vault/programs";
-import { foundOrSkip } from "../../support/shared/skip";
+import { listElements, readText } from "../../../../cli/aws/api/xml";
+import { vaultInitialization } from "../../../../provider/vault/initialization/initialization";
+import { findMoto } from "../../../../tools/services/aws/moto";
+import { REGION } from "../../../../tools/services/aws/moto-calls";
+import { findOpenBao, findVault } from "../../../../tools/services/vault/programs";
+import { foundOrSkip } from "../../../support/shared/skip";
 import {
     readPageCommand,
     SECOND_REGION,
     setRebuildScene,
     type RebuildScene,
-} from "../../support/vault/snapshot/rebuild-scene";
-import type { RunningGroup } from "../../support/vault/snapshot/running-group";
-import { rootFromShares } from "../../support/vault/vault-root";
+} from "../../../support/vault/snapshot/rebuild-scene";
+import type { RunningGroup } from "../../../support/vault/snapshot/running-group";
+import { rootFromShares } from "../../../support/vault/vault-root";
 
 const raftSchema = z.object({
     data: z.object({

@@ -1,12 +1,12 @@
 /** The steps of the rehearsal that differ with HashiCorp's Vault: deployment, snapshot, drill, metrics and recovery. */
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { findVault, VAULT_VERSION } from "../../../tools/services/vault/programs";
-import { foundOrSkip } from "../../support/shared/skip";
-import { runJob } from "../../support/vault/rehearsal/manual";
-import { scrapeMetrics } from "../../support/vault/rehearsal/operating";
-import { recoverFromTheft, recoverQuorum } from "../../support/vault/rehearsal/recovering";
-import { deployExample } from "../../support/vault/rehearsal/suite";
+import { findVault, VAULT_VERSION } from "../../../../tools/services/vault/programs";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { runJob } from "../../../support/vault/rehearsal/manual";
+import { scrapeMetrics } from "../../../support/vault/rehearsal/operating";
+import { recoverFromTheft, recoverQuorum } from "../../../support/vault/rehearsal/recovering";
+import { deployExample } from "../../../support/vault/rehearsal/suite";
 
 describe("the Vault platform on Vault 2.0", function () {
     const scene = deployExample(

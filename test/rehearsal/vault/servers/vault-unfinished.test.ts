@@ -1,14 +1,14 @@
 /** An initialisation that is not finished, on the real OpenBao: it is finished where it was begun, and leaves no root token. */
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { PortcullisError } from "../../../provider/shared/errors";
-import { PartialFailure } from "../../../provider/engine/resource";
-import { vaultInitialization } from "../../../provider/vault/initialization/initialization";
-import { callVaultApi, getHealthStatus } from "../../../tools/services/vault/vault-calls";
-import { checkedInputs, contextOf, type State } from "../../support/vault/initialization-context";
-import type { VaultGate } from "../../support/vault/vault-gate";
-import { rootFromShares, signedIn } from "../../support/vault/vault-root";
-import { useVaultScene, type EmptyNode, type VaultScene } from "../../support/vault/vault-scene";
+import { PortcullisError } from "../../../../provider/shared/errors";
+import { PartialFailure } from "../../../../provider/engine/resource";
+import { vaultInitialization } from "../../../../provider/vault/initialization/initialization";
+import { callVaultApi, getHealthStatus } from "../../../../tools/services/vault/vault-calls";
+import { checkedInputs, contextOf, type State } from "../../../support/vault/initialization-context";
+import type { VaultGate } from "../../../support/vault/vault-gate";
+import { rootFromShares, signedIn } from "../../../support/vault/vault-root";
+import { useVaultScene, type EmptyNode, type VaultScene } from "../../../support/vault/vault-scene";
 
 const REVOKE = "/v1/auth/token/revoke-self";
 

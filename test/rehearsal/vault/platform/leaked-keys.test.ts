@@ -1,12 +1,12 @@
 /** The deployed example loses the key of each tier in turn. OpenSSL, Go and Java check revocation throughout. */
 import { before, describe, it } from "mocha";
-import { findOpenBao } from "../../../tools/services/vault/programs";
-import { findVerifiers, type Verifiers } from "../../oracles/pki/verifiers";
-import { foundOrSkip } from "../../support/shared/skip";
-import * as leaks from "../../support/vault/rehearsal/leaks";
-import { replaceHolder } from "../../support/vault/rehearsal/operating";
-import { StrictClient } from "../../support/vault/rehearsal/strict-client";
-import { deployExample } from "../../support/vault/rehearsal/suite";
+import { findOpenBao } from "../../../../tools/services/vault/programs";
+import { findVerifiers, type Verifiers } from "../../../oracles/pki/verifiers";
+import { foundOrSkip } from "../../../support/shared/skip";
+import * as leaks from "../../../support/vault/rehearsal/leaks";
+import { replaceHolder } from "../../../support/vault/rehearsal/operating";
+import { StrictClient } from "../../../support/vault/rehearsal/strict-client";
+import { deployExample } from "../../../support/vault/rehearsal/suite";
 
 describe("the Vault platform after a leak", function () {
     const example = deployExample(this, async (hook) => [foundOrSkip(hook, await findOpenBao())]);

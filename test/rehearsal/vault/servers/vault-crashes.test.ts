@@ -1,14 +1,14 @@
 /** VaultInitialization cut off at every call, on the real OpenBao: the next run converges, or says what to do. */
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { PartialFailure } from "../../../provider/engine/resource";
-import { vaultInitialization } from "../../../provider/vault/initialization/initialization";
-import { callVaultApi, getHealthStatus } from "../../../tools/services/vault/vault-calls";
-import { inLanes } from "../../support/shared/lanes";
-import { checkedInputs, contextOf, type State } from "../../support/vault/initialization-context";
-import type { Fall, GateCall, VaultGate } from "../../support/vault/vault-gate";
-import { signedIn } from "../../support/vault/vault-root";
-import { useVaultScene, type VaultScene } from "../../support/vault/vault-scene";
+import { PartialFailure } from "../../../../provider/engine/resource";
+import { vaultInitialization } from "../../../../provider/vault/initialization/initialization";
+import { callVaultApi, getHealthStatus } from "../../../../tools/services/vault/vault-calls";
+import { inLanes } from "../../../support/shared/lanes";
+import { checkedInputs, contextOf, type State } from "../../../support/vault/initialization-context";
+import type { Fall, GateCall, VaultGate } from "../../../support/vault/vault-gate";
+import { signedIn } from "../../../support/vault/vault-root";
+import { useVaultScene, type VaultScene } from "../../../support/vault/vault-scene";
 
 const INIT = "/v1/sys/init";
 /** Where nobody at all can enter yet. */

@@ -8,11 +8,11 @@ import {
     findOpenBao,
     PREVIOUS_OPENBAO_VERSION,
     NEWEST_OPENBAO_VERSION,
-} from "../../../tools/services/vault/programs";
-import { findSealPlugin } from "../../../tools/services/vault/seal-plugin";
-import { foundOrSkip } from "../../support/shared/skip";
-import { issueCertificate } from "../../support/vault/rehearsal/deploying";
-import { runJob } from "../../support/vault/rehearsal/manual";
+} from "../../../../tools/services/vault/programs";
+import { findSealPlugin } from "../../../../tools/services/vault/seal-plugin";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { issueCertificate } from "../../../support/vault/rehearsal/deploying";
+import { runJob } from "../../../support/vault/rehearsal/manual";
 import {
     changeClients,
     checkAuditLog,
@@ -21,20 +21,20 @@ import {
     renewIntermediate,
     scrapeMetrics,
     upgrade,
-} from "../../support/vault/rehearsal/operating";
-import type { Platform } from "../../support/vault/rehearsal/platform";
+} from "../../../support/vault/rehearsal/operating";
+import type { Platform } from "../../../support/vault/rehearsal/platform";
 import {
     rebuildFromSnapshot,
     recoverFromTheft,
     recoverLostState,
     recoverQuorum,
-} from "../../support/vault/rehearsal/recovering";
+} from "../../../support/vault/rehearsal/recovering";
 import {
     copySnapshots,
     moveToSecondRegion,
     takeOverSecondRegion,
-} from "../../support/vault/rehearsal/second-region";
-import { deployExample, type Scene } from "../../support/vault/rehearsal/suite";
+} from "../../../support/vault/rehearsal/second-region";
+import { deployExample, type Scene } from "../../../support/vault/rehearsal/suite";
 
 /** The upgrade goes from 2.6 to 2.7 if PORTCULLIS_SEAL_PLUGIN names the real seal plugin, which is in no registry. */
 async function findReleases(hook: Context): Promise<Scene["servers"]> {
