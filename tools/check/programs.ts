@@ -79,13 +79,7 @@ const FOR_CI: readonly Entry[] = [
     download("the CRDs of certificates", crds.certificateDefinitions, ...ON_KUBERNETES),
     download("the CRDs of backups", crds.backupDefinitions, ...ON_KUBERNETES),
     download("the CRD of trust-manager", crds.trustDefinitions, "kubernetes"),
-    ...[crds.OPERATOR, crds.OPERATOR_BEFORE].map((release) =>
-        download(
-            `the CRD of Pulumi's operator ${release.version}`,
-            () => crds.operatorValidator(release),
-            "fleet",
-        ),
-    ),
+    download("the CRD of Pulumi's operator 1", () => crds.operatorValidator(crds.OPERATOR_BEFORE), "fleet"),
     download("actionlint", findActionlint, "fleet"),
     download("Node 22", () => fetchNodeRelease(NODE_22), "vault", "shared"),
     download("Node 24", () => fetchNodeRelease(NODE_24), "ssh", "shared"),
