@@ -15,6 +15,6 @@ export class DeploymentError extends Error {
 }
 
 /** `instanceof` would miss Node's own errors in jest's sandbox. */
-function isError(value: unknown): value is { readonly message: string } {
+export function isError(value: unknown): value is { readonly message: string } {
     return typeof value === "object" && value !== null && "message" in value;
 }

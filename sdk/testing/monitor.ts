@@ -7,7 +7,7 @@ import type {
     ResourceInvokeRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { parseResourceName } from "../../provider/engine/exported-state";
-import { DeploymentError } from "./deployment-error";
+import { DeploymentError, isError } from "./deployment-error";
 import type { Run } from "./run";
 import { Struct } from "./sdk-internals";
 import type { Registration, StoredResource } from "./state";
@@ -81,11 +81,20 @@ export function createMonitorMethods(run: Run): object {
             const result = await toWire(
                 token === "pulumi:pulumi:getResource"
                     ? { urn: inputs.urn, id: resource?.id ?? "", state: resource?.outputs ?? {} }
-                    : await run.call({ token, inputs, provider: request.getProvider() }),
+                    : await run
+                          .call({ token, inputs, provider: request.getProvider() })
+                          .catch(rethrowWithDetails),
             );
             return { getFailuresList: () => [], getReturn: () => result };
         }),
     };
+}
+
+/** The SDK takes the text of a failed call from `details`, where gRPC puts it. */
+function rethrowWithDetails(error: unknown): never {
+    if (isError(error) && "details" in error) throw error;
+    const details = isError(error) ? error.message : String(error);
+    throw Object.assign(new Error(details, { cause: error }), { details });
 }
 
 /** Turns an asynchronous function into a method of a gRPC client. */

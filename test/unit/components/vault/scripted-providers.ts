@@ -20,8 +20,7 @@ export function scriptProviders(lookups: Lookups = {}): { mocks: OwnMocks; chang
         call({ token, inputs }) {
             const entry = lookups[token.slice(token.lastIndexOf(":") + 1)];
             const answer = typeof entry === "function" ? entry(inputs as Properties) : entry;
-            // The SDK takes the text of a failed call from `details`, where gRPC puts it.
-            if (answer instanceof Error) throw Object.assign(answer, { details: answer.message });
+            if (answer instanceof Error) throw answer;
             return answer;
         },
     };

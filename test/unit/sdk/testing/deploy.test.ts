@@ -27,6 +27,12 @@ describe("deploy", () => {
         await expect(deploy(account(args))).rejects.toThrow(message);
     });
 
+    it("rejects with the message of a mocked function's error", async () => {
+        const mocks = { call: () => Promise.reject(new Error("no such zone")) };
+        const program = () => pulumi.runtime.invoke("aws:route53/getZone:getZone", {});
+        await expect(deploy(program, { mocks })).rejects.toThrow("no such zone");
+    });
+
     it("leaves the stack as it was after a refusal, and deletes what an update removes", async () => {
         const stack = await deploy(account());
         const { outputs } = stack;
