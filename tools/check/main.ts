@@ -8,7 +8,7 @@ import { killAllDescendants, TERMINATION_SIGNALS } from "../pulumi/processes";
 import { fetchNodeRelease, NODE_24 } from "../services/shared/node-release";
 import { runCommand, runJest, runMocha, type TestRun } from "./commands";
 import { countFailures, sumCounts, type Counts } from "./counts";
-import { ARGUMENT_SWEEP, createPlan, HELP, isInSuite, isMostlyWaiting, UsageError, type Plan } from "./plan";
+import { createPlan, HELP, isInNpmTest, isInSuite, isMostlyWaiting, UsageError, type Plan } from "./plan";
 import { selectPrograms } from "./programs";
 import { installPrograms } from "./setup";
 import { failUnlistedSkips, findSkipReason } from "./skips";
@@ -41,7 +41,7 @@ async function runPlan(plan: Plan): Promise<Counts> {
     // Side by side, so that no core idles while the longest file finishes.
     const unitRuns = [runJest(describeRun("unit", [...tests].filter(isUnitTest)))];
     if (steps.includes("node24"))
-        unitRuns.push(runOnNode24(candidates.filter((path) => isUnitTest(path) && path !== ARGUMENT_SWEEP)));
+        unitRuns.push(runOnNode24(candidates.filter(isUnitTest).filter(isInNpmTest)));
     counts.push(...(await Promise.all(unitRuns)));
 
     const others = [...tests].filter((path) => !isUnitTest(path));

@@ -23,11 +23,9 @@ export type Step = (typeof STEPS)[number];
 const AFTER_TEST = "--after-test";
 export const MAIN_JOB = "test/e2e/outscale/main-job.test.ts";
 
-/** It changes every argument of every component, which takes minutes, so it runs on one version of Node only. */
-export const ARGUMENT_SWEEP = "test/unit/components/shared/ordinary-changes.test.ts";
-/** The unit tests that declare every component many times. `npm test` leaves them to the check. */
+/** The unit tests that declare every component many times. `npm test` leaves them to the check, which runs them once. */
 const SWEEPS = [
-    ARGUMENT_SWEEP,
+    "test/unit/components/shared/ordinary-changes.test.ts",
     "test/unit/components/shared/defaults.test.ts",
     "test/unit/components/shared/map-order.test.ts",
     "test/unit/sdk/plugin/construct.test.ts",
@@ -90,7 +88,7 @@ export function isMostlyWaiting(path: string): boolean {
     return /^test\/(integration|rehearsal\/\w+\/(platform|servers))\/|-life\.test\.ts$/.test(path);
 }
 
-function isInNpmTest(path: string): boolean {
+export function isInNpmTest(path: string): boolean {
     return (isInSuite(path, "unit") && !SWEEPS.includes(path)) || path === MAIN_JOB;
 }
 
