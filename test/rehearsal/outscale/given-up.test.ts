@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { before, describe, it } from "mocha";
 import type { Graph } from "../../support/shared/components/graph";
-import { exploreGivenUp, type Outcome } from "./given-up";
+import { exploreGivenUp, type Outcome } from "../../explore/outscale/given-up";
 import { addHandMadeKeys } from "../../support/outscale/hand-made-keys";
-import { countCalls, prepare, type Prepared, type Shape } from "./run";
+import { countCalls, prepare, type Prepared, type Shape } from "../../explore/outscale/run";
 import {
     account,
     closedAccount,
@@ -13,8 +13,8 @@ import {
     ownKeyRemoved,
     scenarios,
     type Scenario,
-} from "./scenarios";
-import type { CrashMode } from "./world";
+} from "../../explore/outscale/scenarios";
+import type { CrashMode } from "../../explore/outscale/world";
 
 const MODES: readonly CrashMode[] = ["before", "after"];
 type Counts = Readonly<Record<Outcome, number>>;
