@@ -19,6 +19,8 @@ afterAll(() => {
 
 function written(name: string, text: string, mode = 0o600): string {
     const path = join(folder, name);
+    // An earlier test may have made it read-only.
+    rmSync(path, { force: true });
     writeFileSync(path, text);
     chmodSync(path, mode);
     return path;
