@@ -92,9 +92,9 @@ export function createMonitorMethods(run: Run): object {
 
 /** The SDK takes the text of a failed call from `details`, where gRPC puts it. */
 function rethrowWithDetails(error: unknown): never {
-    if (isError(error) && "details" in error) throw error;
     const details = isError(error) ? error.message : String(error);
-    throw Object.assign(new Error(details, { cause: error }), { details });
+    // An error that imitates gRPC keeps its own `details` and `code`.
+    throw Object.assign(new Error(details, { cause: error }), { details }, isError(error) ? error : {});
 }
 
 /** Turns an asynchronous function into a method of a gRPC client. */
