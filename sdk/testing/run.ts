@@ -130,9 +130,8 @@ export class Run {
 /** Applies `ignoreChanges` to whole inputs. A path into an input, such as `tags.team`, has no effect. */
 function keepIgnoredInputs(resource: Registration, old: StoredResource): Registration {
     const { inputs, ignoredInputs = [] } = resource;
-    const kept = Object.entries(old.checkedInputs ?? old.inputs).filter(([name]) =>
-        ignoredInputs.includes(name),
-    );
+    const oldInputs = markSecrets(old.checkedInputs ?? old.inputs, old.inputs, []);
+    const kept = Object.entries(oldInputs).filter(([name]) => ignoredInputs.includes(name));
     const others = Object.entries(inputs).filter(([name]) => !ignoredInputs.includes(name));
     return { ...resource, inputs: Object.fromEntries([...others, ...kept]) };
 }

@@ -126,6 +126,21 @@ describe("a preview of a change", () => {
         expect(listChanges(await stack.preview(program(inputs)))).toEqual(expected);
     });
 
+    it("keeps an ignored input secret", async () => {
+        const program = (text: string) => () => {
+            const args = { ipRanges: ["192.0.2.0/24"], description: pulumi.secret(text) };
+            const { description } = new outscale.ApiAccessRule("office", args, {
+                ignoreChanges: ["description"],
+            });
+            return { description, isSecret: pulumi.isSecret(description) };
+        };
+        const stack = await deploy(program("first"));
+        expect((await stack.preview(program("second"))).outputs).toEqual({
+            description: "first",
+            isSecret: true,
+        });
+    });
+
     it("plans a rename as a creation and a deletion, unless it has an alias", async () => {
         const stack = await deploy(() => new Bucket("a"));
         expect(listChanges(await stack.preview(() => new Bucket("b")))).toEqual(["create b", "delete a"]);
