@@ -2,7 +2,6 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
-    existsSync,
     mkdirSync,
     mkdtempSync,
     readdirSync,
@@ -148,13 +147,11 @@ test("says what to do where the folder is none", async () => {
     );
 });
 
-test("reads no more of a file than a small one has, whatever size it seemed to have", async () => {
+const testOnLinux = process.platform === "linux" ? test : test.skip;
+
+testOnLinux("limits a file that is longer than its size, which only Linux has", async () => {
     // The system makes it while it is read, and gives 0 as its size.
     const growing = "/proc/self/smaps";
-    if (!existsSync(growing)) {
-        console.log("skipped: only Linux has files that are longer than their size");
-        return;
-    }
     expect(readFileSync(growing).length).toBeGreaterThan(65_536);
     expect(await readSmallFile(growing)).toBeUndefined();
 });
