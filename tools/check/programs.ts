@@ -6,7 +6,10 @@ import { findPkilint } from "../../test/oracles/pki/pkilint";
 import { findVerifiers } from "../../test/oracles/pki/verifiers";
 import { findAwsCli } from "../../test/support/aws/aws-cli";
 import * as crds from "../../test/support/kubernetes/crds";
+import { buildRelease } from "../../test/support/shared/releases/released-package";
+import { releasesWith } from "../../test/support/shared/releases/releases";
 import { findShell, SHELLS } from "../../test/support/shared/shells";
+import { findNftables } from "../../test/support/vault/rehearsal/cloud/vpc";
 import { createProgress } from "../progress";
 import { findPulumi } from "../pulumi/cli";
 import { findKubernetesProvider, findTerraformProvider } from "../pulumi/plugins/programs";
@@ -22,6 +25,7 @@ import { findActionlint } from "../services/shared/actionlint";
 import { fetchDebianPackages } from "../services/shared/debian";
 import { findDebianProgram } from "../services/shared/debian-program";
 import { fetchNodeRelease, NODE_22, NODE_24 } from "../services/shared/node-release";
+import { PACKAGE_MANAGERS } from "../services/shared/npm-package";
 import { findPythonTool, type PythonTool } from "../services/shared/python";
 import { fetchKeyringPackages } from "../services/shared/secret-service";
 import { findTinyproxy } from "../services/shared/tinyproxy";
@@ -88,6 +92,7 @@ const FOR_CI: readonly Entry[] = [
     download("NSS", findNss, "pki"),
     download("pkilint", findPkilint, "pki", "vault"),
     download("HAProxy", findHaproxy, "vault"),
+    download("nftables", findNftables, "vault"),
     download("cloud-init", findCloudInit, "vault"),
     download("tinyproxy", findTinyproxy, "outscale", ...ON_AWS),
     download("GNOME Keyring", fetchKeyringPackages, "shared"),
@@ -114,6 +119,10 @@ const FOR_REHEARSAL: readonly Entry[] = [
     download("Keycloak", findKeycloak, "vault"),
     build("trust-manager", findTrustManager, "kubernetes"),
     build("the Kubernetes provider", findKubernetesProvider, ...ON_KUBERNETES, "shared"),
+    ...Object.entries(PACKAGE_MANAGERS).map(([name, install]) => download(name, install, "shared")),
+    ...releasesWith("components.ts").map(({ name }) =>
+        build(`the release ${name}`, () => buildRelease(name), "vault", "shared"),
+    ),
 ];
 
 export function selectPrograms({ steps, capabilities, tests }: Plan): readonly Program[] {

@@ -9,7 +9,7 @@ import { z } from "zod";
 import { startOutscaleEmulator } from "../../../emulators/outscale";
 import { createOutscaleApi } from "../../../provider/outscale/api/client";
 import { findPulumi } from "../../../tools/pulumi/cli";
-import { installNpmPackage } from "../../../tools/services/shared/npm-package";
+import { PACKAGE_MANAGERS } from "../../../tools/services/shared/npm-package";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { bringUp, installCommand, installIn } from "../../support/shared/installed-project";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -18,12 +18,6 @@ const certificates = z.record(
     z.string(),
     z.object({ certificatePem: z.string(), privateKeyPem: z.string() }),
 );
-
-/** Package managers besides npm, in versions that run on Node 20. */
-const MANAGERS = {
-    pnpm: () => installNpmPackage("pnpm", "10.34.10"),
-    "yarn 1": () => installNpmPackage("yarn", "1.22.22"),
-};
 
 /** A machine for tests may have no name to commit by. */
 const NAMED = {
@@ -70,7 +64,8 @@ describe("the package, installed", function () {
         it(`brings README's program up with ${manager} from ${from}: a certificate opens the account, a key alone does not`, async function () {
             this.timeout(OPENING);
             assert.ok(program !== undefined, "README has a program with AccountMfa");
-            const tools = manager === "npm" ? undefined : foundOrSkip(this, await MANAGERS[manager]()).folder;
+            const tools =
+                manager === "npm" ? undefined : foundOrSkip(this, await PACKAGE_MANAGERS[manager]()).folder;
             const folder = join(root, `${manager} ${from}`.replaceAll(" ", "-"), "project");
             installIn(folder, installCommand(manager, from, source()), tools);
             writeFileSync(join(folder, "index.ts"), program);

@@ -4,6 +4,12 @@ import { runProgram } from "../../pulumi/processes";
 import { ensureCached } from "./program-cache";
 import { buildNpmEnvironment } from "./npm-environment";
 
+/** Package managers besides npm, in versions that run on Node 20. */
+export const PACKAGE_MANAGERS = {
+    pnpm: () => installNpmPackage("pnpm", "10.34.10"),
+    "yarn 1": () => installNpmPackage("yarn", "1.22.22"),
+};
+
 /** Returns a folder whose node_modules has this exact version of the package, or the reason why it is missing. */
 export async function installNpmPackage(
     name: string,

@@ -17,15 +17,18 @@ export interface ReleasedPackage {
     readonly load: (subpath: string) => unknown;
 }
 
-/** Builds a release's commit once, and installs it in a new project in `workDir`. */
+/** Builds a release's commit once. */
+export function buildRelease(release: string): ReturnType<typeof ensureCached> {
+    const commit = readCommit(releaseOf(release));
+    return ensureCached(`release-${commit}`, "package.json", (folder) => buildCommit(commit, folder));
+}
+
+/** Installs a release in a new project in `workDir`. */
 export async function installRelease(
     release: string,
     workDir: string,
 ): Promise<ReleasedPackage | { readonly missing: string }> {
-    const commit = readCommit(releaseOf(release));
-    const built = await ensureCached(`release-${commit}`, "package.json", (folder) =>
-        buildCommit(commit, folder),
-    );
+    const built = await buildRelease(release);
     if ("why" in built) return { missing: `The release ${release} cannot be built: ${built.why}.` };
     const modules = join(workDir, "node_modules");
     mkdirSync(modules, { recursive: true });
