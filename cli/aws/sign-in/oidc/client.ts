@@ -89,6 +89,8 @@ export function translateOidcError(error: unknown, { host }: URL, signal: AbortS
     if (signal.aborted) return signal.reason;
     for (let cause = error; cause instanceof Error; cause = cause.cause) {
         if (cause instanceof SignInFailed) return cause;
+        // In the browser flow, the library notices this first. It has no error code for it.
+        if (cause.message.includes('"id_token" property')) return missingIdTokenError(host);
     }
     const code = readErrorCode(error);
     const description = readErrorDescription(error);
@@ -118,6 +120,14 @@ export function translateOidcError(error: unknown, { host }: URL, signal: AbortS
                     : "Check that this flow is enabled for the client, and that http://127.0.0.1 is an allowed redirect address.",
             );
     }
+}
+
+export function missingIdTokenError(host: string): SignInFailed {
+    return new SignInFailed(
+        "answer",
+        `${host} returned no ID token.`,
+        "In the identity provider, allow the scope `openid` for this client.",
+    );
 }
 
 /** Returns the provider's error code (RFC 6749, 5.2), or the library's code for a timeout. */

@@ -5,7 +5,7 @@ import type { TokenEndpointResponse, TokenEndpointResponseHelpers } from "openid
 import type { NetworkOptions } from "../../../../provider/shared/https/agent";
 import { SignInFailed } from "../failure";
 import type { IdentityProvider, Prompter } from "../identity-provider";
-import { discoverClient, translateOidcError, type Client } from "./client";
+import { discoverClient, missingIdTokenError, translateOidcError, type Client } from "./client";
 import { listenForRedirect } from "./loopback";
 import { openBrowser } from "./open-browser";
 import { canReuseIdToken, buildOfflineParameters, readTokens, type Tokens } from "./tokens";
@@ -173,11 +173,7 @@ function extractTokens(response: TokenResponse, issuer: URL): Tokens {
         const now = Date.now();
         return { idToken, refreshToken, receivedAt: now, expiresAt: claims.exp * 1000, signedInAt: now };
     }
-    throw new SignInFailed(
-        "answer",
-        `${issuer.host} returned no ID token.`,
-        "In the identity provider, allow the scope `openid` for this client.",
-    );
+    throw missingIdTokenError(issuer.host);
 }
 
 function cannotPromptError(): SignInFailed {

@@ -124,6 +124,16 @@ test("stops when a push is denied", async () => {
     expect(session.state).toBeUndefined();
 });
 
+test.each([
+    ["POST", "answer", "does not respond like Okta"],
+    ["GET", "secondFactor", "refused access to the AWS app"],
+] as const)("saves no session if Okta forbids a %s", async (forbidden, reason, phrase) => {
+    provider.settings.pages = ({ method }) =>
+        method === forbidden ? { status: 403, body: "No." } : undefined;
+    expect(await refusalOf(signIn("okta"), reason)).toContain(phrase);
+    expect(session.state).toBeUndefined();
+});
+
 test("refuses a name that matches two authenticators", async () => {
     provider.settings.pages = () => CODE_PAGE;
     expect(await refusalOf(signIn("keycloak", { authenticator: "phone" }), "secondFactor")).toContain(
@@ -199,5 +209,72 @@ describe("OpenID Connect", () => {
                 "answer",
             ),
         ).toMatch(/"Not …".*--client-secret-file/);
+    });
+
+    test("refuses an access token without an ID token", async () => {
+        const signingIn = signInByBrowser(() => json({ access_token: "a", token_type: "bearer" }));
+        expect(await refusalOf(signingIn, "answer")).toContain("allow the scope `openid`");
+        expect(session.state).toBeUndefined();
+    });
+
+    const saveExpiredToken = () =>
+        (session.state = JSON.stringify({
+            idToken: "old",
+            refreshToken: "refresh",
+            receivedAt: 0,
+            expiresAt: 0,
+            signedInAt: Date.now(),
+        }));
+
+    test("keeps the refresh token during an outage", async () => {
+        const saved = saveExpiredToken();
+        const grants: unknown[] = [];
+        const signingIn = signInByBrowser((_claims, form) => {
+            grants.push(form.get("grant_type"));
+            return { status: 503 };
+        });
+        expect(await refusalOf(signingIn, "unreachable")).toContain("is down");
+        expect([grants, session.state]).toEqual([["refresh_token"], saved]);
+    });
+
+    test("does not use a refresh token that another process may be using", async () => {
+        saveExpiredToken();
+        Object.assign(session, { isReadOnly: true });
+        const requests = provider.log.length;
+        await refusalOf(signInByBrowser(issueToken), "noTerminal");
+        expect(provider.log).toHaveLength(requests);
+    });
+
+    /** Signs in with neither a terminal nor a browser. */
+    function signInUnattended(settings: { flow: "browser" | "device"; port?: number }, network = provider) {
+        const issuer = provider.urls.adfs;
+        provider.settings.pages = ({ method }) =>
+            json(
+                method === "GET"
+                    ? { issuer, authorization_endpoint: issuer, device_authorization_endpoint: issuer }
+                    : { device_code: "d", user_code: "u", verification_uri: issuer, expires_in: 60 },
+            );
+        const client = { issuer: new URL(issuer), clientId: "aws", ...settings };
+        const nobody = { ...personWith(), show: () => false };
+        return createOidcProvider(client, network, () => Promise.resolve(false)).signIn(
+            nobody,
+            signal,
+            session,
+        );
+    }
+
+    test.each(["browser", "device"] as const)(
+        "does not wait for a %s that nobody was told of",
+        async (flow) => {
+            expect(await refusalOf(signInUnattended({ flow }), "noTerminal")).toContain("where to sign in");
+        },
+    );
+
+    test("refuses an untrusted issuer, and a port on which another program would get the code", async () => {
+        await expect(signInUnattended({ flow: "device" }, other)).rejects.toThrow("certificate");
+        const port = Number(new URL(other.urls.adfs).port);
+        expect(await refusalOf(signInUnattended({ flow: "browser", port }), "settings")).toContain(
+            "EADDRINUSE",
+        );
     });
 });
