@@ -12,6 +12,7 @@ import {
 } from "../../../../support/vault/cluster/cluster-arguments";
 import { recordOptions, scriptProviders, useQuietConsole, type Lookups } from "../scripted-providers";
 import { KEY_ARN } from "./declare";
+import { describeRunning } from "./running";
 
 type Changes = Partial<VaultClusterArgs>;
 
@@ -30,27 +31,6 @@ const listSubnets = (zones: string[], region = "eu-west-3") =>
     zones.map((zone) => ({ id: `subnet-${zone}`, availabilityZone: region + zone }));
 const NOT_FOUND = new Error("no matching resource found");
 const NODES = /-(template|group)$/;
-
-function describeRunning({ resources }: TestStack): Lookups {
-    const template = resources.find(({ name }) => name === `${CLUSTER}-template`)?.outputs;
-    const launchTemplateSpecifications = [{ launchTemplateId: "lt-1", version: "1" }];
-    return {
-        getAmiIds: { names: [CLUSTER] },
-        getGroup: {
-            vpcZoneIdentifier: "subnet-a,subnet-b,subnet-c",
-            targetGroupArns: ["targets"],
-            mixedInstancesPolicies: [{ launchTemplates: [{ launchTemplateSpecifications }] }],
-        },
-        getLaunchTemplate: { ...template },
-        getInstances: { ids: ["i-1"] },
-        getTargetGroup: { loadBalancerArns: ["balancer"] },
-        getLoadBalancer: {
-            arn: "balancer",
-            dnsName: "own.example.org",
-            subnets: ["subnet-a", "subnet-b", "subnet-c"],
-        },
-    };
-}
 
 /** Scripts one running node, which only a filter that contains this text fails to find. */
 const hideNodeFrom = (text: string): Lookups => ({
@@ -161,6 +141,7 @@ test.each<[string, Changes, Lookups]>([
         { getAmiIds: new Error("AccessDenied") },
     ],
     ["Throttling", { volumeSize: 30 }, { getAmiIds: new Error("Throttling") }],
+    ["Give only one of", { ...stockImage, image: { ubuntu: "24.04", id: "ami-0123456789abcdef0" } }, {}],
     ["is no longer available", stockImage, { getAmi: NOT_FOUND }],
     ["image is for arm64", stockImage, { getAmi: { architecture: "arm64" } }],
     ["has no hosted zone", dns, { getZone: NOT_FOUND }],
@@ -266,4 +247,22 @@ test("an upgrade fails unless the group's nodes are replaced in time", async () 
     jest.spyOn(performance, "now").mockImplementation(() => (now += 86_400_000));
     await expect(stack.update(declare({ volumeSize: 30 }), aws)).rejects.toThrow(/upgrade.*i-1/s);
     expect(aws.changed).toContain(`${CLUSTER}-group`);
+});
+
+test("warns of a DNS record that would be deleted, and only of that", async () => {
+    const unprotected = { deletionProtection: false };
+    const withRecord = await deploy(declare({ ...dns, ...unprotected }));
+    const readWarnings = async (changes: Changes) =>
+        (await withRecord.preview(declare({ ...changes, ...unprotected }))).warnings.join("\n");
+    expect(await readWarnings(dns)).not.toContain("cuts off every client");
+    expect(await readWarnings({})).toMatch(/cuts off every client.*declare it yourself/);
+    expect(await readWarnings({ privateZoneId: "Z2" })).toContain("cuts off every client");
+});
+
+test("the previous server stays readable until the end of an upgrade, when Pulumi deletes its policy", async () => {
+    const withServer = (folder: string) =>
+        declare({ binary: { ...stockImage.binary, url: `s3://programs/${folder}/bao.tar.gz` } });
+    const { changes } = await (await deploy(withServer("old"))).preview(withServer("new"));
+    const policies = changes.filter(({ name }) => name.includes("-role-download"));
+    expect(policies.map(({ operation }) => operation)).toEqual(["create", "delete"]);
 });

@@ -4,6 +4,7 @@ import { beforeAll, expect, test } from "@jest/globals";
 import type { AlertGroup } from "../../../../../components/kubernetes/alerts";
 import { VaultMonitoring } from "../../../../../components/vault/vault-monitoring/vault-monitoring";
 import type { VaultMonitoringArgs } from "../../../../../components/vault/vault-monitoring/args";
+import { deploy } from "../../../../../sdk/testing";
 import { childrenWith, settled } from "../../../../support/shared/components/children";
 import { tlsFiles, type TlsFixture } from "../../../../support/vault/cluster/cluster-arguments";
 
@@ -123,4 +124,10 @@ test("names all faults in one refusal, also beside an output", async () => {
         'certificates["root"]',
         'secretIds["snapshot"]',
     ]);
+});
+
+test("refuses a name that no Kubernetes object can have", async () => {
+    await expect(deploy(() => new VaultMonitoring("Main", args))).rejects.toThrow(
+        "Invalid name for Kubernetes objects",
+    );
 });
