@@ -113,6 +113,21 @@ test.each<[string, string]>([
     await expect(refused).rejects.toThrow(/\nSee `portcullis[a-z ]* --help`\.$/);
 });
 
+test.each([
+    ["approve a.json --tokens 10", "from 1 to 9"],
+    ["approve a.json --trust-policy abc", "64 hexadecimal digits"],
+    ["emulate cloudhsm-cli --approvers alice,alice", "two or more names"],
+    ["emulate cloudhsm-cli --approvers alice,admin", "other than admin"],
+    ["emulate cloudhsm-cli --hsms three", "Use a number"],
+    ["emulate outscale --throttle 2", "from 0 to 1"],
+    ["fleet up a.yaml --retries many", "a whole number of at least 0"],
+    ["ssh exec --jobs 0 secret true", "from 1 to 9999"],
+    ["ssh exec --connect-timeout soon secret true", "Invalid duration"],
+    ["snapshot prune --keep-last 0", "at least 1"],
+])("`portcullis %s` has an invalid value", async (line, reason) => {
+    await expect(called(line.split(" "))).rejects.toThrow(reason);
+});
+
 test("`help` finds commands at any depth", async () => {
     const exit = jest.spyOn(process, "exit").mockImplementation((code) => {
         throw new Error(`exit ${code}`);

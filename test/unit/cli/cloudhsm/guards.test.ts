@@ -18,7 +18,7 @@ import { manifestText, type Manifest } from "../../../../provider/cloudhsm/manif
 import { policyDigest } from "../../../../provider/cloudhsm/quorum/policy";
 import { spkiToSshPublicKey } from "../../../../workloads/ssh/certificates/kms-authority";
 import { approvalData, policyOf, signersIn, tokenText } from "../../../support/cloudhsm/quorum";
-import { useTemporaryFolders } from "../../cleanup";
+import { useEnvironment, useTemporaryFolders } from "../../cleanup";
 import {
     APPROVERS,
     buildManifest,
@@ -28,13 +28,14 @@ import {
     POLICY,
     signManifest,
 } from "../../provider/cloudhsm/fake-cluster";
-import { mockTerminal } from "./fake-terminal";
+import { mockTerminal } from "../shared/fake-terminal";
 
 const [SIGNER, SECOND, THIRD] = APPROVERS;
 const UNANIMOUS = policyOf(APPROVERS, { approvals: { user: 3, quorum: 3 } });
 const WITHOUT_SIGNER = policyOf([SECOND, THIRD]);
 
 const createFolder = useTemporaryFolders();
+const setVariable = useEnvironment();
 let folder: string;
 let flags: ApproveFlags;
 let manifest: Manifest;
@@ -173,6 +174,29 @@ describe("approving a manifest", () => {
     ])("refuses %s", async (_case, more, reason) => {
         await prepare({ approvers: [], accepted: UNANIMOUS });
         await expectRefusal(() => approve(more()), reason);
+    });
+
+    test("refuses an SSH key in --key, and an output that cannot be written", async () => {
+        await prepare({ approvers: [], accepted: POLICY });
+        const key = write("id_ed25519", "-----BEGIN OPENSSH PRIVATE KEY-----\n");
+        await expectRefusal(() => approve({ key }), "This is an SSH key");
+        await expectRefusal(() => approve({ out: locate("key.pem/approval") }), "cannot be written");
+    });
+
+    // `npm test` does not require OpenSSH. The integration tests sign with the real ssh-keygen.
+    test.each([
+        ["the answer was not yes", "no", "exit 1"],
+        ["Install OpenSSH", "yes", ""],
+        ["(wrong PIN); nothing was signed", "yes", "echo wrong PIN >&2; exit 1"],
+        ["The signature would not count", "yes", 'echo other > "$8.sig"'],
+    ])("writes no approval by an SSH key: %s", async (reason, typed, script) => {
+        await prepare({ approvers: [], accepted: POLICY, answer: typed });
+        const programs = createFolder();
+        if (script !== "")
+            writeFileSync(join(programs, "ssh-keygen"), `#!/bin/sh\n${script}\n`, { mode: 0o700 });
+        setVariable("PATH", programs);
+        const { key: sshKey = "", ...others } = flags;
+        await expectRefusal(() => runApprove(locate("manifest.json"), { ...others, sshKey }), reason);
     });
 });
 

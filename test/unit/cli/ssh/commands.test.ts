@@ -1,10 +1,15 @@
 /** Tests that the SSH commands fail if they get no key or cannot log in, and then do no work. */
 import { expect, test } from "@jest/globals";
-import type { Cluster } from "../../../../cli/ssh/access/cluster";
+import { openCluster, type Cluster } from "../../../../cli/ssh/access/cluster";
+import { runExec } from "../../../../cli/ssh/exec/exec";
 import { runCopy } from "../../../../cli/ssh/files/copy";
 import { runOnWorkers, selectWorkers } from "../../../../cli/ssh/workers/on-each-worker";
+import { runWith } from "../../../../cli/ssh/with/with";
+import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";
 import { HostKeyRefused } from "../../../../workloads/ssh/login/login-failed";
-import { ACCESS_DENIED, useFakeAws } from "../aws/fake-aws";
+import { serializeRotatedKey } from "../../../../workloads/ssh/login/rotated-key";
+import { marshallItem } from "../../../../workloads/ssh/workers/dynamodb-attributes";
+import { ACCESS_DENIED, useFakeAws, type AwsReply } from "../aws/fake-aws";
 import { captureCommand } from "../shared/fake-processes";
 
 const aws = useFakeAws();
@@ -56,4 +61,44 @@ test("exits with 2 if one worker's host key is refused, and works only on the ot
     );
     expect(result).toEqual({ exitCode: 2, printed: expect.stringContaining("1 failed") });
     expect(reached).toEqual(["i-2"]);
+});
+
+/** Serves a valid secret, and this answer for its table. */
+async function serveTable(table: AwsReply): Promise<void> {
+    const SecretString = serializeRotatedKey({ ...(await generateKeyPair("ed25519")), workers: "workers" });
+    aws.respond = (body) => {
+        if (body.includes("SecretId")) return { body: JSON.stringify({ SecretString }) };
+        return body.includes("TableName") ? table : ACCESS_DENIED;
+    };
+}
+
+const WORKER = { id: "i-1", status: "quarantined", since: "2026-01-01T00:00:00Z", seen: {} } as const;
+const TWO_WORKERS = { body: JSON.stringify({ Items: [WORKER, { ...WORKER, id: "i-2" }].map(marshallItem) }) };
+
+test("takes a table that is denied for no empty fleet", async () => {
+    await serveTable(ACCESS_DENIED);
+    await expect(selectWorkers("ssh-key", FLAGS)).rejects.toThrow("which lists the workers, cannot be read");
+});
+
+test("runs nothing if --raw would mix two workers' output", async () => {
+    await serveTable(TWO_WORKERS);
+    const flags = { ...FLAGS, worker: ["i-1", "i-2"], raw: true, stdin: false, timeout: 1_000 };
+    await expect(captureCommand(() => runExec("ssh-key", ["true"], flags))).rejects.toThrow(
+        "--raw would mix",
+    );
+});
+
+test("does not connect to a worker whose host key is unknown", async () => {
+    await serveTable(TWO_WORKERS);
+    const logIn = async () => (await openCluster("ssh-key", undefined)).logIn(WORKER, {});
+    await expect(captureCommand(logIn)).rejects.toThrow("host key are not known");
+});
+
+test("`ssh with` reads no key on Windows", async () => {
+    const { platform } = process;
+    Object.defineProperty(process, "platform", { value: "win32" });
+    const running = runWith("ssh-key", ["true"], {});
+    Object.defineProperty(process, "platform", { value: platform });
+    await expect(running).rejects.toThrow("Windows");
+    expect(aws.requests).toEqual([]);
 });

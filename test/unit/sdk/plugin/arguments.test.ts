@@ -113,6 +113,10 @@ describe("whenSigned", () => {
         expect(await isSigned(pulumi.output(stage))).toBe(expected);
     });
 
+    it("takes an unknown stage for neither", async () => {
+        await expect(isSigned(pulumi.output(pulumi.unknown))).rejects.toThrow(/^whenSigned .*known/);
+    });
+
     it.each(["singed", "", true, null])("refuses %j", async (stage) => {
         await expect(isSigned(stage)).rejects.toThrow(
             `whenSigned cannot be ${JSON.stringify(stage)}. Set it to the stage of an OfflineAuthority or a VaultPki.`,

@@ -1,8 +1,10 @@
 /** Tests that the credentials command does not lock an account by repeating a wrong password. */
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
+import { runAction } from "../../../../../cli/aws/credentials/actions";
 import { buildRequest, parseFlags } from "../../../../../cli/aws/credentials/flags";
+import { createPrompter } from "../../../../../cli/aws/credentials/prompter";
 import { accountPathPrefix } from "../../../../../cli/aws/credentials/shared-sign-in";
 import { signInForRoles } from "../../../../../cli/aws/credentials/sign-in";
 import { tryLock } from "../../../../../cli/aws/session/lock";
@@ -12,12 +14,14 @@ import {
     type MockIdentityProvider,
 } from "../../../../../tools/services/aws/identity-provider";
 import { refusalOf } from "../../../../support/aws/sign-in/sign-in";
-import { useTemporaryFolders } from "../../../cleanup";
+import { useEnvironment, useTemporaryFolders } from "../../../cleanup";
 import { mockSpawn } from "../../shared/fake-processes";
+import { mockBackground } from "../../shared/fake-terminal";
 import { useFakeAws } from "../fake-aws";
 
 const aws = useFakeAws();
 const createFolder = useTemporaryFolders();
+const setVariable = useEnvironment();
 let provider: MockIdentityProvider;
 let folder: string;
 
@@ -100,4 +104,32 @@ test.each<[string, () => Record<string, string>]>([
 
 test("refuses a client secret in an argument", () => {
     expect(() => buildOptions({ "client-secret": "hunter2" })).toThrow("Other users can see arguments");
+});
+
+test.each([
+    [["forget", "--profiles"], "only applies to `roles`"],
+    [["role"], "Unexpected argument"],
+    [["roles", "--role=admin"], "lists all of them"],
+    [["roles", "--profiles", "--json"], "not both"],
+    [["roles", "--profiles", "--authenticator=two\nlines"], "cannot be used in a profile"],
+])("tries no password for %j", async (words, reason) => {
+    setVariable("PORTCULLIS_SESSIONS", folder);
+    const flags = Object.entries(buildOptions().args.flags).map(([name, value]) => `--${name}=${value}`);
+    await expect(runAction(parseFlags([...words, ...flags]))).rejects.toThrow(reason);
+    expect(provider.countPasswordAttempts()).toBe(0);
+});
+
+test("`forget` fails if it cannot list or remove the sessions", async () => {
+    const forget = () => runAction(parseFlags(["forget"]));
+    setVariable("PORTCULLIS_SESSIONS", join(folder, "ca.pem"));
+    await expect(forget()).rejects.toThrow("Nothing was removed");
+    setVariable("PORTCULLIS_SESSIONS", folder);
+    mkdirSync(join(folder, `${"0".repeat(32)}.json`));
+    await expect(forget()).rejects.toThrow("Correct the folder's permissions");
+});
+
+test.each(["password", "notice"] as const)("a background job gets no made-up %s", async (kind) => {
+    mockBackground();
+    const asking = createPrompter({ environment: {} }).ask({ kind, text: "Question" });
+    expect(await refusalOf(asking, "noTerminal")).toContain("--askpass");
 });

@@ -258,6 +258,13 @@ describe("sign crl", () => {
         signList(buildFlags<ListFlags>({ ca: "root.pem", key: "root.key", out: "root.crl" }, change));
     beforeEach(() => sign({ revokeSerial: ["F00D"] }));
 
+    it("keeps the old list, and leaves no lock, if the new one cannot be written", async () => {
+        jest.spyOn(fs.promises, "rename").mockRejectedValue(
+            Object.assign(new Error("full"), { code: "ENOSPC" }),
+        );
+        await expectRefusal(() => sign({ revokeSerial: ["BEEF"] }), "cannot be written (ENOSPC)");
+    });
+
     it("continues the list, with its revocations", async () => {
         await sign({ revoke: ["intermediate.pem"] });
         const { number, entries } = parseRevocationList(read("root.crl"), "list");

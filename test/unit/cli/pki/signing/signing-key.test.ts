@@ -1,11 +1,13 @@
 /** A token gets no PIN that would leak or waste one of its few attempts, and a file without a private key signs nothing. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "@jest/globals";
-import { openSigner } from "../../../../../cli/pki/signing/signing-key";
+import { afterEach, expect, it, jest } from "@jest/globals";
+import { openOrCreateSigner, openSigner } from "../../../../../cli/pki/signing/signing-key";
 import { useEnvironment, useTemporaryFolders } from "../../../cleanup";
+import { mockTerminal } from "../../shared/fake-terminal";
 
 const [createFolder, setVariable] = [useTemporaryFolders(), useEnvironment()];
+afterEach(() => void jest.restoreAllMocks());
 
 it.each([
     ["does not begin with pkcs11:", "token=root", "", false],
@@ -35,4 +37,12 @@ it("refuses a public key", async () => {
     const key = join(createFolder(), "key.pub");
     writeFileSync(key, "-----BEGIN PUBLIC KEY-----\n");
     await expect(openSigner({ key }, true)).rejects.toThrow("contains no PEM private key");
+});
+
+it("creates no key if the repeated passphrase differs", async () => {
+    const key = join(createFolder(), "root.key");
+    const answers = ["correct horse battery", "correct house battery"];
+    mockTerminal(createFolder(), () => answers.shift());
+    await expect(openOrCreateSigner({ key }, "EC-P256")).rejects.toThrow("passphrases differ");
+    expect(existsSync(key)).toBe(false);
 });

@@ -1,12 +1,35 @@
-/** Tests that `portcullis ssh` refuses a Vault without TLS before it sends a token. */
+/** Tests that `portcullis ssh` sends no token to a Vault without TLS, and stops if Vault signs nothing. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 import { openVaultSigner } from "../../../../../cli/ssh/access/vault-signer";
-import { useFakeAws } from "../../aws/fake-aws";
+import { marshallItem } from "../../../../../workloads/ssh/workers/dynamodb-attributes";
+import { buildSignPath } from "../../../../../workloads/ssh/certificates/vault-signer";
+import { useTemporaryFolders } from "../../../cleanup";
+import { refuse, useScriptedServer } from "../../../provider/vault/scripted-server";
 
-useFakeAws();
+const server = useScriptedServer();
+const createFolder = useTemporaryFolders();
+const SIGNER = { mounts: "ssh", tableArn: "arn:aws:dynamodb:eu-west-3:123456789012:table/workers" };
 
 test("an http:// address is refused", async () => {
-    const signer = { mounts: "ssh", tableArn: "arn:aws:dynamodb:eu-west-3:123456789012:table/workers" };
-    const source = openVaultSigner(signer, { VAULT_ADDR: "http://127.0.0.1:1", VAULT_TOKEN: "token" });
+    const source = openVaultSigner(SIGNER, { VAULT_ADDR: server.plainAddress, VAULT_TOKEN: "token" });
     await expect(source.read()).rejects.toThrow("does not begin with https://");
+    expect(server.calls).toEqual([]);
+});
+
+test("a token that no authority accepts gives no key", async () => {
+    const authority = { id: "SHA256:a", publicKey: "key", versionId: "2026/SHA256:a", since: "2026-01-01" };
+    server.answer({
+        Scan: { Items: [marshallItem(authority)] },
+        [`POST ${buildSignPath("ssh", "2026")}`]: refuse(403),
+    });
+    const VAULT_CACERT = join(createFolder(), "ca.pem");
+    writeFileSync(VAULT_CACERT, server.target.caCertificatePem);
+    const source = openVaultSigner(SIGNER, {
+        VAULT_ADDR: server.target.address,
+        VAULT_CACERT,
+        VAULT_TOKEN: "token",
+    });
+    await expect(source.read()).rejects.toThrow("Sign in to Vault again");
 });

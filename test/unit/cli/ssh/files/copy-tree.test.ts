@@ -14,7 +14,8 @@ import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
 import { copyTrees } from "../../../../../cli/ssh/files/copy-tree";
 import { formatFailures, type Failure } from "../../../../../cli/ssh/files/failures";
 import { LOCAL_FILES } from "../../../../../cli/ssh/files/local";
-import { FileDamaged, type CopySide } from "../../../../../cli/ssh/files/side";
+import { FileDamaged, FileFailed, type CopySide } from "../../../../../cli/ssh/files/side";
+import { expandWildcards } from "../../../../../cli/ssh/files/wildcards";
 
 describe("copyTrees", () => {
     let folder: string;
@@ -97,6 +98,50 @@ describe("copyTrees", () => {
         const [, draft = ""] =
             /file may be incomplete\. If so, the new content is in (.*)\.$/.exec(message ?? "") ?? [];
         expect(readFileSync(draft)).toHaveLength(300_000);
+    });
+
+    const fail = () => Promise.reject(new FileFailed("file", "written", "EIO"));
+    const brokenDisk: CopySide = {
+        ...LOCAL_FILES,
+        create: fail,
+        openInPlace: async (path) => ({
+            ...(await LOCAL_FILES.openInPlace(path)),
+            write: fail,
+            truncate: fail,
+        }),
+    };
+
+    it.each([2, 20, 300_000])(
+        "says that a file may be incomplete if writing %d bytes fails",
+        async (size) => {
+            writeFileSync(join(folder, "from", "file"), Buffer.alloc(size));
+            writeFileSync(join(folder, "to", "file"), "old");
+            await expect(copy(LOCAL_FILES, "from/file", brokenDisk)).rejects.toThrow("may be incomplete");
+        },
+    );
+
+    it("leaves the target as it was if a large source cannot be read", async () => {
+        writeFileSync(join(folder, "to", "file"), "old");
+        const unreadable: CopySide = {
+            ...LOCAL_FILES,
+            open: async (path) => ({ ...(await LOCAL_FILES.open(path)), size: 300_000, read: fail }),
+        };
+        await expect(copy(unreadable, "from/file")).rejects.toThrow("EIO");
+        expect(readdirSync(join(folder, "to"))).toEqual(["file"]);
+        expect(readFileSync(join(folder, "to", "file"), "utf8")).toBe("old");
+    });
+
+    it("refuses two names that are not UTF-8 and decode alike", async () => {
+        const name = "caf\ufffd";
+        writeFileSync(join(folder, "from", name), "");
+        await expect(copy({ ...LOCAL_FILES, list: () => Promise.resolve([name, name]) })).rejects.toThrow(
+            "not UTF-8",
+        );
+    });
+
+    it("refuses a pattern that matches nothing, and a path through a file", async () => {
+        await expect(expandWildcards(join(folder, "*.log"), LOCAL_FILES)).rejects.toThrow("Nothing matches");
+        await expect(copy(LOCAL_FILES, "from/file/below")).rejects.toThrow("ENOTDIR");
     });
 
     it("refuses a device, and a source whose name the target cannot take", async () => {

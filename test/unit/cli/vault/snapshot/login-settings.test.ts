@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "@jest/globals";
-import { readVaultLogin } from "../../../../../cli/vault/snapshot/settings";
+import { readVaultLogin, readVaultNamespace } from "../../../../../cli/vault/snapshot/settings";
 
 const folder = mkdtempSync(join(tmpdir(), "portcullis-login-"));
 const file = join(folder, "token");
@@ -25,6 +25,13 @@ test.each([
     [{ jwtRole: "drill" }, /--jwt-role and --jwt-file/],
     [{ jwtRole: "drill", jwtFile: join(folder, "missing") }, /named by --jwt-file, cannot be read/],
     [{ jwtRole: "drill", jwtFile: file, roleIdFile: file, secretIdFile: file }, /Two ways/],
+    [{ jwtRole: "drill", jwtFile: file, authMount: "../sys" }, /not the mount of an auth method/],
 ])("refuses %j before any work", (flags, reason) => {
     expect(() => readVaultLogin({ ...DRILL, ...flags })).toThrow(reason);
+});
+
+test("refuses a namespace that leads to another path", () => {
+    expect(() => readVaultNamespace({ VAULT_NAMESPACE: "team/../other" })).toThrow(
+        "not the path of a namespace",
+    );
 });

@@ -4,6 +4,7 @@ import {
     validateClusterCertificates,
     type ClusterFacts,
 } from "../../../../../components/cloudhsm/hsm-cluster/certificates";
+import { authority as createAuthority } from "../../../../support/pki/certificates";
 import { ceremony } from "./fixture";
 
 const {
@@ -16,6 +17,7 @@ const {
     key,
     intermediates,
     belowIntermediates,
+    longIssuers,
 } = ceremony();
 const [first = "", second = "", third = "", fourth = ""] = intermediates;
 const [belowFirst = "", belowSecond = "", belowThird = ""] = belowIntermediates;
@@ -89,6 +91,7 @@ test.each([
         "signed.authority",
         '"ca2": It expired on',
     ],
+    ["one too long for AWS", { cluster: longIssuers[1] ?? "" }, {}, "signed.cluster", "AWS allows at most"],
     ["a private key", { authority: `${authority}${key}` }, {}, "signed.authority", "private key"],
     ["no certificate", { cluster: request }, {}, "signed.cluster", "found CERTIFICATE REQUEST"],
     ["a certificate that ended", {}, { now: later(11) }, "signed.cluster", "It expired on"],
@@ -138,4 +141,11 @@ test("a chain is accepted, with a warning if any of it ends soon", () => {
         failures: [],
         warnings: [expect.stringContaining("with authorities that last as long")],
     });
+});
+
+test("refuses an authority whose key may not sign certificates", async () => {
+    const { pem } = await createAuthority({ keyUsage: 1 });
+    expect(JSON.stringify(validateClusterCertificates({ cluster, authority: pem }, NOW).failures)).toContain(
+        "lacks keyCertSign",
+    );
 });

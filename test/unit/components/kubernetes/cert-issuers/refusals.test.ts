@@ -237,3 +237,9 @@ test("a service account is named after the component", () => {
     );
     expect(validateCertIssuersArgs("Certs", acme({}), new Date()).letsEncrypt?.email).toBe(ACME.email);
 });
+
+test("the alerts are named after the component", () => {
+    expect(() => validateCertIssuersArgs("Certs", { ...acme({}), alerts: {} }, new Date())).toThrow(
+        "name: The PrometheusRule is named after the component.",
+    );
+});

@@ -119,6 +119,11 @@ describe("refused, with what to do", () => {
             'vault["vault"].auth: Set exactly one of jwt, appRole, kubernetes and aws: cert-manager silently uses only the first.',
         ],
         [
+            "a token of no service account",
+            vault({ auth: { jwt: { role: "cert-manager", serviceAccount: "Issuer" } } }),
+            'vault["vault"].auth.jwt.serviceAccount: Invalid service account name. Use lower-case letters, digits and hyphens.',
+        ],
+        [
             "the API as mount",
             appRole({ mount: "v1/auth/approle" }),
             'vault["vault"].auth.appRole.mount: Invalid auth method path. Use a path such as "approle", without "v1/auth/" and without slashes at either end.',

@@ -330,6 +330,23 @@ test("all faults are said at once, with the component's name", () => {
     );
 });
 
+test.each([
+    [{ parentGateway: { name: "Edge" } }, "parentGateway.name: Invalid Gateway name."],
+    [
+        { parentGateway: { name: "edge", namespace: "Infra" } },
+        "parentGateway.namespace: Invalid namespace name.",
+    ],
+])("refuses %j", (changes, reason) => {
+    expect(refusals(changes)).toContain(reason);
+});
+
+test("refuses more addresses than a Gateway can have", () => {
+    const addresses = Array.from({ length: 17 }, (_, index) => ({ value: `192.0.2.${index}` }));
+    expect(refusals({ addresses })).toEqual([
+        "addresses: There are 17, and a Gateway allows at most 16. Remove some.",
+    ]);
+});
+
 test("one fault names its property", () => {
     const refused = (): unknown => planGateway("edge", { ...LEAST, ...one({ port: 0 }) });
     expect(refused).toThrow(

@@ -155,3 +155,7 @@ testOnLinux("limits a file that is longer than its size, which only Linux has", 
     expect(readFileSync(growing).length).toBeGreaterThan(65_536);
     expect(await readSmallFile(growing)).toBeUndefined();
 });
+
+test("refuses an address without a bucket", async () => {
+    await expect(openExchange("s3:///approvals").tokens()).rejects.toThrow("Invalid bucket address");
+});

@@ -85,4 +85,12 @@ describe("a profile", () => {
             inFolder(message),
         );
     });
+
+    test.each(["other", "incomplete"])("%s is not imported from a file without its keys", async (name) => {
+        const path = join(folder, "config.json");
+        writeFileSync(path, '{"incomplete":{"region":"eu-west-2"}}', { mode: 0o600 });
+        await expect(async () => sdkProfile.prepareImport?.(`${path}#${name}`, NOW)).rejects.toThrow(
+            `has no profile "${name}" with an access key`,
+        );
+    });
 });

@@ -10,7 +10,7 @@ import {
     utimesSync,
     writeFileSync,
 } from "node:fs";
-import { stat } from "node:fs/promises";
+import fs, { stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { acquireLock } from "../../../../../provider/shared/files/lock";
@@ -273,4 +273,21 @@ test("a killed writer's draft goes with the next change, and nobody else's", asy
     const state = await create();
     expect(await read(state)).toEqual(state);
     expect(all()).toEqual([".osc", ".osc/.other.json.portcullis-00ff.tmp", CONFIG, ".osc/config.json.tmp"]);
+});
+
+test.each([
+    ["mkdir", "made"],
+    ["link", "created"],
+    ["rename", "written"],
+] as const)("a full disk at %s leaves the file as it was, and no other", async (call, verb) => {
+    put(CONFIG, "{}\n");
+    const full = jest
+        .spyOn(fs, call)
+        .mockRejectedValue(Object.assign(new Error("full"), { code: "ENOSPC", errno: -28 }));
+    await expect(
+        create().finally(() => {
+            full.mockRestore();
+        }),
+    ).rejects.toThrow(`cannot be ${verb} (ENOSPC)`);
+    expect([text(CONFIG), all()]).toEqual(["{}\n", [".osc", CONFIG]]);
 });

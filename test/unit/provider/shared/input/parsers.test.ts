@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "@jest/globals";
 import { parse, stringify } from "yaml";
+import { parseStateJson } from "../../../../../provider/engine/state-json";
 import { checkJson, parseJson } from "../../../../../provider/shared/input/json";
 import { LIMITS } from "../../../../../provider/shared/input/limits";
 import { findXmlLimitError } from "../../../../../provider/shared/input/xml";
@@ -100,4 +101,22 @@ test.each([
 ])("XML %# is checked before it is parsed", (text, message) => {
     const reason = findXmlLimitError(text, "It", LIMITS.samlResponse)?.reason;
     expect(reason).toEqual(message && expect.stringContaining(message));
+});
+
+test.each([
+    ["has an invalid merge", "%YAML 1.1\n---\n<<: 1"],
+    ["a list or a mapping as a key at line 1", "name: {{ account }}"],
+    ["more than 300,000 tokens", "\n".repeat(300_001)],
+    ["nested deeper", `a: &a ${nest(60)}\nb: ${nest(60).replace("[]", "[*a]")}`],
+])("YAML is refused: %s", (reason, text) => {
+    expect(() => parseYaml(text, "The file")).toThrow(reason);
+});
+
+test.each([
+    ["larger than 24 MB", () => JSON.stringify("x".repeat(LIMITS.ownState.bytes))],
+    ["more than 300,000 values", () => JSON.stringify(",".repeat(LIMITS.ownState.values))],
+    ["keys in one object", () => `{${Array.from({ length: 250_001 }, (_, key) => `"${key}":0`).join()}}`],
+])("a state is refused: %s", (reason, buildOutputs) => {
+    const text = `{"resources":[{"type":"portcullis:index:AccountMfa","outputs":${buildOutputs()}}]}`;
+    expect(() => parseStateJson(text, "The state")).toThrow(reason);
 });

@@ -73,3 +73,10 @@ test("makes no key current that could not be recorded", async () => {
     await expect(world.rotate("new")).rejects.toThrow("The table is gone.");
     expect(world.labelled("AWSCURRENT")).toBe("old");
 });
+
+test("sends workers no key that the secret did not take", async () => {
+    world.beginRotation("new");
+    Object.assign(world.world.secret, { write: () => Promise.resolve(false) });
+    await expect(world.step("new", "createSecret")).rejects.toThrow("cannot be read yet");
+    expect([world.labelled("AWSCURRENT"), worker.keys]).toEqual(["old", [world.keyOf("old")]]);
+});

@@ -1,12 +1,12 @@
 /** Tests that a drill starts only for a harmless snapshot, passes only if the data matches, and leaves no data. */
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeEach, expect, test } from "@jest/globals";
+import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import { drillSnapshot } from "../../../../../../cli/vault/snapshot/drill/drill";
 import type { NodeOptions } from "../../../../../../cli/vault/snapshot/drill/node";
 import type { Manifest } from "../../../../../../provider/vault/snapshot/manifest";
 import { useTemporaryFolders } from "../../../../cleanup";
-import { refuse, useScriptedServer, type Script } from "../../../../provider/vault/scripted-server";
+import { refuse, Reply, useScriptedServer, type Script } from "../../../../provider/vault/scripted-server";
 import {
     ACTIVE_NODE,
     buildArchive,
@@ -41,6 +41,7 @@ beforeEach(async () => {
         "GET sys/auth": { data: {} },
     });
 });
+afterEach(() => void jest.restoreAllMocks());
 
 /** Writes a server program that listens as the drill configures it, and relays to the scripted server. */
 function writeRelay(): string {
@@ -58,7 +59,7 @@ require("node:tls").createServer(files, (client) => {
     return path;
 }
 
-async function drill(changes: Partial<Manifest> = {}, node: Partial<NodeOptions> = {}) {
+async function drill(changes: Partial<Manifest> = {}, node: Partial<NodeOptions> = {}, namespace?: string) {
     const store = new MemoryStore();
     return drillSnapshot({
         store,
@@ -71,6 +72,7 @@ async function drill(changes: Partial<Manifest> = {}, node: Partial<NodeOptions>
             environment: {},
             ...node,
         },
+        namespace,
         isolated: false,
         report: () => undefined,
     });
@@ -107,6 +109,27 @@ test.each<[string, Script]>([
     vault.answer(script);
     await expect(drill()).rejects.toThrow(reason);
     expect(readdirSync(workDir)).toEqual([]);
+});
+
+test("a role in a namespace cannot vouch for a canary outside it", async () => {
+    vault.answer({ "POST team/auth/approle/login": { auth: { client_token: "s.drill" } } });
+    await expect(drill({}, {}, "team")).rejects.toThrow("is in the namespace team");
+    expect(readdirSync(workDir)).toEqual([]);
+});
+
+test.each([
+    ["did not answer within", "GET sys/seal-status"],
+    ["does not unseal by itself", "GET sys/health"],
+])("no snapshot is sent to a server that %s", async (reason, call) => {
+    vault.answer({
+        [call]: () => {
+            const later = Date.now() + 3_600_000;
+            jest.spyOn(Date, "now").mockReturnValue(later);
+            return new Reply(503, { sealed: true });
+        },
+    });
+    await expect(drill()).rejects.toThrow(reason);
+    expect([vault.listCalls(/storage/), readdirSync(workDir)]).toEqual([[], []]);
 });
 
 const sha256 = "0".repeat(64);

@@ -1,8 +1,10 @@
 /** Tests that `portcullis snapshot rebuild` changes only a group of VaultCluster whose name was confirmed. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "@jest/globals";
+import timers from "node:timers/promises";
+import { afterEach, expect, jest, test } from "@jest/globals";
 import { rebuild, type RebuildFlags } from "../../../../../../cli/vault/snapshot/rebuild/action";
+import { openVault } from "../../../../../../cli/vault/snapshot/rebuild/vault";
 import { SETTINGS_FILE } from "../../../../../../provider/vault/nodes/deployed-settings";
 import { useTemporaryFolders } from "../../../../cleanup";
 import { Reply, useScriptedServer, type Script } from "../../../../provider/vault/scripted-server";
@@ -11,6 +13,8 @@ import { runAction } from "../run-action";
 
 const server = useScriptedServer();
 const createFolder = useTemporaryFolders();
+afterEach(() => void jest.restoreAllMocks());
+
 const nest = (path: string, text = "") =>
     path.split("/").reduceRight((inner, tag) => `<${tag}>${inner}</${tag}>`, text);
 const buildXml = (path: string, text = "") => Buffer.from(nest(`Response/${path}`, text));
@@ -86,4 +90,23 @@ test.each<[string, Partial<RebuildFlags>, Script]>([
 ])("nothing is changed: %s", async (reason, flags, script) => {
     await expect(run(flags, script)).rejects.toThrow(reason);
     expect(listChanges()).toEqual([]);
+});
+
+test("no step is taken until AWS returns the progress that was written", async () => {
+    jest.spyOn(timers, "setTimeout").mockResolvedValue(undefined);
+    await expect(run({}, { CreateOrUpdateTags: buildXml("Result") })).rejects.toThrow("was just written");
+    expect(listChanges()).toEqual(["CreateOrUpdateTags"]);
+});
+
+test("a new node that stays sealed is initialised only once", async () => {
+    server.answer({
+        "POST sys/init": { root_token: "s.root" },
+        "GET sys/seal-status": () => {
+            const later = Date.now() + 3_600_000;
+            jest.spyOn(Date, "now").mockReturnValue(later);
+            return { initialized: true, sealed: true };
+        },
+    });
+    await expect(openVault(server.target, undefined).initialise()).rejects.toThrow("does not become active");
+    expect(listChanges()).toEqual(["POST sys/init"]);
 });

@@ -267,3 +267,10 @@ test("the longest progress fits into a tag, and an unknown one is refused", () =
     expect(parseProgress(formatProgress(progress))).toEqual(progress);
     expect(() => parseProgress("step=dancing")).toThrow("does not say how far");
 });
+
+test("a rebuild stops if somebody else keeps removing its progress", async () => {
+    const world = empty();
+    const onCall = (): void => void (world.tag = undefined);
+    await expect(world.run({ onCall })).rejects.toThrow("nobody else rebuilds this cluster");
+    expect(world.terminated).toEqual([]);
+});

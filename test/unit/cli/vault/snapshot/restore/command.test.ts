@@ -24,6 +24,7 @@ import {
     STATUS,
 } from "../../../../provider/vault/snapshot/fixture";
 import { runAction } from "../run-action";
+import { mockTerminal } from "../../../shared/fake-terminal";
 
 const vault = useScriptedServer();
 const createFolder = useTemporaryFolders();
@@ -84,6 +85,28 @@ describe.each([
         await run();
         expect(listRestores()).toEqual([RESTORE]);
         expect(vault.calls.find(({ line }) => line === RESTORE)?.bytes).toEqual(archive);
+    });
+
+    test.each([
+        ["vault", [RESTORE]],
+        ["yes", []],
+    ])("after the typed answer %s, the restores are %j", async (answer, restores) => {
+        Reflect.deleteProperty(flags, "confirm");
+        mockTerminal(createFolder(), () => answer);
+        const printed = await run()
+            .catch(String)
+            .finally(() => jest.restoreAllMocks());
+        expect(printed.includes("Nothing was restored")).toBe(restores.length === 0);
+        expect(listRestores()).toEqual(restores);
+    });
+
+    test.each([
+        ["vaultAddress", "No Vault address"],
+        ["tokenFile", "No Vault token"],
+    ])("nothing is sent without %s", async (flag, reason) => {
+        Reflect.deleteProperty(flags, flag);
+        await expect(run()).rejects.toThrow(reason);
+        expect(listRestores()).toEqual([]);
     });
 
     test("nothing is sent if another name is confirmed", async () => {

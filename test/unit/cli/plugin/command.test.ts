@@ -1,0 +1,52 @@
+/** Tests that `portcullis plugin` changes Pulumi.yaml only after a typed "yes", and only where the package is installed. */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
+import { pluginCommand } from "../../../../cli/plugin/command";
+import { useTemporaryFolders } from "../../cleanup";
+import { captureCommand } from "../shared/fake-processes";
+import { mockTerminal } from "../shared/fake-terminal";
+
+const PROJECT = "name: access\nruntime: nodejs\n";
+const createFolder = useTemporaryFolders();
+let folder: string;
+const readProject = () => readFileSync(join(folder, "Pulumi.yaml"), "utf8");
+
+function run(answer: string | undefined) {
+    mockTerminal(createFolder(), () => answer);
+    jest.spyOn(process, "cwd").mockReturnValue(folder);
+    return captureCommand(() => pluginCommand().parseAsync([], { from: "user" }));
+}
+
+beforeEach(() => {
+    folder = createFolder();
+    writeFileSync(join(folder, "Pulumi.yaml"), PROJECT);
+    mkdirSync(join(folder, "node_modules/pulumi-portcullis"), { recursive: true });
+});
+afterEach(() => void jest.restoreAllMocks());
+
+test("yes enables the plugin", async () => {
+    await run("yes");
+    expect(readProject()).toContain("portcullis:plugin");
+});
+
+test.each(["no", "y", ""])("the answer %j changes nothing", async (answer) => {
+    expect((await run(answer)).printed).toContain("Nothing was changed");
+    expect(readProject()).toBe(PROJECT);
+});
+
+test("an interrupted question changes nothing", async () => {
+    await expect(run(undefined)).rejects.toThrow("was not answered");
+    expect(readProject()).toBe(PROJECT);
+});
+
+test("a project without the package is not changed", async () => {
+    rmSync(join(folder, "node_modules"), { recursive: true });
+    await expect(run("yes")).rejects.toThrow("is not installed");
+    expect(readProject()).toBe(PROJECT);
+});
+
+test("a folder without a project is refused", async () => {
+    folder = createFolder();
+    await expect(run("yes")).rejects.toThrow("No Pulumi.yaml");
+});
