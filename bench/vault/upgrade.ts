@@ -1,9 +1,11 @@
 /** Measures how long writes pause while all five nodes of a Vault cluster are replaced by nodes of the next version. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { startAgentCluster } from "../../test/support/vault/cluster/vault-agents";
 import { refreshInstances } from "../../test/support/vault/cluster/instance-refresh";
 import { lost, startWriter } from "../../test/support/vault/cluster/cluster-writer";
 import { findMoto } from "../../tools/services/aws/moto";
 import { findOpenBao, PREVIOUS_OPENBAO_VERSION } from "../../tools/services/vault/programs";
+import type { VaultCluster } from "../../tools/services/vault/vault-cluster";
 import { pollUntil } from "../../tools/services/shared/poll";
 import type { Benchmark } from "../figure";
 import { requireAvailable } from "../scope";
@@ -40,7 +42,27 @@ export const vaultUpgrade: Benchmark = {
         const lostWrites = await lost(testCluster.cluster, writer);
         if (lostWrites.length > 0) throw new Error(`${lostWrites.length} writes were lost`);
         const totalPauseMs = writer.pausesBeyond(NORMAL_PAUSE_MS);
-        const detail = `${totalPauseMs.toFixed(0)} ms in total, longest pause ${writer.longestPause().toFixed(0)} ms, ${writer.acknowledged().size} writes`;
+        scope.progress.step("stepping down by hand, for comparison");
+        const stepDownMs = await measureStepDown(testCluster.cluster);
+        const detail = [
+            `${totalPauseMs.toFixed(0)} ms in total`,
+            `longest pause ${writer.longestPause().toFixed(0)} ms against ${stepDownMs.toFixed(0)} ms for a bare step-down`,
+            `${writer.acknowledged().size} writes`,
+            `${writer.refused()} failed`,
+        ].join(", ");
         return { ratio: totalPauseMs / MAX_TOTAL_PAUSE_MS, detail };
     },
 };
+
+/** Returns the pause of one change of leader, which no upgrade can avoid. */
+async function measureStepDown(cluster: VaultCluster): Promise<number> {
+    const writer = startWriter(cluster, "step-down", 0);
+    try {
+        await sleep(1_000);
+        await cluster.call("PUT", "sys/step-down");
+        await sleep(10_000);
+    } finally {
+        await writer.stop();
+    }
+    return writer.longestPause();
+}
