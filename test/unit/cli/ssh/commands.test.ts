@@ -82,7 +82,7 @@ test("takes a table that is denied for no empty fleet", async () => {
 
 test("runs nothing if --raw would mix two workers' output", async () => {
     await serveTable(TWO_WORKERS);
-    const flags = { ...FLAGS, worker: ["i-1", "i-2"], raw: true, stdin: false, timeout: 1_000 };
+    const flags = { ...FLAGS, worker: ["i-1", "i-2"], raw: true, stdin: false } as const;
     await expect(captureCommand(() => runExec("ssh-key", ["true"], flags))).rejects.toThrow(
         "--raw would mix",
     );
