@@ -31,7 +31,7 @@ export interface CallOptions {
     readonly secrets?: readonly string[];
     /** HTTP statuses besides 2xx that count as success. */
     readonly acceptStatuses?: readonly number[];
-    /** Whether the call must not be executed twice, which limits retries. */
+    /** Whether the call must not be executed twice, which limits retries and lengthens the timeout. */
     readonly atMostOnce?: boolean;
     /** Extra HTTP statuses to retry. */
     readonly retryStatuses?: readonly number[];
@@ -64,10 +64,17 @@ export interface VaultServer {
 
 export const anySchema = z.unknown();
 
+const TIMEOUT_MS = 30_000;
+/**
+ * The response to such a call can hold the only copy of the recovery shares, so giving up on a slow node would lose them.
+ * An AWS Network Load Balancer drops a silent connection after 350 seconds.
+ */
+const AT_MOST_ONCE_TIMEOUT_MS = 300_000;
+
 export interface VaultClientOptions {
     /** How long to keep retrying a call. Default: 15000. */
     readonly retryWindowMs?: number;
-    /** The timeout of one attempt. Default: 30000. */
+    /** The timeout of one attempt. Default: 30000, or five minutes for a call with `atMostOnce`. */
     readonly timeoutMs?: number;
     /** Returns the current time in milliseconds. Only differences are used. */
     readonly now?: () => number;
@@ -117,7 +124,7 @@ export function createClientWithConnections(
     connections: ConnectionSource,
     clientOptions: VaultClientOptions = {},
 ): VaultServer {
-    const { retryWindowMs = 15_000, timeoutMs = 30_000 } = clientOptions;
+    const { retryWindowMs = 15_000, timeoutMs } = clientOptions;
     const now = clientOptions.now ?? Date.now;
     const sleep = clientOptions.sleep ?? ((ms) => new Promise((resolve) => setTimeout(resolve, ms)));
 
@@ -125,7 +132,7 @@ export function createClientWithConnections(
         { target, agent }: Connection,
         method: string,
         path: string,
-        { token, body }: CallOptions,
+        { token, body, atMostOnce = false }: CallOptions,
     ): Promise<HttpResponse | FailedAttempt> => {
         try {
             return await sendHttpRequest({
@@ -137,7 +144,7 @@ export function createClientWithConnections(
                     ...(token === undefined ? {} : { "X-Vault-Token": token }),
                 },
                 body: body === undefined ? "" : JSON.stringify(body),
-                timeoutMs,
+                timeoutMs: timeoutMs ?? (atMostOnce ? AT_MOST_ONCE_TIMEOUT_MS : TIMEOUT_MS),
                 agent,
                 maxResponseBytes: MAX_RESPONSE_BYTES,
             });

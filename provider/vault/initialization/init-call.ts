@@ -151,10 +151,11 @@ function unknownOutcomeError(address: string, cause: unknown): PortcullisError {
 }
 
 export function sharesLostError(address: string, cause: unknown): PortcullisError {
+    const detail = cause instanceof PortcullisError ? ` ${cause.problem}` : "";
     return new PortcullisError({
         code: "ServiceError",
         property: "address",
-        problem: `The cluster at ${address} was initialised, but the response with its recovery shares and root token was lost: nobody has them.`,
+        problem: `The cluster at ${address} was initialised, but the response with its recovery shares and root token was lost: nobody has them.${detail}`,
         remedy: WIPE_CLUSTER_REMEDY,
         cause,
     });

@@ -109,7 +109,7 @@ const healthSchema = z.object({ sealed: z.boolean() });
 
 /** Initialises the server, because only an initialised server accepts a restore. Returns the root token. */
 async function initialiseServer({ target, log }: DrillNode): Promise<string> {
-    const server = createVaultClient(target, undefined, { timeoutMs: 60_000 });
+    const server = createVaultClient(target, undefined);
     try {
         const body = { recovery_shares: 1, recovery_threshold: 1 };
         const { data } = await server.call("POST", "sys/init", initSchema, { body, atMostOnce: true });

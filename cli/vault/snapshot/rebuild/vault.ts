@@ -54,9 +54,8 @@ export function openVault(target: VaultTarget, identity: ClientIdentity | undefi
         },
         async initialise() {
             const body = { recovery_shares: TEMPORARY_SHARES, recovery_threshold: TEMPORARY_SHARES };
-            const { data } = await withServer(
-                createVaultClient(target, undefined, { timeoutMs: 120_000 }),
-                (server) => server.call("POST", "sys/init", initSchema, { body, atMostOnce: true }),
+            const { data } = await withServer(createVaultClient(target, undefined), (server) =>
+                server.call("POST", "sys/init", initSchema, { body, atMostOnce: true }),
             );
             const deadline = Date.now() + STARTUP_TIMEOUT_MS;
             while (Date.now() < deadline) {
