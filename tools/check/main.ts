@@ -8,7 +8,16 @@ import { killAllDescendants, TERMINATION_SIGNALS } from "../pulumi/processes";
 import { fetchNodeRelease, NODE_24 } from "../services/shared/node-release";
 import { runCommand, runJest, runMocha, type TestRun } from "./commands";
 import { countFailures, sumCounts, type Counts } from "./counts";
-import { createPlan, HELP, isInNpmTest, isInSuite, isMostlyWaiting, UsageError, type Plan } from "./plan";
+import {
+    createPlan,
+    HELP,
+    isInNpmTest,
+    isInSuite,
+    isMostlyWaiting,
+    sortLongestFirst,
+    UsageError,
+    type Plan,
+} from "./plan";
 import { selectPrograms } from "./programs";
 import { installPrograms } from "./setup";
 import { failUnlistedSkips, findSkipReason } from "./skips";
@@ -49,7 +58,7 @@ async function runPlan(plan: Plan): Promise<Counts> {
         "working",
         others.filter((path) => !isMostlyWaiting(path)),
     );
-    const waiting = describeRun("waiting", others.filter(isMostlyWaiting), 2 * CORES);
+    const waiting = describeRun("waiting", sortLongestFirst(others.filter(isMostlyWaiting)), 2 * CORES);
     return sumCounts([...counts, ...(await Promise.all([working, waiting].map(runMocha)))]);
 }
 

@@ -83,9 +83,19 @@ export function isInSuite(path: string, ...suites: readonly Step[]): boolean {
     return suites.some((suite) => path.startsWith(`test/${suite}/`));
 }
 
-/** Whether a test spends most of its time waiting for servers or providers, so that several such tests can share a core. */
+/**
+ * Whether a test waits enough for servers or providers to share a core with another. That covers the whole rehearsal: a
+ * second pool of workers would starve its clusters, which use the processor for as long as they run.
+ */
 export function isMostlyWaiting(path: string): boolean {
-    return /^test\/(integration|rehearsal\/\w+\/(platform|servers))\/|-life\.test\.ts$/.test(path);
+    return /^test\/(integration|rehearsal)\/|-life\.test\.ts$/.test(path);
+}
+
+/** Starts the longest files first: the Vault platform, the lives, then Vault's rehearsal. Short files fill the end. */
+export function sortLongestFirst(paths: readonly string[]): readonly string[] {
+    const getRank = (path: string): number =>
+        ["/platform/", "-life.", "/rehearsal/vault/", ""].findIndex((part) => path.includes(part));
+    return paths.toSorted((one, other) => getRank(one) - getRank(other));
 }
 
 export function isInNpmTest(path: string): boolean {
