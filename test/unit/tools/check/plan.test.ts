@@ -1,7 +1,7 @@
 /** Which tests and programs each command selects. */
 import { readdirSync } from "node:fs";
 import { expect, test } from "@jest/globals";
-import { createPlan, MAIN_JOB, UsageError } from "../../../../tools/check/plan";
+import { createPlan, MAIN_JOB, sortLongestFirst, UsageError } from "../../../../tools/check/plan";
 import { selectPrograms } from "../../../../tools/check/programs";
 
 const PATHS = readdirSync("test", { recursive: true, encoding: "utf8" }).map((path) => `test/${path}`);
@@ -40,4 +40,11 @@ test("each command installs only what it needs", () => {
     expect(listPrograms("test", "outscale")).not.toContain("OpenBao");
     expect(listPrograms("check")).not.toContain("the Kubernetes provider");
     expect(listPrograms("check", "rehearsal")).toContain("the Kubernetes provider");
+});
+
+test("the rehearsal starts with the platform, and loses no file to that order", () => {
+    const { tests } = plan("check", "rehearsal");
+    const sorted = sortLongestFirst(tests);
+    expect(sorted.slice(0, 3)).toEqual(Array(3).fill(expect.stringContaining("/platform/")));
+    expect(sorted.toSorted()).toEqual(tests);
 });

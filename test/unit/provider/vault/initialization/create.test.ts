@@ -1,5 +1,6 @@
 /** Tests when VaultInitialization initialises or takes over a cluster, and when it gives up the root token. */
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
+import { install } from "@sinonjs/fake-timers";
 import type { VaultAccess } from "../../../../../provider/vault/client/connect";
 import { vaultInitialization } from "../../../../../provider/vault/initialization/initialization";
 import { HOLDER_A, HOLDER_B, SIGN_ONLY } from "../../../../support/pki/pgp-keys";
@@ -46,6 +47,22 @@ describe("an empty cluster", () => {
         ]);
     });
 
+    test("keeps the shares of a node that takes four minutes to answer", async () => {
+        const clock = install({
+            toFake: ["setTimeout", "clearTimeout"],
+            shouldAdvanceTime: true,
+            shouldClearNativeTimers: true,
+        });
+        vault.answer({
+            "POST sys/init": () => {
+                clock.tick(240_000);
+                return { root_token: "s.root", recovery_keys_base64: SHARES };
+            },
+        });
+        const { state } = await create().finally(() => clock.uninstall());
+        expect(state).toMatchObject({ encryptedShares: SHARES });
+    });
+
     test("gets its audit device before anything else is written", async () => {
         await create({ product: "vault", auditDevices: [{ path: "log", type: "syslog" }] });
         expect(vault.listWrites().slice(0, 2)).toEqual(["POST sys/init", "POST sys/audit/log"]);
@@ -76,7 +93,7 @@ describe("an empty cluster", () => {
     });
 
     test.each<[string, Script]>([
-        ["nobody has them", {}],
+        ["nobody has them. The Vault server refused POST sys/init: HTTP 504", {}],
         [
             "may have been initialised",
             { "GET sys/seal-status": answerInTurn(EMPTY_NODE, EMPTY_NODE, refuse(502)) },
