@@ -7,6 +7,8 @@ module.exports = class SpecAndJson extends reporters.Spec {
         new reporters.JSON(runner, options);
         runner.on(Runner.constants.EVENT_TEST_FAIL, (test, error) => {
             console.log(`FAIL ${test.file ?? test.title}\n${error.stack ?? error.message}`);
+            for (let { cause } = error; cause; { cause } = cause)
+                console.log(`Caused by: ${cause.message ?? cause}`);
         });
     }
 };
