@@ -1,4 +1,4 @@
-/** Tests that the client names an unusable key or an oversized answer, and quotes neither. */
+/** Tests that the client refuses an unusable key without quoting it, and an oversized answer. */
 import { expect, test } from "@jest/globals";
 import { anySchema, createVaultClient } from "../../../../../provider/vault/client/client";
 import { useScriptedServer } from "../scripted-server";

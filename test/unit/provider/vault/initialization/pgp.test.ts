@@ -151,7 +151,7 @@ describe("use", () => {
 });
 
 test.each([
-    ["a partial length", [0xc6, 224, 4]],
+    ["a partial length", [0xc6, 224, 0, ...Buffer.alloc(8_384, 4)]],
     ["an indeterminate length", [0x9b, 0, 0, 0, 0, 0, 0, 0, 1, 4]],
 ])("a packet with %s is no key", (_case, bytes) => {
     expect(() => parsePgpKey(Buffer.from(bytes).toString("base64"))).toThrow("truncated or malformed");

@@ -77,6 +77,6 @@ test("makes no key current that could not be recorded", async () => {
 test("sends workers no key that the secret did not take", async () => {
     world.beginRotation("new");
     Object.assign(world.world.secret, { write: () => Promise.resolve(false) });
-    await expect(world.step("new", "createSecret")).rejects.toThrow("cannot be read yet");
+    await expect(world.step("new", "finishSecret")).rejects.toThrow("cannot be read yet");
     expect([world.labelled("AWSCURRENT"), worker.keys]).toEqual(["old", [world.keyOf("old")]]);
 });
