@@ -35,7 +35,7 @@ jobs:
         with:
           # Each entry has its version in its name, so an older cache is a safe start.
           path: ~/.cache/portcullis
-          key: programs-${{ hashFiles('tools/check/programs.ts', 'tools/services/**', 'tools/pulumi/**', 'test/oracles/**') }}
+          key: programs-${{ hashFiles('tools/check/programs.ts', 'tools/services/**', 'tools/pulumi/**', 'test/oracles/**', 'test/support/**') }}
           restore-keys: programs-
       - name: Install micromamba
         run: |

@@ -92,7 +92,8 @@ async function runOnNode24(files: readonly string[]): Promise<Counts> {
 function printSummary(counts: Counts): void {
     const { PORTCULLIS_NO_SKIPS: noSkips, PORTCULLIS_SEED: seed } = process.env;
     const { passed, failed, skipped } = noSkips === "1" ? failUnlistedSkips(counts) : counts;
-    for (const title of skipped) console.log(`skipped: ${title} (${findSkipReason(title) ?? "see above"})`);
+    for (const title of skipped)
+        console.log(`skipped: ${title} (${findSkipReason(title) ?? "the reason is in its title, or above"})`);
     for (const failure of failed) console.log(`\nfailed: ${failure}`);
     if (seed !== undefined) console.log(`\nPORTCULLIS_SEED=${seed} repeats this run's random cases.`);
     console.log(`\nIt took ${formatElapsed(performance.now())}.`);

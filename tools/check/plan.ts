@@ -36,11 +36,15 @@ export const HELP = `npm test                     the unit tests, and README's p
 npm run check                what CI runs: every step but the rehearsal
 npm run check -- rehearsal   the other tests, and the random ones with a new seed
 
-Name steps or capabilities to run only those: npm run check -- integration vault
+npm test -- vault                    that part of npm test
+npm run check -- vault               its tests with real servers too, but no lint
+npm run check -- integration vault   one step of those
 
 Steps:         ${STEPS.join(" ")}
 Capabilities:  ${CAPABILITIES.join(" ")}
-${AFTER_TEST}   leaves out what \`npm test\` runs`;
+${AFTER_TEST}   leaves out what \`npm test\` runs
+
+"Tests" in CONTRIBUTING.md explains the steps, and how to run one file.`;
 
 export interface Plan {
     readonly steps: readonly Step[];
@@ -64,8 +68,13 @@ export function createPlan(command: string, words: readonly string[], paths: rea
     const candidates = paths
         .filter((path) => path.endsWith(".test.ts") && capabilities.includes(getCapability(path)))
         .sort();
-    if (command === "test" && words.length === 0)
+    if (command === "test") {
+        if (named.length < new Set(words).size)
+            throw new UsageError(
+                `npm test takes only capabilities. Run: npm run check -- ${words.join(" ")}`,
+            );
         return { steps: [], capabilities, candidates, tests: candidates.filter(isInNpmTest) };
+    }
 
     const namedSteps = STEPS.filter((step) => words.includes(step));
     const defaultSteps = named.length > 0 ? SUITES : CI_STEPS;
