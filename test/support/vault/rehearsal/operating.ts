@@ -54,22 +54,26 @@ export async function changeClients(platform: Platform): Promise<void> {
             () => true,
             () => false,
         );
+    // Each preview runs the whole program again, and the one that matters is run by itself.
+    const update = () => workstation.run("pulumi up --skip-preview");
     for (const cidr of ["10.0.128.0/17", "10.0.0.0/17", "10.1.0.0/16"]) {
         declare(`"${cidr}"`, `protect: ["${OFFICE_ADDRESS}"],`);
         const { code, stdout } = await workstation.attempt("pulumi preview");
         if (code !== 0) assert.match(stdout, /would lock out/);
         const [token] = /from-[0-9a-f]{8}/.exec(stdout) ?? [];
         declare(`"${cidr}"`, token === undefined ? "" : `allowLockout: "${token}",`);
-        await workstation.run("pulumi up");
+        await update();
         const agrees = async () => (await isReachable()) === (code === 0);
         await pollUntil(`the firewall agrees with the preview of ${cidr}`, MINUTES, agrees);
 
-        declare(`"${cidr}", network`);
-        await workstation.run(block("vault-recovery", "Nobody can connect"));
-        await pollUntil("the office is back in", MINUTES, isReachable);
-        await workstation.run("pulumi up");
+        if (code !== 0) {
+            declare(`"${cidr}", network`);
+            await workstation.run(block("vault-recovery", "Nobody can connect"));
+            await pollUntil("the office is back in", MINUTES, isReachable);
+            await update();
+        }
         workstation.write("index.ts", program);
-        await workstation.run("pulumi up");
+        await update();
     }
 }
 
