@@ -56,10 +56,11 @@ describe("the components of a release", function () {
                 isPreview: true,
             });
             assert.deepEqual([refusal, errors], [undefined, []]);
-            // Each release has its own program, in a ConfigMap that is named after its digest.
+            // Each release has its own program for VaultBackup's jobs, in a ConfigMap that is named after its digest.
             const removed = steps.filter(
                 ({ operation, resource }) =>
-                    /replace|delete/.test(operation) && resource.name !== "backup-program",
+                    /replace|delete/.test(operation) &&
+                    !["backup-program", "copied-program"].includes(resource.name),
             );
             assert.deepEqual(describeSteps(removed), []);
         });
