@@ -59,7 +59,9 @@ describe("an empty cluster", () => {
                 return { root_token: "s.root", recovery_keys_base64: SHARES };
             },
         });
-        const { state } = await create().finally(() => clock.uninstall());
+        const { state } = await create().finally(() => {
+            clock.uninstall();
+        });
         expect(state).toMatchObject({ encryptedShares: SHARES });
     });
 
