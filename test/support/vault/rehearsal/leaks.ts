@@ -152,27 +152,19 @@ async function issueValidLeaf(scene: LeakScene): Promise<string> {
     return leaf + chain;
 }
 
-/**
- * A node's service fetches the TLS files when it starts. That spares the ten minutes until its next turn. A turn fails if
- * the mock of AWS takes five seconds to answer, so a node may need several.
- */
+/** A node's service fetches the TLS files when it starts. That spares the ten minutes until its next turn. */
 async function reloadNodes(scene: LeakScene): Promise<void> {
     const { region, workstation } = scene.platform;
+    for (const node of region.group.running) await runOnNode(node, "systemctl restart portcullis-agent");
     const chain = workstation.read("vault.pem") + workstation.read("intermediate-ca.pem");
-    const isPresented = async (): Promise<boolean> => {
+    await pollUntil("all nodes present the declared chain", 2 * MINUTES, async () => {
         for (let count = 0; count < 3 * NODES; count++)
             assert.equal(await scene.client.readVaultChain(), chain);
         return true;
-    };
-    const printLogs = async (error: unknown): Promise<never> => {
+    }).catch(async (error: unknown) => {
         for (const node of region.group.running)
             console.log(await runOnNode(node, "journalctl -u portcullis-agent -n 5 -o cat"));
         throw error;
-    };
-    await pollUntil("all nodes have had a turn that worked", 3 * MINUTES, async () => {
-        for (const node of region.group.running) await runOnNode(node, "systemctl restart portcullis-agent");
-        await pollUntil("all nodes present the declared chain", MINUTES, isPresented).catch(printLogs);
-        return true;
     });
     await assertVerdict(scene, chain, "valid");
 }
