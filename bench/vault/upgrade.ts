@@ -61,6 +61,9 @@ async function measureStepDown(cluster: VaultCluster): Promise<number> {
         await sleep(1_000);
         await cluster.call("PUT", "sys/step-down");
         await sleep(10_000);
+        // A pause counts only once a write has ended it.
+        const { size } = writer.acknowledged();
+        await pollUntil("writes go on", 60_000, () => writer.acknowledged().size > size);
     } finally {
         await writer.stop();
     }
