@@ -75,7 +75,7 @@ async function serveTable(table: AwsReply): Promise<void> {
 const WORKER = { id: "i-1", status: "quarantined", since: "2026-01-01T00:00:00Z", seen: {} } as const;
 const TWO_WORKERS = { body: JSON.stringify({ Items: [WORKER, { ...WORKER, id: "i-2" }].map(marshallItem) }) };
 
-test("takes a table that is denied for no empty fleet", async () => {
+test("does not mistake an unreadable table for an empty fleet", async () => {
     await serveTable(ACCESS_DENIED);
     await expect(selectWorkers("ssh-key", FLAGS)).rejects.toThrow("which lists the workers, cannot be read");
 });

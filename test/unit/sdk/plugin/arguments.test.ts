@@ -113,7 +113,7 @@ describe("whenSigned", () => {
         expect(await isSigned(pulumi.output(stage))).toBe(expected);
     });
 
-    it("takes an unknown stage for neither", async () => {
+    it("refuses a stage that is not known yet", async () => {
         await expect(isSigned(pulumi.output(pulumi.unknown))).rejects.toThrow(/^whenSigned .*known/);
     });
 
