@@ -44,17 +44,19 @@ export async function guardSelfLockout(change: RuleChange, context: ApiContext):
     const stackCertificates = listPlanCertificates(context);
     // A certificate from the provider's configuration cannot be checked against the rules, so it always needs a trial.
     const usesConfiguredCertificate = stackCertificates.length === 0 && client.hasCertificate;
-    const isSafe = keepsEveryAddress(access.rules, change.simulate(access), stackCertificates, context.now());
+    const changedRules = access.rules.filter(({ id }) => id === change.id);
+    const isSafe = keepsEveryAddress(changedRules, change.simulate(access), stackCertificates, context.now());
     if (isSafe && !usesConfiguredCertificate) return change.execute(client);
     return changeAfterTrial(change, stackCertificates[0], context);
 }
 
 /**
- * Checks that the change costs Pulumi no source address. Pulumi presents the first certificate. The new rules must
- * admit it from every address that the old rules may have admitted, with any of `certificates` or without one.
+ * Checks that the change costs Pulumi no source address. The first certificate is the one for later runs, so it must
+ * keep every address that the changed rules may have given it. In a rotation, the account may not admit it yet, and
+ * Pulumi falls back on the others. Any certificate may take over their addresses.
  */
-export function keepsEveryAddress(
-    before: readonly AccessRule[],
+function keepsEveryAddress(
+    changed: readonly AccessRule[],
     after: readonly AccessRule[],
     certificates: readonly Pick<ClientCertificate, "certificatePem">[],
     now: Date,
@@ -62,8 +64,12 @@ export function keepsEveryAddress(
     const decide = (rules: readonly AccessRule[], certificatePem: string | undefined) =>
         decideAccess(rules, { name: "Pulumi", certificatePem }, now);
     const pems = [...new Set(certificates.map(({ certificatePem }) => certificatePem)), undefined];
-    const { admitted } = decide(after, pems[0]);
-    return pems.every((pem) => coversAllRanges(admitted, decide(before, pem).possible));
+    return [pems.slice(0, 1), pems].every((group) =>
+        coversAllRanges(
+            group.flatMap((pem) => decide(after, pem).admitted),
+            group.flatMap((pem) => decide(changed, pem).possible),
+        ),
+    );
 }
 
 export function isTrialObject({ Description }: Pick<ApiRule, "Description">): boolean {

@@ -1,8 +1,9 @@
 /** A change that might lock out Pulumi itself is tried first, and undone if it does. */
-import { describe, expect, it } from "@jest/globals";
+import { afterEach, describe, expect, it, jest } from "@jest/globals";
 import { deleteRuleSafely, updateRuleSafely } from "../../../../../provider/outscale/rule/safe-changes";
 import { getRunState } from "../../../../../provider/outscale/run-state";
-import { OFFICE } from "../../../../support/outscale/account-program";
+import { PackageProviders } from "../../../../../sdk/testing/providers/package-providers";
+import { EC, OFFICE } from "../../../../support/outscale/account-program";
 import {
     accessOf,
     newAccount,
@@ -96,5 +97,47 @@ describe("AccountMfa", () => {
         });
         await stack.up();
         expect(accessOf(stack.account)).toEqual(before);
+    });
+});
+
+/** Fixes the order of two resources that Pulumi deploys in parallel. */
+function deployInOrder(first: string, second: string): void {
+    const apply = Reflect.get(PackageProviders.prototype, "apply");
+    let release: () => void;
+    const firstDone = new Promise<void>((resolve) => (release = resolve));
+    jest.spyOn(PackageProviders.prototype, "apply").mockImplementation(async function (
+        this: PackageProviders,
+        token,
+        resource,
+        old,
+    ) {
+        if (resource.name === second) await firstDone;
+        const result = await apply.call(this, token, resource, old);
+        if (resource.name === first) release();
+        return result;
+    });
+}
+
+describe("a rotation, while the account does not yet admit Pulumi's new certificate,", () => {
+    afterEach(() => void jest.restoreAllMocks());
+
+    it.each([
+        ["adds a client", ["ada", "ci", "operator"]],
+        ["removes a client", ["operator"]],
+        ["removes the operator", ["ci"]],
+    ])("%s without a trial", async (_what, names) => {
+        const stack = await openDeployed();
+        const program = mfa({
+            authority: { ...EC, generation: 2 },
+            clients: Object.fromEntries(names.map((name) => [name, EC])),
+        });
+        deployInOrder("account-rule-certificate-1", "account-ca-2");
+        await stack.up(program);
+        expect(stack.calls.filter((call) => !call.startsWith("Read"))).toEqual([
+            "UpdateApiAccessRule",
+            "CreateCa",
+            "CreateApiAccessRule",
+        ]);
+        expect(stack.listAdmitted()).toEqual(names);
     });
 });
