@@ -33,6 +33,10 @@ export interface TestStack extends Deployment {
  */
 export async function deploy(program: Program, options: DeployOptions = {}): Promise<TestStack> {
     let last = await runProgram(program, EMPTY_STATE, options);
+    const mergeOptions = ({ project: _project, stack: _stack, ...changed }: DeployOptions = {}) => ({
+        ...options,
+        ...changed,
+    });
     return {
         get outputs() {
             return last.outputs;
@@ -42,9 +46,9 @@ export async function deploy(program: Program, options: DeployOptions = {}): Pro
         },
         admits: (...args) => last.deployment.admits(...args),
         preview: (changedProgram, changedOptions) =>
-            previewChange(changedProgram, last.state, { ...options, ...changedOptions }),
+            previewChange(changedProgram, last.state, mergeOptions(changedOptions)),
         async update(changedProgram, changedOptions) {
-            last = await runProgram(changedProgram, last.state, { ...options, ...changedOptions });
+            last = await runProgram(changedProgram, last.state, mergeOptions(changedOptions));
         },
     };
 }

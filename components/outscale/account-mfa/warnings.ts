@@ -1,4 +1,5 @@
 /** Prints AccountMfa's warnings about provider settings, unexpectedly wide address ranges and unmanaged rules. */
+import { hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { readStackSetting } from "../../../provider/engine/classes/plugin";
 import * as pulumi from "@pulumi/pulumi";
 import { filterUnknownRules } from "../../../provider/outscale/lockout/protection";
@@ -11,9 +12,10 @@ import type { AccountMfaArgs } from "./args";
 /** Warns in previews about problems that can be found without credentials or API calls. */
 export function warnAboutSettings({ backupIpRanges = [] }: AccountMfaArgs, component: pulumi.Resource): void {
     if (!pulumi.runtime.isDryRun()) return;
-    // An explicit provider has its own settings, so the stack's settings do not apply.
-    const hasExplicitProvider = component.getProvider("portcullis:index:AccountMfa") !== undefined;
-    for (const message of hasExplicitProvider ? [] : collectSettingsWarnings(readStackSetting))
+    // The stack's settings apply neither to an explicit provider nor to the mocks' account.
+    const hasOwnSettings =
+        hasTestingMocks() || component.getProvider("portcullis:index:AccountMfa") !== undefined;
+    for (const message of hasOwnSettings ? [] : collectSettingsWarnings(readStackSetting))
         warn(message, component);
     pulumi.output(backupIpRanges).apply(async (ranges) => {
         for (const message of findRangeWarnings("backupIpRanges", ranges))

@@ -53,6 +53,22 @@ describe("a first preview", () => {
         expect(applied).not.toHaveBeenCalled();
     });
 
+    it.each<[string, (bucket: Bucket) => unknown, object]>([
+        ["a list", ({ id }) => [id], {}],
+        ["a text", () => "text", {}],
+        ["an unknown output", ({ id }) => id, {}],
+        ["a secret object", () => pulumi.secret({ a: 1 }), { a: 1 }],
+    ])("has the outputs of a deployment if the program returns %s", async (_what, select, expected) => {
+        const program = () => select(new Bucket("a"));
+        expect((await preview(program)).outputs).toEqual(expected);
+        expect((await deploy(program)).outputs).toEqual(expected);
+    });
+
+    it("does not warn about the settings of a real account", async () => {
+        const config = { "outscale:region": "eu-west-2a" };
+        expect((await preview(account(), { config })).warnings).toEqual([]);
+    });
+
     it("asks the user's mocks only about objects that exist", async () => {
         const program = () => ({
             created: new Bucket("created").domain,
@@ -124,6 +140,13 @@ describe("a preview of a change", () => {
             new Bucket("reader", {}, { source: new Bucket("logs", opts, given).arn });
         const stack = await deploy(program({}));
         expect(listChanges(await stack.preview(program(inputs)))).toEqual(expected);
+    });
+
+    it("stays in the deployed project and stack", async () => {
+        const program = () => new Bucket("a");
+        const stack = await deploy(program, { project: "shop", stack: "prod" });
+        const options = { project: "other", stack: undefined, config: {} };
+        expect((await stack.preview(program, options)).changes).toEqual([]);
     });
 
     it("keeps an ignored input secret", async () => {
