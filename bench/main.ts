@@ -20,6 +20,7 @@ import { statusGrowth, statusSpeed } from "./status";
 import { sshRotation } from "./ssh-rotation";
 import { vaultClusterStart, vaultFailover } from "./vault/cluster";
 import { vaultUpgrade } from "./vault/upgrade";
+import { federationGrowth, federationPreview } from "./federation";
 
 const BENCHMARKS: readonly Benchmark[] = [
     providerBytes,
@@ -27,6 +28,8 @@ const BENCHMARKS: readonly Benchmark[] = [
     previewUnchanged,
     previewPluginUnchanged,
     previewPlugin,
+    federationPreview,
+    federationGrowth,
     refreshCalls,
     accountUp,
     accountState,

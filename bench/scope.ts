@@ -9,6 +9,7 @@ import { findPulumi } from "../tools/pulumi/cli";
 import type { StackConfig } from "../tools/pulumi/config";
 import { openStack, type EngineStack } from "../tools/pulumi/engine";
 import { writeRealisticLaunchers } from "./launchers";
+import { NO_PLUGINS, type Plugins } from "../tools/pulumi/plugins";
 
 /** The Pulumi project name of all benchmark stacks. */
 export const PROJECT = "portcullis-bench";
@@ -44,8 +45,9 @@ export class Scope {
         program: PulumiFn,
         {
             emulator,
+            plugins = NO_PLUGINS,
             directory = this.createFolder(),
-        }: { emulator?: RunningEmulator; directory?: string } = {},
+        }: { emulator?: RunningEmulator; directory?: string; plugins?: Plugins } = {},
     ): Promise<EngineStack> {
         const cli = await findPulumi({ progress: this.progress });
         const stack = await openStack({
@@ -55,6 +57,7 @@ export class Scope {
             directory,
             workDir: process.cwd(),
             cli,
+            plugins,
             ...(emulator && { config: toStackConfig(emulator) }),
         });
         // `openStack` writes fast provider launchers for tests. Replace them, because they would distort the timings.

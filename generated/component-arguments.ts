@@ -193,6 +193,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 remove: { kind: "list", each: { kind: "text" } },
             },
         },
+        deletionProtection: { plain: true, kind: "boolean" },
     },
     CertIssuers: {
         certManager: {
@@ -2080,6 +2081,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         protect: { plain: true, kind: "list", each: { kind: "text" } },
         keepOnDestroy: { plain: true, kind: "boolean" },
+        deletionProtection: { plain: true, kind: "boolean" },
         adopt: { plain: true, kind: "boolean" },
         allowLockout: { plain: true, kind: "text" },
     },

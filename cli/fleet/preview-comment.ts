@@ -1,7 +1,14 @@
 /** Formats the output of `pulumi preview` as a GitHub pull request comment. Refusals (rejected inputs) come first. */
 import { escapeMultiline, escapeControls } from "../../provider/shared/text/escape-controls";
-import { parsePreviewOutput, type PolicyViolation, type PreviewOutput, type Refusal } from "./preview-output";
+import {
+    type Removal,
+    parsePreviewOutput,
+    type PolicyViolation,
+    type PreviewOutput,
+    type Refusal,
+} from "./preview-output";
 import { fitTables } from "./preview-tables";
+import { CONFIRMED_LOCKOUT, formatCounts, parseHeading } from "../../provider/shared/access/table";
 
 export interface Preview {
     readonly stack: string;
@@ -37,13 +44,14 @@ export function formatPreviewComment({ stack, outcome, output }: Preview): strin
     // Each block is a function, so that blocks beyond the length limit are never formatted.
     const messages = [
         ...preview.refusals.map((refusal) => () => formatRefusal(refusal)),
+        ...preview.removals.map((removal) => () => formatRemoval(removal)),
         ...preview.violations.map((violation) => () => formatViolation(violation)),
         ...preview.errors.map((error) => () => formatCodeBlock(truncate(error, MAX_LENGTH / 4))),
         ...preview.warnings.map((warning) => () => formatAlert("WARNING", undefined, warning)),
     ];
     // The tables have their own share of the comment, so that no number of messages crowds them out.
     const tables = fitTables(preview.accessTables, MAX_TABLES_LENGTH).map(
-        (table) => () => formatCodeBlock(table),
+        (table) => () => formatCodeBlock(table, "diff"),
     );
     const tablesText = appendBlocksThatFit("", tables, MAX_LENGTH / 2);
     const heading = `${formatCommentMarker(stack)}\n\n### Preview of ${formatInlineCode(stack)}: ${formatVerdict(outcome, preview)}`;
@@ -100,9 +108,31 @@ function appendBlocksThatFit(heading: string, blocks: readonly (() => string)[],
 
 function formatVerdict(outcome: Preview["outcome"], preview: PreviewOutput): string {
     const { refusals, violations, warnings } = preview;
-    if (outcome === "success") return warnings.length === 0 ? "passed" : "passed, with warnings";
+    if (outcome === "success")
+        return [warnings.length === 0 ? "passed" : "passed, with warnings", ...summarizeAccess(preview)].join(
+            ". ",
+        );
     const isRefused = refusals.length > 0 || violations.some(({ level }) => level !== "advisory");
     return isRefused ? "refused" : "failed";
+}
+
+/** Lists what a reviewer must not miss, the gravest first. */
+function summarizeAccess({ warnings, removals, accessTables }: PreviewOutput): readonly string[] {
+    const counts = accessTables.flatMap((table) =>
+        table.split("\n", 2).flatMap((line) => parseHeading(line) ?? []),
+    );
+    const sum = (part: "losses" | "gains"): number => counts.reduce((total, each) => total + each[part], 0);
+    return [
+        warnings.some((warning) => warning.startsWith(CONFIRMED_LOCKOUT)) ? CONFIRMED_LOCKOUT : "",
+        removals.length === 0
+            ? ""
+            : `${removals.length} ${removals.length === 1 ? "gate is" : "gates are"} removed`,
+        formatCounts({ losses: sum("losses"), gains: sum("gains") }),
+    ].filter((part) => part !== "");
+}
+
+function formatRemoval({ type, name, effect }: Removal): string {
+    return `> [!CAUTION]\n> **Removing the ${type} ${formatInlineCode(name)}** ${effect}.`;
 }
 
 /** Formats a GitHub alert. `title` is trusted Markdown; `text` is untrusted, and is formatted as code. */
@@ -131,9 +161,9 @@ function formatInlineCode(text: string): string {
 }
 
 /** Formats text as a code block, with a fence that is longer than any run of backticks in the text. */
-function formatCodeBlock(text: string): string {
+function formatCodeBlock(text: string, language = "text"): string {
     const fence = "`".repeat(Math.max(3, longestBacktickRun(text) + 1));
-    return `${fence}text\n${text}\n${fence}`;
+    return `${fence}${language}\n${text}\n${fence}`;
 }
 
 function longestBacktickRun(text: string): number {

@@ -1,5 +1,7 @@
 /** Parses the output of `pulumi preview --color never` into refusals, policy violations, messages and a summary. */
 import { extractAccessTables, MACHINE_WARNING, startsAccessTable } from "../../sdk/fleet/messages";
+import { GATE_TYPES } from "../../provider/shared/access/gate-types";
+import { parseUrn } from "../../provider/engine/engine-names";
 
 /** A resource or component whose inputs were rejected, and the reason. */
 export interface Refusal {
@@ -15,6 +17,13 @@ export interface PolicyViolation {
     readonly message: string;
 }
 
+export interface Removal {
+    readonly type: string;
+    readonly name: string;
+    /** Completes "Removing it". */
+    readonly effect: string;
+}
+
 export interface PreviewOutput {
     readonly refusals: readonly Refusal[];
     readonly violations: readonly PolicyViolation[];
@@ -23,6 +32,8 @@ export interface PreviewOutput {
     readonly warnings: readonly string[];
     /** The tables of who gains and loses access, one for each gate that changes. */
     readonly accessTables: readonly string[];
+    /** The gates that the program no longer declares. No code of theirs runs, so they print nothing themselves. */
+    readonly removals: readonly Removal[];
     /** The lines that count the resources by kind of change. */
     readonly summary: readonly string[];
     /** All remaining output, in its original order. */
@@ -70,6 +81,7 @@ export function parsePreviewOutput(output: string): PreviewOutput {
         errors: errors.filter((error) => parseRefusal(error) === undefined),
         warnings: [...new Set(warnings)],
         accessTables,
+        removals: findRemovals(sections.changes),
         summary: sections.Resources.map((line) => line.trim()).filter(
             (line) => !/^(Duration: .*)?$/.test(line),
         ),
@@ -78,6 +90,26 @@ export function parsePreviewOutput(output: string): PreviewOutput {
             .replace(/\n{3,}/g, "\n\n")
             .trim(),
     };
+}
+
+/** A deletion in the list of resources, and in the output of `--diff`, which has the URN a few lines below. */
+const DELETED_ROW = /^ - +(?:portcullis:|pulumi-nodejs:dynamic\/?)\w*:(\w+) (.+?) delete(\[retain\])?(?: |$)/;
+const DELETED_BLOCK = /^ *- (?:portcullis:|pulumi-nodejs:dynamic\/)\w+:(\w+): \(delete(\[retain\])?\)/;
+
+function findRemovals(lines: readonly string[]): readonly Removal[] {
+    const removals = lines.flatMap((line, index) => {
+        const [, rowType, rowName, isRowRetained] = DELETED_ROW.exec(line) ?? [];
+        const [, type = rowType ?? "", isRetained = isRowRetained] = DELETED_BLOCK.exec(line) ?? [];
+        const removal = GATE_TYPES.get(type)?.removal;
+        if (removal === undefined) return [];
+        const [, urn = ""] = /\[urn=(.*)\]/.exec(lines.slice(index, index + 3).join("\n")) ?? [];
+        const effect =
+            isRetained === undefined
+                ? removal
+                : "leaves access as it is, where no preview checks it any more";
+        return { type, name: rowName ?? parseUrn(urn).name, effect };
+    });
+    return [...new Map(removals.map((removal) => [`${removal.type} ${removal.name}`, removal])).values()];
 }
 
 /** Infers a preview's outcome. Success requires a resource summary, no mandatory violation, and no error anywhere. */

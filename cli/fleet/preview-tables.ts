@@ -2,8 +2,7 @@
 
 /** Below this length, a table says nothing useful. With more tables than that allows, the total is exceeded. */
 const MIN_TABLE_LENGTH = 400;
-/** The numbers of lines to keep below each heading, tried in this order. */
-const LINE_LIMITS = [256, 128, 64, 32, 16, 8, 4, 2, 1];
+const NOTE_LENGTH = 60;
 
 /** Gives each table an equal share of the total length. What a short table does not need goes to the longer ones. */
 export function fitTables(tables: readonly string[], totalLength: number): readonly string[] {
@@ -19,23 +18,13 @@ export function fitTables(tables: readonly string[], totalLength: number): reado
     return fitted;
 }
 
-/** Shortens every section instead of cutting off the end, which says who loses access. */
+/** Cuts off the end. The counts and the losses come first. */
 function shortenTable(table: string, maxLength: number): string {
-    const sections = table.split(/\n(?=\S)/).map((section) => section.split("\n"));
-    let text = table;
-    for (const limit of LINE_LIMITS) {
-        if (text.length <= maxLength) return text;
-        text = sections.flatMap((lines) => limitSection(lines, limit)).join("\n");
-    }
-    return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
-}
-
-function limitSection([heading = "", ...rows]: readonly string[], limit: number): readonly string[] {
-    // A single remaining line takes no more room than the note.
-    if (rows.length <= limit + 1) return [heading, ...rows];
+    if (table.length <= maxLength) return table;
+    const lines = table.slice(0, maxLength - NOTE_LENGTH).split("\n");
+    const shown = lines.length > 1 ? lines.slice(0, -1) : lines;
     return [
-        heading,
-        ...rows.slice(0, limit),
-        `  … ${rows.length - limit} more lines are in the workflow's log`,
-    ];
+        ...shown,
+        `  … ${table.split("\n").length - shown.length} more lines are in the workflow's log`,
+    ].join("\n");
 }

@@ -6,6 +6,7 @@ import { listExpiries } from "./expiries";
 import { listFindings } from "./findings";
 import { readPrintableAccess } from "./printable-access";
 import { findWorstState, type Finding, type GateReport, type StackReport } from "./report";
+import { addUnsettled, findUnsettledGates, reportUnsettled } from "./unsettled";
 
 export interface Period {
     readonly now: Date;
@@ -23,12 +24,17 @@ export function assessStack(
     const components = readPrintableAccess(details).toSorted(
         (a, b) => Number(a.name > b.name) - Number(a.name < b.name),
     );
+    const unsettled = findUnsettledGates(details);
     return createReport(details.state.stack ?? "(empty)", period, {
         expiries: listExpiries(components, period.until),
-        gates: components.flatMap(({ name, access }) =>
-            access.gates.map((gate) => toGateReport(name, gate, period)),
+        gates: addUnsettled(components, unsettled).flatMap(({ name, gates }) =>
+            gates.map((gate) => toGateReport(name, gate, period)),
         ),
-        findings: [...listFindings(details, components, period.now), ...liveFindings],
+        findings: [
+            ...reportUnsettled(unsettled),
+            ...listFindings(details, components, period.now),
+            ...liveFindings,
+        ],
     });
 }
 

@@ -7,17 +7,8 @@ import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { findUnsettledShares } from "./recovery-shares";
 import type { Finding } from "./report";
 import { findUnfinishedComponents } from "./unfinished";
+import { GATE_TYPES } from "../../provider/shared/access/gate-types";
 
-/** The components that store who gets in as an AccessRecord. Releases up to 0.2.0 stored none. */
-const RECORDING_TYPES = [
-    "FederatedCredentials",
-    "VaultCluster",
-    "VaultPki",
-    "VaultAccess",
-    "SshKeyRotation",
-    "SshCertificates",
-    "HsmCluster",
-];
 const CERT_MANAGER_TYPES = ["CertIssuers", "GatewayTls"];
 
 /** Stands in for a component's name in findings about the whole stack. */
@@ -88,7 +79,7 @@ function checkComponentTypes({ state, components }: StateDetails): readonly Find
             const remedy = `Watch them with \`alerts\`, and pass \`--allow-unknown ${name}\`.`;
             return [{ ...base, topic: "certificates", text, remedy }];
         }
-        if (!RECORDING_TYPES.includes(type) || recorded.has(urn)) return [];
+        if (GATE_TYPES.get(type)?.hasRecord !== true || recorded.has(urn)) return [];
         const text = `This ${type} has no record of who gets in: an older release deployed it, or no deployment has finished.`;
         return [{ ...base, topic: "gate", text, remedy: "Run `pulumi up`, which writes the record." }];
     });

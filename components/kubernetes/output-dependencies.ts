@@ -1,17 +1,7 @@
 /** Strips dependencies from Pulumi outputs, so that labels and annotations never force an object's replacement. */
 import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../shared/arguments/plain-values";
-
-/** Internal members of a Pulumi output, which its public types omit. */
-interface OutputInternals {
-    readonly isKnown: Promise<boolean>;
-    allResources(): Promise<ReadonlySet<pulumi.Resource>>;
-}
-
-function readInternals(output: pulumi.OutputInstance<unknown>): OutputInternals {
-    // The cast is safe: the SDK itself relies on these members, even in outputs of other SDK versions.
-    return output as unknown as OutputInternals;
-}
+import { inspectOutput } from "../../provider/engine/classes/internals";
 
 /**
  * Copies an output without its dependencies, and keeps it unknown or secret. If a label's dependency is replaced with
@@ -20,7 +10,7 @@ function readInternals(output: pulumi.OutputInstance<unknown>): OutputInternals 
  */
 export function withoutDependencies<T>(output: pulumi.OutputInstance<T>): pulumi.Output<T> {
     const parts = [
-        readInternals(output).isKnown,
+        inspectOutput(output).isKnown,
         valueIfKnown(output),
         pulumi.isSecret(pulumi.output(output)),
     ] as const;
@@ -35,5 +25,5 @@ export function withoutDependencies<T>(output: pulumi.OutputInstance<T>): pulumi
 
 /** Returns the resources that the outputs inside a value depend on. */
 export async function findDependencies(value: unknown): Promise<pulumi.Resource[]> {
-    return [...(await readInternals(pulumi.output(value)).allResources())];
+    return [...(await inspectOutput(pulumi.output(value)).allResources())];
 }

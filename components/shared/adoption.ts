@@ -2,6 +2,7 @@
 import { AsyncResource } from "node:async_hooks";
 import type * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../provider/engine/classes/engine";
+import { replaceOptions } from "../../provider/engine/classes/internals";
 
 /** Returns the id of the existing AWS object for a child, or undefined if the child should be created. */
 export type FindId = (child: pulumi.ResourceTransformArgs) => Promise<string | undefined>;
@@ -19,7 +20,7 @@ export function withImports(
     const findInProgram = AsyncResource.bind(findId);
     const transform: pulumi.ResourceTransform = async (child) => {
         const id = child.type.startsWith("aws:") ? await findInProgram(child) : undefined;
-        return id === undefined ? undefined : { props: child.props, opts: { ...child.opts, import: id } };
+        return id === undefined ? undefined : replaceOptions(child, { ...child.opts, import: id });
     };
     return { ...options, transforms: [transform, ...(options?.transforms ?? [])] };
 }

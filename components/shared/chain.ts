@@ -46,7 +46,7 @@ export function withoutDependencies<T>(output: pulumi.Output<T>): pulumi.Output<
 type Dependencies = pulumi.ResourceOptions["dependsOn"];
 
 /** Returns the dependencies, delayed until the check has passed. A resource with them waits for the check. */
-export function waitForCheck(passed: Promise<unknown>, dependsOn: Dependencies): Dependencies {
-    // The cast is safe: Pulumi's SDK also accepts a promise of an output here.
-    return passed.then(() => dependsOn ?? []) as Dependencies;
+export function waitForCheck(passed: Promise<unknown>, dependsOn: Dependencies): NonNullable<Dependencies> {
+    // The cast is safe: Pulumi's SDK flattens lists at any depth. The result is a list, which transformations can extend.
+    return [dependsOn ?? [], passed.then(() => [])].flat() as NonNullable<Dependencies>;
 }

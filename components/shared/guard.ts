@@ -6,7 +6,7 @@ import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { maskError } from "../../provider/shared/text/mask-arguments";
 import { isPlain, valueIfKnown } from "./arguments/plain-values";
 import { listResolvedSecrets } from "./arguments/secret-values";
-import { resolveUrn } from "./last-outputs";
+import { resolveUrn } from "./state/read-state";
 
 /** Runs work that other resources wait for, and fails the run if the work throws. */
 export type Guard = <T>(work: () => T | Promise<T>) => Promise<T>;

@@ -7,36 +7,20 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
 import { shellQuote } from "../../provider/shared/text/shell-quote";
-import { createChildrenReader, type DeployedChild, type ReadChildren } from "./deployed-children";
-import { listFormerNames } from "./former-name";
-import { createGuard, type Guard } from "./guard";
+import type { DeployedChild } from "./state/find-deployment";
+import type { Guard } from "./guard";
 import { valueIfKnown } from "./arguments/plain-values";
 import { isObject } from "./arguments/type-guards";
+import type { DeploymentReader } from "./state/last-deployment";
+import { parseUrn } from "../../provider/engine/engine-names";
 
 /** The context in which a component compares its arguments with its last deployment. */
-export interface DeployedContext {
+export interface DeployedContext extends Omit<DeploymentReader, "readRenamed"> {
     /** The component's class, such as "HsmCluster". */
     readonly kind: string;
     readonly name: string;
-    /** Whether the component or one of its parents has an alias. */
-    readonly isRenamed: boolean;
-    readonly guard: Guard;
-    readonly readChildren: ReadChildren;
-}
 
-export function createDeployedContext(
-    component: pulumi.ComponentResource,
-    kind: string,
-    name: string,
-    opts: pulumi.ComponentResourceOptions | undefined,
-): DeployedContext {
-    return {
-        kind,
-        name,
-        isRenamed: listFormerNames(name, opts).length > 0,
-        guard: createGuard(name, component),
-        readChildren: createChildrenReader(component, name, opts),
-    };
+    readonly guard: Guard;
 }
 
 /** The child resources that a component creates from one map argument, one for each label. */
@@ -70,7 +54,7 @@ export function createLabelAliases(
         const deployed = children
             .map((child) => ({ urn: child.urn, suffix: child.suffix, value: readValue(child) }))
             .filter(({ value }) => typeof value === "string" && value !== "");
-        if (deployed.length === 0) return new Map<string, string>();
+        if (deployed.length === 0) return new Map<string, DeployedLabel | undefined>();
         const desired = await Promise.all(
             Object.entries(values).map(
                 async ([suffix, value]) => [suffix, await valueIfKnown(pulumi.output(value))] as const,
@@ -80,11 +64,28 @@ export function createLabelAliases(
         return guard(() => {
             const failures = reasons.map((reason) => ({ property, reason }));
             throwIfFailures(kind, name, failures);
-            return formerUrns;
+            return new Map(
+                [...formerUrns].map(([suffix, urn]) => [suffix, deployed.find((each) => each.urn === urn)]),
+            );
         });
     })();
-    // An empty alias resolves to the child's own URN, and so has no effect.
-    return (suffix) => (suffix in values ? [renames.then((formerUrns) => formerUrns.get(suffix) ?? {})] : []);
+    // An update that moves a parent rewrites the URNs in the state, but not the names. So the aliases have only names:
+    // the deployed one, and the one from which Pulumi derives it if the component is renamed in the same update.
+    const toAlias = async (
+        suffix: string,
+        getName: (former: DeployedLabel) => string,
+    ): Promise<pulumi.Alias> => {
+        const former = (await renames).get(suffix);
+        // An empty alias resolves to the child's own URN, and so has no effect.
+        return former === undefined ? {} : { name: getName(former) };
+    };
+    return (suffix) =>
+        suffix in values
+            ? [
+                  toAlias(suffix, ({ urn }) => parseUrn(urn).name),
+                  toAlias(suffix, (former) => `${name}-${former.suffix}`),
+              ]
+            : [];
 }
 
 /** Maps each renamed label to its deployed child's URN. `reasons` lists the changes that aliases cannot express. */
@@ -131,10 +132,9 @@ export interface NameDerivedDefault {
 
 /** Rejects renaming a component if the new name would change the default of an argument that is already deployed. */
 export async function assertSafeRename(
-    { kind, name, guard, readChildren, isRenamed }: DeployedContext,
+    { kind, name, guard, readChildren }: DeployedContext,
     ...defaults: readonly NameDerivedDefault[]
 ): Promise<void> {
-    if (!isRenamed) return;
     const children = await readChildren();
     const failures = defaults.flatMap(({ property, planned: plannedValue, child, read, effect }) => {
         const { formerName, outputs = {} } = children.find(({ suffix }) => suffix === child) ?? {};

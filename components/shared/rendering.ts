@@ -1,6 +1,6 @@
 /** Detects a Kubernetes provider that writes YAML files (`renderYamlToDirectory`) instead of changing a cluster. */
 import * as pulumi from "@pulumi/pulumi";
-import { readLastOutputs } from "./last-outputs";
+import { readLastOutputs } from "./state/read-state";
 
 /**
  * Checks whether the component's Kubernetes provider renders YAML. A directory whose value is still unknown counts as
@@ -10,5 +10,5 @@ export function isRenderingYaml(component: pulumi.ComponentResource): boolean | 
     const isSet = (directory: unknown): boolean => (directory ?? "") !== "";
     const provider = component.getProvider("kubernetes:core/v1:Namespace");
     if (provider === undefined) return isSet(new pulumi.Config("kubernetes").get("renderYamlToDirectory"));
-    return readLastOutputs(provider).then((settings) => isSet(settings?.renderYamlToDirectory));
+    return readLastOutputs(provider).then((settings) => isSet(settings.renderYamlToDirectory));
 }

@@ -4,7 +4,7 @@ import { toEngineTypes } from "../../provider/engine/engine-names";
 import { warn } from "./warn";
 
 /** The types of children that only grant access. They contain no data, and deleting one revokes the access. */
-const GRANT_TYPES: ReadonlySet<string> = new Set([
+export const GRANT_TYPES: ReadonlySet<string> = new Set([
     "aws:eks/podIdentityAssociation:PodIdentityAssociation",
     "aws:iam/rolePolicy:RolePolicy",
     "aws:iam/rolePolicyAttachment:RolePolicyAttachment",

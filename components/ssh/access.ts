@@ -9,7 +9,7 @@ import { UNKNOWN, type Planned } from "../../provider/engine/resource";
 import type { Condition, Entry, Gate } from "../../provider/shared/access/gate";
 import { tryParseJson } from "../../provider/shared/json";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
-import type { DeployedChild } from "../shared/deployed-children";
+import type { DeployedChild } from "../shared/state/find-deployment";
 import type { ArnScope } from "../shared/iam-policies";
 
 /** The IAM roles in `callers` or `readers`. */

@@ -164,6 +164,7 @@ function configureCluster(cluster: VaultCluster, files: AuthorityFiles) {
                     ? { issuer: issuerCertificate, intermediate, root }
                     : undefined,
             keepSigned: true,
+            deletionProtection: true,
             adopt,
         },
         { provider, dependsOn: initialization },

@@ -31,3 +31,23 @@ export const MASKED_VALUES_INPUT = "__maskedValues";
 /** Internal settings, which users do not set: the names of the provider resource and of its stack. */
 export const PROVIDER_NAME_SETTING = `${PACKAGE}:providerName`;
 export const STACK_NAME_SETTING = `${PACKAGE}:stackName`;
+
+/**
+ * Lists the names to try for `<organization>/<project>/<stack>`. On self-managed backends the organization is always
+ * "organization", and those with the old layout accept only the bare stack name.
+ */
+export function listStackNames(fullName: string): readonly string[] {
+    return [...new Set([fullName, fullName.replace(/^organization\/.*\//, "")])];
+}
+
+/** Splits a URN into the resource's name and `types`, the `$`-separated types of its parents and itself. */
+export function parseUrn(urn: string): { readonly types: string; readonly name: string } {
+    const [, , types = "", ...name] = urn.split("::");
+    return { types, name: name.join("::") };
+}
+
+/** The output in which a component stores what it was called (docs/adr/0052). */
+export const IDENTITY_OUTPUT = "deployedAs";
+
+/** The type of the child in which a component stores a change of who gets in, before it makes that change. */
+export const ATTEMPT_TYPE = `${PACKAGE}:index:AccessAttempt`;

@@ -4,6 +4,7 @@ import { PortcullisError } from "../shared/errors";
 import { parseJson } from "../shared/input/json";
 import { LIMITS } from "../shared/input/limits";
 import { EXPORT_STATE_REMEDY, parseStateJson } from "./state-json";
+import { ATTEMPT_TYPE, IDENTITY_OUTPUT } from "./engine-names";
 
 /** The placeholder for a value that is encrypted in the state. */
 export const ENCRYPTED_VALUE: unique symbol = Symbol("encrypted in the state");
@@ -43,6 +44,8 @@ export interface StateDetails {
     readonly componentsWithoutOutputs: readonly string[];
     /** The URNs of the resources, of any package, that were created but failed to initialize. */
     readonly uninitialized: readonly string[];
+    /** The outputs of each AccessAttempt, with `ENCRYPTED_VALUE` for a secret that is not readable. */
+    readonly attempts: readonly Pick<ExportedResource, "parent" | "outputs">[];
 }
 
 const resourceSchema = z.object({
@@ -106,8 +109,21 @@ export function parseStateDetails(text: string, file: string, withChildren = fal
         ...(secrets.areReadable && { revealed: buildState(deployment, revealSecret) }),
         components: current.filter(({ custom }) => !custom).map(({ urn }) => urn),
         componentsWithoutOutputs: current
-            .filter(({ custom, outputs }) => !custom && Object.keys(outputs).length === 0)
+            .filter(
+                ({ custom, outputs }) =>
+                    !custom && Object.keys(outputs).every((name) => name === IDENTITY_OUTPUT),
+            )
             .map(({ urn }) => urn),
+        attempts: current
+            .filter(({ type }) => type === ATTEMPT_TYPE)
+            .map(({ parent = "", outputs: { secretGates, ...outputs } }) => ({
+                parent,
+                // Only `secretGates` marks its secret entries, so nothing else is revealed.
+                outputs: {
+                    ...unwrapProperties(outputs, () => ENCRYPTED_VALUE),
+                    secretGates: unwrapSecrets(secretGates, revealSecret),
+                },
+            })),
         uninitialized: current
             .filter(({ initErrors }) => (initErrors ?? []).length > 0)
             .map(({ urn }) => urn),

@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { toExportedState, type ExportedResource } from "./exported-state";
 import { tryParseJson } from "../shared/json";
+import { listStackNames } from "./engine-names";
 
 const EXEC_LIMITS = { timeout: 60_000, maxBuffer: 512 * 1024 * 1024 };
 
@@ -14,11 +15,8 @@ export async function exportStack(
     stack: string,
     { showSecrets = false } = {},
 ): Promise<readonly ExportedResource[] | undefined> {
-    // On local backends, the organization is always "organization". Old local backends accept only the bare stack name,
-    // so try that name second.
-    const names = new Set([stack, stack.replace(/^organization\/.*\//, "")]);
     const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "1" };
-    for (const name of names) {
+    for (const name of listStackNames(stack)) {
         const args = ["stack", "export", `--stack=${name}`, "--non-interactive"];
         if (showSecrets) args.push("--show-secrets");
         const resources = await promisify(execFile)("pulumi", args, { ...EXEC_LIMITS, env })

@@ -21,10 +21,10 @@ const USED_KEYS = new Set([
 const PORTCULLIS_TYPES = new Set(Object.keys(RESOURCE_TYPES).map(toDynamicType));
 
 /**
- * Returns the state with only this package's resources, the first resource, whose URN names the stack, and the
- * resources that failed to initialize.
+ * Returns the state with only this package's resources and their children, the first resource, whose URN names the
+ * stack, and the resources that failed to initialize.
  * @param subject what error messages call the text
- * @param withChildren also keeps the resources of other packages that this package's components have declared
+ * @param withChildren also keeps the outputs of the components' children that are resources of other packages
  * @throws InputRefused if the text is not JSON, or exceeds a limit
  */
 export function parseStateJson(text: string, subject: string, withChildren = false): unknown {
@@ -59,11 +59,11 @@ export function parseStateJson(text: string, subject: string, withChildren = fal
             return;
         }
         // A URN lists the types of all the resource's ancestors.
-        const isChild = withChildren && resourceFields.get("urn")?.includes(`${PACKAGE}:index:`) === true;
-        const isPortcullis = isChild || isPortcullisType(resourceFields.get("type"));
+        const isChild = resourceFields.get("urn")?.includes(`${PACKAGE}:index:`) === true;
+        const isPortcullis = (isChild && withChildren) || isPortcullisType(resourceFields.get("type"));
         if (index === 0) append(text.slice(copiedUntil, start));
         if (isPortcullis === false) resourceFields.delete("outputs");
-        if (index === 0 || isPortcullis !== false || resourceFields.has("initErrors")) {
+        if (index === 0 || isChild || isPortcullis !== false || resourceFields.has("initErrors")) {
             append(index === 0 ? "{" : ",{");
             for (const [position, [name, value]] of [...resourceFields].entries()) {
                 append(`${position === 0 ? "" : ","}"${name}":`);

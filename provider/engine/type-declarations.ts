@@ -103,7 +103,7 @@ export const RESOURCE_TYPES = {
     },
     "vault:TlsFilesCheck": { outputs: [], secrets: [] },
     "vault:NodeRelease": { outputs: ["clusterId"], secrets: [] },
-    "shared:AccessRecord": { outputs: [], secrets: ["secretAccess"] },
+    "shared:AccessRecord": { outputs: [], secrets: ["secretAccess", "history"] },
     "shared:Refusal": { outputs: [], secrets: [] },
     "aws:CliProfile": {
         outputs: ["configFile", "credentialProcess", "digest", "driftedKeys", "found"],

@@ -2,13 +2,12 @@
 import type { DiagnosticEvent } from "@pulumi/pulumi/automation";
 import { parseResourceName } from "../../provider/engine/exported-state";
 import { removeColorCodes } from "./failures";
+import { parseHeading } from "../../provider/shared/access/table";
 
-/** A table's first line. Sources: provider/shared/access/text.ts and provider/outscale/plan/access-summary.ts. */
-const TABLE_START = /^After this update, .+ opens to:$/;
 /** The start of the line above a table, if the resource has an explicit provider. Source: provider/engine/serve.ts. */
 const PROVIDER_PREFIX = 'With the provider "';
-/** A table's later lines: a heading that starts with "and", an indented row, or a deeply indented continuation. */
-const TABLE_ROW = /^(and\b| {2}\S| {16})/;
+/** A table's later lines: a loss or a gain, a heading that starts with "and", an indented row, or its continuation. */
+const TABLE_ROW = /^([-+] |and\b| {2}\S| {16})/;
 
 /** Matches a warning about the setup of the machine that runs Pulumi. It says nothing about the change. */
 export const MACHINE_WARNING = /^using pulumi-\S+ from \$PATH at /;
@@ -18,7 +17,7 @@ const WARNING_MARK = "warning: ";
 
 /** Checks whether a table begins with `line`. Both lines must be free of the engine's indentation. */
 export function startsAccessTable(line: string, nextLine = ""): boolean {
-    return TABLE_START.test(line.startsWith(PROVIDER_PREFIX) ? nextLine : line);
+    return parseHeading(line.startsWith(PROVIDER_PREFIX) ? nextLine : line) !== undefined;
 }
 
 /**

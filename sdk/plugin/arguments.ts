@@ -10,6 +10,7 @@ import { isObject } from "../../components/shared/arguments/type-guards";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../provider/engine/resource";
 import { findTypeProperties, WHEN_SIGNED, type Schema, type TypeSpec } from "./schema";
+import { inspectOutput } from "../../provider/engine/classes/internals";
 
 const ANY_TYPE = "pulumi.json#/Any";
 const UNKNOWN_VALUE_MESSAGE =
@@ -178,12 +179,7 @@ function getOwnEntry<Entry>(
 async function awaitOutput(value: unknown) {
     if (pulumi.isUnknown(value)) return undefined;
     if (!pulumi.Output.isInstance(value)) return { value, isSecret: false, resources: [] };
-    // Pulumi's outputs have these internal members, although its public types omit them.
-    const output = value as unknown as {
-        readonly isKnown: Promise<boolean>;
-        promise(): Promise<unknown>;
-        resources(): Set<pulumi.Resource>;
-    };
+    const output = inspectOutput<unknown>(value);
     if (!(await output.isKnown)) return undefined;
     return {
         value: await output.promise(),

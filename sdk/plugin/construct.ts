@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { isDeferred } from "../../components/shared/arguments/type-guards";
 import { warn } from "../../components/shared/warn";
 import type { ResolvedArgs } from "./arguments";
+import { secretMarkers } from "../../components/shared/arguments/secret-values";
 
 export type ComponentClass = new (
     name: string,
@@ -25,7 +26,8 @@ export function constructComponent(
     const markSecrets = (values: pulumi.Inputs): pulumi.Inputs =>
         secrets.length === 0 ? values : markSecretsInEntries(values, secrets);
     const unreportedSecrets = new Map(secretTexts);
-    const markChildSecrets: pulumi.ResourceTransformation = ({ name: childName, props, opts }) => {
+    const markChildSecrets: pulumi.ResourceTransformation = ({ resource, name: childName, props, opts }) => {
+        secretMarkers.set(resource, markSecrets);
         for (const [argumentPath, secret] of unreportedSecrets) {
             // A child's name contains the component's name, which is left out of the search.
             if (opts.parent === undefined || !containsSecret(childName.replace(name, ""), secret)) continue;
@@ -38,8 +40,8 @@ export function constructComponent(
         return { props: markSecrets(props), opts };
     };
     class SecretMarkingComponent extends BaseComponent {
-        protected override registerOutputs(outputs: pulumi.Inputs = {}): void {
-            super.registerOutputs(markSecrets(outputs));
+        protected override registerOutputs(outputs?: pulumi.Inputs | Promise<pulumi.Inputs>): void {
+            super.registerOutputs(outputs && Promise.resolve(outputs).then(markSecrets));
         }
     }
     const component = new SecretMarkingComponent(

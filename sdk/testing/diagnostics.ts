@@ -6,9 +6,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 
 export interface Diagnostics {
-    /** What the program and its components logged as warnings. */
+    /** What the program, its components and this package's providers logged as warnings. */
     readonly warnings: readonly string[];
-    /** The other messages, such as the tables of who gets in, and all notes of this package's providers. */
+    /** The other messages, such as the tables of who gets in. */
     readonly messages: readonly string[];
 }
 

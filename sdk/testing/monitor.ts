@@ -9,7 +9,7 @@ import type {
 import { parseResourceName } from "../../provider/engine/exported-state";
 import { DeploymentError, isError } from "./deployment-error";
 import type { Run } from "./run";
-import { Struct } from "./sdk-internals";
+import { messages, Struct } from "./sdk-internals";
 import type { Registration, StoredResource } from "./state";
 import { asText, encodeUnknowns, serializeValues, type Properties } from "./values";
 
@@ -51,14 +51,10 @@ export function createMonitorMethods(run: Run): object {
                 deletedWith: emptyToUndefined(request.getDeletedwith()) ?? parent?.deletedWith,
             };
             const { urn, id, outputs } = await register(resource, listAliases(request, formerUrns));
-            const object = await toWire(outputs);
-            return {
-                getUrn: () => urn,
-                getId: () => id,
-                getObject: () => object,
-                getPropertydependenciesMap: () => undefined,
-                getResult: () => 0,
-            };
+            return new messages.RegisterResourceResponse()
+                .setUrn(urn)
+                .setId(id)
+                .setObject(await toWire(outputs));
         }),
         readResource: serve(async (request: ReadResourceRequest) => {
             const resource = parseRequest(request, request.getProperties());
@@ -66,8 +62,7 @@ export function createMonitorMethods(run: Run): object {
                 { ...resource, isCustom: true, isRead: true, existingId: request.getId() },
                 [],
             );
-            const properties = await toWire(outputs);
-            return { getUrn: () => urn, getProperties: () => properties };
+            return new messages.ReadResourceResponse().setUrn(urn).setProperties(await toWire(outputs));
         }),
         registerResourceOutputs: serve((request: RegisterResourceOutputsRequest) => {
             const resource = run.resources.get(request.getUrn());
@@ -85,7 +80,7 @@ export function createMonitorMethods(run: Run): object {
                           .call({ token, inputs, provider: request.getProvider() })
                           .catch(rethrowWithDetails),
             );
-            return { getFailuresList: () => [], getReturn: () => result };
+            return { getFailuresList: () => [], getReturn: () => result, getUnknown: () => false };
         }),
     };
 }
@@ -164,7 +159,7 @@ function fromWire(properties: WireProperties): Properties {
     return properties === undefined ? {} : encodeUnknowns(pulumi.runtime.deserializeProperties(properties));
 }
 
-async function toWire(properties: Properties): Promise<unknown> {
+async function toWire(properties: Properties): Promise<WireProperties> {
     return Struct.fromJavaScript(await serializeValues(properties));
 }
 

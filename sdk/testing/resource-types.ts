@@ -5,7 +5,7 @@ import { buildCredentialsFlags } from "../../provider/aws/profile/sign-in";
 import { UNKNOWN, type Context } from "../../provider/engine/resource";
 import type { TypeToken } from "../../provider/engine/type-declarations";
 import { REGISTRY, type AnyResourceType } from "../../provider/registry";
-import { verifyAccess } from "../../provider/vault/initialization/access-review";
+import { rememberAccess, verifyAccess } from "../../provider/vault/initialization/access-review";
 import { computeOperationOutputs } from "./services/cloudhsm";
 import { deriveUuid } from "./services/mocked-resource";
 import { computeInitializationOutputs } from "./services/vault";
@@ -36,6 +36,19 @@ const ADAPTERS: Readonly<Record<TypeToken, "unchanged" | ((type: AnyResourceType
     "vault:VaultInitialization": (type) => ({
         ...onlyCheck(type, computeInitializationOutputs),
         verify: verifyVaultAccess,
+        async update(id, state, inputs, context) {
+            const updated = await onlyCheck(type, computeInitializationOutputs).update(
+                id,
+                state,
+                inputs,
+                context,
+            );
+            // The cast is safe: these are the type's own state and inputs.
+            return {
+                ...updated,
+                ...rememberAccess(...([state, inputs] as unknown as Parameters<typeof rememberAccess>)),
+            };
+        },
     }),
     "vault:TlsFilesCheck": ignoreRequestedKey,
     "vault:NodeRelease": (type) => onlyCheck(type, () => ({})),

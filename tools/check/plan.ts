@@ -26,6 +26,7 @@ export const MAIN_JOB = "test/e2e/outscale/main-job.test.ts";
 /** The unit tests that declare every component many times. `npm test` leaves them to the check, which runs them once. */
 const SWEEPS = [
     "test/unit/components/shared/ordinary-changes.test.ts",
+    "test/unit/components/shared/gates/refactoring.test.ts",
     "test/unit/components/shared/defaults.test.ts",
     "test/unit/components/shared/map-order.test.ts",
     "test/unit/sdk/plugin/construct.test.ts",

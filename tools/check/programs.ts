@@ -36,6 +36,7 @@ import * as vault from "../services/vault/programs";
 import { findSealPlugin } from "../services/vault/seal-plugin";
 import { MAIN_JOB, type Capability, type Plan } from "./plan";
 import type { Program } from "./setup";
+import { findSdk, SDK_VERSIONS } from "../pulumi/install/sdk-versions";
 
 type Entry = Program & { readonly users: readonly Capability[] };
 
@@ -87,6 +88,7 @@ const FOR_CI: readonly Entry[] = [
     download("actionlint", findActionlint, "fleet"),
     download("Node 22", () => fetchNodeRelease(NODE_22), "vault", "shared"),
     download("Node 24", () => fetchNodeRelease(NODE_24), "ssh", "shared"),
+    ...SDK_VERSIONS.map((version) => download(`Pulumi's SDK ${version}`, () => findSdk(version), "shared")),
     download("OpenSSH", findOpenSsh, "ssh"),
     download("SoftHSM", findSoftHsm, "outscale", "pki", "cloudhsm", "shared"),
     download("NSS", findNss, "pki"),

@@ -52,14 +52,14 @@ function convertComponent(
     converter: SchemaTypeConverter,
 ): [string, object] {
     const { name, comment, declaration, arguments: args, outputs } = component;
-    const [tokenArgument] = findSuperArguments(declaration);
-    const tokenType = tokenArgument && sources.program.getTypeChecker().getTypeAtLocation(tokenArgument);
-    if (tokenType?.isStringLiteral() !== true)
-        throw new Error(`${name} must pass a constant type token to super().`);
+    const token = `${PACKAGE}:${COMPONENT_MODULE}:${name}`;
+    const [kindArgument] = findSuperArguments(declaration);
+    if (kindArgument?.getText().includes(`type: "${token}"`) !== true)
+        throw new Error(`${name} must pass the type "${token}" to super().`);
     const inputs = converter.attachTypes([getArgsType(declaration, sources)], args);
     const location = { module: COMPONENT_MODULE, name };
     const spec = buildResourceSpec({ comment, inputs, outputs }, location, converter);
-    return [tokenType.value, { isComponent: true, ...spec }];
+    return [token, { isComponent: true, ...spec }];
 }
 
 function convertResource(

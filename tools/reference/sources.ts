@@ -6,7 +6,7 @@ import { ShapeReader } from "./shape";
 
 /** For each top-level folder, the pattern that identifies the files with its component or resource classes. */
 const CLASS_PATTERNS = {
-    components: /extends\s+pulumi\.ComponentResource/,
+    components: /export class [^{]*extends\s+(Gate)?Component\b/,
     provider: /extends\s+DynamicResource/,
 } as const;
 

@@ -4,6 +4,9 @@ import type { Condition, Entry, Expiry, Gate } from "../../../provider/shared/ac
 import type { FederatedRoleArgs, OidcTrustArgs, SamlTrustArgs } from "./args";
 import type { TrustConditions } from "./policies";
 import { summarizeMetadata } from "./saml-metadata";
+import { readDuration, readList, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
+import type { Setting } from "../../../provider/shared/access/unchecked";
+import { isObject } from "../../shared/arguments/type-guards";
 
 /** The identity provider in IAM. */
 export type TrustedProvider =
@@ -61,7 +64,7 @@ export function describeGate(name: string, provider: TrustedProvider, roles: rea
             : "check that `saml.metadata` is from the right identity provider. Keep an old signing key in `saml.formerMetadata`, and a role's old name in `formerNames`, until the new one works. For a new provider, add a second FederatedCredentials with other role names.",
         briefRecovery: "Deploy the last good program as a break-glass identity or root.",
         recovery:
-            "Sign in without the identity provider, as a break-glass identity or the account's root user, and deploy the last program that worked, with the `allowLockout` that its preview prints.",
+            "Sign in without the identity provider, as a break-glass identity or the account's root user, and deploy the last program that worked.",
     };
 }
 
@@ -216,4 +219,19 @@ export function listExpiries(name: string, metadata: string, formerMetadata: str
                   },
               ]),
     ];
+}
+
+export const FEDERATION_UNCHECKED: UncheckedArguments = {
+    "roles.*.maxSessionDuration": [
+        readDuration("1h"),
+        "whether a profile or the identity provider asks for a longer session, which AWS refuses",
+    ],
+    guard: [readGuardTargets, "who in these accounts still needs to create long-lived keys"],
+    "guard.breakGlass": [readList(), "whether the remaining identities exist, and can sign in"],
+};
+
+/** A further target takes rights away, and one fewer gives them back, so every change counts. */
+function readGuardTargets(guard: unknown): Setting {
+    const targets = isObject(guard) && isObject(guard.targets) ? Object.values(guard.targets) : [];
+    return { value: targets.map(String).sort().join(", ") };
 }

@@ -2,34 +2,26 @@
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
-import type { Expiry } from "../../../provider/shared/access/gate";
-import { checkAccess, type AccessCheck } from "../../shared/access/check-access";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { Expiry, Gate } from "../../../provider/shared/access/gate";
+import type { AccessDeclaration } from "../../shared/access/check-access";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import { formatStateDeleteCommand, assertSafeRename } from "../../shared/labels";
-import { describeGate, listExpiries, type TrustedProvider, type TrustingRole } from "./access";
-import type { FederatedCredentialsArgs } from "./args";
+import {
+    FEDERATION_UNCHECKED,
+    describeGate,
+    listExpiries,
+    type TrustedProvider,
+    type TrustingRole,
+} from "./access";
+import type { FederatedCredentialsArgs, FederatedRoleArgs } from "./args";
 import type { FederationContext } from "./context";
 import { filterRoles, readDeployedGates } from "./deployed-access";
-import { explainProtocolSwitch } from "./provider-protection";
 import { validateMetadata } from "./validation";
+import { addDeployedRights, describeRights, selectPolicies, withRights, type PolicyInputs } from "./rights";
 
 const OVERRIDE_HINT = "If this change is intended, set `deletionProtection: false` for this deployment.";
 
 type CheckContext = Omit<FederationContext, "gate">;
-
-/** Runs three checks in turn, so that a change gets the most specific refusal, and needs only one override. */
-export function checkChanges(context: CheckContext, args: FederatedCredentialsArgs): AccessCheck {
-    const access = checkSignIn(context, args, checkMovedResources(context, args));
-    const passed = access.passed.then(async (result) => {
-        if (result.isConfirmed || args.deletionProtection === false) return result;
-        const failures = checkRoleChanges(filterRoles(await context.readChildren(true)), args.roles);
-        await context.guard(() => {
-            throwIfFailures(context.kind, context.name, failures);
-        });
-        return result;
-    });
-    return { ...access, passed };
-}
 
 /** Refuses to rename the component or to move a role in a way that would delete what people sign in with. */
 async function checkMovedResources(context: CheckContext, args: FederatedCredentialsArgs): Promise<void> {
@@ -51,51 +43,68 @@ async function checkMovedResources(context: CheckContext, args: FederatedCredent
     });
 }
 
-/** Compares who can sign in with the last deployment, once `earlierCheck` has passed. */
-function checkSignIn(
+interface SignInInputs {
+    readonly metadata: pulumi.Input<string>;
+    readonly formerMetadata: pulumi.Input<string> | undefined;
+    readonly dates: pulumi.Output<Expiry[]>;
+    readonly earlierCheck: Promise<void>;
+}
+
+/** Three checks run in turn, so that a change gets the most specific refusal, and needs only one override. */
+export function declareSignIn(
     context: CheckContext,
     args: FederatedCredentialsArgs,
-    earlierCheck: Promise<void>,
-): AccessCheck {
+): AccessDeclaration<SignInInputs, Record<string, PolicyInputs>> {
+    const earlierCheck = checkMovedResources(context, args);
     const { name } = context;
     const { saml, oidc } = args;
     const roles = listTrustingRoles(args);
+    // A former name is a role of its own, whose unchecked arguments may change too.
+    const withAllRoles = { ...args, roles: Object.fromEntries(roles.map((role) => [role.name, role])) };
     const adoptedRoleNames = roles.filter(({ adopt = false }) => adopt).map((role) => role.name);
     const documents = { metadata: saml?.metadata ?? "", formerMetadata: saml?.formerMetadata };
     // The dates are public even if the metadata is a secret, so that `portcullis status` can read them.
     const dates = pulumi.unsecret(
         pulumi.output(documents).apply((texts) => listExpiries(name, texts.metadata, texts.formerMetadata)),
     );
-    const guard = explainProtocolSwitch(context, oidc === undefined ? "saml" : "oidc");
-    return checkAccess(
-        { ...context, guard },
-        {
-            args,
-            inputs: { ...documents, dates, earlierCheck },
-            describe: ({ metadata, formerMetadata, dates: expiries }) => {
-                if (oidc !== undefined) return { gates: [describeGate(name, { oidc }, roles)], expiries: [] };
-                // Invalid metadata admits nobody, but its own error says more than a refusal would.
-                if (metadata !== UNKNOWN && formerMetadata !== UNKNOWN)
-                    validateMetadata(name, {
-                        metadata,
-                        ...(formerMetadata !== undefined && { formerMetadata }),
-                    });
-                const provider: TrustedProvider = {
-                    samlName: saml?.name ?? name,
-                    documents: { "saml.metadata": metadata, "saml.formerMetadata": formerMetadata },
-                };
-                return {
-                    gates: [describeGate(name, provider, roles)],
-                    // The cast is safe: the list comes from one output, so it is either known or unknown as a whole.
-                    expiries: expiries === UNKNOWN ? [] : (expiries as Expiry[]),
-                };
-            },
-            readDeployed: (children) => readDeployedGates(name, children, adoptedRoleNames),
+    return {
+        args: withAllRoles,
+        inputs: { ...documents, dates, earlierCheck },
+        rights: Object.fromEntries(roles.map((role) => [role.name, selectPolicies(role)])),
+        unchecked: FEDERATION_UNCHECKED,
+        describe: ({ metadata, formerMetadata, dates: expiries }, policies) => {
+            const describe = (provider: TrustedProvider): Gate[] =>
+                withRights([describeGate(name, provider, roles)], (role) => describeRights(policies[role]));
+            if (oidc !== undefined) return { gates: describe({ oidc }), expiries: [] };
+            // Invalid metadata admits nobody, but its own error says more than a refusal would.
+            if (metadata !== UNKNOWN && formerMetadata !== UNKNOWN)
+                validateMetadata(name, {
+                    metadata,
+                    ...(formerMetadata !== undefined && { formerMetadata }),
+                });
+            const provider: TrustedProvider = {
+                samlName: saml?.name ?? name,
+                documents: { "saml.metadata": metadata, "saml.formerMetadata": formerMetadata },
+            };
+            return {
+                gates: describe(provider),
+                // The cast is safe: the list comes from one output, so it is either known or unknown as a whole.
+                expiries: expiries === UNKNOWN ? [] : (expiries as Expiry[]),
+            };
         },
-    );
+        readDeployed: (children) => readDeployedGates(name, children, adoptedRoleNames),
+        completeDeployed: addDeployedRights,
+        checkUnconfirmed: (children) => {
+            if (args.deletionProtection !== false)
+                throwIfFailures(context.kind, name, checkRolePaths(filterRoles(children), args.roles));
+        },
+    };
 }
 
-function listTrustingRoles({ roles, saml }: FederatedCredentialsArgs): readonly TrustingRole[] {
+function listTrustingRoles({
+    roles,
+    saml,
+}: FederatedCredentialsArgs): readonly (TrustingRole & FederatedRoleArgs)[] {
     const { signInRegions, encryptedAssertions = false } = saml ?? {};
     return Object.entries(roles).flatMap(([name, role]) =>
         [name, ...(role.formerNames ?? [])].map((iamName) => ({
@@ -138,21 +147,17 @@ function checkRolesAdoptedElsewhere(
 }
 
 /** Refuses to change the ARN of a role while the identity provider still sends the old one, even if other roles remain. */
-function checkRoleChanges(children: readonly DeployedChild[], roles: Roles): readonly CheckFailure[] {
+function checkRolePaths(children: readonly DeployedChild[], roles: Roles): readonly CheckFailure[] {
     const deployedPaths = new Map(children.map(({ suffix, outputs: { path = "/" } }) => [suffix, path]));
-    const entries = Object.entries(roles);
-    const declared = listRoleNames(roles);
-    const removed = [...deployedPaths.keys()].filter((name) => !declared.includes(name));
-    return entries.flatMap(([name, { formerNames = [], path = "/", adopt = false }]): CheckFailure[] => {
-        const property = `roles["${name}"]`;
-        const paths = [name, ...formerNames].flatMap((roleName) => deployedPaths.get(roleName) ?? []);
-        if (paths.length === 0 && removed.length > 0) {
-            const reason = `This role is new, and ${JSON.stringify(removed)} would be deleted. To rename a role, list its old name in \`formerNames\` until the identity provider sends the new ARN. Otherwise add and remove roles in separate deployments. ${OVERRIDE_HINT}`;
-            return [{ property, reason }];
-        }
-        const oldPath = paths.find((deployedPath) => deployedPath !== path);
-        if (oldPath === undefined || adopt) return [];
-        const reason = `The role has the path ${JSON.stringify(oldPath)}. Changing the path would recreate the role under a new ARN. Nobody could assume the role until the identity provider sends the new ARN. Keep the path, or add a role with another name. ${OVERRIDE_HINT}`;
-        return [{ property: `${property}.path`, reason }];
-    });
+    return Object.entries(roles).flatMap(
+        ([name, { formerNames = [], path = "/", adopt = false }]): CheckFailure[] => {
+            const property = `roles["${name}"]`;
+            const paths = [name, ...formerNames].flatMap((roleName) => deployedPaths.get(roleName) ?? []);
+
+            const oldPath = paths.find((deployedPath) => deployedPath !== path);
+            if (oldPath === undefined || adopt) return [];
+            const reason = `The role has the path ${JSON.stringify(oldPath)}. Changing the path would recreate the role under a new ARN. Nobody could assume the role until the identity provider sends the new ARN. Keep the path, or add a role with another name. ${OVERRIDE_HINT}`;
+            return [{ property: `${property}.path`, reason }];
+        },
+    );
 }

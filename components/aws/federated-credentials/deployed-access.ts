@@ -1,7 +1,7 @@
 /** Reconstructs who can sign in from the deployed provider and roles, for a stack that has no access record. */
 import { z } from "zod";
 import type { Gate } from "../../../provider/shared/access/gate";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import { describeGate, type TrustedProvider, type TrustingRole } from "./access";
 import { TRUST_STATEMENT_ID } from "./policies";
 

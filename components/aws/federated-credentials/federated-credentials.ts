@@ -4,8 +4,7 @@ import { cleanMetadata, findExpiredValidUntil, withFormerKeys } from "./saml-met
 import { ProtectionAnchor } from "../../shared/anchor";
 import { createInputGate } from "../../shared/guard";
 import { checkIfPlain } from "../../shared/arguments/plain-values";
-import { createDeployedContext, createLabelAliases } from "../../shared/labels";
-import { buildComponentOptions } from "../../shared/component-options";
+import { createLabelAliases } from "../../shared/labels";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
 import type {
@@ -15,12 +14,13 @@ import type {
     SamlTrustArgs,
 } from "./args";
 import { aws } from "./aws";
-import { checkChanges } from "./changes";
+import { declareSignIn } from "./changes";
 import type { FederationContext } from "./context";
 import { validateMetadata, validatePlainArgs, listQuotaWarnings } from "./validation";
 import { buildGuardPolicy } from "./policies";
-import { buildProviderProtection } from "./provider-protection";
+import { explainProtocolSwitch, buildProviderProtection } from "./provider-protection";
 import { declareRole } from "./role";
+import { GateComponent } from "../../shared/access/gate-component";
 
 /** Completes the warning that is shown if the user sets `retainOnDelete` on this component. */
 const RETAIN_WARNING =
@@ -46,7 +46,7 @@ export interface FederatedRole {
  * policies. To rename a role, list its old name in `formerNames`: users are locked out if the identity provider sends
  * the name of a role that does not exist.
  */
-export class FederatedCredentials<RoleName extends string = string> extends pulumi.ComponentResource {
+export class FederatedCredentials<RoleName extends string = string> extends GateComponent {
     public readonly providerArn: pulumi.Output<string>;
     /** The roles by their names. */
     public readonly roles: Readonly<Record<RoleName, FederatedRole>>;
@@ -62,12 +62,7 @@ export class FederatedCredentials<RoleName extends string = string> extends pulu
         args: FederatedCredentialsArgs & { roles: Record<RoleName, FederatedRoleArgs> },
         opts?: pulumi.ComponentResourceOptions,
     ) {
-        super(
-            "portcullis:index:FederatedCredentials",
-            name,
-            {},
-            buildComponentOptions(name, opts, RETAIN_WARNING),
-        );
+        super({ type: "portcullis:index:FederatedCredentials", retainWarning: RETAIN_WARNING }, name, opts);
         args = validateArgs(
             this,
             "FederatedCredentials",
@@ -83,17 +78,15 @@ export class FederatedCredentials<RoleName extends string = string> extends pulu
                 })(saml),
         );
         for (const warning of listQuotaWarnings(name, args)) warn(warning, this);
-        const { tags = {}, deletionProtection = true } = args;
-        const protection = deletionProtection ? ({ protect: true } as const) : {};
-        const deployedContext = createDeployedContext(this, "FederatedCredentials", name, opts);
-        const checkContext = { ...deployedContext, parent: this, tags, protection };
-        const check = checkChanges(checkContext, args);
+        const checkContext = this.createChildContext(args);
+        const guard = explainProtocolSwitch(checkContext, args.oidc === undefined ? "saml" : "oidc");
+        const passed = this.startAccessCheck({ ...checkContext, guard }, declareSignIn(checkContext, args));
         // `gate` delays an input until the changes since the last deployment have passed their checks.
-        const context: FederationContext = { ...checkContext, gate: createInputGate(check.passed) };
+        const context: FederationContext = { ...checkContext, gate: createInputGate(passed) };
         const provider = createIamProvider(
             context,
             args,
-            buildProviderProtection(protection, args.allowLockout, check.passed),
+            buildProviderProtection(context.protection, args.allowLockout, passed),
         );
         const providerArn = provider.arn;
         const children: pulumi.Resource[] = [];
@@ -106,7 +99,7 @@ export class FederatedCredentials<RoleName extends string = string> extends pulu
             const arn = declaredRoles[0]?.role.arn ?? pulumi.output("");
             return [roleName, { arn, samlAttribute: pulumi.interpolate`${arn},${providerArn}` }] as const;
         });
-        check.record([provider, ...children]);
+        this.recordAccess({ after: [provider, ...children] });
         if (args.guard !== undefined) children.push(...attachLongLivedKeysGuard(context, args.guard));
         // The anchor protects the children against `destroy`, while an update can still remove them.
         new ProtectionAnchor(context, children);

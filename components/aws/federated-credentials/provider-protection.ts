@@ -8,22 +8,25 @@ import type { AccessCheck } from "../../shared/access/check-access";
 import type { ComponentContext } from "../../shared/component-context";
 import type { Guard } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
+import { replaceOptions } from "../../../provider/engine/classes/internals";
 
 /**
  * Returns the provider's options. `protect` would refuse a replacement, so it is lifted for the one deployment that
- * `allowLockout` confirms. The protected access record depends on the provider, and blocks `destroy` meanwhile.
+ * `allowLockout` confirms, or that undoes it. The protected access record depends on the provider, and blocks
+ * `destroy` meanwhile.
  */
 export function buildProviderProtection(
     protection: ComponentContext["protection"],
     allowLockout: string | undefined,
     passed: AccessCheck["passed"],
 ): pulumi.CustomResourceOptions {
-    if (allowLockout === undefined) return protection;
     // Only a transform can make an option wait for the check, and mocks have no transforms.
-    if (!canRunProviders() || hasTestingMocks()) return {};
-    const protectUnlessConfirmed: pulumi.ResourceTransform = async ({ props, opts }) =>
-        (await passed).isConfirmed ? undefined : { props, opts: { ...opts, ...protection } };
-    return { transforms: [protectUnlessConfirmed] };
+    if (!canRunProviders() || hasTestingMocks()) return allowLockout === undefined ? protection : {};
+    const liftIfConfirmed: pulumi.ResourceTransform = async (child) => {
+        const { protect: _protect, ...opts } = child.opts;
+        return (await passed).isConfirmed ? replaceOptions(child, opts) : undefined;
+    };
+    return protection.protect === true ? { ...protection, transforms: [liftIfConfirmed] } : {};
 }
 
 const PROVIDER_TYPES = {

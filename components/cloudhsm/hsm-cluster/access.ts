@@ -2,9 +2,10 @@
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
 import { parseCertificate, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { SignedCluster } from "./args";
 import { parseAuthorityChain } from "./authority-chain";
+import { readSecret, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
 
 /** What precedes a client's label in the name of its rule. */
 export const CLIENT_PREFIX = "client-";
@@ -82,3 +83,7 @@ function listExpiries(name: string, { cluster, authority }: SignedCluster): Expi
         ),
     ];
 }
+
+export const HSM_UNCHECKED: UncheckedArguments = {
+    "customKeyStore.password": [readSecret, "whether the user kmsuser has this password in the HSMs"],
+};

@@ -1,6 +1,6 @@
 /** Compares HsmCluster's arguments with its deployed resources, to keep HSMs in place and prevent key loss. */
 import type { CheckFailure } from "../../../provider/engine/resource";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { ClusterPlan } from "./plan";
 
 /** A deployed resource of the component. `suffix` is the end of its name, such as "cluster" or "hsm-1". */

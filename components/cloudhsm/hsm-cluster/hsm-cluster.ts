@@ -1,11 +1,8 @@
 /** Defines the HsmCluster component: a CloudHSM cluster, its HSMs, and instructions for the manual setup steps. */
 import type { GetClusterResult } from "@pulumi/aws/cloudhsmv2/getCluster";
 import * as pulumi from "@pulumi/pulumi";
-import { checkAccess } from "../../shared/access/check-access";
 import { ProtectionAnchor } from "../../shared/anchor";
-import { createInputGate } from "../../shared/guard";
-import { createDeployedContext } from "../../shared/labels";
-import { describeClusterAccess, readDeployedClients } from "./access";
+import { HSM_UNCHECKED, describeClusterAccess, readDeployedClients } from "./access";
 import { createActiveResources, type BaseCluster, type ActiveCluster } from "./active";
 import type { HsmClusterArgs } from "./args";
 import { aws } from "./aws";
@@ -20,8 +17,8 @@ import { checkClusterInputs, checkPlainIds } from "./inputs";
 import { checkCertificates, planCluster, type ClusterStage, type ClusterPlan } from "./plan";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
-import { buildComponentOptions } from "../../shared/component-options";
 import { withMockFallback } from "../../shared/mock-fallback";
+import { GateComponent } from "../../shared/access/gate-component";
 
 /**
  * A CloudHSM cluster in FIPS mode, with HSMs in several zones. AWS requires people to initialise and activate a cluster by hand,
@@ -30,7 +27,7 @@ import { withMockFallback } from "../../shared/mock-fallback";
  *
  * It was tested with a stand-in for AWS, never on AWS itself.
  */
-export class HsmCluster extends pulumi.ComponentResource {
+export class HsmCluster extends GateComponent {
     /**
      * The setup stage: "requested" until the argument `signed` is set, "signed" until `activated` is set, then
      * "active". This is a plain string, not a Pulumi output.
@@ -58,7 +55,7 @@ export class HsmCluster extends pulumi.ComponentResource {
 
     /** @throws PortcullisError InvalidInput with every problem in the arguments, each with its remedy */
     constructor(name: string, args: HsmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
-        super("portcullis:index:HsmCluster", name, {}, buildComponentOptions(name, opts));
+        super({ type: "portcullis:index:HsmCluster" }, name, opts);
         const now = new Date();
         args = validateArgs(
             this,
@@ -73,33 +70,23 @@ export class HsmCluster extends pulumi.ComponentResource {
         const plan = planCluster(name, args, now);
         for (const warning of plan.warnings) warn(warning, this);
         const { stage, signed } = plan;
-        const { backupRetentionDays: retentionDays, tags = {} } = args;
-        const deployed = createDeployedContext(this, "HsmCluster", name, opts);
-        const { guard } = deployed;
-        const inputs = checkClusterInputs(deployed, args, plan);
-        const protection = args.deletionProtection === false ? {} : ({ protect: true } as const);
-        const context = { name, parent: this, tags, protection, guard };
-        const access = checkAccess(
-            { ...deployed, ...context },
-            {
-                args,
-                // `isValid` makes this check wait for the others, which explain a malformed ID better.
-                inputs: { clients: args.clientSecurityGroupIds ?? {}, isValid: inputs.gate(true) },
-                describe: ({ clients }) => describeClusterAccess(name, clients, signed),
-                readDeployed: (children) => readDeployedClients(name, children),
-            },
-        );
+        const { backupRetentionDays: retentionDays } = args;
+        const context = this.createChildContext(args);
+        const { guard } = context;
+        const inputs = checkClusterInputs(context, args, plan);
+        void this.startAccessCheck(context, {
+            args,
+            // `isValid` makes this check wait for the others, which explain a malformed ID better.
+            inputs: { clients: args.clientSecurityGroupIds ?? {}, isValid: inputs.gate(true) },
+            unchecked: HSM_UNCHECKED,
+            describe: ({ clients }) => describeClusterAccess(name, clients, signed),
+            readDeployed: (children) => readDeployedClients(name, children),
+        });
 
         const cluster = createCluster(context, inputs.subnetIds);
         const { id: clusterId, region } = cluster;
-        const securityGroupRules = createClientRules(
-            context,
-            deployed,
-            args,
-            cluster,
-            createInputGate(access.passed),
-        );
-        access.record([cluster, ...securityGroupRules]);
+        const securityGroupRules = createClientRules(context, args, cluster);
+        this.recordAccess({ after: [cluster, ...securityGroupRules] });
         const firstHsm = createHsm(context, { number: 1, clusterId, subnetId: inputs.getHsmSubnet(1) });
         // The certificate request exists only once the first HSM does, so during setup the lookup waits for that HSM.
         // Later it must not: the other HSMs depend on the lookup, so replacing the first HSM would show changes to all.

@@ -2,7 +2,6 @@
 import type { Cluster } from "@pulumi/aws/cloudhsmv2/cluster";
 import type { Hsm } from "@pulumi/aws/cloudhsmv2/hsm";
 import type * as pulumi from "@pulumi/pulumi";
-import type { InputGate } from "../../shared/guard";
 import { createLabelAliases, type DeployedContext } from "../../shared/labels";
 import type { ComponentContext } from "../../shared/component-context";
 import { CLIENT_PREFIX } from "./access";
@@ -39,17 +38,16 @@ export function createHsm(
 
 /** Opens the HSM ports (source: CloudHSM user guide) to each client group. AWS's own rules are left unchanged. */
 export function createClientRules(
-    { name, parent, tags }: ComponentContext,
-    deployed: DeployedContext,
+    context: ComponentContext & DeployedContext,
     { clientSecurityGroupIds = {} }: HsmClusterArgs,
     cluster: Cluster,
-    delayUntilValidated: InputGate,
 ): readonly pulumi.Resource[] {
+    const { name, parent, tags } = context;
     const groups = Object.entries(clientSecurityGroupIds).map(
         ([label, id]) => [`${CLIENT_PREFIX}${label}`, id] as const,
     );
     // If the user renames a group's label, an alias keeps the existing rule instead of recreating it.
-    const getAliases = createLabelAliases(deployed, {
+    const getAliases = createLabelAliases(context, {
         property: "clientSecurityGroupIds",
         values: Object.fromEntries(groups),
         readValue: ({ outputs }) => outputs.referencedSecurityGroupId,
@@ -60,7 +58,7 @@ export function createClientRules(
                 `${name}-${suffix}`,
                 {
                     securityGroupId: cluster.securityGroupId,
-                    referencedSecurityGroupId: delayUntilValidated(id),
+                    referencedSecurityGroupId: id,
                     ipProtocol: "tcp",
                     fromPort: 2223,
                     toPort: 2225,

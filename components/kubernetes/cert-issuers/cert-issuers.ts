@@ -4,9 +4,7 @@ import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { CertificateDefaults } from "../api/issuer";
 import { createInputGate } from "../../shared/guard";
 import { checkIfPlain, isPlain } from "../../shared/arguments/plain-values";
-import { createDeployedContext } from "../../shared/labels";
 import { isRenderingYaml } from "../../shared/rendering";
-import { buildComponentOptions } from "../../shared/component-options";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { validateAlertRuleArgs, buildPrometheusRule, type AlertRuleArgs } from "../alerts";
 import { buildAcmeIssuer, ENVIRONMENTS, type Environment } from "./acme";
@@ -27,6 +25,7 @@ import { validateCertIssuersArgs, validateWhenResolved } from "./validation";
 import { getAcmeCertificateDefaults, getAcmeLimits } from "./profiles";
 import { declareTokenAccounts } from "./token-accounts";
 import { getVaultServiceAccount, buildVaultIssuer } from "./vault";
+import { Component } from "../../shared/component";
 
 export type { IssuerHandle };
 
@@ -48,7 +47,7 @@ export type IssuerHandles<VaultIssuer extends string = string> = Readonly<
  * mistakes that cert-manager would only report in an object's status, or retry forever. If all arguments are known in
  * the preview, the preview already fails.
  */
-export class CertIssuers<VaultIssuer extends string = string> extends pulumi.ComponentResource {
+export class CertIssuers<VaultIssuer extends string = string> extends Component {
     /** The issuers by name: `letsencrypt-staging`, `letsencrypt-production`, and those in `vault`. */
     public readonly issuers: IssuerHandles<VaultIssuer>;
     /** cert-manager's namespace, which contains the secrets of ClusterIssuers. Resources that use it are created after the chart. */
@@ -65,8 +64,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends pulumi.Com
 
     /** @throws PortcullisError InvalidInput listing every invalid argument, each with its remedy */
     constructor(name: string, args: CertIssuersArgs<VaultIssuer>, opts?: pulumi.ComponentResourceOptions) {
-        const options = buildComponentOptions(name, opts, RETAINED_ISSUER_WARNING);
-        super("portcullis:index:CertIssuers", name, {}, options);
+        super({ type: "portcullis:index:CertIssuers", retainWarning: RETAINED_ISSUER_WARNING }, name, opts);
         const validatePlainArgs = checkIfPlain<CertIssuersArgs>((plainArgs) =>
             validateCertIssuersArgs(name, plainArgs, new Date()),
         );
@@ -75,7 +73,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends pulumi.Com
         };
         args = validateArgs(this, "CertIssuers", name, args, validatePlainArgs, validateAlertLabels);
         const { letsEncrypt } = args;
-        const deployedContext = createDeployedContext(this, "CertIssuers", name, opts);
+        const deployedContext = this.createChildContext(args);
         const validation = isPlain(args)
             ? Promise.resolve()
             : validateWhenResolved(deployedContext.guard, name, args);
@@ -86,12 +84,10 @@ export class CertIssuers<VaultIssuer extends string = string> extends pulumi.Com
         };
         const baseContext: BaseContext = {
             ...deployedContext,
-            parent: this,
             manager,
             // `gate(input)` holds an input back until these checks have passed.
             gate: createInputGate(validation.then(rejectUnsafeChanges)),
             isRendering: isRenderingYaml(this),
-            tags: args.tags ?? {},
         };
         const identity = letsEncrypt && createDnsIdentity(baseContext, letsEncrypt);
         // With Pod Identity, EKS gives the role only to pods that start after the Pod Identity association exists.

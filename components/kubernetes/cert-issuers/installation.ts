@@ -3,7 +3,7 @@ import type { Release } from "@pulumi/kubernetes/helm/v3/release";
 import type * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { DeployedContext } from "../../shared/labels";
 import type { CertIssuersArgs } from "./args";
 import type { BaseContext, Installation } from "./context";

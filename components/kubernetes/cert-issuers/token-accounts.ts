@@ -1,7 +1,7 @@
 /** Creates the issuers' service accounts, with the RBAC rules that let cert-manager request their tokens. */
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { ServiceAccountName } from "../../shared/iam-policies";
 import { createLabelAliases } from "../../shared/labels";
 import { dependOnInstallation, type IssuersContext } from "./context";

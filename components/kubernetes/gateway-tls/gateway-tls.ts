@@ -3,13 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
 import { checkIfPlain } from "../../shared/arguments/plain-values";
-import {
-    createDeployedContext,
-    readObjectName,
-    assertSafeRename,
-    type DeployedContext,
-} from "../../shared/labels";
-import { buildComponentOptions } from "../../shared/component-options";
+import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
 import { validateAlertRuleArgs } from "../alerts";
@@ -35,6 +29,7 @@ import { planGateway, type GatewayPlan } from "./plan";
 import { declareObject, type OwningComponent } from "./resources";
 import { groupRedirects } from "./routes";
 import { inferSecretPerListener, mayRelyOnAnnotations } from "./shared-certificate";
+import { Component } from "../../shared/component";
 
 /** The warning for a user who sets `retainOnDelete` on the component. */
 const RETAINED_ROUTES_WARNING =
@@ -45,7 +40,7 @@ const RETAINED_ROUTES_WARNING =
  * certificate per listener, one shared certificate, or those in `certificates`. The component refuses mistakes that
  * cert-manager or the Gateway would silently ignore. It does so in the preview if all arguments are known by then.
  */
-export class GatewayTls extends pulumi.ComponentResource {
+export class GatewayTls extends Component {
     /** The name of the Gateway, or of the ListenerSet with `parentGateway`: what routes attach to. */
     public readonly gatewayName: pulumi.Output<string>;
     public readonly namespace: pulumi.Output<string>;
@@ -56,12 +51,11 @@ export class GatewayTls extends pulumi.ComponentResource {
 
     /** @throws PortcullisError InvalidInput listing every invalid argument, each with its remedy */
     constructor(name: string, args: GatewayTlsArgs, opts?: pulumi.ComponentResourceOptions) {
-        const options = buildComponentOptions(name, opts, RETAINED_ROUTES_WARNING);
-        super("portcullis:index:GatewayTls", name, {}, options);
+        super({ type: "portcullis:index:GatewayTls", retainWarning: RETAINED_ROUTES_WARNING }, name, opts);
         const check = checkIfPlain<GatewayTlsArgs>((resolvedArgs) => planGateway(name, resolvedArgs));
         args = validateArgs(this, "GatewayTls", name, args, check, createPlainArgsCheck(name));
         const owner = { component: this, name, args };
-        const deployed = createDeployedContext(this, "GatewayTls", name, opts);
+        const deployed = this.createChildContext();
         const explicitPerListener = args.certificates === undefined ? args.secretPerListener : false;
         // If the program does not choose, keep the last deployment's choice. A new Gateway gets the default.
         const isPerListener =

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { isWildcard, listenerAccepts } from "../api/names";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isReady, WAIT_FOR } from "../readiness";
 import type { GatewayPlan } from "./plan";
 

@@ -1,7 +1,7 @@
 /** Chooses whether a Gateway's listeners share one certificate, if the program does not set `secretPerListener`. */
 import type * as pulumi from "@pulumi/pulumi";
 import { CERT_MANAGER_GROUP } from "../api/issuer";
-import { readLastOutputs } from "../../shared/last-outputs";
+import { readLastOutputs } from "../../shared/state/read-state";
 import { isDeferred } from "../../shared/arguments/type-guards";
 import type { GatewayTlsArgs } from "./args";
 

@@ -1,20 +1,15 @@
 /** Defines the TrustBundle component, which distributes root certificates in Kubernetes through trust-manager. */
 import * as pulumi from "@pulumi/pulumi";
 import { validateArgs } from "../../shared/arguments/validate-args";
-import { buildComponentOptions } from "../../shared/component-options";
 import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
-import {
-    assertSafeRename,
-    createDeployedContext,
-    readObjectName,
-    type DeployedContext,
-} from "../../shared/labels";
+import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
 import { warn } from "../../shared/warn";
 import { DEFAULT_KEY, type TrustBundleArgs } from "./args";
 import { buildSources, buildTarget } from "./manifest";
 import { parseRoots } from "./roots";
 import { checkKnownArgs } from "./validation";
+import { Component } from "../../shared/component";
 
 const kubernetes = createKubernetesLoader("TrustBundle");
 
@@ -24,7 +19,7 @@ const kubernetes = createKubernetesLoader("TrustBundle");
  *
  * trust-manager must already be installed. The deployment does not wait for the ConfigMaps.
  */
-export class TrustBundle extends pulumi.ComponentResource {
+export class TrustBundle extends Component {
     /** The name of the ConfigMap in each namespace. A resource that uses it is deployed after the Bundle. */
     public readonly configMapName: pulumi.Output<string>;
     /** The ConfigMap's key for the PEM file, which is also the file's name in a volume. */
@@ -35,13 +30,13 @@ export class TrustBundle extends pulumi.ComponentResource {
     /** @throws PortcullisError `InvalidInput` that lists every invalid argument with its remedy */
     constructor(name: string, args: TrustBundleArgs, opts?: pulumi.ComponentResourceOptions) {
         // The arguments are not registered, because `roots` may contain a private key by mistake.
-        super("portcullis:index:TrustBundle", name, {}, buildComponentOptions(name, opts));
+        super({ type: "portcullis:index:TrustBundle" }, name, opts);
         const now = new Date();
         args = validateArgs(this, "TrustBundle", name, args, (normalized) => {
             checkKnownArgs(name, normalized, now);
         });
         const { configMapName = name, key = DEFAULT_KEY, pkcs12Key } = args;
-        const deployed = createDeployedContext(this, "TrustBundle", name, opts);
+        const deployed = this.createChildContext();
         // Each input is resolved on its own, so that a preview checks one even if the other is unknown.
         const pem = pulumi.output(args.roots).apply((roots) =>
             deployed.guard(() => {

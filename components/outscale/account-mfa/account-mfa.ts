@@ -2,13 +2,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessKey } from "../../../provider/outscale/classes/access-key";
 import { validateArgs } from "../../shared/arguments/validate-args";
-import { withRevocableGrants } from "../../shared/revocable-grants";
 import type { AccountMfaArgs } from "./args";
 import { checkArgs } from "./check-args";
 import type { Client } from "./clients";
 import { createBundles, createProfiles } from "./profiles-and-bundles";
 import { buildSavedOutputHints } from "./hints";
-import { ACCOUNT_MFA_TYPE, withChildAliases } from "./aliases";
 import { readSavedOutputs, buildOutputsToSave } from "./saved-outputs";
 import { validateComponentOptions } from "./options";
 import { createPlan } from "./plan";
@@ -16,7 +14,9 @@ import { withMaskedSecrets } from "./secrets";
 import { createAccessKeys, prepareTrustedSession, requireTrustedSession } from "./session";
 import { createCertificates } from "./setup";
 import { createAccessRules, createFinalProof, createFirstProof, retireDefaultRules } from "./close-account";
-import { warnAboutOtherRules, warnAboutSettings } from "./warnings";
+import { trackActiveKeys, warnAboutOtherRules, warnAboutSettings } from "./warnings";
+import { Component } from "../../shared/component";
+import { isObject } from "../../shared/arguments/type-guards";
 
 /** A client's certificate as the component's output. */
 export interface ClientOutput {
@@ -40,7 +40,7 @@ export interface AccessKeyOutput {
  * before any other deletion, and before enabling the optional trusted session, in which most calls need no certificate.
  * Destroying the component relaxes the account's API access policy, then restores the default rules.
  */
-export class AccountMfa extends pulumi.ComponentResource {
+export class AccountMfa extends Component {
     /** The PEM certificates of the accepted authorities, starting with the authority that issues new certificates. */
     public readonly authorityPems: pulumi.Output<string[]>;
     /** Ids of the authorities on the account, in the same order. */
@@ -58,11 +58,12 @@ export class AccountMfa extends pulumi.ComponentResource {
     public readonly bundles: pulumi.Output<Record<string, string>>;
 
     constructor(name: string, args: AccountMfaArgs, opts: pulumi.ComponentResourceOptions = {}) {
+        // The children inherit the option, except those that a change of the arguments may remove.
+        if (isObject(args) && args.deletionProtection === true) opts = { ...opts, protect: true };
         super(
-            ACCOUNT_MFA_TYPE,
+            { type: "portcullis:index:AccountMfa", readsChildren: false },
             name,
-            {},
-            withRevocableGrants(withChildAliases(name, withMaskedSecrets(args, opts))),
+            withMaskedSecrets(args, opts),
         );
         validateComponentOptions(this, name, opts);
         args = validateArgs(this, "AccountMfa", name, args, (plainArgs) => {
@@ -94,7 +95,8 @@ export class AccountMfa extends pulumi.ComponentResource {
         warnAboutSettings(args, this);
         // The secret outputs are not registered: the children's states already contain them.
         const { authorityPems, ruleIds, otherRules } = this;
-        const outputs = { authorityPems, caIds: this.caIds, ruleIds, otherRules };
+        const activeKeys = trackActiveKeys(args, savedOutputs, this);
+        const outputs = { activeKeys, authorityPems, caIds: this.caIds, ruleIds, otherRules };
         this.registerOutputs(buildOutputsToSave(outputs, setup, finalProof, savedOutputs));
     }
 }

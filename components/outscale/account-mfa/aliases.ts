@@ -1,9 +1,9 @@
 /** Handles the URNs and aliases of AccountMfa components, so that a renamed or moved component is recognised. */
 import * as pulumi from "@pulumi/pulumi";
 import { parseResourceName } from "../../../provider/engine/exported-state";
-import { resolveUrn } from "../../shared/last-outputs";
+import { resolveUrn } from "../../shared/state/read-state";
 
-export const ACCOUNT_MFA_TYPE = "portcullis:index:AccountMfa";
+const ACCOUNT_MFA_TYPE = "portcullis:index:AccountMfa";
 
 interface DeclaredComponent {
     readonly name: string;
@@ -32,26 +32,6 @@ export function registerComponent(
         urns: await Promise.all([resolveUrn(component.urn), ...resolveAliasUrns(name, opts)]),
         otherNames: components.filter((other) => other !== entry).flatMap(listNames),
     });
-}
-
-/**
- * Copies the component's aliases onto its children. Pulumi does this itself only if the state has the component's old
- * name. After a failed rename, the state has the component's new name but the children's old names.
- */
-export function withChildAliases(
-    name: string,
-    opts: pulumi.ComponentResourceOptions,
-): pulumi.ComponentResourceOptions {
-    if (opts.aliases === undefined || opts.aliases.length === 0) return opts;
-    const formerUrns = resolveAliasUrns(name, opts);
-    const addAliases: pulumi.ResourceTransformation = ({ type, name: childName, props, opts: childOpts }) => {
-        if (type === ACCOUNT_MFA_TYPE || !childName.startsWith(name)) return undefined;
-        const suffix = childName.slice(name.length);
-        const toChildUrn = (urn: string) => pulumi.createUrn(parseResourceName(urn) + suffix, type, urn);
-        const aliases = formerUrns.map(async (parentUrn) => resolveUrn(toChildUrn(await parentUrn)));
-        return { props, opts: { ...childOpts, aliases: [...(childOpts.aliases ?? []), ...aliases] } };
-    };
-    return { ...opts, transformations: [addAliases, ...(opts.transformations ?? [])] };
 }
 
 function resolveAliasUrns(

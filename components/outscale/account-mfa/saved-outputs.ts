@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ApiAccessProof } from "../../../provider/outscale/classes/api-access-proof";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { readLastOutputs } from "../../shared/last-outputs";
+import { readLastOutputs } from "../../shared/state/read-state";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { Authorities } from "./authority";
 import type { Client } from "./clients";

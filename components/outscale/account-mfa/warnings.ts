@@ -8,6 +8,7 @@ import { maskArguments } from "../../../provider/shared/text/mask-arguments";
 import { listResolvedSecrets } from "../../shared/arguments/secret-values";
 import { warn } from "../../shared/warn";
 import type { AccountMfaArgs } from "./args";
+import type { RawSavedOutputs } from "./saved-outputs";
 
 /** Warns in previews about problems that can be found without credentials or API calls. */
 export function warnAboutSettings({ backupIpRanges = [] }: AccountMfaArgs, component: pulumi.Resource): void {
@@ -38,5 +39,24 @@ export function warnAboutOtherRules(
             `The account has rules that this program does not manage, and they let callers in too: ${unexpected.join("; ")}. ` +
             "Delete those you do not want, and list the others in `knownRules`.";
         warn(message, component);
+    });
+}
+
+/**
+ * Warns about the access keys that stop working. The lock-out check only covers rules and certificates.
+ * @returns the names of the active keys, to save for the next run
+ */
+export function trackActiveKeys(
+    { accessKeys = {} }: AccountMfaArgs,
+    savedOutputs: Promise<RawSavedOutputs | undefined>,
+    component: pulumi.Resource,
+): pulumi.Output<string[]> {
+    const states = pulumi.all(Object.values(accessKeys).map(({ state }) => state));
+    return states.apply(async (known) => {
+        const active = Object.keys(accessKeys).filter((_name, index) => known[index] !== "INACTIVE");
+        const saved = [(await savedOutputs)?.activeKeys ?? []].flat().map(String);
+        for (const name of saved.filter((each) => !active.includes(each)))
+            warn(`The access key "${name}" stops working. No check can know who still uses it.`, component);
+        return active.sort();
     });
 }

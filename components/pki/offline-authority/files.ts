@@ -6,6 +6,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { RequestWithKey } from "../../../provider/pki/certificate-request";
 import type { SignedCertificates } from "../../../provider/pki/classes/signed-certificates";
 import { withMockFallback } from "../../shared/mock-fallback";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
+import type { SignedArgs } from "./args";
 
 /** The text of each file, PEM. Everything is public except `vault-key.pem`. */
 export interface AuthorityFiles {
@@ -56,14 +58,25 @@ export function buildAuthorityTls(
     signed: SignedCertificates,
     files: AuthorityFiles,
     roots = files["root-ca.pem"],
+    certificates = withMockFallback(signed.certificates, {}),
 ): AuthorityTls {
     return {
-        certificate: withMockFallback(signed.certificates, {}).apply(
-            ({ server = "", intermediate = "" }) => `${server}${intermediate}`,
-        ),
+        certificate: certificates.apply(({ server = "", intermediate = "" }) => `${server}${intermediate}`),
         privateKey: files["vault-key.pem"],
         authorities: roots,
     };
+}
+
+/**
+ * Returns the validated certificates. If one of them changes, a preview would know none, and so could not tell that a
+ * renewal keeps the roots. It then gets the declared ones, which the resource has accepted by that time.
+ */
+export function predictCertificates(
+    signed: SignedCertificates,
+    declared: SignedArgs,
+): SignedCertificates["certificates"] {
+    if (!pulumi.runtime.isDryRun()) return withMockFallback(signed.certificates, {});
+    return signed.urn.apply(async () => (await valueIfKnown(signed.certificates)) ?? declared);
 }
 
 /** Returns the private key of the server's CSR at `index`: 0 is the current CSR, and 1 the previous one. */

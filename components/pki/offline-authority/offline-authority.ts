@@ -3,7 +3,13 @@ import * as pulumi from "@pulumi/pulumi";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 import { checkArgs, checkSignedArgs } from "./check-args";
 import { createDevelopmentHierarchy } from "./development";
-import { buildAuthorityFiles, buildAuthorityTls, type AuthorityFiles, type AuthorityTls } from "./files";
+import {
+    predictCertificates,
+    buildAuthorityFiles,
+    buildAuthorityTls,
+    type AuthorityFiles,
+    type AuthorityTls,
+} from "./files";
 import { formatSigningSteps, findUnsignedTiers, SIGNED_TIERS } from "./signing-steps";
 import { createOfflineHierarchy, type Hierarchy } from "./hierarchy";
 import { parseDeclaredTrust, withoutUnsignedLists } from "./trust/declared-trust";
@@ -14,11 +20,10 @@ import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issua
 import { registerTrust } from "../stack-trust";
 import { checkStillSigned } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
-import { createDeployedContext } from "../../shared/labels";
-import { buildComponentOptions } from "../../shared/component-options";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
+import { Component } from "../../shared/component";
 
 /** "requests" while the root, intermediate or server certificate is still missing, then "signed". */
 export type AuthorityStage = "requests" | "signed";
@@ -28,7 +33,7 @@ export type AuthorityStage = "requests" | "signed";
  * requests. An operator signs them offline, with `portcullis sign csr` or any other tool. The component then validates
  * the signed certificates at preview. The root's key never appears in an input, state, output or log.
  */
-export class OfflineAuthority extends pulumi.ComponentResource {
+export class OfflineAuthority extends Component {
     /**
      * "requests" until all certificates are signed, then "signed". This is a plain value, not an output, so the program
      * can branch on it. Always "signed" with `mode: "development"`.
@@ -48,14 +53,14 @@ export class OfflineAuthority extends pulumi.ComponentResource {
     public readonly revocationLists: pulumi.Output<PublishedList[]>;
 
     constructor(name: string, args: OfflineAuthorityArgs, opts?: pulumi.ComponentResourceOptions) {
-        super("portcullis:index:OfflineAuthority", name, {}, buildComponentOptions(name, opts));
+        super({ type: "portcullis:index:OfflineAuthority" }, name, opts);
         args = validateArgs(this, "OfflineAuthority", name, withoutUnsignedLists(args), (parsedArgs) => {
             checkArgs(name, parsedArgs);
         });
         const isDevelopment = args.mode === "development";
         const certificates = isDevelopment ? {} : this.normaliseSigned(args.signed ?? {});
         this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";
-        const deployed = createDeployedContext(this, "OfflineAuthority", name, opts);
+        const deployed = this.createChildContext();
         const stillSigned = checkStillSigned(deployed, "signed", args, () => {
             if (this.stage === "requests") warn(formatSigningSteps(args, certificates), this);
         });
@@ -73,14 +78,16 @@ export class OfflineAuthority extends pulumi.ComponentResource {
             : createOfflineHierarchy(name, args, certificates, { parent: this, afterCheck, dependsOn });
 
         const { signed, privateKey, requests } = hierarchy;
-        this.roots =
-            signed === undefined
-                ? pulumi.output("")
-                : withMockFallback(signed.certificates, {}).apply(({ root = "" }) => root + trust.otherRoots);
+        const current =
+            signed &&
+            (isDevelopment
+                ? withMockFallback(signed.certificates, {})
+                : predictCertificates(signed, certificates));
+        this.roots = current?.apply(({ root = "" }) => root + trust.otherRoots) ?? pulumi.output("");
         this.revocationLists = pulumi.output(published.then(({ lists }) => lists));
         if (this.stage === "signed" && signed !== undefined && privateKey !== undefined) {
             this.files = buildAuthorityFiles(signed, privateKey);
-            this.tls = buildAuthorityTls(signed, this.files, this.roots);
+            this.tls = buildAuthorityTls(signed, this.files, this.roots, current);
         }
         this.notAfter = signed?.notAfter;
         // For each tier, `answered` has the index of the CSR that the certificate was issued for. 0 is the current CSR,

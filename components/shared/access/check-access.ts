@@ -7,182 +7,277 @@ import { AccessRecord } from "../../../provider/engine/classes/access-record";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Planned, PlannedInputs } from "../../../provider/engine/resource";
-import {
-    accessSchema,
-    type Access,
-    type Entry,
-    type Expiry,
-    type Gate,
-} from "../../../provider/shared/access/gate";
+import { advancePrevious } from "../../../provider/shared/access/confirmation";
+import { mapEntries, type Access, type Expiry, type Gate } from "../../../provider/shared/access/gate";
 import {
     changesSecretEntries,
     reviewAccess,
     UNKNOWN_ITEM_WARNING,
+    type AccessChange,
 } from "../../../provider/shared/access/review";
+import { reviewSettings } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
-import type { ComponentContext } from "../component-context";
-import type { DeployedChild } from "../deployed-children";
-import type { DeployedContext } from "../labels";
+import type { Context } from "../component";
+import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
 import { inform, warn } from "../warn";
 import type { LockoutArgs } from "./args";
-import { resolvePlanned } from "./planned-values";
+import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
+import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
+import { readStoredAccess, type History, type StoredAccess } from "./stored-access";
+import { readSettings, type UncheckedArguments } from "./unchecked-arguments";
+import { subtractGates } from "../../../provider/shared/access/attempt";
+import { isPlain } from "../arguments/plain-values";
 
-export interface AccessDeclaration<Inputs extends object> {
-    /** The component's `protect` and `allowLockout` arguments. */
+type Values<Inputs> = PlannedInputs<pulumi.Unwrap<Inputs>>;
+
+export interface AccessDeclaration<Inputs extends object, Rights extends object = object> {
+    /** All of the component's arguments. */
     readonly args: LockoutArgs & { readonly protect?: readonly pulumi.Input<string>[] | undefined };
     /** The values that decide who gets in. They may contain outputs. */
     readonly inputs: Inputs;
     /**
-     * Describes the gates. It must leave out each entry that depends on an `UNKNOWN` value, and name that argument in
-     * the gate's `unknown`. If there are secrets, it is called a second time with `UNKNOWN` in their place.
+     * The values that decide what callers may do. The verdict does not wait for their outputs, which may depend on the
+     * component's own: a role's policy may name a key whose policy names the role. Default: none.
      */
-    readonly describe: (inputs: PlannedInputs<pulumi.Unwrap<Inputs>>) => Access;
+    readonly rights?: Rights;
+    /** The other arguments that can affect who gets in. */
+    readonly unchecked: UncheckedArguments;
+    /**
+     * Describes the gates. It must leave out each entry that depends on an `UNKNOWN` input, and name that argument in
+     * the gate's `unknown`. If there are secrets, it is called again with `UNKNOWN` in their place.
+     */
+    readonly describe: (inputs: Values<Inputs>, rights: Values<Rights>) => Access;
     /**
      * Reconstructs the gates from the deployed children, for a stack that has no record: one that an older release
      * deployed, or whose first deployment failed. The children include those whose owner is ambiguous.
      */
-    readonly readDeployed: (
+    readonly readDeployed: (children: readonly DeployedChild[], inputs: Values<Inputs>) => readonly Gate[];
+    /** Adds what the records of older releases lack. Default: they lack nothing. */
+    readonly completeDeployed?: (
+        gates: readonly Gate[],
         children: readonly DeployedChild[],
-        inputs: PlannedInputs<pulumi.Unwrap<Inputs>>,
     ) => readonly Gate[];
     /** Adjusts the deployed gates, recorded or reconstructed, before they are compared. Default: they stay as they are. */
-    readonly reviseDeployed?: (gates: readonly Gate[], children: readonly DeployedChild[]) => readonly Gate[];
+    readonly reviseDeployed?: (
+        gates: readonly Gate[],
+        children: readonly DeployedChild[],
+        planned: readonly Gate[],
+    ) => readonly Gate[] | Promise<readonly Gate[]>;
+    /** Throws to refuse a change that has passed, unless it is a confirmed lock-out. Default: no further check. */
+    readonly checkUnconfirmed?: (children: readonly DeployedChild[]) => void;
+}
+
+export interface Completion {
+    /** The children that must have succeeded before the deployment counts as finished. */
+    readonly after: readonly pulumi.Resource[];
+    /** The expiries that only the children reveal. They must not be secret. Default: none. */
+    readonly expiries?: pulumi.Input<Expiry[]>;
 }
 
 export interface AccessCheck {
-    /** Resolves once the change has passed. Children that grant access must wait for it: see `createInputGate`. */
+    /** Resolves once the change has passed. */
     readonly passed: Promise<{ readonly isConfirmed: boolean }>;
-    /**
-     * Declares the record. Call it once, with all children that grant access. `lateExpiries` are those that only the
-     * children reveal, and must not be secret.
-     */
-    readonly record: (
-        children: readonly pulumi.Resource[],
-        lateExpiries?: pulumi.Input<Expiry[]>,
-    ) => pulumi.Resource;
+    readonly record: (completion: Completion) => pulumi.Resource;
 }
 
-type AccessContext = DeployedContext & Pick<ComponentContext, "parent" | "protection">;
+type AccessContext = Omit<Context, "tags">;
 
-export function checkAccess<Inputs extends object>(
+interface Description {
+    readonly access: Access;
+    /** The complete description, if a part of it is secret. */
+    readonly secretAccess: Access | undefined;
+}
+
+/** A change that has passed. */
+interface Decision {
+    readonly change: AccessChange;
+    readonly stored: StoredAccess;
+    readonly describe: (rights: PlannedValues<unknown>) => Description;
+    readonly attempt: number;
+    readonly isConfirmed: boolean;
+}
+
+const UNFINISHED_WARNING =
+    "The last update did not finish changing who gets in. Whoever it was to add or to remove may get in until an update finishes.";
+
+/** @param grants complete once the constructor has returned */
+export function checkAccess<Inputs extends object, Rights extends object>(
     context: AccessContext,
-    {
-        args: { protect = [], allowLockout },
-        inputs,
-        describe,
-        readDeployed,
-        reviseDeployed,
-    }: AccessDeclaration<Inputs>,
+    declaration: AccessDeclaration<Inputs, Rights>,
+    grants: DeclaredGrants,
 ): AccessCheck {
-    const { kind, name, parent, protection, guard, readChildren } = context;
-    const checked = (async () => {
-        const [values, items, children] = await Promise.all([
-            resolvePlanned(inputs),
-            resolvePlanned(protect),
-            readChildren(true),
-        ]);
-        return guard(() => {
-            // The casts are safe: `inputs` is a plain object, so only its properties can be unknown.
-            type Values = PlannedInputs<pulumi.Unwrap<Inputs>>;
-            const access = describe(values.nonSecret as Values);
-            const secretAccess = values.hasSecrets
-                ? markSecrets(describe(values.all as Values), access)
-                : undefined;
-            const [knownItems, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
-            const { gates, secretRevision } = readRecord(children);
-            // The children's outputs no longer show which were secret, so they are all hidden if any argument is.
-            const found =
-                gates ?? markEntries(readDeployed(children, values.all as Values), () => values.hasSecrets);
-            const deployed = reviseDeployed?.(found, children) ?? found;
-            const planned = (secretAccess ?? access).gates;
-            const { tables, warnings, refusal, isConfirmed } = reviewAccess({
-                deployed,
-                planned,
-                secretRevision,
-                protect: knownItems,
-                secretItems: knownItems.filter((item) => !publicItems.includes(item)),
-                allowLockout,
-                now: new Date(),
-            });
-            if (refusal !== undefined) throw refusal;
-            // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
-            for (const table of canRunProviders() ? tables : []) inform(table, parent);
-            for (const warning of warnings) warn(warning, parent);
-            if (hasUnknown(items.all)) warn(UNKNOWN_ITEM_WARNING, parent);
-            const nextRevision = secretRevision + (changesSecretEntries({ deployed, planned }) ? 1 : 0);
-            return { access, secretAccess, nextRevision, isConfirmed };
-        });
-    })();
+    const passed = decideChange(context, declaration, grants);
+    const result = passed.then((decision) =>
+        context.guard(() => reportChange(context, declaration, decision)),
+    );
     // Avoid an unhandled rejection: the resources that wait for the check report its failure.
-    checked.catch(() => undefined);
-    // Unknown in a preview if any input is, because the deployment will then record something else.
-    const result = pulumi.unsecret(pulumi.output(inputs).apply(() => checked));
+    result.catch(() => undefined);
+    return { passed, record: (completion) => declareRecord(context, declaration, result, completion) };
+}
+
+/** Refuses a lock-out. Otherwise stores the attempt. */
+async function decideChange<Inputs extends object, Rights extends object>(
+    context: AccessContext,
+    declaration: AccessDeclaration<Inputs, Rights>,
+    grants: DeclaredGrants,
+): Promise<Decision> {
+    const { args, inputs, rights = {}, readDeployed, completeDeployed, reviseDeployed } = declaration;
+    const attemptResource = canRunProviders() ? new AccessAttempt(context) : undefined;
+    const [values, items, children, lastAttempt] = await Promise.all([
+        resolvePlanned(inputs),
+        resolvePlanned(args.protect ?? []),
+        context.readChildren(true),
+        context.guard(() => attemptResource?.readLast()),
+    ]);
+    const describe = (knownRights: PlannedValues<unknown>): Description => {
+        // The casts are safe: both are plain objects, so only their properties can be unknown.
+        const build = (variant: "all" | "nonSecret"): Access =>
+            declaration.describe(values[variant] as Values<Inputs>, knownRights[variant] as Values<Rights>);
+        const access = build("nonSecret");
+        const hasSecrets = values.hasSecrets || knownRights.hasSecrets;
+        return { access, secretAccess: hasSecrets ? markSecrets(build("all"), access) : undefined };
+    };
+    return context.guard(async () => {
+        const plainRights = hideDeferred(rights);
+        const { access, secretAccess } = describe({
+            all: plainRights,
+            nonSecret: plainRights,
+            hasSecrets: false,
+        });
+        const planned = (secretAccess ?? access).gates;
+        // The children do not show which argument was secret, so all that they reveal is hidden if any is.
+        const found = readStoredAccess(children, lastAttempt, () =>
+            mapEntries(readDeployed(children, values.all as Values<Inputs>), (entry) =>
+                values.hasSecrets ? { ...entry, isSecret: true } : entry,
+            ),
+        );
+        const stored = { ...found, deployed: completeDeployed?.(found.deployed, children) ?? found.deployed };
+        const [protect, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
+        const change: AccessChange = {
+            deployed: (await reviseDeployed?.(stored.deployed, children, planned)) ?? stored.deployed,
+            planned,
+            previous: stored.previous,
+            unsettled: stored.unsettled ?? [],
+            secretRevision: stored.secretRevision,
+            protect,
+            lastProtect: hasUnknown(items.all) ? [] : stored.protect,
+            secretItems: protect.filter((item) => !publicItems.includes(item)),
+            allowLockout: args.allowLockout,
+            now: new Date(),
+        };
+        const { refusal, isConfirmed } = reviewAccess(change);
+        if (refusal !== undefined) throw refusal;
+        if (!isConfirmed) declaration.checkUnconfirmed?.(children);
+        if (hasUnknown(items.all)) warn(UNKNOWN_ITEM_WARNING, context.parent);
+        const isKnown = !hasUnknown(values.all);
+        const attempt = planAttempt(stored, planned, grants);
+        attemptResource?.store(attempt, isKnown || !pulumi.runtime.isDryRun());
+        return { change, stored, describe, attempt: attempt.number, isConfirmed };
+    });
+}
+
+interface Result extends Description {
+    readonly secretRevision: number;
+    readonly attempt: number;
+    /** As JSON. Undefined if a preview does not know all of it. */
+    readonly history: string | undefined;
+}
+
+/** Waits for the rights and the unchecked arguments, and prints the tables and warnings. */
+async function reportChange<Inputs extends object, Rights extends object>(
+    { parent }: AccessContext,
+    declaration: AccessDeclaration<Inputs, Rights>,
+    { change, stored, describe, attempt, isConfirmed }: Decision,
+): Promise<Result> {
+    const [rights, settings] = await Promise.all([
+        resolvePlanned<object>(declaration.rights ?? {}),
+        readSettings(declaration.unchecked, declaration.args),
+    ]);
+    const description = describe(rights);
+    const planned = (description.secretAccess ?? description.access).gates;
+    const unsettled = subtractGates(change.unsettled ?? [], change.planned);
+    const { tables, warnings, refusal } = reviewAccess({
+        ...change,
+        planned,
+        unsettled,
+        wasConfirmed: isConfirmed,
+    });
+    // A role's remaining policy has turned out to be only a denial. Pulumi deletes the others last, so this is in time.
+    if (refusal !== undefined) throw refusal;
+    const unchecked = reviewSettings(stored.settings, settings);
+    // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
+    for (const text of canRunProviders() ? [...unchecked.notes, ...tables] : []) inform(text, parent);
+    for (const warning of [...warnings, ...unchecked.warnings]) warn(warning, parent);
+    if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
+
+    const secretRevision = stored.secretRevision + (changesSecretEntries({ ...change, planned }) ? 1 : 0);
+    const known = settings.flatMap(({ argument, setting }) =>
+        setting ? [[argument, setting] as const] : [],
+    );
+    const previous = advancePrevious(stored.deployed, planned, stored.previous);
+    const protect = (declaration.args.protect ?? []).filter((item) => typeof item === "string");
+    const history = canonicalJson({
+        previous,
+        protect,
+        settings: Object.fromEntries(known),
+    } satisfies History);
     return {
-        passed: checked,
-        record: (children, lateExpiries = []) => {
-            const complete = pulumi.all([result, lateExpiries]).apply(([{ access, secretAccess }, late]) => {
-                const extend = ({ gates, expiries }: Access): Access => ({
-                    gates,
-                    expiries: [...expiries, ...late],
-                });
-                return { access: extend(access), secretAccess: secretAccess && extend(secretAccess) };
-            });
-            return new AccessRecord(
-                `${name}-${RECORD_SUFFIX}`,
-                {
-                    componentType: kind,
-                    componentName: name,
-                    access: complete.apply(({ access }) => access),
-                    // The cast is safe: an output that resolves to undefined is the same as an omitted argument.
-                    secretAccess: complete.apply(({ secretAccess }) => secretAccess) as pulumi.Output<Access>,
-                    secretRevision: result.apply(({ nextRevision }) => nextRevision),
-                    // Waiting here fails the run on a refusal, even if the other inputs are unknown.
-                    protectedCount: checked.then(() => protect.length),
-                },
-                // The table already shows the change, in far fewer lines than a diff.
-                {
-                    parent,
-                    ...protection,
-                    dependsOn: [...children],
-                    hideDiffs: ["access", "secretAccess", "secretRevision"],
-                },
-            );
-        },
+        ...description,
+        secretRevision,
+        attempt,
+        history: known.length === settings.length ? history : undefined,
     };
 }
 
-const RECORD_SUFFIX = "access";
+function declareRecord(
+    { kind, name, parent, protection }: AccessContext,
+    { args, inputs, rights }: Pick<AccessDeclaration<object>, "args" | "inputs" | "rights">,
+    result: Promise<Result>,
+    { after, expiries = [] }: Completion,
+): pulumi.Resource {
+    // Unknown in a preview if any input is, because the deployment will then record something else. Pulumi copies an
+    // object at each `apply`, which is slow for a large gate, but not a function.
+    const deferred = pulumi.all([inputs, isPlain(rights) ? {} : rights]);
+    const getResult = pulumi.unsecret(deferred.apply(() => result.then((value) => () => value)));
+    const extend = (part: "access" | "secretAccess") =>
+        // The cast is safe: an output that resolves to undefined is the same as an omitted argument.
+        pulumi.all([getResult, expiries]).apply(([get, late]) => {
+            const access = get()[part];
+            return access && { gates: access.gates, expiries: [...access.expiries, ...late] };
+        }) as pulumi.Output<Access>;
+    return new AccessRecord(
+        `${name}-${RECORD_SUFFIX}`,
+        {
+            componentType: kind,
+            componentName: name,
+            access: extend("access"),
+            secretAccess: extend("secretAccess"),
+            secretRevision: getResult.apply((get) => get().secretRevision),
+            attempt: getResult.apply((get) => get().attempt),
+            // The cast is safe: the SDK's marker makes the output unknown.
+            history: getResult.apply((get) => get().history ?? (pulumi.unknown as string)),
+            // Waiting here fails the run on a refusal, even if the other inputs are unknown.
+            protectedCount: result.then(() => args.protect?.length ?? 0),
+        },
+        // The table already shows the change, in far fewer lines than a diff.
+        {
+            parent,
+            ...protection,
+            dependsOn: [...after],
+            hideDiffs: ["access", "secretAccess", "secretRevision", "attempt", "history"],
+        },
+    );
+}
 
 function listKnown(items: Planned<readonly unknown[]>): readonly string[] {
     return Array.isArray(items) ? items.filter((item) => typeof item === "string") : [];
 }
 
-function readRecord(children: readonly DeployedChild[]): {
-    gates: readonly Gate[] | undefined;
-    secretRevision: number;
-} {
-    const child = children.find(
-        ({ type, suffix }) => suffix === RECORD_SUFFIX && type.endsWith("shared:AccessRecord"),
-    );
-    const { access, secretAccess, secretRevision } = child?.outputs ?? {};
-    return {
-        gates: accessSchema.safeParse(secretAccess ?? access).data?.gates,
-        secretRevision: typeof secretRevision === "number" ? secretRevision : 0,
-    };
-}
-
 /** Marks the entries of `complete` that are missing from `nonSecret`, which was described without the secrets. */
 function markSecrets(complete: Access, nonSecret: Access): Access {
     const publicEntries = new Set(nonSecret.gates.flatMap(({ entries }) => entries.map(canonicalJson)));
-    return {
-        ...complete,
-        gates: markEntries(complete.gates, (entry) => !publicEntries.has(canonicalJson(entry))),
-    };
-}
-
-function markEntries(gates: readonly Gate[], isSecret: (entry: Entry) => boolean): Gate[] {
-    return gates.map((gate) => ({
-        ...gate,
-        entries: gate.entries.map((entry) => (isSecret(entry) ? { ...entry, isSecret: true } : entry)),
-    }));
+    const gates = mapEntries(complete.gates, (entry) =>
+        publicEntries.has(canonicalJson(entry)) ? entry : { ...entry, isSecret: true },
+    );
+    return { ...complete, gates };
 }

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
 import { valueIfKnown } from "../arguments/plain-values";
+import { isDeferred, isObject } from "../arguments/type-guards";
 
 export interface PlannedValues<T> {
     /** The values, with `UNKNOWN` for each output that a preview does not know. */
@@ -37,4 +38,12 @@ async function resolve(input: unknown): Promise<PlannedValues<unknown>> {
             : Object.fromEntries(parts.map(({ key, resolved }) => [key, resolved[variant]]));
     const hasSecrets = parts.some(({ resolved }) => resolved.hasSecrets);
     return { all: rebuild("all"), nonSecret: rebuild("nonSecret"), hasSecrets };
+}
+
+/** Returns a value as it is known while the constructor runs: with `UNKNOWN` for each output and promise. */
+export function hideDeferred(value: unknown): unknown {
+    if (isDeferred(value)) return UNKNOWN;
+    if (Array.isArray(value)) return value.map(hideDeferred);
+    if (!isObject(value)) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, hideDeferred(part)]));
 }

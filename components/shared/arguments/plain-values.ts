@@ -1,6 +1,7 @@
 /** Detects plain arguments (those without Pulumi outputs or promises), which a component can validate immediately. */
 import type * as pulumi from "@pulumi/pulumi";
 import { isDeferred } from "./type-guards";
+import { inspectOutput } from "../../../provider/engine/classes/internals";
 
 /** Returns whether a value contains no output and no promise, at any depth. */
 export function isPlain(value: unknown): boolean {
@@ -19,6 +20,5 @@ export function checkIfPlain<Args>(
 
 /** Resolves to an output's value, or to undefined if a preview does not know it. (`apply` would not call back.) */
 export function valueIfKnown<T>(output: pulumi.OutputInstance<T>): Promise<T | undefined> {
-    // Every output has this method, but Pulumi's types omit it.
-    return (output as unknown as { promise(): Promise<T | undefined> }).promise();
+    return inspectOutput(output).promise();
 }

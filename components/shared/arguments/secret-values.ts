@@ -56,3 +56,6 @@ async function collectStrings(
     };
     await visit([args], false);
 }
+
+/** Marks the secrets in a resource's outputs. The plugin sets one, because it passes secret arguments as plain values. */
+export const secretMarkers = new WeakMap<pulumi.Resource, (outputs: pulumi.Inputs) => pulumi.Inputs>();

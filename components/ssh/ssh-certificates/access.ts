@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { Access, Gate } from "../../../provider/shared/access/gate";
 import { SETTINGS_VARIABLE } from "../../../workloads/ssh/certificates/settings";
 import type { WorkerTag } from "../../../workloads/ssh/rotation/settings";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import {
     buildLoginEntry,
     describeRoleGate,
@@ -15,6 +15,8 @@ import {
     type Roles,
 } from "../access";
 import type { CertificatesConfig } from "./config";
+import { readDuration, readList, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
+import type { Setting } from "../../../provider/shared/access/unchecked";
 
 /** The certificates that one authority issues. */
 interface Issuance {
@@ -116,4 +118,15 @@ function readVaultRole({ suffix, outputs }: DeployedChild): readonly Issuance[] 
             command: options["force-command"],
         },
     ];
+}
+
+export const CERTIFICATES_UNCHECKED: UncheckedArguments = {
+    validity: [readDuration("5m"), "whether the workers' clocks are exact enough"],
+    extensions: [readList("permit-pty"), "which of them clients need"],
+    command: [readCommand, "whether the workers have this command, and clients need no other"],
+};
+
+/** Without a forced command, every command is allowed. The entries show when one comes or goes. */
+function readCommand(command: unknown): Setting | undefined {
+    return typeof command === "string" ? { value: command } : undefined;
 }

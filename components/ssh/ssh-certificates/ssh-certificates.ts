@@ -2,15 +2,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
 import { buildSignPath, formatVaultSigner } from "../../../workloads/ssh/certificates/vault-signer";
-import { checkAccess } from "../../shared/access/check-access";
 import { ResourceChain } from "../../shared/chain";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
-import { createDeployedContext } from "../../shared/labels";
 import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
 import { getArnScope } from "../arn-scope";
-import type { ComponentContext } from "../../shared/component-context";
-import { describeAccess, readDeployedGates } from "./access";
+import { CERTIFICATES_UNCHECKED, describeAccess, readDeployedGates } from "./access";
 import type { SshCertificatesArgs } from "./args";
 import { aws } from "./aws";
 import { findExtensionWarnings } from "./extension-warnings";
@@ -23,7 +20,7 @@ import { scheduleTrustReconciliation, createTrustResources, type TrustResources 
 import { createVaultAuthorities, createVaultRoles } from "./vault-authorities";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
-import { buildComponentOptions } from "../../shared/component-options";
+import { GateComponent } from "../../shared/access/gate-component";
 
 /** The paths and the policy that users need to get certificates from Vault. */
 export interface VaultSigning {
@@ -48,7 +45,7 @@ export interface VaultSigning {
  * Workers need the SSM agent and OpenSSH 8.2 or newer. With KMS, they must allow the test logins on sshd's port.
  * `destroy` removes the authorities from the workers, so make sure that you have another way in.
  */
-export class SshCertificates extends pulumi.ComponentResource {
+export class SshCertificates extends GateComponent {
     /** The signer for `portcullis ssh`: with KMS, a function's ARN. It stays the same when authorities change. */
     public readonly signer: pulumi.Output<string>;
     /** The paths and the policy for getting certificates from Vault. Undefined without the argument `vault`. */
@@ -64,35 +61,31 @@ export class SshCertificates extends pulumi.ComponentResource {
 
     /** @throws PortcullisError InvalidInput that lists all problems with the arguments, and their remedies */
     constructor(name: string, args: SshCertificatesArgs, opts?: pulumi.ComponentResourceOptions) {
-        super("portcullis:index:SshCertificates", name, {}, buildComponentOptions(name, opts));
+        super({ type: "portcullis:index:SshCertificates" }, name, opts);
         args = validateArgs(this, "SshCertificates", name, args, (candidate) =>
             resolveCertificatesConfig(name, candidate),
         );
         const config = resolveCertificatesConfig(name, args);
         for (const warning of findExtensionWarnings(config.rules.extensions)) warn(warning, this);
         const { mounts: vaultMountsPath, logRetentionDays } = config;
-        const { vpc, callers = {}, tags = {}, deletionProtection = true } = args;
-        const deployedContext = createDeployedContext(this, "SshCertificates", name, opts);
+        const { vpc, callers = {} } = args;
+        const context = this.createChildContext(args);
         const validated = Promise.all([
-            checkWhenKnown(deployedContext.guard, { vpc, callers }, (inputs) => {
+            checkWhenKnown(context.guard, { vpc, callers }, (inputs) => {
                 checkInputs(name, config, inputs);
             }),
-            checkAuthoritiesNotMoved(deployedContext, vaultMountsPath, args.vault?.mounts === undefined),
+            checkAuthoritiesNotMoved(context, vaultMountsPath, args.vault?.mounts === undefined),
         ]);
-        const protection = deletionProtection ? ({ protect: true } as const) : {};
-        const context: ComponentContext = { name, parent: this, tags, protection };
         const scope = getArnScope(aws, this);
-        const access = checkAccess(
-            { ...deployedContext, ...context },
-            {
-                args,
-                // An invalid argument is reported as such, and not as a lock-out.
-                inputs: { roles: validated.then(() => callers), scope },
-                describe: (roles) => describeAccess(name, config, roles),
-                readDeployed: (children) => readDeployedGates(name, children),
-            },
-        );
-        const afterChecks = createInputGate(access.passed);
+        const passed = this.startAccessCheck(context, {
+            args,
+            // An invalid argument is reported as such, and not as a lock-out.
+            inputs: { roles: validated.then(() => callers), scope },
+            unchecked: CERTIFICATES_UNCHECKED,
+            describe: (roles) => describeAccess(name, config, roles),
+            readDeployed: (children) => readDeployedGates(name, children),
+        });
+        const afterChecks = createInputGate(passed);
         const createPrerequisites = (suffix: string) =>
             createFunctionPrerequisites(aws, { ...context, name: `${name}-${suffix}` }, logRetentionDays);
         // The "trust" function installs the authorities' public keys on the workers.
@@ -153,7 +146,7 @@ export class SshCertificates extends pulumi.ComponentResource {
             after: [trustResources.verified],
         });
         scheduleTrustReconciliation(context, config, trustResources, [...finalResources, ...events]);
-        access.record([trustResources.verified, ...finalResources]);
+        this.recordAccess({ after: [trustResources.verified, ...finalResources] });
 
         this.publicKeys = authorities.apply((list) =>
             Object.fromEntries(list.map((authority) => [authority.name, authority.publicKey])),

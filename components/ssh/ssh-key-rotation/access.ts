@@ -3,7 +3,9 @@ import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/acces
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { buildLoginEntry, describeRoleGate, TAG_FIX, UNCHECKED_ON_WORKERS, type Roles } from "../access";
 import type { RotationConfig } from "./config";
-import { parseKeyOptions } from "./key-options";
+import { DEFAULT_KEY_OPTIONS, listPermissions, parseKeyOptions } from "./key-options";
+import { readDuration, readText, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
+import type { Setting } from "../../../provider/shared/access/unchecked";
 
 /** Where the key is installed, and with which options of `authorized_keys`. */
 export type Installation = Pick<RotationConfig, "user" | "tag" | "keyOptions">;
@@ -81,4 +83,16 @@ export function buildEntries({ user, tag, keyOptions }: Installation): Entry[] {
             ...(expiresAt !== undefined && { notAfter: expiresAt }),
         };
     });
+}
+
+export const ROTATION_UNCHECKED: UncheckedArguments = {
+    keyOptions: [readPermissions, "what clients need in a session"],
+    keyType: [readText("ed25519"), "whether every client supports it"],
+    overlap: [readDuration("1d"), "how long clients cache the key"],
+    kmsKeyArn: [readText(), "whether the key's policy lets readers decrypt the secret"],
+};
+
+/** The entries have the other options: where the key works from, until when, and whether it has a forced command. */
+function readPermissions(keyOptions: unknown = DEFAULT_KEY_OPTIONS): Setting {
+    return { value: listPermissions(String(keyOptions)) };
 }

@@ -18,6 +18,7 @@ import {
 import type { SshKeyRotationArgs } from "./args";
 import { findRotationInputFailures, type Inputs } from "./inputs";
 import { parseRotationSchedule } from "./schedule";
+import { DEFAULT_KEY_OPTIONS } from "./key-options";
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -56,7 +57,7 @@ export function resolveRotationConfig(args: SshKeyRotationArgs): RotationConfig 
         overlapSeconds: overlapMs / 1_000,
         maxAbsent: String(args.maxAbsent ?? "10%"),
         keyType: args.keyType ?? "ed25519",
-        keyOptions: args.keyOptions ?? "restrict,pty",
+        keyOptions: args.keyOptions ?? DEFAULT_KEY_OPTIONS,
         address: args.address ?? "private",
         reconcileSeconds: (tryParseDuration(reconcileEvery) ?? 0) / 1_000,
         logRetentionDays: args.logRetentionDays ?? 365,

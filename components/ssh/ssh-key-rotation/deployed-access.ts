@@ -1,7 +1,7 @@
 /** Reads who gets in with the key of SshKeyRotation from its deployed children. */
 import { z } from "zod";
 import type { Condition, Entry, Gate } from "../../../provider/shared/access/gate";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import { parseJsonOutput, readDeployedRoles, readDeployedRollouts } from "../access";
 import {
     buildEntries,

@@ -1,5 +1,5 @@
 /** Finds the KMS keys of earlier deployments, which may still encrypt versions of the SSH secret (docs/adr/0033). */
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 
 export interface DeployedKeys {
     /** Whether the stack has a key that the component created. */

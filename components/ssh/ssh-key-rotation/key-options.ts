@@ -23,17 +23,13 @@ interface Option {
     readonly value: string | undefined;
 }
 
+export const DEFAULT_KEY_OPTIONS = "restrict,pty";
+
+/** What a session may do, unless `restrict` or `no-…` forbids it. */
+const FEATURES = ["pty", "port-forwarding", "agent-forwarding", "x11-forwarding", "user-rc"];
 const FLAGS = [
     "restrict",
-    ...[
-        "pty",
-        "port-forwarding",
-        "agent-forwarding",
-        "x11-forwarding",
-        "user-rc",
-        "touch-required",
-        "verify-required",
-    ].flatMap((name) => [name, `no-${name}`]),
+    ...[...FEATURES, "touch-required", "verify-required"].flatMap((name) => [name, `no-${name}`]),
 ];
 const CERTIFICATE_OPTIONS = ["cert-authority", "principals"];
 const SINGLE_OPTIONS = ["from", "command"];
@@ -145,4 +141,23 @@ function parseExpiryTime(text: string): string | undefined {
 function isHostAndPort(text: string): boolean {
     const port = /^(?:\[[^\]]*\]|[^:/[][^:/]*|)[:/](\*|[\w+-]+)$/.exec(text)?.[1];
     return port !== undefined && (/[a-z*]/i.test(port) || (Number(port) >= 1 && Number(port) <= 65_535));
+}
+
+/** Lists what a session may do. As in sshd, a later flag overrides an earlier one. */
+export function listPermissions(keyOptions: string): string[] {
+    const { options } = splitOptions(keyOptions.trim());
+    const features = FEATURES.filter((feature) => {
+        const last = options.findLast(({ name }) => ["restrict", feature, `no-${feature}`].includes(name));
+        return (last?.name ?? feature) === feature;
+    });
+    const listValues = (wanted: string): string[] =>
+        options.filter(({ name }) => name === wanted).map(({ value = "" }) => `${wanted}="${value}"`);
+    const limits = [
+        ...(features.includes("port-forwarding") ? ["permitopen", "permitlisten"] : []),
+        "command",
+    ];
+    return [
+        ...features,
+        ...limits.flatMap((name) => (listValues(name).length === 0 ? `${name}="*"` : listValues(name))),
+    ];
 }

@@ -1,14 +1,11 @@
 /** Defines SshKeyRotation, which rotates an SSH key automatically without interrupting access to the machines. */
 import * as pulumi from "@pulumi/pulumi";
-import { checkAccess } from "../../shared/access/check-access";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
-import { createDeployedContext } from "../../shared/labels";
 import { warn } from "../../shared/warn";
 import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
 import { getArnScope } from "../arn-scope";
-import type { ComponentContext } from "../../shared/component-context";
-import { describeAccess } from "./access";
+import { ROTATION_UNCHECKED, describeAccess } from "./access";
 import { createRotationAlarms } from "./alarms";
 import type { SshKeyRotationArgs } from "./args";
 import { aws } from "./aws";
@@ -22,7 +19,7 @@ import { createRotationStore } from "./store";
 import { createLifecycleInvocation, createWorkerAccess } from "./worker-access";
 import { scheduleKeyReconciliation, scheduleRotation } from "./triggers";
 import { validateArgs } from "../../shared/arguments/validate-args";
-import { buildComponentOptions } from "../../shared/component-options";
+import { GateComponent } from "../../shared/access/gate-component";
 
 /**
  * An SSH key in Secrets Manager that a Lambda function rotates on a schedule. It logs in as one user on the workers:
@@ -34,7 +31,7 @@ import { buildComponentOptions } from "../../shared/component-options";
  * Workers need the SSM agent, and must allow the function on sshd's port. Other lines of their `authorized_keys` are
  * never changed. `destroy` removes the managed keys, except where a user would have no other way in.
  */
-export class SshKeyRotation extends pulumi.ComponentResource {
+export class SshKeyRotation extends GateComponent {
     /** The ARN of the secret, for `portcullis ssh`. The secret has no value until the first key is on the workers. */
     public readonly secretArn: pulumi.Output<string>;
     /** The ARN of the KMS key that encrypts the secret. */
@@ -50,44 +47,37 @@ export class SshKeyRotation extends pulumi.ComponentResource {
 
     /** @throws PortcullisError InvalidInput that lists all problems with the arguments, and their remedies */
     constructor(name: string, args: SshKeyRotationArgs, opts?: pulumi.ComponentResourceOptions) {
-        super("portcullis:index:SshKeyRotation", name, {}, buildComponentOptions(name, opts));
+        super({ type: "portcullis:index:SshKeyRotation" }, name, opts);
         args = validateArgs(this, "SshKeyRotation", name, args, (candidate) => {
             validatePlainArgs(name, candidate);
         });
-        const { vpc, readers = {}, kmsKeyArn, tags = {}, deletionProtection = true } = args;
+        const { vpc, readers = {}, kmsKeyArn } = args;
         const config = resolveRotationConfig(args);
-        const deployedContext = createDeployedContext(this, "SshKeyRotation", name, opts);
+        const context = this.createChildContext(args);
         const inputs = { vpc, readers, kmsKeyArn, alarms: args.alarms, address: config.address };
-        const validated = checkWhenKnown(deployedContext.guard, inputs, (knownInputs) => {
+        const validated = checkWhenKnown(context.guard, inputs, (knownInputs) => {
             checkInputs(name, knownInputs);
         });
-        const optionsChecked = deployedContext.guard(async () => {
-            const isDeployed = hasDeployedOptions(
-                await deployedContext.readChildren(true),
-                config.keyOptions,
-            );
+        const optionsChecked = context.guard(async () => {
+            const isDeployed = hasDeployedOptions(await context.readChildren(true), config.keyOptions);
             for (const warning of checkKeyOptions(name, config.keyOptions, { isDeployed, now: new Date() }))
                 warn(warning, this);
         });
-        const deployedKeys = deployedContext.readChildren().then(findDeployedKeys);
-        const protection = deletionProtection ? ({ protect: true } as const) : {};
-        const context: ComponentContext = { name, parent: this, tags, protection };
+        const deployedKeys = context.readChildren().then(findDeployedKeys);
         const arnScope = getArnScope(aws, this);
-        const access = checkAccess(
-            { ...deployedContext, ...context },
-            {
-                args,
-                // An invalid argument is reported as such, and not as a lock-out.
-                inputs: {
-                    roles: Promise.all([validated, optionsChecked]).then(() => readers),
-                    scope: arnScope,
-                },
-                describe: (roles) => describeAccess(name, config, roles),
-                readDeployed: (children) => readDeployedGates(name, children),
-                reviseDeployed: (gates, children) => reviseDeployedGates(gates, children, config),
+        const passed = this.startAccessCheck(context, {
+            args,
+            // An invalid argument is reported as such, and not as a lock-out.
+            inputs: {
+                roles: Promise.all([validated, optionsChecked]).then(() => readers),
+                scope: arnScope,
             },
-        );
-        const afterChecks = createInputGate(access.passed);
+            unchecked: ROTATION_UNCHECKED,
+            describe: (roles) => describeAccess(name, config, roles),
+            readDeployed: (children) => readDeployedGates(name, children),
+            reviseDeployed: (gates, children) => reviseDeployedGates(gates, children, config),
+        });
+        const afterChecks = createInputGate(passed);
 
         const storage = createRotationStore(
             context,
@@ -157,7 +147,7 @@ export class SshKeyRotation extends pulumi.ComponentResource {
         const triggers = [lifecycle, reconcileSchedule, ...instanceSubscriptions];
         const after = [...triggers, ...networkPolicies, ...readerPolicies, ...alarmResources];
         scheduleRotation(context, config, { secret, lambda, scope: arnScope, after });
-        access.record([lifecycle, ...readerPolicies]);
+        this.recordAccess({ after: [lifecycle, ...readerPolicies] });
 
         this.secretArn = secret.arn;
         this.kmsKeyArn = storage.kmsKeyArn;

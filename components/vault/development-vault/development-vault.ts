@@ -5,8 +5,6 @@ import { VaultInitialization } from "../../../provider/vault/classes/initializat
 import { createDevelopmentHierarchy } from "../../pki/offline-authority/development";
 import { buildAuthorityFiles, buildAuthorityTls } from "../../pki/offline-authority/files";
 import { validateArgs } from "../../shared/arguments/validate-args";
-import { buildComponentOptions } from "../../shared/component-options";
-import { createGuard } from "../../shared/guard";
 import { warn } from "../../shared/warn";
 import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { loadVault } from "../vault-pki/vault";
@@ -14,6 +12,7 @@ import { VaultPki } from "../vault-pki/vault-pki";
 import { ADMINISTRATOR, createAdministrator, formatEnvironment, writeSignInFiles } from "./administrator";
 import type { DevelopmentVaultArgs } from "./args";
 import { buildClusterArgs, buildPkiArgs, listChecks } from "./parts";
+import { Component } from "../../shared/component";
 
 /**
  * A Vault to try things out, which one `pulumi up` deploys from a machine that reaches the VPC. It has one on-demand
@@ -23,7 +22,7 @@ import { buildClusterArgs, buildPkiArgs, listChecks } from "./parts";
  * encrypted. There are no recovery shares, no backups and no deletion protection. If the node is lost, so is the data:
  * run `pulumi destroy`, which does not need to reach Vault, and then `pulumi up`.
  */
-export class DevelopmentVault extends pulumi.ComponentResource {
+export class DevelopmentVault extends Component {
     /** `https://<serverName>:8200`. */
     public readonly url: pulumi.Output<string>;
     /** The load balancer's DNS name. Without `privateZoneId`, point `serverName` at it in the same program. */
@@ -39,7 +38,7 @@ export class DevelopmentVault extends pulumi.ComponentResource {
     public readonly environment: pulumi.Output<string>;
 
     constructor(name: string, args: DevelopmentVaultArgs, opts?: pulumi.ComponentResourceOptions) {
-        super("portcullis:index:DevelopmentVault", name, {}, buildComponentOptions(name, opts));
+        super({ type: "portcullis:index:DevelopmentVault" }, name, opts);
         args = validateArgs(this, "DevelopmentVault", name, args, ...listChecks(name));
         const { serverName, folder = ".vault" } = args;
         const { Provider } = loadVault("DevelopmentVault");
@@ -71,7 +70,7 @@ export class DevelopmentVault extends pulumi.ComponentResource {
             resolve(folder, pulumi.getStack(), name),
             tls.authorities,
             administrator,
-            createGuard(name, this),
+            this.createChildContext().guard,
         );
         const provider = new Provider(
             `${name}-provider`,

@@ -1,7 +1,7 @@
 /** Describes VaultAccess's two gates: the people who sign in by OpenID Connect, and the workloads that do by JWT. */
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import type { Entry, Gate } from "../../../provider/shared/access/gate";
+import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
 import { containsRange, parseRange } from "../../../provider/shared/ranges";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
 import { DRILL_CIDRS, normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
@@ -13,7 +13,14 @@ import {
     type PlannedSettings,
 } from "./planned";
 import { parseSigningKeys } from "./public-keys";
-import { listScopes, normalizePolicies } from "./settings";
+import { type PeopleSettings, listScopes, normalizePolicies } from "./settings";
+import {
+    readAuthorities,
+    readList,
+    readSecret,
+    readText,
+    type UncheckedArguments,
+} from "../../shared/access/unchecked-arguments";
 
 export const PEOPLE_GATE = "people";
 export const WORKLOADS_GATE = "workloads";
@@ -36,23 +43,41 @@ export function describeGates(
     ];
 }
 
+/** OpenID Connect's own scopes. Each only asks for claims that are named like it, or for a refresh token. */
+const PERSONAL_SCOPES = ["email", "address", "phone", "offline_access"];
+
 /**
- * Marks today's people as signing in without a second factor, for a change that begins to require one. Nobody has seen
- * the identity provider send that claim, and most do not by default. So the change counts as a lock-out.
+ * Prepares today's people for a comparison. Other scopes are the same way in, unless one is dropped that may bring the
+ * groups. A first `mfa` is a lock-out: nobody has seen the identity provider send that claim, and most do not by default.
  */
-export function assumeNoSecondFactor(gates: readonly Gate[]): Gate[] {
-    const revise = (entry: Entry): Entry => ({
-        ...entry,
-        conditions: { mfa: { equals: "" }, ...entry.conditions },
+export function alignPeople(gates: readonly Gate[], { mfa, scopes, groupsClaim }: PeopleSettings): Gate[] {
+    const planned = listScopes(scopes).sort();
+    const isSpare = (scope: string): boolean =>
+        PERSONAL_SCOPES.includes(scope) && !groupsClaim.includes(scope);
+    return mapEntries(gates, (entry, { id }) => {
+        if (id !== PEOPLE_GATE) return entry;
+        const deployed = readCondition(entry.conditions.scopes)?.split(" ") ?? [];
+        const keepsClaims = deployed.every((scope) => planned.includes(scope) || isSpare(scope));
+        const isSameClaim =
+            toPointer(readCondition(entry.conditions.groupsClaim) ?? "") === toPointer(groupsClaim);
+        const conditions = {
+            ...(mfa && { mfa: { equals: "" } }),
+            ...entry.conditions,
+            ...(isSameClaim && { groupsClaim: { equals: groupsClaim } }),
+            ...(keepsClaims && { scopes: { equals: planned.join(" ") } }),
+        };
+        return { ...entry, conditions };
     });
-    return gates.map((gate) =>
-        gate.id === PEOPLE_GATE ? { ...gate, entries: gate.entries.map(revise) } : gate,
-    );
+}
+
+/** Vault takes a claim's name, or a JSON pointer to it. */
+function toPointer(claim: string): string {
+    return claim.startsWith("/") ? claim : `/${claim.replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
 
 function describePeople(name: string, people: PlannedPeople, namespace: string): Gate {
     const { mount, issuer, clientId, groupsClaim, mfa, groups } = people;
-    // A removed scope may take the groups with it, and an identity provider may refuse a new one.
+    // A removed scope may take the groups with it.
     const scopes = listScopes(people.scopes).sort().join(" ");
     const factors = mfa?.values.map((value) => ({ mfa: `${mfa.claim}=${value}` })) ?? [{}];
     const entries = groups.flatMap(({ label, name: group, administrators, policies }) => {
@@ -63,6 +88,7 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
                 who: label,
                 how: `${describePolicy(policy)}, ${mfa ? "with MFA" : "MFA not checked"}`,
                 groups: [policy],
+                ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
                 conditions: requireValues({ ...client, group, policy, ...factor }),
             })),
         );
@@ -81,7 +107,7 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
         unchecked: [
             "who is in the groups, which claims the identity provider sends, or whether the client's secret is right",
         ],
-        fix: "add the new group, policy or value of `mfa`, deploy, sign in with it, and then remove the old one. Try another issuer, client or scope, or a first `mfa`, in a second VaultAccess with its own `oidc.mount`",
+        fix: "add the new group, policy or value of `mfa`, deploy, sign in with it, and then remove the old one. Try another issuer or client, fewer scopes, or a first `mfa`, in a second VaultAccess with its own `oidc.mount`",
         ...RECOVERY,
     };
 }
@@ -126,6 +152,7 @@ function listRoleEntries(cluster: PlannedCluster, settings: PlannedRole, namespa
                 who: serviceAccount,
                 how: `of ${label}, ${describePolicy(policy)}${range === undefined ? "" : `, from ${range}`}`,
                 groups: [label, role, policy],
+                ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
                 conditions: {
                     ...requireValues({ ...login, policy, ...key }),
                     ...(range !== undefined && { address: { within: range } }),
@@ -152,3 +179,11 @@ function requireValues(values: Readonly<Record<string, string>>): Entry["conditi
 function listUnknown(property: string, values: Readonly<Record<string, unknown>>): string[] {
     return Object.keys(values).flatMap((name) => (hasUnknown(values[name]) ? [`${property}.${name}`] : []));
 }
+
+export const SIGN_IN_UNCHECKED: UncheckedArguments = {
+    address: [readText(), "whether the identity provider accepts the new `redirectUris`"],
+    "oidc.clientSecret": [readSecret, "whether the identity provider has this secret"],
+    "oidc.caBundle": [readAuthorities, "which authority the issuer's server has"],
+    "oidc.scopes": [readList(), "which claims the identity provider sends without a scope"],
+    "workloads.*.caBundle": [readAuthorities, "which authority the issuer's server has"],
+};

@@ -1,7 +1,6 @@
 /** Describes VaultAccess's settings as far as a run knows them, for validation and for the lock-out check. */
 import type * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
-import { isDeferred, isObject } from "../../shared/arguments/type-guards";
 import type {
     AccessSettings,
     ClusterSettings,
@@ -9,6 +8,7 @@ import type {
     PeopleSettings,
     RoleSettings,
 } from "./settings";
+import { hideDeferred } from "../../shared/access/planned-values";
 
 /** Replaces the type of each input with that of its value, or `UNKNOWN`. Plain settings are always known. */
 type AsPlanned<Settings> = { readonly [Key in keyof Settings]: PlannedValue<Settings[Key]> };
@@ -29,14 +29,8 @@ export type PlannedRole = AsPlanned<RoleSettings>;
 
 /** Returns the settings as they are known while the constructor runs: with `UNKNOWN` for each output and promise. */
 export function planImmediately(settings: AccessSettings): PlannedSettings {
-    const plan = (value: unknown): unknown => {
-        if (isDeferred(value)) return UNKNOWN;
-        if (Array.isArray(value)) return value.map(plan);
-        if (!isObject(value)) return value;
-        return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, plan(part)]));
-    };
-    // The cast is safe: `plan` keeps the shape, and only replaces inputs.
-    return plan(settings) as PlannedSettings;
+    // The cast is safe: `hideDeferred` keeps the shape, and only replaces inputs.
+    return hideDeferred(settings) as PlannedSettings;
 }
 
 export function listKnown(list: Planned<string[]> | undefined): readonly string[] {

@@ -3,11 +3,12 @@ import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import type { ReadChildren } from "../../shared/deployed-children";
-import { resolveUrn } from "../../shared/last-outputs";
+import type { ReadChildren } from "../../shared/state/find-deployment";
+import { resolveUrn } from "../../shared/state/read-state";
 import type { VaultLookups } from "../vault-pki/lookups";
 import { getStackPrefix, readOwner } from "../vault-pki/ownership";
 import { importIf, withTransform, type TransformOptions } from "../vault-pki/transforms";
+import { replaceOptions } from "../../../provider/engine/classes/internals";
 
 /** An existing object that the component wants to manage. */
 export interface Claim {
@@ -139,6 +140,6 @@ export class Takeover {
 function importAs(findId: () => Promise<string | undefined>): TransformOptions {
     return withTransform(async ({ props, opts }) => {
         const id = await findId();
-        return id === undefined ? undefined : { props, opts: { ...opts, import: id } };
+        return id === undefined ? undefined : replaceOptions({ props }, { ...opts, import: id });
     });
 }

@@ -2,10 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { withImports, type FindId } from "../../shared/adoption";
 import { ProtectionAnchor } from "../../shared/anchor";
-import type { ComponentContext } from "../../shared/component-context";
-import { buildComponentOptions } from "../../shared/component-options";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
-import { createDeployedContext } from "../../shared/labels";
 import { isObject } from "../../shared/arguments/type-guards";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
@@ -24,6 +21,7 @@ import type { BackupSettings } from "./settings";
 import type { BackupLocation } from "./storage/policies";
 import { loadSnapshotProgram } from "./jobs/program";
 import { Workloads } from "./jobs/workloads";
+import { Component } from "../../shared/component";
 
 /**
  * Saves verified snapshots of Vault or OpenBao to an S3 bucket. One CronJob saves snapshots, and another deletes all
@@ -35,7 +33,7 @@ import { Workloads } from "./jobs/workloads";
  * stored in a ConfigMap that is too large for client-side apply. It needs server-side apply, the default of
  * @pulumi/kubernetes.
  */
-export class VaultBackup extends pulumi.ComponentResource {
+export class VaultBackup extends Component {
     public readonly bucketName: pulumi.Output<string>;
     /** ARN of the key that encrypts the snapshots. */
     public readonly kmsKeyArn: pulumi.Output<string>;
@@ -80,13 +78,12 @@ export class VaultBackup extends pulumi.ComponentResource {
         let findId: FindId | undefined = undefined;
         const shouldAdopt = isObject(args) && args.adopt === true;
         const options = shouldAdopt ? withImports(opts, async (child) => findId?.(child)) : opts;
-        super("portcullis:index:VaultBackup", name, {}, buildComponentOptions(name, options));
+        super({ type: "portcullis:index:VaultBackup" }, name, options);
         args = validateArgs(this, "VaultBackup", name, args, (plainArgs) => {
             validateBackupValues(name, plainArgs, new Date());
         });
-        // The context for comparing the arguments with the last deployment.
-        const deployed = createDeployedContext(this, "VaultBackup", name, opts);
-        const validation = checkWhenKnown(deployed.guard, args, (resolvedArgs) => {
+        const context = this.createChildContext(args);
+        const validation = checkWhenKnown(context.guard, args, (resolvedArgs) => {
             // An output without a value still names an existing bucket, and must not pass as a missing argument.
             const { copyTo } = resolvedArgs;
             const isKeyGiven = copyTo !== undefined && args.copyTo?.kmsKeyArn !== undefined;
@@ -94,14 +91,12 @@ export class VaultBackup extends pulumi.ComponentResource {
             validateResolvedBackupArgs(name, { ...resolvedArgs, ...keyAsText }, new Date());
         });
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
-        const gate = createInputGate(validation.then(() => checkAgainstDeployed(deployed, args)));
+        const gate = createInputGate(validation.then(() => checkAgainstDeployed(context, args)));
         const settings = resolveBackupSettings(name, args);
         const lookUpId = createBackupIdFinder(this, name, settings);
-        findId = (child) => deployed.guard(() => lookUpId(child));
+        findId = (child) => context.guard(() => lookUpId(child));
         const snapshotProgram = loadSnapshotProgram();
-        const { tags = {}, deletionProtection = true, objectLock } = args;
-        const protection = deletionProtection ? ({ protect: true } as const) : {};
-        const context: ComponentContext = { name, parent: this, tags, protection };
+        const { objectLock } = args;
         // The keys need the location, and the buckets their keys, so no storage changes before the checks have passed.
         const location = gate(lookUpLocation(settings, this));
 

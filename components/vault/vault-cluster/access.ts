@@ -3,7 +3,15 @@ import { UNKNOWN, type PlannedInputs } from "../../../provider/engine/resource";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { listChainToRoot } from "../../../provider/vault/nodes/tls-files";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
+import {
+    readAuthorities,
+    readFlag,
+    readList,
+    readServerNames,
+    readText,
+    type UncheckedArguments,
+} from "../../shared/access/unchecked-arguments";
 
 export interface AccessInputs {
     readonly cidrs: readonly string[];
@@ -118,3 +126,19 @@ function listExpiries(name: string, chain: readonly string[]): Expiry[] {
         return { what: `the root${suffix}`, renewal, ...certificate };
     });
 }
+
+export const CLUSTER_UNCHECKED: UncheckedArguments = {
+    serverName: [readText(), "whether clients use the new name"],
+    privateZoneId: [readList(), "in which zone clients look the name up"],
+    "tls.certificate": [readServerNames, "which of the certificate's names clients use"],
+    "tls.authorities": [readAuthorities, "which roots clients trust"],
+    egressCidrs: [
+        readList("0.0.0.0/0"),
+        "whether the nodes still reach KMS, and the issuers of those who sign in",
+    ],
+    permissionsBoundary: [readText(), "whether the nodes may still use the seal key"],
+    telemetry: [readList(), "from where the metrics are read"],
+    ui: [readFlag, "who signs in with a browser"],
+    sealUsers: [readList(), "who needs the seal key to restore a snapshot"],
+    "seal.recoveryAccounts": [readList(), "which accounts need the seal key to restore a snapshot"],
+};

@@ -1,5 +1,5 @@
 /** Defines the context that VaultCluster passes to the functions that create its resources. */
 import type { TaggedContext } from "../../shared/component-context";
-import type { DeployedContext } from "../../shared/labels";
+import type { Context } from "../../shared/component";
 
-export interface ClusterContext extends TaggedContext, DeployedContext {}
+export type ClusterContext = Context<TaggedContext["tags"]>;

@@ -1,45 +1,21 @@
 /** Defines the VaultCluster component: OpenBao or Vault nodes on spot instances, behind an internal load balancer. */
 import * as pulumi from "@pulumi/pulumi";
-import { describeClusterAccess, readDeployedNetwork } from "./access";
+import { CLUSTER_UNCHECKED, describeClusterAccess, readDeployedNetwork } from "./access";
 import { createIdFinder } from "./adoption";
 import type { VaultClusterArgs } from "./args";
-import { createEvidence } from "./audit/evidence";
-import { createLoadBalancer } from "./resources/balancer";
-import { planCluster } from "./validate-args";
-import { inspectCluster, verifySealKey } from "./existing-cluster";
-import { createGroup, createLifecycleHooks } from "./resources/group";
-import type { ClusterContext } from "./context";
-import { createDeployedContext, assertSafeRename } from "../../shared/labels";
-import { createNodeRole, createInstanceProfile, createRolePolicies } from "./resources/node-role";
+import { type ClusterPlan, planCluster } from "./validate-args";
 import type { ClusterInitialization } from "./initialization";
-import { createSealKey, verifyVolumeKey } from "./resources/keys";
-import { collectNodeTags, createLaunchTemplate } from "./resources/launch-template";
-import { createDnsRecords } from "./resources/dns-record";
-import { resolveImage } from "./defaults/image";
-import { resolveInstanceTypes } from "./defaults/instance-types";
 import { createNetwork } from "./resources/network";
-import { provideNodeFiles } from "./resources/node-files";
 import { PORTS } from "./node/settings";
-import { buildUserData } from "./node/user-data";
 import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
-import { inspectSeal } from "./seal/deployed";
-import { withSealKeyTag } from "./seal/given-key";
-import { createTlsSecret, MOCK_SECRET_ARN } from "./resources/secret";
-import { ClusterRecord } from "./upgrade/record";
-import { digestNodeInputs, shortDigest, createNodeRelease } from "./upgrade/node-release";
-import { verifySubnets } from "./subnet-change";
-import { getSubnetProperty, resolvePlacement } from "./subnets";
-import { findRegion, lookUpArnScope } from "./region";
-import { awaitRelease, planUpgrade } from "./upgrade/upgrade";
-import { checkAccess, type AccessCheck } from "../../shared/access/check-access";
-import { createInputGate } from "../../shared/guard";
+import type { AccessDeclaration } from "../../shared/access/check-access";
 import { withImports, type FindId } from "../../shared/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
 import { normalizeArgs } from "../../shared/arguments/validate-args";
-import { withMockFallback } from "../../shared/mock-fallback";
 import { warn } from "../../shared/warn";
-import { buildComponentOptions } from "../../shared/component-options";
+import { GateComponent } from "../../shared/access/gate-component";
+import { createNodes, createNodeSupport, surveySite } from "./assemble";
 
 /**
  * A Vault cluster on Raft storage that survives the loss of spot instances at any time. It uses several spot pools in
@@ -48,7 +24,7 @@ import { buildComponentOptions } from "../../shared/component-options";
  *
  * The cluster starts uninitialised: use `VaultInitialization` to initialise it.
  */
-export class VaultCluster extends pulumi.ComponentResource {
+export class VaultCluster extends GateComponent {
     /**
      * `https://<serverName>:8200`. With `privateZoneId`, it waits for the DNS record. Otherwise, point the name at
      * `loadBalancerDnsName` yourself.
@@ -86,136 +62,31 @@ export class VaultCluster extends pulumi.ComponentResource {
         let findId: FindId | undefined = undefined;
         const isAdopting = isObject(args) && (args.adopt === true || args.adoptKeyArn !== undefined);
         const options = isAdopting ? withImports(opts, async (child) => findId?.(child)) : opts;
-        super("portcullis:index:VaultCluster", name, {}, buildComponentOptions(name, options));
+        super({ type: "portcullis:index:VaultCluster" }, name, options);
         args = normalizeArgs(this, "VaultCluster", args);
-        const clusterConfig = planCluster(name, args, new Date());
-        if (args.mode === "dev")
-            warn('VaultCluster: the mode "dev" is called "development" now. The old name still works.', this);
-        const { settings } = clusterConfig;
-        for (const warning of [
-            ...listVersionWarnings(settings.product, settings.binary),
-            ...listDownloadWarnings(settings.binary),
-        ])
-            warn(`VaultCluster: ${warning}`, this);
-        const { tags = {}, deletionProtection = true } = args;
-        const protection = deletionProtection ? ({ protect: true } as const) : {};
-        const deployedContext = createDeployedContext(this, "VaultCluster", name, opts);
-        const context: ClusterContext = { ...deployedContext, parent: this, tags, protection };
-        // `guard` runs a check, and reports its error through a resource that fails the deployment.
-        const { guard } = context;
-        // Keeps `rollout` in the state: how the nodes are configured, and whether to replace them.
-        const upgradeRecord = new ClusterRecord(context);
-        const inspection = guard(async () => {
-            if (args.clusterName === undefined) await assertRenameKeepsGroup(context);
-            const existing = await inspectCluster(
-                { name, cluster: this, record: upgradeRecord },
-                settings,
-                args.adopt ?? false,
-            );
-            return { ...existing, sealKeyArn: (await inspectSeal(context, args, existing))?.arn };
-        });
-        // Every AWS resource depends on one of these outputs, so nothing is created or changed if the inspection fails.
-        const existingCluster = pulumi.output(inspection);
-        const region = findRegion(context, args);
-        const arnScope = existingCluster.apply(() => lookUpArnScope(region, this));
-        const { subnets, vpcId } = resolvePlacement(context, args, existingCluster);
-        const subnetIds = verifySubnets(context, getSubnetProperty(args), existingCluster, subnets);
-        const image = resolveImage(context, args, existingCluster, arnScope);
-        const instanceTypes = resolveInstanceTypes(context, args, {
-            existing: existingCluster,
-            image,
-            subnets,
-        });
+        const plan = planCluster(name, args, new Date());
+        for (const warning of listWarnings(args, plan)) warn(`VaultCluster: ${warning}`, this);
+        const context = this.createChildContext(args);
 
-        const access = checkClients(context, args);
-        const afterCheck = createInputGate(access.passed);
-        const securityGroups = createNetwork(context, { ...args, vpcId }, clusterConfig, afterCheck);
-        const role = createNodeRole(withSealKeyTag(context, args), arnScope, args.permissionsBoundary);
-        findId = createIdFinder(context, args, inspection, role);
-        const sealKey = createSealKey(context, args, {
-            arnScope,
-            roleArn: role.arn,
-            deployedArn: existingCluster.apply(({ sealKeyArn }) => sealKeyArn),
+        const site = surveySite(context, args, plan);
+        void this.startAccessCheck(context, declareClients(name, args));
+        const securityGroups = createNetwork(context, { ...args, vpcId: site.vpcId }, plan);
+        const support = createNodeSupport(context, args, plan, site);
+        const { role, sealKey, tlsSecret, tlsSecretArn, evidence } = support;
+        findId = createIdFinder(context, args, site.inspection, role);
+        const { balancer, dnsRecords, group, release } = createNodes(context, args, plan, {
+            ...site,
+            ...support,
+            securityGroups,
         });
-        const kmsKeyArn = verifySealKey(context, existingCluster, sealKey.arn);
-        const tlsSecret = createTlsSecret(context, args, kmsKeyArn);
-        const tlsSecretArn = withMockFallback(tlsSecret.secret.arn, MOCK_SECRET_ARN);
-        const rolePolicies = createRolePolicies(context, {
-            role,
-            arnScope,
-            kmsKeyArn,
-            tlsSecretArn,
-            autoScalingGroupName: settings.clusterName,
-            enableSsm: args.enableSsm ?? false,
+        this.recordAccess({
+            after: [...securityGroups.rules, balancer.listener, ...dnsRecords, tlsSecret.version],
         });
-        const nodeFiles = provideNodeFiles(context, {
-            tlsSecret: tlsSecret.secret,
-            binary: settings.binary,
-            role,
-            arnScope,
-        });
-        const evidence = createEvidence(context, args, { settings, arnScope, role, kmsKeyArn });
-        const nodeInputs = {
-            plan: clusterConfig,
-            image,
-            volumeKeyArn: verifyVolumeKey(context, args.volumeKeyArn, region),
-            userData: pulumi
-                .all([pulumi.output({ region, kmsKeyArn, tlsSecretArn }), evidence.nodeSettings])
-                .apply(([arns, audit]) => buildUserData({ ...settings, ...arns, ...audit })),
-        };
-        const nodeTags = collectNodeTags(context, settings.clusterName);
-        const desiredNodes = pulumi.output({
-            digest: pulumi.all([image.id, digestNodeInputs(nodeInputs)]).apply(shortDigest),
-            tagsDigest: nodeTags.apply(shortDigest),
-            subnetIds,
-            instanceTypes,
-        });
-        const upgrade = desiredNodes.apply((desired) =>
-            guard(async () => planUpgrade(this, clusterConfig, await inspection, desired)),
-        );
-        const { rollout } = upgrade;
-        upgradeRecord.store(settings.clusterName, rollout);
-        const balancer = createLoadBalancer(context, subnetIds, vpcId, securityGroups.balancer.id);
-        const dnsRecords = createDnsRecords(context, args, { existing: existingCluster, vpcId, balancer });
-        const template = createLaunchTemplate(context, {
-            ...nodeInputs,
-            nodeTags,
-            rollout,
-            release: createNodeRelease(
-                context,
-                args,
-                nodeInputs,
-                { region, subnetIds, instanceTypes },
-                rollout,
-                dnsRecords,
-            ),
-            profileArn: createInstanceProfile(context, role).arn,
-            securityGroupId: securityGroups.node.id,
-        });
-        const group = createGroup(context, {
-            subnetIds,
-            instanceTypes,
-            nodeTags,
-            rollout,
-            plan: clusterConfig,
-            template,
-            targetGroupArn: balancer.targetGroup.arn,
-            metrics: evidence.groupMetrics,
-            dependsOn: [
-                ...evidence.resources,
-                ...securityGroups.rules,
-                ...rolePolicies,
-                ...nodeFiles,
-                tlsSecret.version,
-            ],
-        });
-        createLifecycleHooks(context, group, settings);
-        access.record([...securityGroups.rules, balancer.listener, ...dnsRecords, tlsSecret.version]);
 
         // A URN resolves once its resource is deployed, and unlike other outputs is known in a preview.
         this.url = pulumi
             .all(dnsRecords.map(({ urn }) => urn))
-            .apply(() => `https://${settings.serverName}:${PORTS.api}`);
+            .apply(() => `https://${plan.settings.serverName}:${PORTS.api}`);
         this.loadBalancerDnsName = balancer.loadBalancer.dnsName;
         this.autoScalingGroupName = group.name;
         this.kmsKeyArn = sealKey.arn;
@@ -224,8 +95,8 @@ export class VaultCluster extends pulumi.ComponentResource {
         this.tlsSecretArn = tlsSecretArn;
         this.nodeRoleArn = role.arn;
         this.nodeSecurityGroupId = securityGroups.node.id;
-        this.nodeRelease = awaitRelease(context, clusterConfig, region, upgrade, group);
-        this.initialization = clusterConfig.initialization;
+        this.nodeRelease = release;
+        this.initialization = plan.initialization;
         this.registerOutputs({
             url: this.url,
             loadBalancerDnsName: this.loadBalancerDnsName,
@@ -242,10 +113,20 @@ export class VaultCluster extends pulumi.ComponentResource {
     }
 }
 
-/** Shows who gains and loses access to the API, and refuses a lock-out. */
-function checkClients(context: ClusterContext, args: VaultClusterArgs): AccessCheck {
+function listWarnings({ mode }: VaultClusterArgs, { settings }: ClusterPlan): readonly string[] {
+    return [
+        ...(mode === "dev" ? ['the mode "dev" is called "development" now. The old name still works.'] : []),
+        ...listVersionWarnings(settings.product, settings.binary),
+        ...listDownloadWarnings(settings.binary),
+    ];
+}
+
+type ClientInputs = Required<VaultClusterArgs["clients"]> &
+    Record<"certificate" | "authorities", pulumi.Output<string>> & { enableSsm: boolean };
+
+function declareClients(name: string, args: VaultClusterArgs): AccessDeclaration<ClientInputs> {
     const { clients, tls, enableSsm = false } = args;
-    return checkAccess(context, {
+    return {
         args,
         inputs: {
             cidrs: clients.cidrs ?? [],
@@ -255,18 +136,8 @@ function checkClients(context: ClusterContext, args: VaultClusterArgs): AccessCh
             certificate: pulumi.unsecret(pulumi.output(tls.certificate)),
             authorities: pulumi.unsecret(pulumi.output(tls.authorities)),
         },
-        describe: (inputs) => describeClusterAccess(context.name, inputs),
-        readDeployed: (children) => readDeployedNetwork(context.name, children),
-    });
-}
-
-/** Refuses to rename the component while `clusterName` defaults to its name, which would replace the group. */
-function assertRenameKeepsGroup(context: ClusterContext): Promise<void> {
-    return assertSafeRename(context, {
-        property: "clusterName",
-        planned: context.name,
-        child: "group",
-        read: (outputs) => outputs.name,
-        effect: "All nodes would be replaced by empty ones.",
-    });
+        unchecked: CLUSTER_UNCHECKED,
+        describe: (inputs) => describeClusterAccess(name, inputs),
+        readDeployed: (children) => readDeployedNetwork(name, children),
+    };
 }

@@ -1,14 +1,13 @@
 /** Defines the VaultMonitoring component: alert rules and a dashboard for a Vault cluster, in Kubernetes. */
 import * as pulumi from "@pulumi/pulumi";
 import { addRoutingLabels, buildRuleMetadata, NO_SUBSTITUTION } from "../../kubernetes/alerts";
-import { createGuard } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
-import { buildComponentOptions } from "../../shared/component-options";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { buildClusterAlerts, type MonitoredCluster } from "./alerts";
 import type { VaultMonitoringArgs } from "./args";
 import { buildDashboard } from "./dashboard";
 import { checkPlainArgs, readExpiries } from "./validate-args";
+import { Component } from "../../shared/component";
 
 const kubernetes = createKubernetesLoader("VaultMonitoring");
 
@@ -19,7 +18,7 @@ const kubernetes = createKubernetesLoader("VaultMonitoring");
  *
  * Prometheus must be able to scrape the nodes: allow that with VaultCluster's `telemetry` argument.
  */
-export class VaultMonitoring extends pulumi.ComponentResource {
+export class VaultMonitoring extends Component {
     /** The alerts as a rule file in JSON (which is valid YAML), for a Prometheus that runs without the operator. */
     public readonly rules: pulumi.Output<string>;
     /** The dashboard's JSON, to import by hand. */
@@ -27,7 +26,7 @@ export class VaultMonitoring extends pulumi.ComponentResource {
 
     /** @throws PortcullisError `InvalidInput` that lists every invalid argument with its remedy */
     constructor(name: string, args: VaultMonitoringArgs, opts?: pulumi.ComponentResourceOptions) {
-        super("portcullis:index:VaultMonitoring", name, {}, buildComponentOptions(name, opts));
+        super({ type: "portcullis:index:VaultMonitoring", readsChildren: false }, name, opts);
         args = validateArgs(this, "VaultMonitoring", name, args, (normalized) => {
             checkPlainArgs(name, normalized);
         });
@@ -35,7 +34,7 @@ export class VaultMonitoring extends pulumi.ComponentResource {
         const { certificates = {}, revocationLists = {}, secretIds = {} } = args;
         const { dashboardLabels = { grafana_dashboard: "1" } } = args;
         const cluster: MonitoredCluster = { name: clusterName, nodes, selector };
-        const failRunOnError = createGuard(name, this);
+        const failRunOnError = this.createChildContext().guard;
         const ruleGroups = pulumi.output({ certificates, revocationLists, secretIds }).apply((resolved) =>
             failRunOnError(() => {
                 const expiries = readExpiries(name, resolved);

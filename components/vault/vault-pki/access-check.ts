@@ -1,9 +1,9 @@
-/** Checks a change of VaultPki's AppRoles against the last finished deployment, and records the result. */
+/** Tells the lock-out check what decides about VaultPki's AppRoles, and when their secret ids expire. */
 import * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import { checkAccess } from "../../shared/access/check-access";
-import type { DeployedContext } from "../../shared/labels";
+import type { AccessDeclaration } from "../../shared/access/check-access";
 import {
+    PKI_UNCHECKED,
     APP_ROLE_PROPERTIES,
     describeAppRoles,
     describeSecretIdExpiry,
@@ -12,77 +12,67 @@ import {
     releaseMovedAppRoles,
     type AppRoleProperty,
 } from "./access";
-import type { VaultPkiArgs } from "./args";
+import type { AppRoleArgs, VaultPkiArgs } from "./args";
 import type { AppRoleAccess } from "./auth/app-role";
 import { DRILL_CIDRS } from "./auth/cidrs";
 import type { ValidatedIssuer } from "./authority/issuer";
 import type { LastUpdate } from "./last-update";
 import type { VaultPkiSettings } from "./settings";
+import type { Expiry } from "../../../provider/shared/access/gate";
 
-export interface AppRoleCheck {
-    /** Resolves once the change has passed. */
-    readonly passed: Promise<unknown>;
-    /** Declares the record, which waits for `children` and has the expiry of each secret id. */
-    readonly record: (
-        children: readonly pulumi.Resource[],
-        approles: Readonly<Partial<Record<AppRoleProperty, AppRoleAccess | undefined>>>,
-    ) => pulumi.Resource;
-}
+type AppRoleInputs = Record<"certManager" | "snapshot", AppRoleArgs["boundCidrs"]> &
+    Record<"namespace" | "lastNamespace", Promise<string>>;
 
-interface CheckContext extends DeployedContext {
-    readonly parent: pulumi.Resource;
+interface CheckContext {
+    readonly name: string;
     /** The Vault provider's namespace. */
     readonly namespace: Promise<string>;
     readonly lastUpdate: Promise<LastUpdate>;
 }
 
-export function checkAppRoles(
-    { namespace, lastUpdate, ...context }: CheckContext,
+export function declareAppRoleAccess(
+    { name, namespace, lastUpdate }: CheckContext,
     args: VaultPkiArgs,
     settings: VaultPkiSettings,
     issuer: ValidatedIssuer | undefined,
-): AppRoleCheck {
-    const { name } = context;
+): AccessDeclaration<AppRoleInputs> {
     const expiries = issuer ? listIssuerExpiries(name, issuer, settings) : [];
     // The namespaces are promises, which are never unknown.
     const toText = (value: string | typeof UNKNOWN): string => (value === UNKNOWN ? "" : value);
-    const { passed, record } = checkAccess(
-        { ...context, protection: {} },
-        {
-            args,
-            inputs: {
-                certManager: args.certManager?.boundCidrs ?? [],
-                snapshot: args.snapshot?.boundCidrs ?? [],
-                namespace,
-                // Early releases did not record the namespace.
-                lastNamespace: lastUpdate.then((last) => last.namespace ?? namespace),
-            },
-            describe: (inputs) => {
-                const boundCidrs = { ...inputs, drill: DRILL_CIDRS };
-                const gate = describeAppRoles(name, settings, toText(inputs.namespace), boundCidrs);
-                const hasAppRoles = APP_ROLE_PROPERTIES.some((property) => settings[property] !== undefined);
-                return { gates: hasAppRoles ? [gate] : [], expiries };
-            },
-            reviseDeployed: (gates, children) => releaseMovedAppRoles(gates, children, args),
-            readDeployed: (children, inputs) =>
-                readDeployedAppRoles(name, children, toText(inputs.lastNamespace)),
-        },
-    );
     return {
-        passed,
-        record(children, approles) {
-            const secretIdExpiries = APP_ROLE_PROPERTIES.map((property) => {
-                const role = settings[property];
-                return pulumi
-                    .output(approles[property]?.secretIdEnd)
-                    .apply((end) =>
-                        role && end !== undefined ? [describeSecretIdExpiry(name, property, role, end)] : [],
-                    );
-            });
-            return record(
-                children,
-                pulumi.all(secretIdExpiries).apply((lists) => lists.flat()),
-            );
+        args,
+        inputs: {
+            certManager: args.certManager?.boundCidrs ?? [],
+            snapshot: args.snapshot?.boundCidrs ?? [],
+            namespace,
+            // Early releases did not record the namespace.
+            lastNamespace: lastUpdate.then((last) => last.namespace ?? namespace),
         },
+        unchecked: PKI_UNCHECKED,
+        describe: (inputs) => {
+            const boundCidrs = { ...inputs, drill: DRILL_CIDRS };
+            const gate = describeAppRoles(name, settings, toText(inputs.namespace), boundCidrs);
+            const hasAppRoles = APP_ROLE_PROPERTIES.some((property) => settings[property] !== undefined);
+            return { gates: hasAppRoles ? [gate] : [], expiries };
+        },
+        reviseDeployed: (gates, children) => releaseMovedAppRoles(gates, children, args),
+        readDeployed: (children, inputs) =>
+            readDeployedAppRoles(name, children, toText(inputs.lastNamespace)),
     };
+}
+
+export function listSecretIdExpiries(
+    name: string,
+    settings: VaultPkiSettings,
+    approles: Readonly<Partial<Record<AppRoleProperty, AppRoleAccess | undefined>>>,
+): pulumi.Output<Expiry[]> {
+    const secretIdExpiries = APP_ROLE_PROPERTIES.map((property) => {
+        const role = settings[property];
+        return pulumi
+            .output(approles[property]?.secretIdEnd)
+            .apply((end) =>
+                role && end !== undefined ? [describeSecretIdExpiry(name, property, role, end)] : [],
+            );
+    });
+    return pulumi.all(secretIdExpiries).apply((lists) => lists.flat());
 }

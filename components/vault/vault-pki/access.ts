@@ -6,13 +6,16 @@ import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issua
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import type { Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { isRange } from "../../../provider/shared/ranges";
-import type { DeployedChild } from "../../shared/deployed-children";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { VaultPkiArgs } from "./args";
 import { getAppRoleSuffix } from "./auth/app-role";
 import { normalizeBoundCidrs } from "./auth/cidrs";
 import { APP_ROLE_SUCCESSORS, getWorkloadPolicySuffix } from "./auth/workload-roles";
 import { getSigningEnd, type ValidatedIssuer } from "./authority/issuer";
 import type { AppRoleSettings, VaultPkiSettings } from "./settings";
+import { readFlag, readText, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
+import type { Setting } from "../../../provider/shared/access/unchecked";
+import { isObject } from "../../shared/arguments/type-guards";
 
 /** The arguments of VaultPki that each declare an AppRole. */
 export const APP_ROLE_PROPERTIES = ["certManager", "snapshot", "drill"] as const;
@@ -165,4 +168,42 @@ export function describeSecretIdExpiry(
         at: new Date(end).toISOString(),
         renewal: `Set \`${property}.secretIdGeneration: ${role.secretIdGeneration + 1}\`, run \`pulumi up\`, and deliver the new secret id.`,
     };
+}
+
+const SIGN_PATH_RISK = "whether clients in other stacks have the new `signPath`";
+const REQUEST_RISK = "which certificates clients request";
+
+export const PKI_UNCHECKED: UncheckedArguments = {
+    mount: [readText("pki_private_issuer"), SIGN_PATH_RISK],
+    role: [readText("server"), SIGN_PATH_RISK],
+    domains: [readDomains, REQUEST_RISK],
+    leafKeyType: [readKeyTypes, REQUEST_RISK],
+    allowClientAuth: [readFlag, REQUEST_RISK],
+    allowWildcards: [readFlag, REQUEST_RISK],
+    allowBareDomains: [readFlag, REQUEST_RISK],
+    workloads: [readWorkloadRoles, "whether a VaultAccess in another stack has these roles"],
+    "snapshot.canaryMount": [readText("portcullis-canary"), "where the snapshot job writes its canary"],
+    "workloads.backup.canaryMount": [
+        readText("portcullis-canary"),
+        "where the snapshot job writes its canary",
+    ],
+};
+
+function readDomains(domains: unknown): Setting {
+    return {
+        value: [domains]
+            .flat()
+            .map((domain) => `*.${String(domain).toLowerCase()}`)
+            .sort(),
+    };
+}
+
+function readKeyTypes(type: unknown = "any"): Setting {
+    return { value: type === "any" ? ["ec", "ed25519", "rsa"] : [String(type)] };
+}
+
+/** VaultAccess checks who has these roles. This component only decides whether their policies exist. */
+function readWorkloadRoles(workloads: unknown): Setting {
+    if (!isObject(workloads)) return { value: [] };
+    return { value: workloads.backup === undefined ? ["sign"] : ["sign", "snapshot", "drill"] };
 }

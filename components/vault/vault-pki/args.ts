@@ -191,8 +191,9 @@ export interface VaultPkiArgs extends LockoutArgs {
     drill?: DrillRoleArgs;
     /**
      * Who must keep signing in: names of AppRoles, such as "cert-manager", and addresses or CIDR ranges. An AppRole
-     * must keep its name, mount and namespace, and all of one of its ranges. An address must stay bound to at least one
-     * of the AppRoles that admit it today. Default: none, and only a change that locks out all clients is refused.
+     * must keep its name, mount and namespace, and one of its ranges, or the listed addresses in it. An address must stay
+     * bound to at least one of the AppRoles that admit it today.
+     * Default: none, and only a change that locks out all clients is refused.
      */
     protect?: pulumi.Input<string>[];
     /**
@@ -202,6 +203,11 @@ export interface VaultPkiArgs extends LockoutArgs {
      * true.
      */
     keepOnDestroy?: boolean;
+    /**
+     * Whether the authority and its clients' roles are protected against `destroy`, and against removing the component.
+     * Set it in production. Default: false.
+     */
+    deletionProtection?: boolean;
     /**
      * Whether to import mounts and AppRoles that already exist at this component's paths. They may come from another
      * stack, from an earlier version of this package, or from a person. Imported objects get the program's settings,

@@ -1,7 +1,7 @@
 /** Reads VaultPki's outputs from the last `pulumi up`. They show what is deployed, even while Vault is down. */
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { readLastOutputs } from "../../shared/last-outputs";
+import { readLastOutputs } from "../../shared/state/read-state";
 
 const issuerChainSchema = z.object({
     ids: z.array(z.string()),

@@ -1,6 +1,6 @@
 /** Finds out in which Vault namespace VaultPki's provider works. */
 import * as pulumi from "@pulumi/pulumi";
-import { resolveUrn } from "../../shared/last-outputs";
+import { resolveUrn } from "../../shared/state/read-state";
 import type { LastUpdate } from "./last-update";
 import type { VaultLookups } from "./lookups";
 import { LookupGuard, type TransformOptions } from "./transforms";

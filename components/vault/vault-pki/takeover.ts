@@ -1,14 +1,15 @@
 /** Imports VaultPki's objects that exist in Vault but not in the state, as after a destroy or a failed update. */
 import type * as pulumi from "@pulumi/pulumi";
 import { invalidInput } from "../../../provider/shared/errors";
-import type { ReadChildren } from "../../shared/deployed-children";
-import { resolveUrn } from "../../shared/last-outputs";
+import type { ReadChildren } from "../../shared/state/find-deployment";
+import { resolveUrn } from "../../shared/state/read-state";
 import { warn } from "../../shared/warn";
 import { deriveIssuerName } from "./authority/issuer";
 import type { LastUpdate } from "./last-update";
 import type { VaultLookups } from "./lookups";
 import { decideTakeover, markDescription, type MountClaim } from "./ownership";
 import { importIf, withTransform, type TransformOptions } from "./transforms";
+import { replaceOptions } from "../../../provider/engine/classes/internals";
 
 interface ChildMountClaim extends Pick<MountClaim, "property" | "path" | "type" | "baseDescription"> {
     /** The suffix of the mount's resource name. */
@@ -125,10 +126,8 @@ export class Takeover {
             const isNewPath = lastUpdate.signPath !== undefined && !hadPkiMount(lastUpdate, backend);
             // Unless the mount's path has changed, keep the CSR that is in the state, however its key was obtained.
             const ignoreChanges = [...(opts.ignoreChanges ?? []), ...(isNewPath ? [] : ["type", "keyRef"])];
-            return {
-                props: keyNames === undefined ? props : { ...props, type: "existing", keyRef: keyName },
-                opts: { ...opts, ignoreChanges },
-            };
+            const inputs = keyNames === undefined ? props : { ...props, type: "existing", keyRef: keyName };
+            return replaceOptions({ props: inputs }, { ...opts, ignoreChanges });
         });
     }
 

@@ -2,6 +2,7 @@
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { escapeMultiline } from "../../../provider/shared/text/escape-controls";
+import { replaceOptions } from "../../../provider/engine/classes/internals";
 
 export type TransformOptions = Pick<pulumi.CustomResourceOptions, "transforms">;
 
@@ -33,8 +34,8 @@ export function withTransform(transform: pulumi.ResourceTransform): TransformOpt
 
 /** Imports the child if `shouldImport` returns true. Importing a resource that is already in the state does nothing. */
 export function importIf(id: string, shouldImport: () => Promise<boolean>): TransformOptions {
-    return withTransform(async ({ props, opts }) =>
-        (await shouldImport()) ? { props, opts: { ...opts, import: id } } : undefined,
+    return withTransform(async (child) =>
+        (await shouldImport()) ? replaceOptions(child, { ...child.opts, import: id }) : undefined,
     );
 }
 

@@ -5,8 +5,7 @@ import type { IssuerLimits } from "../../kubernetes/api/issuer";
 import { ResourceChain, waitForCheck } from "../../shared/chain";
 import { checkStillSigned } from "../../pki/keep-signed";
 import type { SignIssuer } from "../../pki/offline-authority/development";
-import { createDeployedContext } from "../../shared/labels";
-import { checkAppRoles } from "./access-check";
+import { declareAppRoleAccess, listSecretIdExpiries } from "./access-check";
 import type { AppRoleAccess } from "./auth/app-role";
 import type { VaultPkiArgs } from "./args";
 import { createClients, explainMissing } from "./auth/clients";
@@ -25,7 +24,7 @@ import { Takeover } from "./takeover";
 import { loadVault } from "./vault";
 import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
-import { buildComponentOptions } from "../../shared/component-options";
+import { GateComponent } from "../../shared/access/gate-component";
 
 /** The credentials of the clients that request certificates, take snapshots, and check test restores (drills). */
 export interface AppRoles {
@@ -42,7 +41,7 @@ export interface AppRoles {
  * by OfflineAuthority's intermediate CA. Until then, everything but the issuer exists. A PKI role limits the
  * certificates that the CA issues, and cert-manager may request certificates only through that role.
  */
-export class VaultPki extends pulumi.ComponentResource {
+export class VaultPki extends GateComponent {
     /** The CA's stage: "requests" while its CSR waits to be signed, and "signed" once the `signed` argument is set. */
     public readonly stage: "requests" | "signed";
     /** Path for cert-manager's Vault issuer: `<mount>/sign/<role>`. */
@@ -73,7 +72,7 @@ export class VaultPki extends pulumi.ComponentResource {
         opts?: pulumi.ComponentResourceOptions,
         signIssuer?: SignIssuer,
     ) {
-        super("portcullis:index:VaultPki", name, {}, buildComponentOptions(name, opts));
+        super({ type: "portcullis:index:VaultPki", isProtectedByDefault: false }, name, opts);
         args = validateArgs(this, "VaultPki", name, args, (normalized) =>
             resolvePkiSettings(name, normalized),
         );
@@ -84,19 +83,22 @@ export class VaultPki extends pulumi.ComponentResource {
         const lookups = new VaultLookups(this);
         const lastUpdate = readLastUpdate(this);
         // `guard` fails the run if asynchronous work throws. `readChildren` reads the children's last deployed state.
-        const deployed = createDeployedContext(this, "VaultPki", name, opts);
+        const deployed = this.createChildContext(args);
         const { guard, readChildren } = deployed;
         const namespace = lookUpNamespace(this, lookups, lastUpdate);
-        const checkContext = { ...deployed, parent: this, namespace: namespace.path, lastUpdate };
+        const checkContext = { name, namespace: namespace.path, lastUpdate };
         const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
         const issuer = args.signed && validateIssuer(args.signed, limits, new Date());
-        const accessCheck = checkAppRoles(checkContext, args, settings, issuer);
+        const passed = this.startAccessCheck(
+            deployed,
+            declareAppRoleAccess(checkContext, args, settings, issuer),
+        );
         this.stage = args.signed === undefined && signIssuer === undefined ? "requests" : "signed";
         const stillSigned = checkStillSigned(deployed, "certificates", args, () => {
             if (this.stage === "requests") warn(`${name}: ${formatUnsignedWarning()}`, this);
         });
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
-        const checks = Promise.all([accessCheck.passed, stillSigned, chainCheck]);
+        const checks = Promise.all([passed, stillSigned, chainCheck]);
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
         const chain = new ResourceChain(this, waitForCheck(checks, opts?.dependsOn));
         // Imports objects that exist in Vault but not in the stack's state.
@@ -147,10 +149,10 @@ export class VaultPki extends pulumi.ComponentResource {
         this.canaryMount = settings.canaryMount;
         // The record is the chain's last link, so it is only written once every other child has succeeded.
         chain.add(({ dependsOn }) =>
-            accessCheck.record(
-                [dependsOn].filter((last) => pulumi.Resource.isInstance(last)),
-                approles,
-            ),
+            this.recordAccess({
+                after: [dependsOn].filter((last) => pulumi.Resource.isInstance(last)),
+                expiries: listSecretIdExpiries(name, settings, approles),
+            }),
         );
         this.signPath = pulumi.interpolate`${mount}/sign/${role.name}`;
         this.issuerPath = ca.issuer?.path ?? pulumi.output(undefined);

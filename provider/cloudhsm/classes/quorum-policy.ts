@@ -46,8 +46,8 @@ export interface QuorumPolicyArgs {
      */
     protect?: pulumi.Input<readonly pulumi.Input<string>[]>;
     /**
-     * Confirms one change that is refused as a lock-out. The refusal prints the value. It stands for today's approvers,
-     * so it does not confirm a later change. Default: none.
+     * Confirms a change that is refused as a lock-out. The refusal prints the value, which confirms only the losses that
+     * it was printed for. Default: none.
      */
     allowLockout?: string;
 }

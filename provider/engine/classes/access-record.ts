@@ -14,6 +14,10 @@ export interface AccessRecordArgs {
     secretAccess?: pulumi.Input<Access>;
     /** How many deployments have changed the secret entries. The value of `allowLockout` depends on it. Default: 0. */
     secretRevision?: pulumi.Input<number>;
+    /** The number of the AccessAttempt that this record completes. Default: 0. */
+    attempt?: pulumi.Input<number>;
+    /** The unchecked arguments, and digests of who got in before the last change, as JSON. Always encrypted in state. */
+    history?: pulumi.Input<string>;
     /** The number of items in the component's `protect` argument, for policy packs. */
     protectedCount: pulumi.Input<number>;
 }

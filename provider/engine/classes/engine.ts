@@ -1,5 +1,6 @@
 /** Gives a program information about the Pulumi engine that runs it. */
 import * as pulumi from "@pulumi/pulumi";
+import { getMocks } from "./internals";
 
 /** Marks the mocks of `pulumi-portcullis/testing`. */
 export const TESTING_MOCKS = Symbol.for("pulumi-portcullis.testingMocks");
@@ -9,13 +10,12 @@ export const TESTING_MOCKS = Symbol.for("pulumi-portcullis.testingMocks");
  * read their last deployment. That is true under Pulumi's engine and `pulumi-portcullis/testing`, but not under other mocks.
  */
 export function canRunProviders(): boolean {
-    const monitor: object | undefined = pulumi.runtime.getMonitor();
-    return monitor !== undefined && (!("mocks" in monitor) || hasTestingMocks());
+    return pulumi.runtime.getMonitor() !== undefined && (getMocks() === undefined || hasTestingMocks());
 }
 
 /** Returns whether the program runs under `pulumi-portcullis/testing`, which has no transforms and no imports. */
 export function hasTestingMocks(): boolean {
-    const mocks: unknown = Reflect.get(pulumi.runtime.getMonitor() ?? {}, "mocks");
+    const mocks = getMocks();
     return typeof mocks === "object" && mocks !== null && TESTING_MOCKS in mocks;
 }
 

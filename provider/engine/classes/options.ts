@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { PACKAGE } from "../engine-names";
 import { throwIfFailures } from "../../shared/invalid-args";
 import type { CheckFailure } from "../resource";
+import { getProviderPackage } from "./internals";
 
 /** Maps the name of each unsupported option to advice on what to do instead. */
 export type UnsupportedOptions = Readonly<Record<string, string>>;
@@ -48,11 +49,6 @@ export function findForeignProvider(
     if (foreignPackage === undefined) return [];
     const reason = `The settings of a provider of the package "${foreignPackage}" cannot be used. ${PROVIDER_REMEDY}`;
     return [{ property: providerPackage === undefined ? "option providers" : "option provider", reason }];
-}
-
-export function getProviderPackage(provider: pulumi.ProviderResource): string {
-    // Every provider has this method, but Pulumi's types omit it.
-    return (provider as unknown as { getPackage(): string }).getPackage();
 }
 
 /** Treats empty values as unset, because programs in other languages send them for omitted options. */

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { toDynamicType, PACKAGE } from "../engine-names";
 import { PortcullisError } from "../../shared/errors";
 import { PLUGIN_SETTINGS } from "../plugin-settings";
-import { getProviderPackage } from "./options";
+import { getProviderPackage } from "./internals";
 
 /** The setting that enables the plugin. `portcullis plugin` writes it into Pulumi.yaml. */
 export const PLUGIN_SETTING = `${PACKAGE}:plugin`;

@@ -93,7 +93,7 @@ function describeReturningHolders(snapshot: PlanSnapshot, { holders }: AccessSum
         .filter((former) => holders.some(({ name }) => name === former.name))
         .map(({ name, until = "" }) => ({ who: name, how: `until ${until.slice(0, 10)}` }));
     if (entries.length === 0) return undefined;
-    const section = formatSection("and to the earlier certificates of:", entries);
+    const section = formatSection("and the earlier certificates of:", entries);
     return [...section, "  To keep those certificates out, add the client under another name."].join("\n");
 }
 

@@ -2,6 +2,8 @@
 import { z } from "zod";
 import { ANY_IPV4, coversAllRanges, isRange, parseRange, type AddressRange } from "../../shared/ranges";
 import {
+    formatHeading,
+    formatSignedRows,
     BY_KEY_ALONE,
     EVERYBODY,
     formatParagraph,
@@ -143,18 +145,27 @@ export function formatAccessTable(
         .filter((entry) => !stillAdmitted.some(({ who }) => who === entry.who))
         .filter((entry) => !isStillCovered(entry, next, unmanaged.rules));
     const unknownLines = unmanaged.unknownRules.map((rule) => `  ${rule}`);
+    const addedSet = new Set(added);
+    const unchanged = next.opens.filter((entry) => !addedSet.has(entry));
+    const count = (...entries: readonly AccessEntry[]): number => new Set(entries.map(({ who }) => who)).size;
+    const counts = {
+        losses: count(...losses),
+        gains: count(...added),
+        unchanged: count(...losses, ...added, ...unchanged) - count(...losses, ...added),
+    };
     return [
-        "After this update, the account opens to:",
-        ...formatRows(next.opens),
+        formatHeading("the account", counts),
+        ...formatSignedRows("-", losses),
+        ...formatSignedRows("+", added),
+        // This table also reflects the live account, which may have been changed by hand, so it names everybody.
+        ...formatRows(unchanged),
         ...(unknownLines.length === 0 ? [] : [OTHER_RULES_TITLE, ...unknownLines]),
-        ...formatSection("and no longer to:", losses),
-        ...formatSection("and still, although the program no longer names them, to:", stillAdmitted),
+        ...formatSection("and still, although the program no longer names them:", stillAdmitted),
         ...(stillAdmitted.length === 0 ? [] : formatParagraph(unmanaged.advice)),
     ].join("\n");
 }
 
-export const OTHER_RULES_TITLE =
-    "and to everyone admitted by these rules, which this program does not manage:";
+export const OTHER_RULES_TITLE = "and everyone admitted by these rules, which this program does not manage:";
 
 export function findAddedAccess(next: AccessSummary, previous: AccessSummary | undefined): AccessEntry[] {
     return next.opens.filter((entry) => !includesEntry(previous?.opens ?? [], entry));

@@ -24,6 +24,11 @@ export function admitsCaller(gate: Gate, caller: Caller, now: Date): boolean | u
     const candidates = listValidEntries(gate, now).flatMap((entry) => {
         const conditions = listConditions(entry, caller.address);
         if (conditions === undefined) return [];
+        // An AWS role's policies are its rights. One that it has counts as a condition that the caller meets.
+        if (caller.policy !== undefined && entry.conditions.policy === undefined) {
+            if (entry.rights?.includes(caller.policy) !== true) return [];
+            conditions.push(["policy", { like: "*" }]);
+        }
         const relevant = conditions.filter(([name]) => Object.hasOwn(caller, name));
         // Such an entry is somebody else's. Otherwise any certificate would get in by an entry for an address.
         if (relevant.length === 0 && conditions.length > 0) return [];

@@ -1,6 +1,7 @@
 /** Compares a gate with its last finished deployment, to find who gains and who loses access. */
 import { createCoverageCheck } from "./coverage";
 import { listValidEntries, type Entry, type Gate } from "./gate";
+import { compareRights, identifyEntry, toCaller, toRule, type RightsChange } from "./rights";
 
 export interface GateChange {
     /** The planned gate. */
@@ -17,6 +18,8 @@ export interface GateChange {
     readonly lost: readonly Entry[];
     /** Today's entries of which only some callers are still admitted. */
     readonly narrowed: readonly Entry[];
+    /** How the rights change of those who are still admitted. */
+    readonly rights: readonly RightsChange[];
 }
 
 /** Compares gates by id. A gate that is no longer planned admits nobody. */
@@ -31,18 +34,31 @@ export function compareGates(
     return [...planned, ...removed].map((gate) => {
         const last = deployed.find(({ id }) => id === gate.id);
         const [before, after] = [listValidEntries(last, now), listValidEntries(gate, now)];
-        const [coverageBefore, coverageAfter] = [createCoverageCheck(before), createCoverageCheck(after)];
-        const coverages = before.map(({ conditions }) => coverageAfter(conditions));
+        const [changedBefore, changedAfter] = [excludeEqual(before, after), excludeEqual(after, before)];
+        const [coverageBefore, coverageAfter] = [
+            createCoverageCheck(before),
+            createCoverageCheck(after.map(toRule)),
+        ];
+        const coverages = changedBefore.map((entry) => coverageAfter(toCaller(entry).conditions));
         return {
             gate,
             isNew: last === undefined,
             before,
             after,
-            gained: after.filter(({ conditions }) => coverageBefore(conditions) !== "all"),
-            lost: before.filter((_entry, index) => coverages[index] === "none"),
-            narrowed: before.filter((_entry, index) => coverages[index] === "some"),
+            gained: changedAfter.filter(({ conditions }) => coverageBefore(conditions) !== "all"),
+            lost: changedBefore.filter((_entry, index) => coverages[index] === "none"),
+            narrowed: changedBefore.filter((_entry, index) => coverages[index] === "some"),
+            rights: changedBefore
+                .filter((_entry, index) => coverages[index] !== "none")
+                .flatMap((entry) => compareRights(entry, after) ?? []),
         };
     });
+}
+
+/** Returns the entries that `others` does not have with the same conditions and rights. */
+export function excludeEqual(entries: readonly Entry[], others: readonly Entry[]): readonly Entry[] {
+    const known = new Set(others.map(identifyEntry));
+    return entries.filter((entry) => !known.has(identifyEntry(entry)));
 }
 
 /** Returns whether no planned entry that is known admits anyone who gets in today, auxiliary entries aside. */

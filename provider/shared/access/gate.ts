@@ -25,6 +25,12 @@ const entrySchema = z.object({
      * without one may have any value. Entries are compared only by these, so a renamed label changes nothing.
      */
     conditions: z.record(z.string(), conditionSchema),
+    /** What the caller may do once inside, such as a role's policies. Losing the last of them is losing the way in. */
+    rights: z.array(z.string()).optional(),
+    /** What takes rights away again, such as a permissions boundary. */
+    limits: z.array(z.string()).optional(),
+    /** Whether the entry allows everything, and so makes up for any other rights, and any condition on `policy`. */
+    hasAllRights: z.boolean().optional(),
     /** When the caller's credential becomes valid, ISO 8601. */
     notBefore: z.string().optional(),
     /** When the caller's credential expires, ISO 8601. */
@@ -37,10 +43,10 @@ const entrySchema = z.object({
 /** One way in. A caller with two ways, such as two client ids, has two entries. */
 export type Entry = z.output<typeof entrySchema>;
 
-const gateSchema = z.object({
+export const gateSchema = z.object({
     /** Identifies the gate among those of its component. Never rename one: it is stored in users' state. */
     id: z.string(),
-    /** Completes "After this update, … opens to:", such as `the network of Vault "main"`. */
+    /** Completes "Who gets in at …", such as `the network of Vault "main"`. */
     title: z.string(),
     entries: z.array(entrySchema),
     /** The attributes whose values `protect` may list instead of a name, such as `address`. */
@@ -88,4 +94,14 @@ export function listValidEntries(gate: Gate | undefined, now: Date): readonly En
 
 export function isFullyKnown(gate: Gate | undefined): boolean {
     return (gate?.unknown ?? []).length === 0;
+}
+
+/** Returns the gates with each entry replaced. */
+export function mapEntries(gates: readonly Gate[], replace: (entry: Entry, gate: Gate) => Entry): Gate[] {
+    return gates.map((gate) => ({ ...gate, entries: gate.entries.map((entry) => replace(entry, gate)) }));
+}
+
+/** Returns the value, pattern or range of a condition. */
+export function readCondition(condition: Condition | undefined): string | undefined {
+    return Object.values<string>(condition ?? {})[0];
 }

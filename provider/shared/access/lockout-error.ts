@@ -1,14 +1,14 @@
 /** Builds the error for a change that is refused because it would lock callers out of a gate. */
-import { canonicalJson } from "../canonical-json";
 import { PortcullisError } from "../errors";
-import { joinNamesTruncated } from "../text/join-names";
 import { toShortLine } from "../text/one-line";
 import { suggestName } from "../text/suggest-name";
 import { wrapText } from "../text/wrap";
 import type { GateChange } from "./compare";
 import type { Entry } from "./gate";
-import { formatField, LINE_WIDTH, MAX_NAMES } from "./table";
-import { formatNames, toRow } from "./text";
+import { formatField, LINE_WIDTH } from "./table";
+import { formatItems, formatNames, toRow } from "./text";
+import { formatDiff, listRows } from "./rows";
+import { createCoverageCheck } from "./coverage";
 
 export interface Lockout {
     readonly change: GateChange;
@@ -30,6 +30,8 @@ interface RefusedAccess {
 }
 
 const MAX_ENTRIES = 6;
+const MAX_LINES = 12;
+const RIGHTS_FIX = "keep one of the role's policies. To replace one, add the new policy and deploy first";
 
 export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAccess): PortcullisError {
     const entries = changes.flatMap(({ after }) => after);
@@ -39,12 +41,7 @@ export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAcc
             return [
                 ...wrapText(`This change would lock out ${who}. Nothing was changed.`, LINE_WIDTH),
                 ...formatField("Where:", [toShortLine(change.gate.title)]),
-                ...formatField("What would be lost:", formatEntries([...change.lost, ...change.narrowed])),
-                ...formatField(
-                    "What would remain:",
-                    change.after.length === 0 ? ["nobody"] : formatEntries(change.after),
-                ),
-                ...formatHiddenDifferences(change),
+                ...formatChanges(change),
             ];
         }),
         ...(unmatched.length === 0
@@ -61,7 +58,7 @@ export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAcc
               ]),
     ];
     const fixes = [
-        ...new Set(lockouts.map(({ change }) => change.gate.fix)),
+        ...new Set(lockouts.map(({ change }) => chooseFix(change))),
         ...unmatched.slice(0, MAX_ENTRIES).map((item) => suggestItem(item, entries)),
     ];
     const toUnprotect = [...new Set([...lockouts.flatMap(({ removed }) => removed), ...unmatched])];
@@ -77,11 +74,12 @@ export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAcc
     return new PortcullisError({ code: "Lockout", problem: problem.join("\n"), remedy: remedy.join("\n") });
 }
 
-function formatItems(items: readonly string[]): string {
-    return joinNamesTruncated(
-        items.map((item) => toShortLine(item)),
-        MAX_NAMES,
-    );
+/** A caller whose way in is lost, although they can still sign in, has lost all rights. */
+function chooseFix({ gate, lost, after }: GateChange): string {
+    const coverage = createCoverageCheck(after);
+    return lost.length > 0 && lost.every(({ conditions }) => coverage(conditions) === "all")
+        ? RIGHTS_FIX
+        : gate.fix;
 }
 
 /** Formats one line for each way in, with everyone who has it. */
@@ -94,18 +92,16 @@ function formatEntries(entries: readonly Entry[]): readonly string[] {
     return [...lines.slice(0, MAX_ENTRIES), ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])];
 }
 
-/** Names the attributes in which a lost entry differs from a remaining one that is printed in the same words. */
-function formatHiddenDifferences({ lost, after }: GateChange): readonly string[] {
-    const names = lost.slice(0, MAX_ENTRIES).flatMap((entry) => {
-        const row = canonicalJson(toRow(entry));
-        const twin = after.find((other) => canonicalJson(toRow(other)) === row);
-        if (twin === undefined) return [];
-        const read = ({ conditions }: Entry, name: string): string => canonicalJson(conditions[name] ?? null);
-        return Object.keys({ ...entry.conditions, ...twin.conditions }).filter(
-            (name) => read(entry, name) !== read(twin, name),
-        );
-    });
-    return names.length === 0 ? [] : formatField("What differs:", [[...new Set(names)].join(", ")]);
+/** Formats the first losses and gains. Other rights are left out: a refusal does not wait until they are known. */
+function formatChanges(change: GateChange): readonly string[] {
+    const lines = formatDiff(listRows({ ...change, rights: [] }));
+    return ["-", "+"]
+        .flatMap((sign) => {
+            const own = lines.filter((line) => line.startsWith(sign));
+            if (own.length <= MAX_LINES + 1) return own;
+            return [...own.slice(0, MAX_LINES), `${sign} and ${own.length - MAX_LINES} more lines`];
+        })
+        .map((line) => `  ${line}`);
 }
 
 function suggestItem(item: string, entries: readonly Entry[]): string {

@@ -24,6 +24,11 @@ export function containsPattern(outer: Pattern, inner: Pattern): boolean {
     });
 }
 
+/** Returns whether one of the patterns matches all that `inner` does. */
+export function matchesAny(patterns: readonly string[], inner: string): boolean {
+    return patterns.some((outer) => containsPattern(parsePattern(outer), parsePattern(inner)));
+}
+
 /** Returns whether some text matches both patterns. */
 export function patternsOverlap(a: Pattern, b: Pattern): boolean {
     return canAlign(a, b, (left, right) => {

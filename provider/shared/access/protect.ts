@@ -1,6 +1,8 @@
 /** Decides whether a caller that `protect` lists keeps access through a change of a gate. */
-import { conditionsOverlap, coversAttribute, toCondition } from "./coverage";
-import type { Entry } from "./gate";
+import { conditionsOverlap, coversAttribute, createCoverageCheck, toCondition } from "./coverage";
+import type { Condition, Entry } from "./gate";
+import { compareRights, withoutPolicy } from "./rights";
+import { canonicalJson } from "../canonical-json";
 
 /** A gate's valid entries before and after a change. */
 export interface GateEntries {
@@ -8,6 +10,8 @@ export interface GateEntries {
     readonly after: readonly Entry[];
     /** The attributes whose values `protect` may list instead of a name. */
     readonly protectBy: readonly string[];
+    /** The addresses in `protect`. They say where callers are, so a range may shrink around them. */
+    readonly addresses: readonly string[];
 }
 
 export type Protection =
@@ -55,7 +59,7 @@ function checkName(item: string, gate: GateEntries, isNamed: (entry: Entry) => b
             conditionsOverlap(conditions, entry.conditions),
         );
         // A group keeps access if one member does. A single caller may be anywhere in its address range.
-        return remaining.length > 0 && (entry.who !== item || keepsAddresses(entry, remaining));
+        return remaining.length > 0 && (entry.who !== item || keepsAddresses(entry, remaining, gate));
     };
     return before.some(keepsAccess) ? "kept" : "replaced";
 }
@@ -65,19 +69,19 @@ function hasValue({ conditions }: Entry, value: string, { protectBy }: GateEntri
     return protectBy.some((attribute) => Object.values(conditions[attribute] ?? {}).includes(value));
 }
 
-function keepsAddresses({ conditions }: Entry, remaining: readonly Entry[]): boolean {
+function keepsAddresses({ conditions }: Entry, remaining: readonly Entry[], gate: GateEntries): boolean {
     const { address = { within: "0.0.0.0/0" } } = conditions;
-    return !("within" in address) || coversAttribute(remaining, "address", address);
+    if (!("within" in address) || coversAttribute(remaining, "address", address)) return true;
+    const inside = gate.addresses.filter((within) => conditionsOverlap({ address }, { address: { within } }));
+    return inside.length > 0 && inside.every((within) => coversAttribute(remaining, "address", { within }));
 }
 
 function checkValue(value: string, gate: GateEntries): Protection {
     const results = gate.protectBy.map((attribute): Protection => {
         const condition = toCondition(attribute, value);
         const restriction = { [attribute]: condition };
-        const admitsValue = ({ conditions }: Entry): boolean =>
-            // An entry without a condition on the attribute admits any address, but a misspelt name must not match.
-            (attribute in conditions || "within" in condition) && conditionsOverlap(conditions, restriction);
-        const [before, after] = [gate.before.filter(admitsValue), gate.after.filter(admitsValue)];
+        const admits = (entry: Entry): boolean => admitsValue(entry, attribute, condition);
+        const [before, after] = [gate.before.filter(admits), gate.after.filter(admits)];
         if (before.length + after.length === 0) return "unrelated";
         if (!coversAttribute(after, attribute, condition)) return "removed";
         const keepsAccess = (entry: Entry): boolean =>
@@ -87,4 +91,43 @@ function checkValue(value: string, gate: GateEntries): Protection {
         return before.length === 0 || before.some(keepsAccess) ? "kept" : "replaced";
     });
     return results.find((result) => result !== "unrelated") ?? "unrelated";
+}
+
+/** An entry without a condition on the attribute admits any address, but a misspelt name must not match. */
+function admitsValue({ conditions }: Entry, attribute: string, condition: Condition): boolean {
+    return (
+        (attribute in conditions || "within" in condition) &&
+        conditionsOverlap(conditions, { [attribute]: condition })
+    );
+}
+
+/**
+ * Returns whether one of the item's ways in stays whole: with all its callers, and all their rights. Returns undefined
+ * if the item does not get in today.
+ */
+export function keepsWholeWay(item: string, gate: GateEntries): boolean | undefined {
+    const entries = selectEntries(item, gate);
+    if (entries.length === 0) return undefined;
+    const coverage = createCoverageCheck(gate.after);
+    const identifyWay = (entry: Entry): string => canonicalJson(withoutPolicy(entry).conditions);
+    const isReduced = (entry: Entry): boolean =>
+        coverage(entry.conditions) !== "all" || (compareRights(entry, gate.after)?.lost.length ?? 0) > 0;
+    const reducedWays = new Set(entries.filter(isReduced).map(identifyWay));
+    return entries.some((entry) => !reducedWays.has(identifyWay(entry)));
+}
+
+/** Selects today's entries by name, or else the parts of them that admit the item as a value. */
+function selectEntries(item: string, { before, protectBy }: GateEntries): readonly Entry[] {
+    const named = before.filter(({ who, groups = [] }) => who === item || groups.includes(item));
+    if (named.length > 0) return named;
+    return protectBy.flatMap((attribute) => {
+        const condition = toCondition(attribute, item);
+        return before
+            .filter((entry) => admitsValue(entry, attribute, condition))
+            .map((entry) =>
+                coversAttribute([entry], attribute, condition)
+                    ? { ...entry, conditions: { ...entry.conditions, [attribute]: condition } }
+                    : entry,
+            );
+    });
 }

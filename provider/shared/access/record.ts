@@ -11,6 +11,8 @@ export const accessRecordSchema = z.object({
     access: accessSchema,
     secretAccess: accessSchema.optional(),
     secretRevision: z.number().optional(),
+    attempt: z.number().optional(),
+    history: z.string().optional(),
     protectedCount: z.number(),
 });
 export type AccessRecordState = z.output<typeof accessRecordSchema>;

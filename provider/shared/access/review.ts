@@ -1,20 +1,31 @@
 /** Reviews a change of a component's gates: what to show, what to warn about, and whether to refuse it as a lock-out. */
-import { createHash } from "node:crypto";
 import { canonicalJson } from "../canonical-json";
 import type { PortcullisError } from "../errors";
 import { joinNames } from "../text/join-names";
 import { compareGates, countRegular, losesEverybody, type GateChange } from "./compare";
-import { isFullyKnown, type Gate } from "./gate";
+import { listValidEntries, isFullyKnown, type Gate } from "./gate";
 import { lockoutError, type Lockout } from "./lockout-error";
-import { checkProtection, type Protection } from "./protect";
-import { formatGateChange, formatNames } from "./text";
+import { keepsWholeWay, type GateEntries, checkProtection, type Protection } from "./protect";
+import { formatItems, formatGateChange, formatNames } from "./text";
+import { computeLockoutToken, confirmsLosses, digestGate, type PreviousAccess } from "./confirmation";
+import { toCaller, toRule } from "./rights";
+import { isRange } from "../ranges";
+import { CONFIRMED_LOCKOUT } from "./table";
 
 export interface AccessChange {
     /** The gates of the last finished deployment. Empty if there was none. */
     readonly deployed: readonly Gate[];
     readonly planned: readonly Gate[];
+    /** Who got in before the last change. Default: not known. */
+    readonly previous?: PreviousAccess | undefined;
+    /** Who may get in besides `deployed`, after a deployment that did not finish. They never count as survivors. */
+    readonly unsettled?: readonly Gate[];
     /** The known items of the `protect` argument. */
     readonly protect: readonly string[];
+    /** The items of the last deployment. One that leaves the list and loses access at once gets a warning. */
+    readonly lastProtect?: readonly string[];
+    /** Whether an earlier review of the same change, before all rights were known, was confirmed. Default: false. */
+    readonly wasConfirmed?: boolean;
     /** The items of `protect` that are secret, and must not be printed. */
     readonly secretItems?: readonly string[];
     /** How many finished deployments have changed the secret entries. Default: 0. */
@@ -30,41 +41,44 @@ export interface AccessReview {
     readonly warnings: readonly string[];
     /** The error that must fail the run, if the change is a lock-out. */
     readonly refusal: PortcullisError | undefined;
-    /** Whether `allowLockout` confirms this change. Other checks against lock-outs may then pass it too. */
+    /** Whether a lock-out passes, by `allowLockout` or as a return. Other checks may then pass it too. */
     readonly isConfirmed: boolean;
 }
 
 export function reviewAccess(change: AccessChange): AccessReview {
-    const { deployed, planned, protect, allowLockout, now, secretItems = [], secretRevision = 0 } = change;
+    const { deployed, planned, protect, allowLockout, now, secretRevision = 0, unsettled = [] } = change;
     const changes = compareGates(deployed, planned, now);
-    const token = computeLockoutToken(deployed, secretRevision);
-    const isConfirmed = allowLockout === token;
-    const hide = (item: string): string => (secretItems.includes(item) ? "[secret]" : item);
-    const verdicts = changes.map((gateChange) => ({ gateChange, items: checkItems(protect, gateChange) }));
-    const lockouts = verdicts.map(({ gateChange, items }) => findLockout(gateChange, items, hide));
+    const verdicts = changes.map((gateChange) => decideGate(gateChange, change));
     const unmatched = protect
-        .filter((item) => verdicts.every(({ items }) => items.get(item) === "unrelated"))
-        .map(hide);
-    const isCertain = ({ change: { gate } }: Lockout): boolean => isFullyKnown(gate);
-    // `allowLockout` does not excuse an item of `protect` that is not admitted at all: the next run would refuse it.
-    const refused = lockouts
-        .map((lockout) => (isConfirmed ? { ...lockout, isTotal: false, replaced: [] } : lockout))
-        .filter(({ isTotal, replaced, removed }) => isTotal || replaced.length + removed.length > 0);
-    const certain = refused.filter(isCertain);
-    const certainlyUnmatched = planned.every(isFullyKnown) ? unmatched : [];
-    const hasLosses = changes.some(({ lost, narrowed }) => lost.length + narrowed.length > 0);
+        .filter(
+            (item) => planned.every(isFullyKnown) && verdicts.every(({ related }) => !related.includes(item)),
+        )
+        .map((item) => hideItem(item, change));
+    const lockouts = verdicts.flatMap(({ refused }) => refused ?? []);
+    const toConfirm = verdicts.filter(({ needsToken }) => needsToken).map((verdict) => verdict.change);
+    const isTokenUnused =
+        allowLockout !== undefined &&
+        planned.every(isFullyKnown) &&
+        !verdicts.some(({ excuse }) => excuse === "token");
     return {
-        tables: changes.flatMap((gateChange) => formatGateChange(gateChange) ?? []),
+        tables: changes.flatMap((gateChange) => {
+            const uncertain = unsettled.find(({ id }) => id === gateChange.gate.id);
+            return formatGateChange(gateChange, listValidEntries(uncertain, now)) ?? [];
+        }),
         warnings: [
-            ...refused.filter((lockout) => !isCertain(lockout)).map(formatUndecidedWarning),
-            ...(isConfirmed ? [] : changes.flatMap(formatNarrowingWarning)),
-            ...(allowLockout === undefined || (isConfirmed && hasLosses) ? [] : [UNUSED_TOKEN_WARNING]),
+            ...verdicts.flatMap(({ warnings }) => warnings),
+            ...(isTokenUnused ? [UNUSED_TOKEN_WARNING] : []),
         ],
         refusal:
-            certain.length + certainlyUnmatched.length === 0
+            lockouts.length + unmatched.length === 0
                 ? undefined
-                : lockoutError({ lockouts: certain, unmatched: certainlyUnmatched, changes, token }),
-        isConfirmed,
+                : lockoutError({
+                      lockouts,
+                      unmatched,
+                      changes,
+                      token: computeLockoutToken(toConfirm, secretRevision),
+                  }),
+        isConfirmed: verdicts.some(({ excuse }) => excuse !== undefined),
     };
 }
 
@@ -72,18 +86,69 @@ export const UNKNOWN_ITEM_WARNING =
     "The preview does not know an item of `protect`. `pulumi up` checks it before it changes who gets in.";
 const UNUSED_TOKEN_WARNING = "`allowLockout` does not apply to this change. Remove it.";
 
-/**
- * Returns the value of `allowLockout` that confirms a lock-out of the deployed gates. It is a digest of who gets in
- * today, so a value that stays in the program does not confirm the next change too.
- */
-function computeLockoutToken(deployed: readonly Gate[], secretRevision: number): string {
-    // A short digest of a secret address could be reversed by trying all addresses, so their revision stands for them.
-    const entries = deployed.flatMap((gate) =>
-        gate.entries.map(({ conditions, isSecret }) =>
-            canonicalJson([gate.id, isSecret === true ? secretRevision : conditions]),
-        ),
-    );
-    return `from-${createHash("sha256").update(entries.sort().join("\n")).digest("hex").slice(0, 8)}`;
+interface Verdict {
+    readonly change: GateChange;
+    /** The items of `protect` that the gate admits, before or after the change. */
+    readonly related: readonly string[];
+    /** Why a lock-out passes. */
+    readonly excuse: "token" | "return" | undefined;
+    readonly needsToken: boolean;
+    readonly refused: Lockout | undefined;
+    readonly warnings: readonly string[];
+}
+
+function decideGate(change: GateChange, request: AccessChange): Verdict {
+    const { gate, before, after } = change;
+    const entries: GateEntries = {
+        before: before.map(toCaller),
+        after: after.map(toRule),
+        protectBy: gate.protectBy ?? [],
+        addresses: request.protect.filter(isRange),
+    };
+    const results = new Map(request.protect.map((item) => [item, checkProtection(item, entries)]));
+    const listItems = (wanted: Protection): readonly string[] =>
+        [...results].filter(([, result]) => result === wanted).map(([item]) => hideItem(item, request));
+    const found = {
+        change,
+        isTotal: losesEverybody(change),
+        replaced: listItems("replaced"),
+        removed: listItems("removed"),
+    };
+    const isConfirmable = found.isTotal || found.replaced.length > 0;
+    const excuse = isConfirmable ? findExcuse(change, request) : undefined;
+    // Nothing excuses an item of `protect` that is not admitted at all: the next run would refuse it.
+    const lockout = excuse === undefined ? found : { ...found, isTotal: false, replaced: [] };
+    const isLockout = lockout.isTotal || lockout.replaced.length + lockout.removed.length > 0;
+    const kept = request.protect.filter((item) => results.get(item) === "kept");
+    return {
+        change,
+        related: request.protect.filter((item) => results.get(item) !== "unrelated"),
+        excuse,
+        needsToken: isConfirmable && isFullyKnown(gate) && excuse !== "return",
+        refused: isLockout && isFullyKnown(gate) ? lockout : undefined,
+        warnings: [
+            ...(excuse === undefined ? [] : [formatExcuse(excuse, found)]),
+            ...(isLockout && !isFullyKnown(gate) ? [formatUndecidedWarning(lockout)] : []),
+            ...formatNarrowingWarning(change, entries, kept, request),
+            ...formatUnprotectedWarning(gate, entries, request),
+        ],
+    };
+}
+
+function findExcuse(
+    change: GateChange,
+    { allowLockout, previous, secretRevision = 0, wasConfirmed = false }: AccessChange,
+): Verdict["excuse"] {
+    const { gate, after } = change;
+    if (confirmsLosses(allowLockout, change, secretRevision)) return "token";
+    // A credential that has expired since then is no way back in.
+    const isValid = after.length === gate.entries.length;
+    if (isValid && previous?.[gate.id] === digestGate(gate)) return "return";
+    return wasConfirmed ? "token" : undefined;
+}
+
+function hideItem(item: string, { secretItems = [] }: AccessChange): string {
+    return secretItems.includes(item) ? "[secret]" : item;
 }
 
 /** Returns whether there are secret entries today, and a deployment changes them, which raises their revision. */
@@ -104,23 +169,12 @@ export function changesSecretEntries({
     return before !== "" && before !== describeSecrets(planned);
 }
 
-/** What a change of one gate does to each item of `protect`. */
-type ItemVerdicts = ReadonlyMap<string, Protection>;
-
-function checkItems(protect: readonly string[], { before, after, gate }: GateChange): ItemVerdicts {
-    const protectBy = gate.protectBy ?? [];
-    return new Map(protect.map((item) => [item, checkProtection(item, { before, after, protectBy })]));
-}
-
-function findLockout(change: GateChange, verdicts: ItemVerdicts, hide: (item: string) => string): Lockout {
-    const listItems = (wanted: Protection): readonly string[] =>
-        [...verdicts].filter(([, verdict]) => verdict === wanted).map(([item]) => hide(item));
-    return {
-        change,
-        isTotal: losesEverybody(change),
-        replaced: listItems("replaced"),
-        removed: listItems("removed"),
-    };
+function formatExcuse(excuse: "token" | "return", { change: { gate }, isTotal, replaced }: Lockout): string {
+    const who = isTotal ? "everybody" : formatItems(replaced);
+    const effect = `today's ways into ${gate.title} close for ${who}`;
+    return excuse === "token"
+        ? `${CONFIRMED_LOCKOUT}: ${effect}. Remove \`allowLockout\` after this deployment.`
+        : `This change returns to the previous deployment, so it needs no confirmation: ${effect}.`;
 }
 
 function formatUndecidedWarning({ change: { gate }, isTotal, replaced, removed }: Lockout): string {
@@ -128,11 +182,40 @@ function formatUndecidedWarning({ change: { gate }, isTotal, replaced, removed }
     return `This change might lock ${who} out of ${gate.title}: it depends on ${joinNames(gate.unknown ?? [])}, which the preview does not know. \`pulumi up\` checks it before it changes who gets in, and refuses a lock-out.`;
 }
 
-/** Warns if the only callers who keep access are in a part of a range or pattern, where there may be nobody. */
-function formatNarrowingWarning({ gate, before, lost, narrowed }: GateChange): readonly string[] {
-    const keepsWholeEntry = countRegular([...lost, ...narrowed]) < countRegular(before);
-    if (countRegular(narrowed) === 0 || keepsWholeEntry || !isFullyKnown(gate)) return [];
+/** Warns about the protected items that keep no whole way in, or if nothing is protected and nobody keeps one. */
+function formatNarrowingWarning(
+    { gate, before, lost, narrowed, rights }: GateChange,
+    entries: GateEntries,
+    keptItems: readonly string[],
+    request: AccessChange,
+): readonly string[] {
+    const reduced = [
+        ...new Set([...narrowed, ...rights.filter((each) => each.lost.length > 0).map(({ entry }) => entry)]),
+    ];
+    if (lost.length + reduced.length === 0) return [];
+    const results = keptItems.map((item) => keepsWholeWay(item, entries));
+    const items = keptItems
+        .filter((_item, index) => results[index] === false)
+        .map((item) => hideItem(item, request));
+    const format = (who: string): string =>
+        `No way into ${gate.title} stays whole for ${who}. Make sure that what remains is enough: no check can know that.`;
+    if (items.length > 0) return [format(formatItems(items))];
+    const keepsWholeEntry =
+        results.includes(true) || countRegular([...lost, ...reduced]) < countRegular(before);
+    return keepsWholeEntry || countRegular(reduced) === 0 ? [] : [format(formatNames(reduced))];
+}
+
+/** A search and replace changes `protect` along with what it names, so that alone is no sign of intent. */
+function formatUnprotectedWarning(
+    { title }: Gate,
+    entries: GateEntries,
+    { protect, lastProtect = [] }: AccessChange,
+): readonly string[] {
+    const items = lastProtect.filter(
+        (item) => !protect.includes(item) && keepsWholeWay(item, entries) === false,
+    );
+    if (items.length === 0) return [];
     return [
-        `Only a part of ${formatNames(narrowed)} keeps access to ${gate.title}, and no check can know whether anyone is in that part. To have a caller checked, list it in \`protect\`.`,
+        `This change takes ${formatItems(items)} out of \`protect\`, and also closes or narrows their ways into ${title}.`,
     ];
 }

@@ -50,3 +50,40 @@ export function formatField(label: string, entries: readonly string[]): readonly
         .flatMap((entry) => wrapText(entry, LINE_WIDTH - LABEL_WIDTH))
         .map((text, index) => `  ${index === 0 ? label : ""}`.padEnd(LABEL_WIDTH) + text);
 }
+
+/** Begins the warning about a confirmed lock-out, by which `portcullis comment` recognises one. */
+export const CONFIRMED_LOCKOUT = "A lock-out is confirmed";
+
+/** How many callers lose and gain something. One whose way in is replaced counts as both. */
+export interface Counts {
+    readonly losses: number;
+    readonly gains: number;
+    readonly unchanged?: number;
+}
+
+export function formatCounts({ losses, gains, unchanged = 0 }: Counts): string {
+    return [
+        ...(losses === 0 ? [] : [`${losses} ${losses === 1 ? "loses" : "lose"} access`]),
+        ...(gains === 0
+            ? []
+            : [`${gains} ${gains === 1 ? "gains" : "gain"}${losses === 0 ? " access" : ""}`]),
+        ...(unchanged === 0 ? [] : [`${unchanged} unchanged`]),
+    ].join(", ");
+}
+
+export function formatHeading(title: string, counts: Counts): string {
+    return `Who gets in at ${toShortLine(title)}: ${formatCounts(counts) || "not known yet"}`;
+}
+
+/** Returns the counts in a table's first line, or undefined for any other line. */
+export function parseHeading(line: string): Counts | undefined {
+    const [, counts] = /^Who gets in at .+: (\d[\w ,]+|not known yet)$/.exec(line) ?? [];
+    if (counts === undefined) return undefined;
+    const read = (pattern: RegExp): number => Number(pattern.exec(counts)?.[1] ?? 0);
+    return { losses: read(/(\d+) lose/), gains: read(/(\d+) gain/) };
+}
+
+/** Formats rows as those of a diff. Every line has the sign, so that GitHub colours all of a wrapped row. */
+export function formatSignedRows(sign: "-" | "+", entries: readonly AccessEntry[]): readonly string[] {
+    return formatRows(entries).map((line) => sign + line.slice(1));
+}

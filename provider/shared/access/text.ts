@@ -3,31 +3,44 @@ import { joinNames, joinNamesTruncated } from "../text/join-names";
 import { toShortLine } from "../text/one-line";
 import type { GateChange } from "./compare";
 import { isFullyKnown, type Entry } from "./gate";
-import { formatParagraph, formatRows, formatSection, MAX_NAMES, type AccessEntry } from "./table";
+import { formatHeading, formatParagraph, MAX_NAMES, type AccessEntry } from "./table";
+import { formatDiff, listRows, type Row } from "./rows";
 
-/** Returns the table, or undefined if nobody gains or loses access. */
-export function formatGateChange(change: GateChange): string | undefined {
-    const { gate, isNew, after, gained, lost, narrowed } = change;
-    const isKnown = isFullyKnown(gate);
-    if (isKnown && gained.length + lost.length + narrowed.length === 0) return undefined;
-    const section = (heading: string, entries: readonly Entry[]) =>
-        formatSection(heading, entries.map(toRow));
+/**
+ * Returns the table, or undefined if nobody gains or loses access.
+ * @param unsettled the entries that an unfinished deployment may have left
+ */
+export function formatGateChange(change: GateChange, unsettled: readonly Entry[] = []): string | undefined {
+    const { gate, before, after } = change;
+    const rows = listRows(change, unsettled);
+    if (isFullyKnown(gate) && rows.length === 0) return undefined;
+    const listCallers = (wanted: Row["sign"]): ReadonlySet<string> =>
+        new Set(
+            rows
+                .filter(({ sign, isRemainder }) => sign === wanted && isRemainder !== true)
+                .map(({ entry }) => identifyCaller(entry)),
+        );
+    const [losers, gainers] = [listCallers("-"), listCallers("+")];
+    const unchanged = new Set(before.map(identifyCaller).filter((id) => !losers.has(id) && !gainers.has(id)));
     const paragraph = (heading: string, items: readonly string[] = []) =>
-        items.length === 0 ? [] : [heading, ...formatParagraph(joinNames(items))];
-    const invalid = gate.entries.filter((entry) => !after.includes(entry));
+        items.length === 0 ? [] : formatParagraph(`${heading} ${joinNames(items)}.`);
+    const valid = new Set(after);
+    const invalid = gate.entries.filter((entry) => !valid.has(entry));
     return [
-        `After this update, ${toShortLine(gate.title)} opens to:`,
-        ...(after.length === 0 && isKnown ? ["  nobody"] : formatRows(after.map(toRow))),
-        ...(isKnown
-            ? []
-            : formatParagraph(`callers that are not known yet, from: ${joinNames(gate.unknown ?? [])}`)),
-        ...section("and of these, newly or more widely to:", isNew ? [] : gained),
-        ...(isKnown
-            ? [...section("and no longer to:", lost), ...section("and only to a part of:", narrowed)]
-            : section("and perhaps no longer to:", [...lost, ...narrowed])),
-        ...section("and not to these, whose credentials are not valid today:", invalid),
-        ...paragraph("and no check can know:", gate.unchecked),
+        formatHeading(gate.title, { losses: losers.size, gains: gainers.size, unchanged: unchanged.size }),
+        ...formatDiff(rows),
+        ...paragraph("Not known yet:", gate.unknown),
+        ...paragraph(
+            "Credentials that are not valid today:",
+            invalid.length === 0 ? [] : [formatNames(invalid)],
+        ),
+        ...paragraph("No check can know", gate.unchecked),
     ].join("\n");
+}
+
+/** A subject that has two roles counts twice. */
+function identifyCaller({ who, conditions }: Entry): string {
+    return JSON.stringify([who, conditions.role]);
 }
 
 /** Returns the printable parts of an entry. */
@@ -37,7 +50,11 @@ export function toRow({ who, how, isSecret }: Entry): AccessEntry {
 
 /** Lists the entries' names for use in a sentence. */
 export function formatNames(entries: readonly Entry[]): string {
-    return joinNamesTruncated([...new Set(entries.map((entry) => toShortLine(toRow(entry).who)))], MAX_NAMES);
+    return formatItems(entries.map((entry) => toRow(entry).who));
+}
+
+export function formatItems(items: readonly string[]): string {
+    return joinNamesTruncated([...new Set(items.map(toShortLine))], MAX_NAMES);
 }
 
 /** A provider prints only plain lines. `portcullis comment` recognises warnings by this prefix. */

@@ -150,8 +150,8 @@ export interface VaultInitializationArgs {
      */
     protect?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * Confirms one change that is refused as a lock-out. The refusal prints the value. It stands for those who get in
-     * today, so it does not confirm a later change. Default: none.
+     * Confirms a change that is refused as a lock-out. The refusal prints the value, which confirms only the losses that
+     * it was printed for. Default: none.
      */
     allowLockout?: pulumi.Input<string>;
 }

@@ -13,6 +13,7 @@ import { ADMINISTRATORS_GATE, describeInitializationAccess } from "./access";
 import { matchAdministrator, type Administrator } from "./administrators";
 import type { VaultInitializationInputs } from "./inputs";
 import type { VaultInitializationState } from "./state";
+import { advancePrevious } from "../../shared/access/confirmation";
 
 type Planned = PlannedInputs<VaultInitializationInputs>;
 
@@ -49,6 +50,7 @@ export function verifyAccess(
         notes.push(`${RECOVERY_TOKEN_VARIABLE} is set, so today's administrators may all be replaced.`);
     }
     if (review.refusal !== undefined) throw review.refusal;
+    notes.push(...warnAboutRenames(state, inputs));
     if (identity !== undefined)
         notes.push(...warnAboutOwnAccess(state, inputs, identity.certificatePem, now));
     for (const text of [...review.tables, ...markWarnings([...review.warnings, ...notes])])
@@ -58,12 +60,25 @@ export function verifyAccess(
 /** Returns whether `allowLockout` confirms that none of today's administrators keeps access. */
 export function isHandoverConfirmed(state: VaultInitializationState, inputs: Planned, now: Date): boolean {
     const gates = describeGates(state, inputs);
+    // The confirmation may be for the nodes alone, and then leaves a refusal.
+    const { isConfirmed, refusal } = reviewGates(gates, state, inputs, now);
     return (
-        reviewGates(gates, state, inputs, now).isConfirmed &&
+        isConfirmed &&
+        refusal === undefined &&
         compareGates(gates.deployed, gates.planned, now).some(
             (change) => change.gate.id === ADMINISTRATORS_GATE && losesEverybody(change),
         )
     );
+}
+
+/** Returns what an update adds to the state, so that it can be undone without a confirmation. */
+export function rememberAccess(
+    state: VaultInitializationState,
+    inputs: Planned,
+): Pick<VaultInitializationState, "previousAccess"> {
+    const { deployed, planned } = describeGates(state, inputs);
+    const previousAccess = advancePrevious(deployed, planned, state.previousAccess);
+    return Object.keys(previousAccess).length === 0 ? {} : { previousAccess };
 }
 
 function describeGates(state: VaultInitializationState | undefined, inputs: Planned): Gates {
@@ -87,6 +102,7 @@ function reviewGates(
     const items: readonly unknown[] = Array.isArray(protect) ? protect : [];
     const change = {
         ...gates,
+        previous: state?.previousAccess,
         protect: items.filter((item) => typeof item === "string"),
         allowLockout: typeof allowLockout === "string" ? allowLockout : undefined,
         now,
@@ -122,4 +138,26 @@ function warnAboutOwnAccess(
     return [
         `Pulumi signs in as the administrator "${name}", with a certificate that no longer works after this update. Later runs, and any Vault provider in this one, need another administrator's certificate and key (VAULT_CLIENT_CERT and VAULT_CLIENT_KEY).`,
     ];
+}
+
+/** Warns if a credential moves to a new name. It still gets in, but not with a client that names the old role. */
+function warnAboutRenames(state: VaultInitializationState, inputs: Planned): readonly string[] {
+    const { administrators } = inputs;
+    if (!isKnown<readonly Administrator[]>(administrators)) return [];
+    const listOnlyIn = (own: readonly Administrator[], others: readonly Administrator[]) =>
+        own.filter(({ name }) => !others.some((other) => other.name === name));
+    const hide = (name: string): string =>
+        isSecretInput("administrators", inputs, state) ? "[secret]" : name;
+    const added = listOnlyIn(administrators, state.administrators);
+    return listOnlyIn(state.administrators, administrators).flatMap(
+        ({ name, certificatePem, authorityPem }) =>
+            added
+                .filter(
+                    (next) => next.certificatePem === certificatePem && next.authorityPem === authorityPem,
+                )
+                .map(
+                    (next) =>
+                        `The administrator "${hide(name)}" is renamed to "${hide(next.name)}". No check can know whether a client, such as a Vault provider, still names the role administrator-${hide(name)}.`,
+                ),
+    );
 }

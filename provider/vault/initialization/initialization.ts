@@ -5,7 +5,7 @@ import { checkInputs, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type ResourceType } from "../../engine/resource";
 import { isSecretInput, keepSecretFlags } from "../../engine/secret-inputs";
 import { markWarnings } from "../../shared/access/text";
-import { isHandoverConfirmed, reviewFirstAccess, verifyAccess } from "./access-review";
+import { rememberAccess, isHandoverConfirmed, reviewFirstAccess, verifyAccess } from "./access-review";
 import { matchAdministrator, buildExpiryWarning, type Administrator } from "./administrators";
 import type { VaultServer } from "../client/client";
 import { assertSameCluster, assertNoEarlierInitialisation, verifyCluster } from "../client/cluster-identity";
@@ -162,7 +162,7 @@ export const vaultInitialization: ResourceType<
         const configured = await updateConfiguration(id, state, inputs, context);
         if (state.unfinished !== undefined) return configured;
         // The shares come last, so that nothing about them can delay the removal of an administrator.
-        const updated = carryShares(state, configured);
+        const updated = { ...carryShares(state, configured), ...rememberAccess(state, inputs) };
         if (!needsShareUpdate(state, inputs)) return updated;
         if (findCurrentAdmin(inputs, context.client, context.now()))
             return advanceShares(id, updated, context);

@@ -103,7 +103,6 @@ export class PackageProviders {
     #createProvider(token: TypeToken, { provider }: Registration): ResourceProvider {
         const name = explicitProviderName(parseProviderName(provider)) ?? "";
         const { declared, account } = this.#processes.get(name) ?? this.#startProcess(name);
-        const print = (text: string): void => void pulumi.log.info(text);
         // The emulated account enforces a change at once, so there is nothing to wait for.
         const skipWait = (): Promise<void> => Promise.resolve();
         return createProvider(getOfflineType(token), () => account.api, declared, undefined, print, skipWait);
@@ -122,4 +121,11 @@ export class PackageProviders {
         this.#processes.set(name, started);
         return started;
     }
+}
+
+/** A provider can only print plain lines, so it marks its warnings. */
+function print(text: string): void {
+    const [note = "", ...warnings] = text.split(/(?:^|\n)warning: /);
+    if (note !== "") void pulumi.log.info(note);
+    for (const warning of warnings) void pulumi.log.warn(warning);
 }

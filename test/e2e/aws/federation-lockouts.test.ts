@@ -76,7 +76,7 @@ describe("lock-outs of FederatedCredentials", function () {
         const printed = await printFailure((options) => stack.preview({ ...change, ...options }));
         const diagnostics = printed.slice(printed.indexOf("Diagnostics:"));
         assert.equal(diagnostics.match(/This change would lock out everybody/g)?.length, 1, printed);
-        assert.doesNotMatch(printed, /^\s+at .*:\d+|opens to/m);
+        assert.doesNotMatch(printed, /^\s+at .*:\d+|Who gets in/m);
     });
 
     it("refuses it under `--target` too, once, and changes nothing", async () => {
@@ -113,7 +113,7 @@ describe("lock-outs of FederatedCredentials", function () {
         const plan = join(directory, "plan.json");
         const both = { ...run({ saml: { metadata: newKey, formerMetadata: oldKey } }), plan };
         const preview = await stack.preview(both);
-        assert.match(messagesOf(preview), /newly or more widely to:\n\s+role admin, role reader/);
+        assert.match(messagesOf(preview), /\+ role admin, role reader/);
         await stack.up(both);
     });
 

@@ -113,7 +113,7 @@ describe("QuorumPolicy on the real engine", function () {
     it("shows who no longer approves, and refuses that for a protected approver", async () => {
         change = { without: "bob", allowLockout: "from-00000000" };
         const { stdout, diagnostics } = await deployed.preview();
-        assert.match(stdout, /no longer to:\s+bob +as approvers/);
+        assert.match(stdout, /- bob: as approvers/);
         // To the engine, a provider's warning is a plain line. A fleet's report finds it by its start.
         const lines = diagnostics.filter(({ severity }) => severity === "info").map(({ message }) => message);
         assert.match(lines.join("\n"), /^(<{%\w+%}>)?warning: `allowLockout` does not apply/m);
@@ -130,6 +130,6 @@ describe("QuorumPolicy on the real engine", function () {
         assert.match(refusal, /would lock out \[secret\]/);
         for (const text of [stdout, refusal]) assert.doesNotMatch(text, /\bbob\b/);
         change = { without: "bob" };
-        assert.match((await deployed.preview()).stdout, /no longer to:\s+\[secret\]/);
+        assert.match((await deployed.preview()).stdout, /- \[secret\]/);
     });
 });

@@ -113,7 +113,7 @@ describe("secrets on the real engine", function () {
                 protect: [{ client: "operator" }],
             });
             const removal = await stack.up({ program: plain, diff: true, outputs: false });
-            assert.match(removal.stdout + removal.stderr, /no longer to:[^]*\[secret\]/);
+            assert.match(removal.stdout + removal.stderr, /\n\s*- .*\[secret\]/);
             assertHidden(
                 [backup, network, "10.171.100.0", caller, name],
                 [

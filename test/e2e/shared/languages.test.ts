@@ -94,7 +94,7 @@ describe("each component, for other languages", function () {
                     ({ type }) => /^portcullis:index:(\w+)$/.exec(type)?.[1] ?? [],
                 );
                 // Some have components of their own among their children.
-                const expected = [...Object.keys(ARGUMENTS), "Anchor", "VaultClusterRecord"];
+                const expected = [...Object.keys(ARGUMENTS), "AccessAttempt", "Anchor", "VaultClusterRecord"];
                 assert.deepEqual([...new Set(made)].sort(), expected.sort());
             } finally {
                 await deployment.close();

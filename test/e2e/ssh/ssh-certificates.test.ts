@@ -198,13 +198,13 @@ describe("SSH certificates on the real engine", function () {
         assert.deepEqual(await logins(), ["in", "in", "in"]);
 
         for (const { ssh } of cluster.workers) addUser(ssh, "admin");
-        assert.match(await deploy({ principals: ["admin", "ec2-user"] }), /more widely to: admin by /);
+        assert.match(await deploy({ principals: ["admin", "ec2-user"] }), /\+ admin: by /);
         assert.deepEqual(await logins("admin"), ["in", "in", "in"]);
         assert.deepEqual(await logins(), ["in", "in", "in"]);
 
         const narrower = { principals: ["admin"], sourceAddresses: ["127.0.0.0/8"] };
         const said = await deploy({ ...narrower, protect: ["master", "127.0.0.1"] });
-        assert.match(said, /no longer to: ec2-user by .* only to a part of: admin by /);
+        assert.match(said, /- ec2-user.*admin: by .*\+ admin: by /);
         assert.deepEqual(await logins("admin"), ["in", "in", "in"]);
         assert.deepEqual(await logins(), ["keyRefused", "keyRefused", "keyRefused"]);
     });

@@ -150,7 +150,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
 
     it("previews from nothing", async () => {
         const { changes, diagnostics } = await stack.preview();
-        assert.deepEqual(changes, { create: 28 });
+        assert.deepEqual(changes, { create: 29 });
         assert.deepEqual(
             diagnostics.map(({ severity }) => severity),
             ["info", "info"],
@@ -163,7 +163,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
         await secrets.manager.settled();
         assert.deepEqual(failures(), []);
         assert.deepEqual(await logins(await readKey()), ALL);
-        assert.deepEqual((await stack.preview()).changes, { same: 28 });
+        assert.deepEqual((await stack.preview()).changes, { same: 29 });
         assert.match(
             (await readStatus(stack)).screen,
             /opens to master: as the IAM role master .* opens to ec2-user: with the key/,
@@ -252,7 +252,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
         });
         // The document, the right to send it and the call that takes the keys away are new. The function and the
         // access record are updated.
-        assert.deepEqual(changes, { create: 3, delete: 3, update: 2, same: 23 });
+        assert.deepEqual(changes, { create: 3, delete: 3, update: 2, same: 24 });
         assert.deepEqual(await logins(key, "admin"), ALL);
         // Where the old user has no other way in, the key stays.
         assert.deepEqual(await logins(key), [false, false, true]);

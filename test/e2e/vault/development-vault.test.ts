@@ -116,7 +116,8 @@ describe("DevelopmentVault on the real engine", function () {
     it("changes only what the program changes, also from a fresh clone", async () => {
         rmSync(inFolder(), { recursive: true });
         domains += ', "more.example.org"';
-        assert.deepEqual(changesOf(await stack.up({ outputs: false })), { update: 1 });
+        // The role, and the record, which remembers the domains.
+        assert.deepEqual(changesOf(await stack.up({ outputs: false })), { update: 2 });
     });
 
     it("is destroyed even if its node and its files are gone", async () => {

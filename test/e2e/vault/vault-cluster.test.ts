@@ -33,10 +33,10 @@ import {
 } from "../../support/vault/cluster/cluster-arguments";
 
 const workDir = resolve(__dirname, "..", "..", "..");
-/** The component, its 29 resources, and the stack. */
-const WHOLE = 31;
-/** Those of them that are not AWS's: the component, its two records, the stack, the check of the TLS files, and the release. */
-const OURS = 6;
+/** The component, its 30 resources, and the stack. */
+const WHOLE = 32;
+/** Those of them that are not AWS's: the component, its three records, the stack, the check of the TLS files, and the release. */
+const OURS = 7;
 
 /** As much of an exported state as is read here. */
 interface Exported {
@@ -165,20 +165,20 @@ describe("VaultCluster on the real engine", function () {
             assert.equal(record().length, before);
             const [allowLockout = ""] = /from-[0-9a-f]{8}/.exec(message) ?? [];
             const confirmed = await stack.preview({ program: program({ ...moved, allowLockout }) });
-            assert.match(printedBy(confirmed), /no longer to:\s+10\.0\.0\.0\/16/);
+            assert.match(printedBy(confirmed), /- 10\.0\.0\.0\/16/);
         });
 
         it("adds a network on its own, with the command for the way back in", async () => {
             const both = program({ clients: { cidrs: ["10.0.0.0/16", "10.1.0.0/16"] }, volumeSize: 30 });
             const preview = await stack.preview({ program: both, target: ["**-balancer-from-**"] });
             assert.deepEqual(changesOf(preview), { create: 1 });
-            assert.match(printedBy(preview), /newly or more widely to:\s+10\.1\.0\.0\/16/);
+            assert.match(printedBy(preview), /\+ 10\.1\.0\.0\/16/);
         });
 
         it("shows a narrower network, and refuses to drop a protected address", async () => {
             const clients = { cidrs: ["10.0.0.0/17"] };
             const narrower = await stack.preview({ program: program({ clients, protect: ["10.0.4.7"] }) });
-            assert.match(printedBy(narrower), /only to a part of:\s+10\.0\.0\.0\/16/);
+            assert.match(printedBy(narrower), /- 10\.0\.0\.0\/16/);
             const refused = stack.preview({ program: program({ clients, protect: ["10.0.200.7"] }) });
             assert.match((await failureOf(refused)).message, /lock out 10\.0\.200\.7/);
         });
@@ -312,7 +312,7 @@ describe("VaultCluster on the real engine", function () {
             const kept = resources.filter(({ protect }) => protect === true).map(({ urn }) => urn);
             assert.deepEqual(
                 kept.map((urn) => urn.slice(urn.lastIndexOf("::") + 2 + CLUSTER.length + 1)).sort(),
-                ["access", "group", "join", "key", "lb", "leave", "listener", "record"],
+                ["access", "attempt", "group", "join", "key", "lb", "leave", "listener", "record"],
             );
             assert.equal(record().length, before);
             assert.deepEqual((await stack.preview()).changes, { same: WHOLE });

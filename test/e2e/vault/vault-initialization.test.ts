@@ -161,15 +161,12 @@ describe("VaultInitialization on the real engine", function () {
             renameSync(privateKey, `${privateKey}.away`);
             const failed = await failureOf(stack.up(declare(["alice", "bob"])));
             renameSync(`${privateKey}.away`, privateKey);
-            assert.match(toldBy(failed), /newly or more widely to:\s+bob.*VAULT_CLIENT_KEY/s);
+            assert.match(toldBy(failed), /\+ bob.*VAULT_CLIENT_KEY/s);
             const refusal = toldBy(await failureOf(stack.preview(declare(["bob"]))));
             assert.match(refusal, /lock out everybody.*the administration of Vault "gatehouse\/test vault"/s);
             const [allowLockout = ""] = /from-[0-9a-f]{8}/.exec(refusal) ?? [];
             const confirmed = await stack.preview(declare(["bob"], { allowLockout }));
-            assert.match(
-                printedBy(confirmed),
-                /no longer to:\s+alice.*Pulumi signs in as the administrator "alice"/s,
-            );
+            assert.match(printedBy(confirmed), /- alice.*Pulumi signs in as the administrator "alice"/s);
         });
 
         it("names an unknown certificate in the preview, and refuses it in the deployment", async () => {
@@ -225,8 +222,8 @@ describe("VaultInitialization on the real engine", function () {
             const handover = toldBy(await stack.up(only("bob", { allowLockout })));
             await signedIn(gate.target, scene.authority, scene.bob, "administrator-hidden-bob");
             // This program has no secret any more, but the name that it removes is one.
-            const back = toldBy(await failureOf(stack.preview(declare(["alice"]))));
-            assert.match(back, /What would be lost:\s+\[secret\]/);
+            const back = toldBy(await stack.preview(declare(["alice"])));
+            assert.match(back, /- \[secret\].*returns to the previous deployment/s);
             assert.ok(!back.includes(allowLockout));
             for (const text of [first, refusal, handover, back]) assert.doesNotMatch(text, /hidden-/);
         });

@@ -52,8 +52,9 @@ describe("VaultPki against lock-outs", function () {
     }
     async function readRecord() {
         const { resources } = stateSchema.parse((await stack.exportState()).deployment);
-        return accessRecordSchema.parse(resources.find(({ urn }) => urn.endsWith("::pki-access"))?.outputs)
-            .access;
+        return accessRecordSchema
+            .pick({ access: true })
+            .parse(resources.find(({ urn }) => urn.endsWith("::pki-access"))?.outputs).access;
     }
     const signIn = (authMount = "approle"): Promise<boolean[]> =>
         Promise.all(
@@ -109,7 +110,7 @@ describe("VaultPki against lock-outs", function () {
 
     it("shows a wider network, and refuses to narrow it for a protected address", async () => {
         const printed = printedBy(await stack.up(boundTo([FIRST, SECOND])));
-        assert.match(printed, /newly or more widely to:\s+cert-manager, snapshot\s+from 127\.0\.2\.0\/24/);
+        assert.match(printed, /\+ cert-manager, snapshot: from 127\.0\.2\.0\/24/);
         await assertAdmitted([true, true, false]);
         const refusal = await refusalOf(stack.preview(boundTo([SECOND], { protect: ["127.0.1.5"] })));
         assert.match(refusal, /would lock out 127\.0\.1\.5/);
@@ -133,7 +134,7 @@ describe("VaultPki against lock-outs", function () {
         assert.deepEqual(await signIn(), [false, true, true]);
         const allowLockout = await readLockoutToken(stack.preview(boundTo([THIRD])));
         const printed = printedBy(await stack.up(boundTo([THIRD], { allowLockout })));
-        assert.match(printed, /no longer to:\s+cert-manager, snapshot\s+from 127\.0\.1\.0\/24/);
+        assert.match(printed, /- cert-manager, snapshot: from 127\.0\.1\.0\/24/);
         await assertAdmitted([false, false, true]);
     });
 
@@ -146,7 +147,16 @@ describe("VaultPki against lock-outs", function () {
     it("refuses another auth mount, after which the server refuses today's sign-in", async () => {
         const moved = { authMount: "roles" };
         const allowLockout = await readLockoutToken(stack.preview(boundTo([THIRD], moved)));
-        await stack.up(boundTo([THIRD], { ...moved, allowLockout }));
+        await stack.up(boundTo([THIRD], { ...moved, allowLockout, deletionProtection: true }));
         await assertAdmitted([false, false, false]);
+    });
+
+    it("loses no role to a destroy, with `deletionProtection`", async () => {
+        assert.match(
+            (await failureOf(stack.destroy({ continueOnError: true }))).message,
+            /because it is protected/,
+        );
+        for (const role of ["cert-manager", "snapshot", "drill"])
+            await api.ok("GET", `auth/roles/role/${role}`);
     });
 });

@@ -18,7 +18,7 @@ import { foundOrSkip } from "../../support/shared/skip";
 /** Without the table of who gets in, and the provider's warning about an AppRole that is bound to one address, which Vault returns without its /32. */
 const ownDiagnostics = ({ diagnostics }: UpResult) =>
     diagnostics.filter(
-        ({ message }) => !/opens to:|invalid CIDR block\(s\) for "token_bound_cidrs"/.test(message),
+        ({ message }) => !/Who gets in|invalid CIDR block\(s\) for "token_bound_cidrs"/.test(message),
     );
 
 describe("VaultPki on the real engine", function () {
@@ -99,7 +99,7 @@ describe("VaultPki on the real engine", function () {
 
     it("makes everything but the issuer, gives its request, and says what to sign with which command", async () => {
         unsigned = remember("the first update", await stack.up());
-        assert.deepEqual(unsigned.changes, { create: 23 });
+        assert.deepEqual(unsigned.changes, { create: 24 });
         assert.match(outputOf(unsigned.outputs, "request"), /^-----BEGIN CERTIFICATE REQUEST-----/);
         assert.equal(outputOf(unsigned.outputs, "issued"), "unsigned");
         assert.equal(outputOf(unsigned.outputs, "signPath"), "pki_private_issuer/sign/server");
@@ -113,7 +113,7 @@ describe("VaultPki on the real engine", function () {
             ],
         );
         assert.equal(unsigned.outputs.certManagerToken?.secret, true);
-        assert.deepEqual((await stack.preview()).changes, { same: 23 });
+        assert.deepEqual((await stack.preview()).changes, { same: 24 });
     });
 
     it("refuses at preview what is not the request's certificate, with the remedy", async () => {
@@ -145,22 +145,22 @@ describe("VaultPki on the real engine", function () {
 
     it("takes the signed issuer, and nothing changes from then on", async () => {
         issuer = tiers.signIssuer(outputOf(unsigned.outputs, "request"));
-        assert.deepEqual((await stack.preview(signed(issuer))).changes, { create: 5, same: 22, update: 1 });
+        assert.deepEqual((await stack.preview(signed(issuer))).changes, { create: 5, same: 23, update: 1 });
         up = remember("the update with the issuer", await stack.up(signed(issuer)));
-        assert.deepEqual(up.changes, { create: 5, same: 22, update: 1 });
+        assert.deepEqual(up.changes, { create: 5, same: 23, update: 1 });
         assert.deepEqual(up.diagnostics, []);
         assert.match(outputOf(up.outputs, "issued"), /^pki_private_issuer\/issuer\/[0-9a-f-]{36}$/);
         assert.equal((await issuers()).length, 3);
-        assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 28 });
-        assert.deepEqual((await stack.refresh()).changes, { same: 28 });
-        assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 28 });
+        assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 29 });
+        assert.deepEqual((await stack.refresh()).changes, { same: 29 });
+        assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 29 });
     });
 
     it("finds what somebody changed by hand, and puts it back", async () => {
         await api.ok("POST", "pki_private_issuer/roles/server", { allow_any_name: true, max_ttl: "26280h" });
         await api.ok("POST", "auth/approle/role/cert-manager", { token_bound_cidrs: "0.0.0.0/0" });
         const drift = await stack.preview({ ...signed(issuer), refresh: true });
-        assert.deepEqual(drift.changes, { same: 26, update: 2 });
+        assert.deepEqual(drift.changes, { same: 27, update: 2 });
         await stack.up({ ...signed(issuer), refresh: true });
         const role = await api.ok("GET", "pki_private_issuer/roles/server");
         assert.deepEqual(
@@ -174,9 +174,9 @@ describe("VaultPki on the real engine", function () {
     it("keeps a delivered secret id, also after it was opened, and makes another one when asked", async () => {
         const before = outputOf(up.outputs, "certManagerAccessor");
         await api.as(outputOf(up.outputs, "certManagerToken")).ok("POST", "sys/wrapping/unwrap");
-        assert.deepEqual((await stack.preview({ ...signed(issuer), refresh: true })).changes, { same: 28 });
+        assert.deepEqual((await stack.preview({ ...signed(issuer), refresh: true })).changes, { same: 29 });
         up = await stack.up(signed(issuer, { certManager: again }));
-        assert.deepEqual(up.changes, { create: 1, replace: 1, update: 3, same: 24 });
+        assert.deepEqual(up.changes, { create: 1, replace: 1, update: 3, same: 25 });
         const ids = await api.ok("LIST", "auth/approle/role/cert-manager/secret-id");
         assert.deepEqual(
             [...(ids.keys as string[])].sort(),
@@ -192,14 +192,14 @@ describe("VaultPki on the real engine", function () {
         assert.equal(Math.round(life / 86_400_000), 90, "longer than a mount's leases last by default");
         assert.equal(outputOf(up.outputs, "certManagerEnd"), kept.expiration_time);
         const unchanged = { ...signed(issuer, { certManager: again }), refresh: true };
-        assert.deepEqual((await stack.preview(unchanged)).changes, { same: 29 });
+        assert.deepEqual((await stack.preview(unchanged)).changes, { same: 30 });
     });
 
     it("rotates: the former issuer works until the new one is signed, and its list stays after that", async () => {
         const next = await stack.up(
             signed(issuer, { certManager: again, generation: 2, commonName: "Example Vault Issuer 2" }),
         );
-        assert.deepEqual(next.changes, { create: 1, same: 27, update: 2 });
+        assert.deepEqual(next.changes, { create: 1, same: 28, update: 2 });
         assert.match(
             next.diagnostics.map(({ message }) => message).join(),
             /signed\.issuer was signed for the previous request\. Sign the output `request`/,
@@ -209,7 +209,7 @@ describe("VaultPki on the real engine", function () {
         const done = await stack.up(
             signed(second, { certManager: again, generation: 2, commonName: "Example Vault Issuer 2" }),
         );
-        assert.deepEqual(done.changes, { create: 1, replace: 2, same: 25, update: 3 });
+        assert.deepEqual(done.changes, { create: 1, replace: 2, same: 26, update: 3 });
         const present = await api.ok("GET", "pki_private_issuer/issuer/default");
         assert.notEqual(present.issuer_id, former.issuer_id);
         assert.equal((await issuers()).length, 4);
@@ -218,7 +218,7 @@ describe("VaultPki on the real engine", function () {
         assert.deepEqual(
             (await stack.preview(signed(second, { certManager: again, generation: 2, commonName: "Other" })))
                 .changes,
-            { same: 31 },
+            { same: 32 },
         );
     });
 

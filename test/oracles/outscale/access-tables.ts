@@ -11,9 +11,7 @@ export interface Row {
 }
 
 const HEADINGS = {
-    opens: "After this update, the account opens to:",
-    noLonger: "and no longer to:",
-    still: "and still, although the program no longer names them, to:",
+    still: "and still, although the program no longer names them:",
     opening: "This update opens the account to:",
     reopened: "This run opens the account again to:",
 } as const;
@@ -21,8 +19,8 @@ type Section = keyof typeof HEADINGS;
 // The keys of a constant object.
 const SECTIONS = Object.keys(HEADINGS) as Section[];
 
-export interface Tables extends Readonly<Record<Section, readonly Row[]>> {
-    /** Whether the whole table, "After this update…", was printed. */
+export interface Tables extends Readonly<Record<Section | "opens" | "noLonger", readonly Row[]>> {
+    /** Whether the whole table, "Who gets in at…", was printed. */
     readonly isComplete: boolean;
     /** The ids of the rules that a table or a warning calls not managed. */
     readonly foreignRules: readonly string[];
@@ -30,7 +28,13 @@ export interface Tables extends Readonly<Record<Section, readonly Row[]>> {
 
 export function parseTables(output: string): Tables {
     const lines = output.split("\n");
-    const [opens = [], noLonger = [], still = [], opening = [], reopened = []] = SECTIONS.map((section) =>
+    const table = [...output.matchAll(/Who gets in at the account: .*((?:\n[-+ ] .*)*)/g)].flatMap(
+        ([, rows = ""]) => rows.split("\n"),
+    );
+    const readRows = (sign: string) =>
+        parseRows(table.filter((line) => line.startsWith(sign)).map((line) => line.slice(1)));
+    const [opens, noLonger] = [[...readRows("+"), ...readRows(" ")], readRows("-")];
+    const [still = [], opening = [], reopened = []] = SECTIONS.map((section) =>
         findBlocks(lines, HEADINGS[section]).flatMap(parseRows),
     );
     const foreign = [
@@ -43,7 +47,7 @@ export function parseTables(output: string): Tables {
         still,
         opening,
         reopened,
-        isComplete: output.includes(HEADINGS.opens),
+        isComplete: table.length > 0,
         foreignRules: findRuleIds(foreign.join("\n")),
     };
 }

@@ -44,9 +44,7 @@ export class NamedAccess {
             ...(isSilent ? ["this `up` changed who gets in, and printed no table"] : []),
         ];
         if (kind === "deployment" || kind === "partial") {
-            faults.push(
-                ...report('is under "no longer to", and gets in', this.findNotRefused(tables, after)),
-            );
+            faults.push(...report("is listed as lost, and gets in", this.findNotRefused(tables, after)));
         }
         if (kind === "preview" && tables.isComplete) {
             const all = [...tables.opens, ...tables.still, ...tables.noLonger];

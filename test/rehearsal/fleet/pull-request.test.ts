@@ -183,7 +183,7 @@ describe("a pull request", function () {
             return Promise.resolve({});
         };
         const [comment = ""] = await comments(program, "success");
-        const tables = comment.match(/(?<=^```text\n)After this update, [^`]+/gm) ?? [];
+        const tables = comment.match(/(?<=^```diff\n)Who gets in at [^`]+/gm) ?? [];
         assert.equal(tables.length, 3, comment);
         for (const expected of [
             /"staff".*role admin/s,
@@ -192,7 +192,7 @@ describe("a pull request", function () {
         ])
             assert.equal(tables.filter((table) => expected.test(table)).length, 1, comment);
         assert.match(comment, /^> `A warning above the table\.`\n\n/m);
-        assert.equal(comment.split("opens to:").length, 4, "no table is repeated");
+        assert.equal(comment.split("Who gets in at").length, 4, "no table is repeated");
     });
 
     it("that a component refuses gets the refusal under the component's name", async () => {

@@ -5,7 +5,7 @@ import { it } from "mocha";
 import type { RunningEmulator } from "../../../emulators/outscale";
 import { AccountMfa, outscale, Provider } from "../../../sdk";
 import { EC, OFFICE } from "../../support/outscale/account-program";
-import { describeOnBothProviders, getsIn, mfa, README, sectionOf } from "../../support/outscale/commands";
+import { listLosses, describeOnBothProviders, getsIn, mfa, README } from "../../support/outscale/commands";
 import { changesOf } from "../../support/shared/deployment";
 import { failureOf } from "../../support/shared/secrets";
 
@@ -31,7 +31,7 @@ describeOnBothProviders("resource options", (scene) => {
         const { stack, account } = deployment;
         const own = account.snapshot();
         const { stdout } = await stack.up(withShop((shop) => ({ providers: [shop] })));
-        assert.match(stdout, /With the provider "shop":\s+After this update/);
+        assert.match(stdout, /With the provider "shop":\s+Who gets in/);
         assert.equal(await getsIn(other), false);
         assert.doesNotMatch(JSON.stringify(await stack.exportState()), new RegExp(other.secretKey));
         assert.deepEqual(changesOf(await stack.preview(withShop((provider) => ({ provider })))), {});
@@ -76,7 +76,7 @@ describeOnBothProviders("resource options", (scene) => {
         });
         await stack.up(retaining({ accessKeys: { ci: {} } }));
         const narrowed = retaining({ backupIpRanges: ["192.0.2.10/32"], clients: { operator: EC } });
-        const lost = sectionOf(await stack.up(narrowed), "and no longer to:");
+        const lost = listLosses(await stack.up(narrowed));
         assert.match(lost, new RegExp(`pipeline .*${OFFICE}|${OFFICE}.* pipeline`));
         assert.deepEqual(
             [await getsIn(emulator, undefined, OFFICE), await getsIn(emulator, holders.pipeline)],

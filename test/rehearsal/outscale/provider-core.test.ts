@@ -174,11 +174,10 @@ describe("AccountMfa on the real engine", function () {
             assert.deepEqual(
                 told.map(({ severity, message }) => [severity, message]),
                 [
-                    "After this update, the account opens to:",
-                    "  operator, ci          with their certificates, from anywhere",
-                    `  ${OFFICE}/32       with an access key alone (backup)`,
-                    "and no longer to:",
-                    "  everybody (0.0.0.0/0), Cockpit's own address",
+                    "Who gets in at the account: 2 lose access, 3 gain",
+                    "- everybody (0.0.0.0/0), Cockpit's own address",
+                    "+ operator, ci          with their certificates, from anywhere",
+                    `+ ${OFFICE}/32       with an access key alone (backup)`,
                 ].map((line) => ["info", line]),
             );
             assert.deepEqual(bare.emulator.calls, []);

@@ -105,7 +105,7 @@ describe("people's sign-in through VaultAccess", function () {
             }
             async function isRecorded(caller: Record<string, string>) {
                 const record = (await exportResources(stack)).find(({ name }) => name === "access-access");
-                const { gates } = accessRecordSchema.parse(record?.outputs).access;
+                const { gates } = accessRecordSchema.pick({ access: true }).parse(record?.outputs).access;
                 return gates.some((gate) => admitsCaller(gate, caller, new Date()));
             }
 

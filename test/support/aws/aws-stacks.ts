@@ -10,7 +10,9 @@ import { choosePlugins, type Provider } from "../../../tools/pulumi/plugins";
 
 const ROOT = resolve(__dirname, "..", "..", "..");
 
-export interface AwsStackOptions extends Partial<Pick<StackOptions, "stack" | "workDir" | "config">> {
+export interface AwsStackOptions extends Partial<
+    Pick<StackOptions, "stack" | "workDir" | "config" | "environment">
+> {
     /** With it, the real provider calls this mock. Default: the stand-in. */
     readonly awsMock?: { readonly environment: Readonly<Record<string, string>> };
     /** Default: only "aws". */

@@ -41,7 +41,7 @@ const SECRETS: Readonly<Record<TypeToken, readonly string[]>> = {
     ],
     "vault:TlsFilesCheck": [],
     "vault:NodeRelease": [],
-    "shared:AccessRecord": ["secretAccess"],
+    "shared:AccessRecord": ["history", "secretAccess"],
     "shared:Refusal": [],
     "aws:CliProfile": ["digest", "found"],
     "cloudhsm:QuorumPolicy": [],

@@ -14,13 +14,13 @@ import { findOutages } from "./outages";
 /** Resolves to the lists to publish, once the change has passed. */
 export function checkTrust(
     component: pulumi.Resource,
-    { kind, name, guard, readChildren }: DeployedContext,
+    { kind, name, guard, ...readers }: DeployedContext,
     declared: DeclaredTrust,
     allowOutage: readonly string[],
 ): Promise<PublishedList[]> {
     return guard(async () => {
         const now = new Date();
-        const deployed = await readDeployedTrust(component, readChildren, now);
+        const deployed = await readDeployedTrust(readers, now);
         const others = listRegisteredTrust().filter((other) => other.lists !== declared.lists);
         const { lists, failures, warnings } = checkLists(declared, deployed, now);
         throwIfFailures(kind, name, [...failures, ...findConflicts(lists, others)]);

@@ -1,13 +1,12 @@
 /** Reads from the stack's state which roots and lists an OfflineAuthority has deployed, and which chains are in use. */
-import type * as pulumi from "@pulumi/pulumi";
 import { joinChain, storedChainSchema } from "../../../../provider/pki/replaced-chains";
 import { trustRecordSchema } from "../../../../provider/pki/trust-record";
 import { isSameCertificate, parseBundle } from "../../../../provider/pki/x509/issuance";
 import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { parseRevocationList } from "../../../../provider/pki/x509/revocation-list";
-import { readDeployedResources, type ReadChildren } from "../../../shared/deployed-children";
-import { parseUrn } from "../../../shared/former-name";
 import type { LabelledList } from "./declared-trust";
+import { parseUrn } from "../../../../provider/engine/engine-names";
+import type { DeployedContext } from "../../../shared/labels";
 
 export interface AddressedList extends LabelledList {
     readonly url: string;
@@ -32,8 +31,7 @@ export interface DeployedTrust {
 }
 
 export async function readDeployedTrust(
-    component: pulumi.Resource,
-    readChildren: ReadChildren,
+    { readChildren, readResources }: Pick<DeployedContext, "readChildren" | "readResources">,
     now: Date,
 ): Promise<DeployedTrust> {
     const children = await readChildren();
@@ -42,10 +40,10 @@ export async function readDeployedTrust(
         children.find(({ suffix }) => suffix === "trust")?.outputs,
     ).data;
     const root = storedChainSchema.safeParse(ownSigned?.outputs).data?.certificates.root;
-    const chains = (await readDeployedResources(component, "pki:SignedCertificates")).flatMap(
-        ({ urn, outputs }) => listChainsInUse(urn, outputs, urn === ownSigned?.urn, now),
+    const chains = (await readResources("pki:SignedCertificates")).flatMap(({ urn, outputs }) =>
+        listChainsInUse(urn, outputs, urn === ownSigned?.urn, now),
     );
-    const clusters = await readDeployedResources(component, "vault:TlsFilesCheck");
+    const clusters = await readResources("vault:TlsFilesCheck");
     const nodeChains = clusters.flatMap(({ outputs }) => describeNodes(outputs, chains));
     return {
         roots: parseBundle((root ?? "") + (record?.roots ?? "")),

@@ -1,7 +1,7 @@
 /** Finds the ids with which VaultBackup's `adopt` option imports the existing buckets, KMS keys and test-restore role. */
 import type * as pulumi from "@pulumi/pulumi";
 import { parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/adoption";
-import { readLastOutputs } from "../../../shared/last-outputs";
+import { readLastOutputs } from "../../../shared/state/read-state";
 import { aws } from "./aws";
 import { drillRoleName } from "./identity";
 import type { BackupSettings } from "../settings";
@@ -34,7 +34,7 @@ export function createBackupIdFinder(
         const { bucketName, region } = bucket.place;
         // Skip the import if the stack already has the bucket and key. If the import id's format differed from the
         // stored id's, Pulumi would replace the resource, which deletes it.
-        if ((await readLastOutputs(parent))?.[bucket.output] === bucketName) return undefined;
+        if ((await readLastOutputs(parent))[bucket.output] === bucketName) return undefined;
         const lookup = aws("s3/getBucketPolicy").getBucketPolicy({ bucket: bucketName, region }, { parent });
         const keyArn = KEY_ARN.exec((await ignoreNotFound(lookup))?.policy ?? "")?.[0];
         if (keyArn === undefined) return undefined;

@@ -7,7 +7,6 @@ import { aws } from "../aws";
 import type { ClusterPlan } from "../validate-args";
 import { PORTS } from "../node/settings";
 import type { ClusterContext } from "../context";
-import type { InputGate } from "../../../shared/guard";
 import { createLabelAliases } from "../../../shared/labels";
 
 const HTTPS_PORT = 443;
@@ -33,15 +32,11 @@ interface Rule {
     readonly description: string;
 }
 
-/**
- * Creates both security groups and all their rules. Any traffic that no rule allows is blocked.
- * @param afterCheck delays each rule until the change of who gets in has passed its check
- */
+/** Creates both security groups and all their rules. Any traffic that no rule allows is blocked. */
 export function createNetwork(
     context: ClusterContext,
     args: VaultClusterArgs & Required<Pick<VaultClusterArgs, "vpcId">>,
     plan: ClusterPlan,
-    afterCheck: InputGate,
 ): Network {
     const { SecurityGroup } = aws("ec2/securityGroup");
     const createSecurityGroup = (suffix: string, description: string): SecurityGroup =>
@@ -62,7 +57,7 @@ export function createNetwork(
     const getScraperAliases = createRuleAliases(context, "telemetry", "node-metrics-from-", args.telemetry);
     const rules = ruleSpecs.map((rule) => {
         const aliases = [...getClientAliases(rule.suffix), ...getScraperAliases(rule.suffix)];
-        return createRule(context, rule, afterCheck(groups[rule.owner].id), aliases);
+        return createRule(context, rule, groups[rule.owner].id, aliases);
     });
     return { ...groups, rules };
 }

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { isObject } from "../../../shared/arguments/type-guards";
-import type { DeployedChild } from "../../../shared/deployed-children";
+import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { warn } from "../../../shared/warn";
 import type { VaultClusterArgs } from "../args";
 import type { ClusterContext } from "../context";

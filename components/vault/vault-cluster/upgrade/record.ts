@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { canRunProviders } from "../../../../provider/engine/classes/engine";
 import type { ComponentContext } from "../../../shared/component-context";
-import { readLastOutputs } from "../../../shared/last-outputs";
+import { readLastOutputs } from "../../../shared/state/read-state";
 import { rolloutSchema, type Rollout } from "./rollout";
 
 const recordSchema = z.object({ clusterName: z.string(), rollout: rolloutSchema });

@@ -1,6 +1,6 @@
 /** Declares the mount of Vault's AppRole auth method for the VaultPki component. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { ReadChildren } from "../../../shared/deployed-children";
+import type { ReadChildren } from "../../../shared/state/find-deployment";
 import type { PkiContext } from "../context";
 import type { VaultPkiSettings } from "../settings";
 import { loadVault } from "../vault";

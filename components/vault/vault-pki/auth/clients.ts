@@ -1,7 +1,7 @@
 /** Creates what VaultPki's clients need to sign in: AppRoles, or only policies for those that sign in by JWT. */
 import type * as pulumi from "@pulumi/pulumi";
 import { invalidInput } from "../../../../provider/shared/errors";
-import type { ReadChildren } from "../../../shared/deployed-children";
+import type { ReadChildren } from "../../../shared/state/find-deployment";
 import type { VaultPkiArgs } from "../args";
 import type { PkiContext } from "../context";
 import { getCanaryProperty, type VaultPkiSettings } from "../settings";

@@ -17,18 +17,17 @@ import { isRevoked, parseRevocationList } from "../../../../provider/pki/x509/re
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { listRegisteredTrust } from "../../../pki/stack-trust";
-import { readDeployedResources } from "../../../shared/deployed-children";
 import type { DeployedContext } from "../../../shared/labels";
 import { warn } from "../../../shared/warn";
 import type { ValidatedIssuer } from "./issuer";
 
 export function checkNewChain(
     component: pulumi.Resource,
-    { kind, name, guard, readChildren }: DeployedContext,
+    { kind, name, guard, readChildren, readResources }: DeployedContext,
     { certificate, parents }: ValidatedIssuer,
 ): Promise<void> {
     return guard(async () => {
-        const records = (await readDeployedResources(component, "pki:TrustRecord")).flatMap(
+        const records = (await readResources("pki:TrustRecord")).flatMap(
             ({ outputs }) => trustRecordSchema.safeParse(outputs).data ?? [],
         );
         const child = (await readChildren()).find(({ suffix }) => suffix === "certificates");

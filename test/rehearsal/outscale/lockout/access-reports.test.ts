@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { it } from "mocha";
 import { OFFICE } from "../../../support/outscale/account-program";
 import {
+    listLosses,
     childrenOf,
     describeOnBothProviders,
     getsIn,
@@ -11,8 +12,6 @@ import {
     useCredentials,
 } from "../../../support/outscale/commands";
 import { changesOf } from "../../../support/shared/deployment";
-
-const LOSES = "and no longer to:";
 
 describeOnBothProviders("reports of access", (scene) => {
     /** Whether the two nightly checks pass. */
@@ -42,7 +41,7 @@ describeOnBothProviders("reports of access", (scene) => {
         );
         assert.deepEqual(await checkDrift(), [false, false]);
         assert.deepEqual(await checkDrift(), [false, false]);
-        assert.match(sectionOf(await stack.up(), LOSES), /^everybody/);
+        assert.match(listLosses(await stack.up()), /^everybody/);
         assert.equal(await getsIn(emulator), false);
         assert.deepEqual(await checkDrift(), [true, true]);
     });
@@ -53,9 +52,9 @@ describeOnBothProviders("reports of access", (scene) => {
         const program = mfa({ backupIpRanges: ["192.0.2.10/32"] });
         const exclude = [(await childrenOf(deployment))["account-backup-rule"] ?? ""];
         const partial = await stack.up({ program, exclude });
-        assert.deepEqual([sectionOf(partial, LOSES), await getsIn(emulator, undefined, OFFICE)], ["", true]);
+        assert.deepEqual([listLosses(partial), await getsIn(emulator, undefined, OFFICE)], ["", true]);
         useCredentials(deployment, undefined);
-        assert.match(sectionOf(await stack.preview({ program }), LOSES), new RegExp(OFFICE));
+        assert.match(listLosses(await stack.preview({ program })), new RegExp(OFFICE));
     });
 
     it("announces a `destroy --target` that opens the account, and the `up` that closes it again", async () => {
@@ -65,7 +64,7 @@ describeOnBothProviders("reports of access", (scene) => {
         const destroyed = await stack.destroy({ target, targetDependents: true });
         assert.match(sectionOf(destroyed, "This run opens the account again to:"), /^everybody/);
         assert.equal(await getsIn(emulator), true);
-        assert.match(sectionOf(await stack.up(), LOSES), /everybody/);
+        assert.match(listLosses(await stack.up()), /everybody/);
         assert.deepEqual(changesOf(await stack.preview()), {});
     });
 });

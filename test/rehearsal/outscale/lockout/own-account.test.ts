@@ -245,10 +245,7 @@ describe("a stack of a release that recorded no account", function () {
                 });
                 await stack.up(change({ ...README.clients, bob: EC }));
                 assert.deepEqual(names(), []);
-                assert.match(
-                    (await stack.up(change({ operator: EC, bob: EC }))).stdout,
-                    /no longer to:\s+pipeline /,
-                );
+                assert.match((await stack.up(change({ operator: EC, bob: EC }))).stdout, /- pipeline /);
                 assert.deepEqual([...names()].sort(), ["bob", "operator"]);
                 assert.deepEqual(changesOf(await stack.preview(change({ operator: EC, bob: EC }))), {});
             }));

@@ -156,7 +156,7 @@ test("encrypts a secret setting, passes it in no argument, and masks it in warni
     duringOperation = ({ onEvent }) => {
         const notes = [
             ["warning", `Check ${SECRET}.`],
-            ["info", `After this update, the account opens to:\n  ${SECRET}  from anywhere`],
+            ["info", `Who gets in at the account: 1 unchanged\n  ${SECRET}  from anywhere`],
         ] as const;
         for (const [severity, message] of notes)
             onEvent?.({ sequence: 0, timestamp: 0, diagnosticEvent: { severity, message, color: "never" } });

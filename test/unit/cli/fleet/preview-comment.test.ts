@@ -333,11 +333,10 @@ test.each([[[]], [['With the provider "shop":']]])(
     (account) => {
         const table = [
             ...account,
-            "After this update, the account opens to:",
-            "  operator, pipeline    with their certificates, from anywhere",
-            "  192.0.2.10/32         with an access key alone (backup)",
-            "and no longer to:",
-            "  everybody (0.0.0.0/0), Cockpit's own address",
+            "Who gets in at the account: 2 lose access, 3 gain",
+            "- everybody (0.0.0.0/0), Cockpit's own address",
+            "+ operator, pipeline    with their certificates, from anywhere",
+            "+ 192.0.2.10/32         with an access key alone (backup)",
         ];
         const stack = "pulumi:pulumi:Stack gatehouse-prod";
         const output = `Previewing update (prod):
@@ -352,7 +351,7 @@ Resources:
     + 15 to create
 `;
         const comment = formatPreviewComment({ stack: "prod", outcome: "success", output });
-        const text = `\`\`\`text\n${table.join("\n")}\n\`\`\`\n\n- \`+ 15 to create\``;
+        const text = `\`\`\`diff\n${table.join("\n")}\n\`\`\`\n\n- \`+ 15 to create\``;
         expect(comment).toContain(text);
         expect(comment.split("with an access key alone (backup)")).toHaveLength(2);
         expect(comment).not.toContain("Diagnostics");
@@ -372,13 +371,9 @@ test.each<[string, string, "success" | "failure"]>([
 
 describe("the tables of several gates", () => {
     const tableOf = (name: string, rowCount: number): string[] => [
-        `After this update, the network of Vault "${name}" opens to:`,
-        ...Array.from(
-            { length: rowCount },
-            (_, index) => `  10.0.${index}.0/24          as a client of ${name}`,
-        ),
-        "and no longer to:",
-        `  the office of ${name}`,
+        `Who gets in at the network of Vault "${name}": 1 loses access, ${rowCount} gain`,
+        `- the office of ${name}`,
+        ...Array.from({ length: rowCount }, (_, index) => `+ 10.0.${index}.0/24: as a client of ${name}`),
     ];
     const commentOn = (resources: readonly (readonly string[])[]): string => {
         const messages = resources.map(
@@ -391,7 +386,7 @@ describe("the tables of several gates", () => {
     test("are not taken for the rest of a warning", () => {
         const [first, second] = [tableOf("a", 1), ['With the provider "shop":', ...tableOf("b", 1)]];
         const comment = commentOn([["warning: one", ...first, "warning: two", ...second]]);
-        const blocks = [first, second].map((table) => `\`\`\`text\n${table.join("\n")}\n\`\`\`\n\n`);
+        const blocks = [first, second].map((table) => `\`\`\`diff\n${table.join("\n")}\n\`\`\`\n\n`);
         expect(comment).toContain(
             `> \`one\`\n\n> [!WARNING]\n> \`two\`\n\n${blocks.join("")}- \`~ 1 to update\``,
         );
@@ -406,16 +401,22 @@ describe("the tables of several gates", () => {
         const short = tableOf("short", 10);
         const comment = commentOn([warnings, ...long, short]);
         expect(comment.length).toBeLessThan(65_536);
-        expect(comment.match(/and no longer to:\n {2}the office of/g)).toHaveLength(31);
+        expect(comment.match(/\n- the office of/g)).toHaveLength(31);
         expect(comment).toContain(short.join("\n"));
-        expect(comment).toMatch(/… \d+ more lines are in the workflow's log\nand no longer to:/);
+        expect(comment).toMatch(/… \d+ more lines are in the workflow's log\n/);
         expect(comment).toContain("- `~ 1 to update`");
+    });
+
+    test("are summed up in the heading", () => {
+        expect(commentOn([tableOf("a", 0), tableOf("b", 1)])).toContain(
+            "`prod`: passed. 2 lose access, 1 gains\n",
+        );
     });
 
     test("are counted if there are too many for any comment", () => {
         const comment = commentOn(Array.from({ length: 1_000 }, (_, index) => tableOf(`n${index}`, 5)));
         expect(comment.length).toBeLessThan(65_536);
-        const shownCount = comment.split("opens to:").length - 1;
+        const shownCount = comment.split("Who gets in").length - 1;
         expect(comment).toContain(`There are ${1_000 - shownCount} more messages`);
     });
 });

@@ -59,13 +59,3 @@ test("a key store's password that a failed update has saved is refused until it 
         ...findUnsentPassword("new", children("new")),
     ]).toEqual([]);
 });
-
-test("a state that cannot be read gives one warning for all components, and the update goes on", async () => {
-    const warnings: string[] = [];
-    setWarningFormatter((message) => (warnings.push(message), message));
-    const { refusal, errors } = await simulate(EMPTY, federations({ admin: role }, { writer: role }), {
-        functions: { "pulumi:pulumi:readStackResourceOutputs": {} },
-    });
-    expect([refusal, errors]).toEqual([undefined, []]);
-    expect(warnings.filter((each) => each.includes("Rename no label or component"))).toHaveLength(1);
-});

@@ -1,6 +1,5 @@
-/** Which deployed children belong to a component, and which of them a renamed label takes over. */
+/** Which deployed child a renamed label takes over. */
 import { describe, expect, test } from "@jest/globals";
-import { findChildren } from "../../../../components/shared/deployed-children";
 import { matchLabels } from "../../../../components/shared/labels";
 
 describe("labels", () => {
@@ -27,42 +26,5 @@ describe("labels", () => {
         ["removed while another has the same value", { a: "X", b: "X" }, { a: "X" }, /state delete .*urn:b/],
     ])("may not be %s", (_title, before, after, reason) => {
         expect(match(before, after).reasons[0]).toMatch(reason);
-    });
-});
-
-describe("a component's children", () => {
-    const urn = (types: string, name: string): string => `urn:pulumi:prod::app::${types}::${name}`;
-    const resources: readonly (readonly [string, string])[] = [
-        ["C", "certs"],
-        ["C$T", "certs-vault"],
-        ["C", "certs-eu"],
-        ["C$T", "certs-eu-vault"],
-        ["Other$T", "certs-other"],
-        ["Team$C", "certs"],
-        ["Team$C$T", "certs-of-team"],
-        ["Team$C$T", "moved-away"],
-    ];
-    const state = Object.fromEntries(
-        resources.map(([types, name]) => [
-            urn(types, name),
-            { type: types.replace(/.*\$/, ""), outputs: {} },
-        ]),
-    );
-    const find = (name: string, ...formerNames: string[]) =>
-        findChildren(state, urn("C", name), formerNames)
-            .filter(({ isAmbiguous }) => !isAmbiguous)
-            .map((child) => [child.suffix, child.formerName]);
-
-    test("are not those of a component with a longer name, or below another parent", () => {
-        expect([find("certs"), find("certs-eu"), find("moved")]).toEqual([
-            [["vault", undefined]],
-            [["vault", undefined]],
-            [],
-        ]);
-    });
-
-    test("are found under its former name and parent", () => {
-        expect(find("issuers", "first", "certs")).toEqual([["vault", "certs"]]);
-        expect(find("moved", "moved")).toEqual([["away", undefined]]);
     });
 });

@@ -49,6 +49,8 @@ export const REFUSED: Readonly<Record<string, string>> = {
 /** Arguments whose coming or going may lock everybody out, and then needs `allowLockout`. */
 export const LOCKOUTS: Readonly<Record<string, string>> = {
     "^Ssh\\w+\\.(workerTag|user|callers|readers)$": "They decide who logs in where.",
+    "^FederatedCredentials\\.roles\\.\\*\\.(managed|inline)Policies$":
+        "A role without policies is no way in.",
     "^HsmCluster\\.clientSecurityGroupIds$": "Without it, no client reaches the HSMs.",
     "^VaultAccess\\.(oidc|groups|workloads)\\b":
         "They decide where people and workloads sign in, and with what.",
@@ -67,6 +69,7 @@ export const DECIDED: Readonly<Record<string, string>> = {
     "^GatewayTls\\.labels\\b.*alerts\\.metadata": "The sample's ruleLabels have the same keys, and win.",
     ": example-access\\.secretAccess is unknown":
         "It is the complete form of `access`, and is only set if an argument is secret.",
+    ": example-access\\.(attempt|history) is unknown": "They count and remember the changes of `access`.",
     ": example-access\\.secretRevision is unknown": "It counts the changes of `secretAccess`.",
     "^(FederatedCredentials\\.saml\\.metadata|VaultCluster\\.tls)\\b.*example-access\\.access is unknown":
         "The record has the keys and expiry dates of their certificates.",

@@ -72,7 +72,7 @@ async function deploy(...programs: Program[]): Promise<State> {
 
 /** Returns the state as a release without the access record left it. */
 const dropRecord = (state: State): State =>
-    new Map([...state].filter(([, { name }]) => name !== "ssh-access"));
+    new Map([...state].filter(([, { name }]) => !/^ssh-(access|attempt)$/.test(name)));
 const findToken = (refusal: string): string => /allowLockout: "(.+?)"/.exec(refusal)?.[1] ?? "";
 
 type Row<Args> = readonly [name: string, change: Partial<Args>, verdict: "refused" | "passes", said: RegExp];
@@ -85,7 +85,9 @@ function testChanges<Args>(declare: (change: Partial<Args>) => Program, rows: re
         expect(result.said).toMatch(said);
         expect(result.refusal === undefined ? "passes" : "refused").toBe(verdict);
         const upgrade = await run(dropRecord(state), declare(change), { isPreview: true });
-        expect(upgrade.said).toBe(result.said);
+        // Only the record has the unchecked arguments.
+        const unchecked = /\w+: \S+ `\w+` changes .*?(This is not checked|No check can know [^.]+)\. ?/g;
+        expect(upgrade.said).toBe(result.said.replaceAll(unchecked, "").trim());
         const allowLockout = findToken(result.said);
         if (allowLockout === "") return;
         // `run` also fails if the change would delete or replace a protected child.
@@ -105,53 +107,53 @@ const CERTIFICATE_CHANGES: readonly Row<SshCertificatesArgs>[] = [
         "all callers are replaced",
         { callers: { oncall: "on-call" } },
         "refused",
-        /everybody.*lost: ci as the IAM role ci-role oncall as .*remain: oncall as the IAM role on-call /,
+        /everybody.*- ci: as the IAM role ci-role - oncall: as .*\+ oncall: as the IAM role on-call /,
     ],
-    ["all callers are removed", { callers: {} }, "refused", /everybody.*remain: nobody/],
+    ["all callers are removed", { callers: {} }, "refused", /everybody.*- ci: [^+]*To fix/],
     [
         "all principals are replaced",
         { principals: ["admin"] },
         "refused",
-        /everybody.*lost: ec2-user and deploy by .*remain: admin by/,
+        /everybody.*- ec2-user, deploy: by .*\+ admin: by/,
     ],
     [
         "the authority is replaced in one step",
         { authorities: ["2027"] },
         "refused",
-        /everybody.*authority 2026.*remain: .*authority 2027/,
+        /everybody.*- .*authority 2026 \+ .*authority 2027/,
     ],
     [
         "the network is replaced",
         { sourceAddresses: ["10.1.0.0/16"] },
         "refused",
-        /everybody.*remain: .*10\.1\.0\.0\/16/,
+        /everybody.*\+ .*10\.1\.0\.0\/16/,
     ],
-    ["the tag is replaced", { workerTag: OTHER_TAG }, "refused", /everybody.*remain: .*Fleet=batch/],
+    ["the tag is replaced", { workerTag: OTHER_TAG }, "refused", /everybody.*\+ .*Fleet=batch/],
     [
         "a caller is removed",
         { callers: { ci: "ci-role" } },
         "passes",
-        /no longer to: oncall as the IAM role oncall-role and no check can know: who can assume/,
+        /- oncall: as the IAM role oncall-role No check can know who can assume/,
     ],
-    ["a principal is removed", { principals: ["ec2-user"] }, "passes", /no longer to: deploy by/],
+    ["a principal is removed", { principals: ["ec2-user"] }, "passes", /- deploy: by/],
     [
         "the network shrinks",
         { sourceAddresses: ["10.0.4.0/24"] },
         "passes",
-        /only to a part of: ec2-user, deploy .*list it in `protect`/,
+        /- ec2-user, deploy: .*stays whole for ec2-user and deploy/,
     ],
-    ["a command is forced", { command: "/bin/backup" }, "passes", /for one command and only to a part of/],
+    ["a command is forced", { command: "/bin/backup" }, "passes", /2 lose access - .*\+ .*for one command/],
     [
         "a caller is added",
         { callers: { ...ROLES, web: "web" } },
         "passes",
-        /more widely to: web as the IAM role web and no check/,
+        /\+ web: as the IAM role web No check/,
     ],
     [
         "the network is dropped",
         { sourceAddresses: [] },
         "passes",
-        /more widely to: ec2-user, deploy by the authority 2026, from anywhere/,
+        /2 gain access \+ ec2-user, deploy: by the authority 2026, from anywhere/,
     ],
     [
         "everything protected stays",
@@ -160,7 +162,7 @@ const CERTIFICATE_CHANGES: readonly Row<SshCertificatesArgs>[] = [
             protect: ["oncall", "oncall-role", `${ROLE_ARN}/oncall-role`, "deploy", "10.0.4.7"],
         },
         "passes",
-        /no longer to: ci /,
+        /- ci: /,
     ],
     [
         "a protected label gets another role",
@@ -213,7 +215,7 @@ describe("SshCertificates with Vault", () => {
                 "an authority is added",
                 { authorities: ["2026", "2027"] },
                 "passes",
-                /no check can know: .*to whom Vault's policies give certificates/,
+                /No check can know .*to whom Vault's policies give certificates/,
             ],
             [
                 "the authority moves",
@@ -232,7 +234,7 @@ describe("SshKeyRotation", () => {
             "the key's type and schedule change",
             { keyType: "rsa-4096", schedule: "rate(7 days)" },
             "passes",
-            /^$/,
+            /^warning: \S+ `keyType` changes from ed25519 to rsa-4096[^:]*$/,
         ],
         [
             "all readers are replaced",
@@ -240,13 +242,13 @@ describe("SshKeyRotation", () => {
             "refused",
             /everybody.*the secret with the SSH key/,
         ],
-        ["the user is replaced", { user: "admin" }, "refused", /everybody.*remain: admin with the key/],
-        ["the tag is replaced", { workerTag: OTHER_TAG }, "refused", /everybody.*remain: .*Fleet=batch/],
+        ["the user is replaced", { user: "admin" }, "refused", /everybody.*\+ admin: with the key/],
+        ["the tag is replaced", { workerTag: OTHER_TAG }, "refused", /everybody.*\+ .*Fleet=batch/],
         [
             "the network is replaced",
             { keyOptions: 'FROM="10.1.0.0/16",pty' },
             "refused",
-            /everybody.*remain: .*10\.1\.0\.0\/16/,
+            /everybody.*\+ .*10\.1\.0\.0\/16/,
         ],
         [
             "the network gets host bits",
@@ -266,7 +268,7 @@ describe("SshKeyRotation", () => {
             "refused",
             /everybody.*if sshd knows no-shell.*remove the unknown option.*allowLockout/,
         ],
-        ["the range becomes a wildcard", { keyOptions: 'from="10.0.*.*"' }, "passes", /^$/],
+        ["the range becomes a wildcard", { keyOptions: 'restrict,from="10.0.*.*"' }, "passes", /^$/],
         [
             "an item has a space",
             { keyOptions: 'from="10.0.0.0/16, 10.1.0.0/16"' },
@@ -277,9 +279,9 @@ describe("SshKeyRotation", () => {
             "a host name is excluded",
             { keyOptions: 'from="!*.example.org,10.0.0.0/16"' },
             "passes",
-            /only to a part of.*which addresses the patterns/,
+            /1 loses access.*which addresses the patterns/,
         ],
-        ["a reader is removed", { readers: { ci: "ci-role" } }, "passes", /no longer to: oncall /],
+        ["a reader is removed", { readers: { ci: "ci-role" } }, "passes", /- oncall: /],
         [
             "a protected reader is removed",
             { readers: { ci: "ci-role" }, protect: ["oncall"] },
@@ -293,7 +295,7 @@ describe("SshKeyRotation", () => {
                 protect: ["10.0.3.255", "10.0.4.7", "10.0.5.0"],
             },
             "refused",
-            /lock out 10\.0\.4\.7\. .*remain: ec2-user with the key, from 10\.0\.0\.0\/16 except 10\.0\.4\.0\/24, on machines with \S+ To fix/,
+            /lock out 10\.0\.4\.7\. .*\+ ec2-user: with the key, from 10\.0\.0\.0\/16 except 10\.0\.4\.0\/24 To fix/,
         ],
         [
             "a protected IPv6 address is beside an excluded one",
@@ -305,7 +307,7 @@ describe("SshKeyRotation", () => {
             "addresses are excluded",
             { keyOptions: 'from="!10.0.4.*,10.0.0.0/16"' },
             "passes",
-            /except 10\.0\.4\.\*.*only to a part of/,
+            /1 loses access - .*\+ .*except 10\.0\.4\.\*/,
         ],
         [
             "a protected address is left out",
@@ -317,21 +319,21 @@ describe("SshKeyRotation", () => {
             "the network is dropped",
             { keyOptions: "restrict" },
             "passes",
-            /more widely to: ec2-user with the key, from anywhere/,
+            /: 1 gains access \+ ec2-user: with the key, from anywhere/,
         ],
     ]);
 });
 
 describe("a change of `keyOptions`", () => {
     test.each([
-        ['from="10.0.0.0/8,!10.9.9.9,!10.9.9.8"', 'from="10.0.0.0/8,!10.9.9.9"', /more widely(?!.*a part)/],
-        ['from="10.0.0.0/8,!a.org,!b.org"', 'from="10.0.0.0/8,!a.org"', /more widely(?!.*a part)/],
-        ['from="*.org,!10.9.9.9,!10.9.9.8"', 'from="*.org,!10.9.9.9"', /more widely(?!.*a part)/],
-        ['from="10.0.0.0/8,!a.org"', 'from="10.0.0.0/8,!a.org,!b.org"', /^(?!.*more widely).*a part/],
-        ['from="10.0.0.0/8,!a.org"', 'from="10.0.0.0/8,!b.org"', /more widely.*a part/],
+        ['from="10.0.0.0/8,!10.9.9.9,!10.9.9.8"', 'from="10.0.0.0/8,!10.9.9.9"', /: 1 gains access \+/],
+        ['from="10.0.0.0/8,!a.org,!b.org"', 'from="10.0.0.0/8,!a.org"', /: 1 gains access \+/],
+        ['from="*.org,!10.9.9.9,!10.9.9.8"', 'from="*.org,!10.9.9.9"', /: 1 gains access \+/],
+        ['from="10.0.0.0/8,!a.org"', 'from="10.0.0.0/8,!a.org,!b.org"', /: 1 loses access - /],
+        ['from="10.0.0.0/8,!a.org"', 'from="10.0.0.0/8,!b.org"', /: 1 loses access, 1 gains /],
         ['from="10.0.0.0/8,*.org,!a.org,!10.9.9.9"', 'from="*.org,10.0.0.0/8,!10.9.9.9,!a.org"', /^$/],
         [
-            "no-shell,no-sftp-server",
+            "no-shell,no-sftp-server,no-pty",
             "no-shell,no-pty",
             /^warning: \S+ keyOptions: "no-shell" is not a known[^:]*$/,
         ],
@@ -457,7 +459,7 @@ test("confirms one lock-out with the value from the refusal, and not the next", 
     const state = await deploy(keys());
     const allowLockout = findToken((await run(state, keys({ user: "admin" }))).said);
     const confirmed = await run(state, keys({ user: "admin", allowLockout }));
-    expect(confirmed.said).toContain("no longer to: ec2-user");
+    expect(confirmed.said).toContain("- ec2-user: ");
     expect((await run(confirmed.state, keys({ user: "root", allowLockout }))).said).toContain(EVERYBODY);
 });
 
@@ -467,7 +469,7 @@ test("warns if the only caller is a role that does not exist yet, and refuses it
         certificates({ callers: { ...others, next: new Role("next", { assumeRolePolicy: "{}" }).id } })();
     };
     const first = await run(new Map(), withNewRole({}), { isPreview: true });
-    expect(first.said).toContain('not known yet, from: callers["next"]');
+    expect(first.said).toContain('Not known yet: callers["next"]');
     expect(first.said).not.toContain("might lock");
 
     const state = await deploy(certificates());
@@ -526,5 +528,8 @@ test("only adds the record to a stack of an older release, whatever its neighbou
         new SshCertificates("ssh-caller", { ...args, address: "public" });
     };
     const { said, steps } = await run(dropRecord(await deploy(program)), program);
-    expect([said, describeSteps(steps)]).toEqual(["", [expect.stringMatching(/^create ssh-access /)]]);
+    expect([said, describeSteps(steps)]).toEqual([
+        "",
+        ["create ssh-attempt", expect.stringMatching(/^create ssh-access /)],
+    ]);
 });

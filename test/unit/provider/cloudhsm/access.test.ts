@@ -31,17 +31,17 @@ describe("a change of the approvers", () => {
             { approvers: [carol, bob, { ...alice, sshKeys, username: "ALICE" }] },
             /^$/,
         ],
-        ["a new approver", { approvers: [...deployed.approvers, dave] }, /newly or more widely to:\n +dave /],
-        ["a removed approver", { approvers: deployed.approvers.slice(0, 2) }, /no longer to:\n +carol /],
+        ["a new approver", { approvers: [...deployed.approvers, dave] }, /\+ dave: /],
+        ["a removed approver", { approvers: deployed.approvers.slice(0, 2) }, /- carol: /],
         [
             "a removed SSH key",
             { approvers: [alice, bob, carol], protect: ["alice"] },
-            /no longer to:\n +alice +for manifests/,
+            /- alice: for manifests/,
         ],
         [
             "a new key",
             { approvers: [aliceWithNewKey, bob, carol], protect: ["BOB"] },
-            /no longer to:\n +alice +as approvers/,
+            /- alice: as approvers/,
         ],
         [
             "too few who stay",
@@ -51,7 +51,7 @@ describe("a change of the approvers", () => {
         [
             "another cluster",
             { cluster: "cluster-abcdefg2345", approvers: [dave, erin] },
-            /opens to:\n +dave, erin /,
+            /gain access\n\+ dave, erin: /,
         ],
         ["unknown approvers", { approvers: UNKNOWN }, /might lock everybody out/],
         [

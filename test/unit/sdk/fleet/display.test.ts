@@ -158,8 +158,8 @@ test("a reason that quotes somebody's words steers no terminal", () => {
 
 test("the summary has each table of who gets in once, below the accounts that share it", () => {
     const [shared, own] = [
-        "After this update, the account opens to:\n  ada",
-        "After this update, x opens to:\n  \u001b",
+        "Who gets in at the account: 1 unchanged\n  ada",
+        "Who gets in at x: 1 unchanged\n  \u001b",
     ];
     const accounts = [
         account("a", { accessTables: [shared] }),
@@ -168,7 +168,7 @@ test("the summary has each table of who gets in once, below the accounts that sh
     ];
     const text = formatFleetSummary({ operation: "preview", accounts, succeeded: true });
     expect(text).toContain(
-        "\n\na, c:\n  After this update, the account opens to:\n    ada\n\nc:\n  After this update, x",
+        "\n\na, c:\n  Who gets in at the account: 1 unchanged\n    ada\n\nc:\n  Who gets in at x",
     );
     expect(text).not.toContain("\u001b");
 });

@@ -16,7 +16,7 @@ test("names the component or provider of each warning, and leaves out notes, rep
         createEvent("warning", "This change might lock out ada.", COMPONENT),
         createEvent("warning", "This change might lock out ada.", COMPONENT),
         createEvent("warning", "Hand in the certificates.", STACK),
-        createEvent("info", "After this update, the account opens to:", COMPONENT),
+        createEvent("info", "Who gets in at the account: 1 unchanged", COMPONENT),
         createEvent("info", "warning: `allowLockout` does not apply."),
         createEvent("info", 'With the provider "eu":'),
         createEvent("info", "warning: Too few approvers stay."),

@@ -37,10 +37,11 @@ function inputsOf(children: readonly Child[], open: (secret: unknown) => unknown
 /** An AccessRecord keeps what is derived from secrets in `secretAccess`, marked: that must equal the plain `access`. */
 function withCompleteAccess(child: Child): Child {
     if (!child.urn.includes(":AccessRecord::")) return child;
-    const { access, secretAccess, ...others } = child.inputs;
+    const { access, secretAccess, history, ...others } = child.inputs;
     const complete = valueAt(secretAccess, ["value"]) ?? access;
-    const unmarked = JSON.stringify(complete, (key, value: unknown) =>
-        key === "isSecret" ? undefined : value,
+    const unmarked = JSON.stringify(
+        [complete, JSON.parse(String(valueAt(history, ["value"])))],
+        (key, value: unknown) => (key === "isSecret" ? undefined : value),
     );
     return { ...child, inputs: { ...others, access: JSON.parse(unmarked) as unknown } };
 }

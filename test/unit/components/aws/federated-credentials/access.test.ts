@@ -66,7 +66,7 @@ async function deploy(state: State, program: Program) {
 const deployFirst = async (program: Program): Promise<State> => (await deploy(new Map(), program)).state;
 /** The state as a release without the record left it. */
 const withoutRecord = (state: State): State =>
-    new Map([...state].filter(([, { type }]) => !type.endsWith(":AccessRecord")));
+    new Map([...state].filter(([, { type }]) => !/:Access(Record|Attempt)$/.test(type)));
 
 describe.each([
     ["with a record", (state: State) => state],
@@ -107,10 +107,10 @@ describe.each([
         const [, allowLockout = ""] = /allowLockout: "(.+?)"/.exec(printed) ?? [];
         const confirmed = await deploy(state, extend(after, { allowLockout }));
         expect([confirmed.refusal, confirmed.errors]).toEqual([undefined, []]);
-        expect(confirmed.printed).toContain("and no longer to:");
-        expect((await deploy(confirmed.state, extend(before, { allowLockout }))).refusal).toMatch(
-            /everybody/,
-        );
+        expect(confirmed.printed).toContain("A lock-out is confirmed");
+        const undone = await deploy(confirmed.state, before);
+        expect([undone.refusal, undone.errors]).toEqual([undefined, []]);
+        expect(undone.printed).toContain("returns to the previous deployment");
     });
 
     test.each<[string, Program, Program]>([
@@ -134,34 +134,34 @@ describe.each([
     );
 
     test.each<[string, Program, Program, RegExp]>([
-        ["a removed role", saml(), saml({ admin: {} }), /no longer to: role reader from/],
-        ["a removed subject", oidc(), subjects("ada"), /no longer to: bob as role admin/],
-        ["a narrower pattern", subjects("team:*"), subjects("team:ops:*"), /Only a part of team:\* keeps/],
+        ["a removed role", saml(), saml({ admin: {} }), /- role reader: from/],
+        ["a removed subject", oidc(), subjects("ada"), /- bob: as role admin/],
+        ["a narrower pattern", subjects("team:*"), subjects("team:ops:*"), /stays whole for team:\*/],
         [
             "fewer sign-in pages",
             saml(),
             saml(undefined, () => ({ signInRegions: ["eu-west-3"] })),
-            /only to a part of: role admin, role reader/,
+            /2 lose access - role admin, role reader/,
         ],
         [
             "the end of session tags",
             saml({ admin: { allowSessionTags: true } }),
             saml({ admin: {} }),
-            /only to a part of: role admin .*session tags allowed/,
+            /- role admin: .*session tags[ -]+allowed/,
         ],
-        ["a new subject", oidc(), subjects("ada", "bob", "eve"), /more widely to: eve as role admin/],
-        ["a wider pattern", subjects("ada"), subjects("a*"), /more widely to: a\* (?!.*no longer)/],
+        ["a new subject", oidc(), subjects("ada", "bob", "eve"), /\+ eve: as role admin/],
+        ["a wider pattern", subjects("ada"), subjects("a*"), /gains access[^-]*\+ a\*: /],
         [
             "a new client",
             oidc(),
             oidc(undefined, { clientIds: ["aws", "cli"] }),
-            /more widely to: ada, bob as role admin, from https:\/\/sso\.example\.org, client cli/,
+            /\+ ada, bob: as role admin, client cli/,
         ],
         [
             "a role's new name beside its former one",
             saml({ admin: {} }),
             saml({ owner: { formerNames: ["admin"] } }),
-            /more widely to: role owner (?!.*no longer)/,
+            /gains access[^-]*\+ role owner: /,
         ],
     ])("is shown %s", async (_change, before, after, expected) => {
         const { refusal, printed } = await change(before, after);
@@ -188,7 +188,6 @@ describe.each([
         ["a rotation that is under way", signedBy("new", "old"), signedBy("new", "old")],
         ["a renewed certificate for the same key", signedBy("expired"), signedBy("renewed")],
         ["another order of subjects", oidc(), subjects("bob", "ada")],
-        ["longer sessions", saml({ admin: {} }), saml({ admin: { maxSessionDuration: "8h" } })],
     ])("is told nothing for %s", async (_change, before, after) => {
         expect((await change(before, after)).printed).toBe("");
     });
@@ -237,20 +236,22 @@ test.each<[string, Program, Program, RegExp]>([
     expect(printed).toMatch(expected);
 });
 
-test("a renamed role is refused even if another role remains, with an override that works", async () => {
+test("a role may come while another goes, unless that one is protected", async () => {
     const state = await deployFirst(saml());
-    const renamed = saml({ admin: {}, viewer: {} });
-    expect((await deploy(state, renamed)).refusal).toMatch(
-        /\["reader"\] would be deleted.*deletionProtection/,
+    const merged = saml({ admin: {}, viewer: {} });
+    expect((await deploy(state, merged)).printed).toMatch(
+        /1 loses access, 1 gains, 1 unchanged - role reader/,
     );
-    expect((await deploy(state, extend(renamed, { deletionProtection: false }))).refusal).toBeUndefined();
+    expect((await deploy(state, extend(merged, { protect: ["reader"] }))).refusal).toMatch(
+        /lock out reader[^]*`formerNames`/,
+    );
 });
 
 test("invalid metadata in an output gets its own message", async () => {
     const invalid = saml(undefined, () => ({ metadata: pulumi.output("metadata.xml") }));
     const { printed } = await deploy(await deployFirst(saml()), invalid);
     expect(printed).toMatch(/saml\.metadata: Not valid XML/);
-    expect(printed).not.toMatch(/lock|opens to/);
+    expect(printed).not.toMatch(/lock|Who gets in/);
 });
 
 test("long lists of one role are not multiplied, and are named as unchecked", () => {

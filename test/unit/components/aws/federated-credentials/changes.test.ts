@@ -46,7 +46,11 @@ test.each<[string, Change, string]>([
         "a label that is not in use",
     ],
     ["exchanged labels of targets", withTargets({ dev: PROD, prod: DEV }), "a label that is not in use"],
-    ["a renamed role", { roles: { admin: {}, viewer: reader } }, "`formerNames`"],
+    [
+        "a renamed role in `protect`",
+        { roles: { admin: {}, viewer: reader }, protect: ["reader"] },
+        "`formerNames`",
+    ],
     ["renaming every role", { roles: { viewer: reader } }, "lock out everybody"],
     ["a new path", { roles: { admin: { path: "/staff/" }, reader } }, "recreate the role"],
     [

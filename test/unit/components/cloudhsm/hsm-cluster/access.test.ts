@@ -43,7 +43,10 @@ const isRecord = (urn: string): boolean => urn.endsWith("::keys-access");
 
 describe.each([
     ["with a record", (state: State) => state],
-    ["of an older release", (state: State) => new Map([...state].filter(([urn]) => !isRecord(urn)))],
+    [
+        "of an older release",
+        (state: State) => new Map([...state].filter(([urn]) => !/::keys-(access|attempt)$/.test(urn))),
+    ],
 ])("a stack %s", (_name, prepare) => {
     let deployed: State | undefined;
     const preview = async (change: Change) =>
@@ -55,16 +58,16 @@ describe.each([
     ])("prints no table for %s", async (_change, change) => {
         const { refusal, printed } = await preview(change);
         expect(refusal).toBeUndefined();
-        expect(printed).not.toContain("opens to");
+        expect(printed).not.toContain("Who gets in");
     });
 
     test.each<[string, Change, RegExp]>([
         [
             "a new client",
             clients({ runner: "sg-0a", app: "sg-0b", batch: "sg-0c" }),
-            /more widely to:\s+batch +from the security group sg-0c/,
+            /\+ batch: from the security group sg-0c/,
         ],
-        ["a removed client", clients({ runner: "sg-0a" }, "runner"), /no longer to:\s+app /],
+        ["a removed client", clients({ runner: "sg-0a" }, "runner"), /- app: /],
         [
             "an unknown group",
             () => ({ clientSecurityGroupIds: { runner: pulumi.output(unknown) } }),

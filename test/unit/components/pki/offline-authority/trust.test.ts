@@ -116,6 +116,13 @@ async function deployPki() {
     return { tiers, sign, signed, issuer, lists, program, stack, update, refuse };
 }
 
+test("the preview of a renewal knows the roots, so that no gate has to warn about them", async () => {
+    const { sign, program, stack } = await deployPki();
+    const { changes, outputs } = await stack.preview(program({ signed: { server: await sign("server") } }));
+    expect(changes).toContainEqual(expect.objectContaining({ operation: "update", name: "acme-signed" }));
+    expect([outputs.roots, outputs.authorities]).toEqual([stack.outputs.roots, stack.outputs.roots]);
+});
+
 describe("revocation lists", () => {
     test("are published at the addresses that the certificates name, whatever their labels", async () => {
         const { tiers, lists, stack, update } = await deployPki();

@@ -1,6 +1,6 @@
 /** Which changes of `vault` are refused on a deployed SshCertificates. */
 import { expect, test } from "@jest/globals";
-import type { DeployedChild } from "../../../../../components/shared/deployed-children";
+import type { DeployedChild } from "../../../../../components/shared/state/find-deployment";
 import { refuseMovedAuthorities } from "../../../../../components/ssh/ssh-certificates/moved-authorities";
 import { refusalsOf } from "../../../../support/shared/refusals";
 

@@ -224,7 +224,7 @@ describe("a change of a deployed stack", () => {
     test("names what differs, where the lost and the remaining ways in read the same", async () => {
         const stack = await deploy(program());
         const refusal = await readRefusal(stack.update(program(withOidc({ issuer: `${OIDC.issuer}/` }))));
-        expect(refusal).toContain("What differs: issuer To fix it");
+        expect(refusal).toContain("- platform: as administrators, issuer https://login.example.org +");
     });
 
     test("shows a group that becomes an administrator", async () => {
@@ -233,9 +233,7 @@ describe("a change of a deployed stack", () => {
         await stack.update(
             program({ groups: { ...GROUPS, developers: { ...GROUPS.developers, administrators: true } } }),
         );
-        expect(printed.join("\n")).toMatch(
-            /newly or more widely to:\s+developers +as administrators, MFA not checked/,
-        );
+        expect(printed.join("\n")).toMatch(/\+ developers: as administrators/);
     });
 
     test("says how to keep the auth method of a renamed cluster", async () => {

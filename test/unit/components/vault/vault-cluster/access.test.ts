@@ -49,8 +49,8 @@ async function run(state: State, changes: Changes | (() => Changes), isPreview =
     return { ...result, printed: lines.join("\n") };
 }
 
-const omitChild = (state: State, suffix: string): State =>
-    new Map([...state].filter(([, { name }]) => name !== `${CLUSTER}-${suffix}`));
+const omitChild = (state: State, ...suffixes: string[]): State =>
+    new Map([...state].filter(([, { name }]) => !suffixes.includes(name.replace(`${CLUSTER}-`, ""))));
 
 function readAccess(state: State) {
     const record = [...state.values()].find(({ name }) => name === `${CLUSTER}-access`);
@@ -59,7 +59,7 @@ function readAccess(state: State) {
 
 describe.each([
     ["with a record", () => deployed],
-    ["of an older release, without a record", () => omitChild(deployed, "access")],
+    ["of an older release, without a record", () => omitChild(deployed, "access", "attempt")],
 ])("a stack %s", (_title, getState) => {
     const { cidrs = [], securityGroups = {} } = TODAY.clients ?? {};
     const half = { cidrs: ["10.0.0.0/17"], securityGroups };
@@ -93,10 +93,14 @@ describe.each([
         ["no change", { protect: ["apps", "sg-0a", "10.0.4.7", "10.0.4.0/24"] }, /^$/],
         ["a renamed label", { clients: { cidrs, securityGroups: { web: "sg-0a" } } }, /^$/],
         ["a split range", { clients: { ...half, cidrs: ["10.0.0.0/17", "10.0.128.0/17"] } }, /^$/],
-        ["a narrower range", { clients: half, protect: ["10.0.4.7"] }, /a part of:\s+10\.0\.0\.0\/16/],
-        ["a removed group", { clients: { cidrs } }, /no longer to:\s+apps +as members of sg-0a/],
-        ["a wider range", { clients: { ...half, cidrs: ["10.0.0.0/8"] } }, /widely to:\s+10\.0\.0\.0\/8/],
-        ["tunnels", { enableSsm: true }, /widely to:\s+tunnels/],
+        [
+            "a narrower range",
+            { clients: half, protect: ["10.0.4.7"] },
+            /- 10\.0\.0\.0\/16.*\n\+ 10\.0\.0\.0\/17/,
+        ],
+        ["a removed group", { clients: { cidrs } }, /- apps: as members of sg-0a/],
+        ["a wider range", { clients: { ...half, cidrs: ["10.0.0.0/8"] } }, /\+ 10\.0\.0\.0\/8/],
+        ["tunnels", { enableSsm: true }, /\+ tunnels/],
     ])("passes %s, and leaves the nodes alone", async (_name, changes, printed) => {
         const result = await run(getState(), changes);
         expect([result.refusal, result.errors]).toEqual([undefined, []]);
@@ -124,16 +128,16 @@ test("a new network counts once its deployment has finished", async () => {
 });
 
 test("a first deployment that failed before anybody could connect locks nobody out", async () => {
-    const failed = omitChild(omitChild(deployed, "access"), "listener");
+    const failed = omitChild(omitChild(deployed, "access", "attempt"), "listener");
     expect((await run(failed, MOVED)).refusal).toBeUndefined();
 });
 
 test("tunnels do not make up for the clients, and can be closed", async () => {
     const { state } = await run(deployed, { enableSsm: true });
     expect((await run(state, { ...MOVED, enableSsm: true })).refusal).toMatch(/lock out everybody/);
-    expect((await run(state, {})).printed).toMatch(/no longer to:\s+tunnels/);
+    expect((await run(state, {})).printed).toMatch(/- tunnels/);
     expect((await run(state, { protect: ["tunnels"] })).refusal).toMatch(/lock out tunnels/);
-    expect((await run(omitChild(state, "access"), { enableSsm: true })).printed).toBe("");
+    expect((await run(omitChild(state, "access", "attempt"), { enableSsm: true })).printed).toBe("");
 });
 
 test("a group whose id is unknown is named by the preview, and refused by the deployment", async () => {

@@ -49,7 +49,7 @@ const bothFrom = (cidr: pulumi.Input<string>): Change => ({
     snapshot: boundTo(cidr),
 });
 const withoutRecord = (state: State): State =>
-    new Map([...state].filter(([urn]) => !urn.endsWith("::pki-access")));
+    new Map([...state].filter(([urn]) => !/::pki-(access|attempt)$/.test(urn)));
 
 describe.each([
     ["with a record", (state: State) => state],
@@ -70,22 +70,22 @@ describe.each([
     ])("prints no table for %s", async (_change, change) => {
         const { refusal, printed } = await preview(change);
         expect(refusal).toBeUndefined();
-        expect(printed).not.toContain("opens to");
+        expect(printed).not.toContain("Who gets in");
     });
 
     test.each<[string, () => Change, RegExp]>([
         [
             "a wider range",
             () => ({ certManager: boundTo("10.0.0.0/15") }),
-            /more widely to:\s+cert-manager +from 10\.0\.0\.0\/15, at team\/auth\/approle/,
+            /\+ cert-manager: from 10\.0\.0\.0\/15/,
         ],
         [
             "a narrower range",
             () => ({ certManager: boundTo("10.0.4.0/24"), protect: ["10.0.4.7"] }),
-            /only to a part of:\s+cert-manager /,
+            /- cert-manager: .*\n\+ cert-manager: /,
         ],
-        ["a removed drill", () => ({ drill: undefined }), /no longer to:\s+drill /],
-        ["one moved AppRole", () => ({ snapshot: boundTo("10.2.0.0/16") }), /no longer to:\s+snapshot /],
+        ["a removed drill", () => ({ drill: undefined }), /- drill: /],
+        ["one moved AppRole", () => ({ snapshot: boundTo("10.2.0.0/16") }), /- snapshot: /],
         [
             "an unknown range",
             () => bothFrom(pulumi.output(unknown)),
@@ -154,7 +154,7 @@ describe("the move from AppRoles to JWT", () => {
             workloads,
         }));
         expect(refusal).toBeUndefined();
-        expect(printed).toMatch(/no longer to:\s+cert-manager /);
+        expect(printed).toMatch(/- cert-manager: /);
         expect(new Set(steps.map(({ operation }) => operation))).not.toContain("create");
         const names = [...state.values()].map(({ name }) => name);
         expect(

@@ -29,7 +29,7 @@ describe("the graph is a chain, so that no two writes meet", () => {
                     pulumi.Resource | pulumi.Resource[]
                 >;
                 // An output of resources is one of what their type says, and they are themselves here.
-                const before = [await settled<unknown>(pulumi.output(given))].flat() as pulumi.Resource[];
+                const before = [await settled<unknown>(pulumi.output(given))].flat(3) as pulumi.Resource[];
                 const urns = before.map(({ urn }) => settled(pulumi.output(urn)));
                 return (await Promise.all(urns)).map((urn) => urn.split("::").at(-1)).join();
             }),

@@ -6,7 +6,7 @@ import { AccountStack, mfa, openDeployed } from "../account-stack";
 import { NO_CREDENTIALS } from "../provider-process";
 
 const WITHOUT_CI = { clients: { operator: EC } };
-const LOSES = "and no longer to:";
+const LOSES = "\n- ";
 
 /** Returns whether a refresh finds no change, and whether the preview after it finds none. */
 async function checkDrift(stack: AccountStack, program = mfa()): Promise<boolean[]> {
@@ -53,24 +53,24 @@ describe("the drift checks", () => {
 describe("the table of who gets in", () => {
     it("names a client who leaves until that has happened, with and without credentials", async () => {
         const [stack, program] = [await openDeployed(), mfa(WITHOUT_CI)];
-        const losesClient = /and no longer to:\s+ci\s+with/;
+        const losesClient = /- ci\s+with/;
         await expect(stack.up(program, { failingCall: "UpdateApiAccessRule" })).rejects.toThrow(
             "UpdateApiAccessRule",
         );
-        expect(stack.printed).not.toContain("no longer");
+        expect(stack.printed).not.toContain(LOSES);
         const steps = await stack.listSteps(program);
         for (const connect of [undefined, NO_CREDENTIALS])
             expect((await stack.startProvider(connect).preview(steps)).printed).toMatch(losesClient);
         expect(await stack.up(program)).toMatch(losesClient);
         expect((await openDeployed()).listAdmitted(stack.account)).toEqual(["operator"]);
-        expect((await stack.preview(program)).printed).not.toContain("opens to");
+        expect((await stack.preview(program)).printed).not.toContain("Who gets in");
     });
 
     it("says that the earlier certificate of a client who returns works again", async () => {
         const stack = await openDeployed();
         await stack.up(mfa(WITHOUT_CI));
         for (const printed of [(await stack.preview()).printed, await stack.up()])
-            expect(printed).toMatch(/and to the earlier certificates of:\s+ci\s+until/);
+            expect(printed).toMatch(/and the earlier certificates of:\s+ci\s+until/);
         expect((await openDeployed()).listAdmitted(stack.account)).toEqual(["ci", "operator"]);
     });
 
@@ -86,10 +86,10 @@ describe("the table of who gets in", () => {
     it("does not count as lost what a wider rule, or somebody else's, still admits", async () => {
         const stack = await openDeployed();
         const wider = await stack.preview(mfa({ backupIpRanges: ["198.51.100.0/24"] }));
-        expect(wider.printed).toMatch(/After.*(\n .*)*198\.51\.100\.0\/24/);
+        expect(wider.printed).toMatch(/\+ 198\.51\.100\.0\/24/);
         const id = putRule(stack.account, { ipRanges: ["198.51.100.0/24"] });
         const covered = await stack.preview(mfa({ backupIpRanges: ["192.0.2.10/32"] }));
-        expect(covered.printed).toMatch(new RegExp(`and to everyone.*\\n\\s+${id}`));
+        expect(covered.printed).toMatch(new RegExp(`and everyone.*\\n\\s+${id}`));
         expect(wider.printed + covered.printed).not.toContain(LOSES);
     });
 
@@ -100,7 +100,7 @@ describe("the table of who gets in", () => {
         stack.forget(...targets);
         expect(process.printed).toMatch(/This run opens the account again to:\s+everybody/);
         const knownRules = [stack.account.ruleDescribed("Allows all IPv4 domain").ApiAccessRuleId];
-        expect(await stack.up(mfa({ knownRules }))).toMatch(/and no longer to:(\n .*)*everybody/);
+        expect(await stack.up(mfa({ knownRules }))).toMatch(/- everybody/);
         expect(stack.listAdmitted()).toEqual(["ci", "operator"]);
     });
 });

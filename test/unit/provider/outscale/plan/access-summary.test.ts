@@ -41,11 +41,10 @@ test("the first deployment tells everybody who gets in, and who did before it", 
     const closes = ["everybody (0.0.0.0/0)", "Cockpit's own address"];
     expect(tell([{ rules, clients: [client("alice"), client("bob")] }], closes)).toEqual([
         lines(
-            "After this update, the account opens to:",
-            "  alice, bob            with their certificates, from anywhere",
-            "  192.0.2.10/32         with an access key alone (backup)",
-            "and no longer to:",
-            "  everybody (0.0.0.0/0), Cockpit's own address",
+            "Who gets in at the account: 2 lose access, 3 gain",
+            "- everybody (0.0.0.0/0), Cockpit's own address",
+            "+ alice, bob            with their certificates, from anywhere",
+            "+ 192.0.2.10/32         with an access key alone (backup)",
         ),
     ]);
 });
@@ -70,8 +69,9 @@ test("one more is told with those who stay, and what the first closed is not tol
     ];
     expect(tell(deployments, ["everybody"])[1]).toBe(
         lines(
-            "After this update, the account opens to:",
-            "  alice, bob            with their certificates, from anywhere",
+            "Who gets in at the account: 1 gains access, 1 unchanged",
+            "+ bob                   with their certificates, from anywhere",
+            "  alice                 with their certificates, from anywhere",
         ),
     );
 });
@@ -88,31 +88,31 @@ describe("one who left", () => {
             { rules, clients: [client("alice")], now: new Date("2027-06-16T00:00:00Z") },
         ];
         const still = [
-            "and still, although the program no longer names them, to:",
+            "and still, although the program no longer names them:",
             "  bob                   until 2027-06-15, when the certificate expires",
             "  To end this now, set `onlyClients: true`.",
         ];
         const [, left, remembered, ended] = tell(deployments);
         expect(left).toBe(
             lines(
-                "After this update, the account opens to:",
+                "Who gets in at the account: 1 unchanged",
                 "  alice                 with their certificates, from anywhere",
                 ...still,
             ),
         );
         expect(remembered).toBe(
             lines(
-                "After this update, the account opens to:",
-                "  alice, carol          with their certificates, from anywhere",
+                "Who gets in at the account: 1 gains access, 1 unchanged",
+                "+ carol                 with their certificates, from anywhere",
+                "  alice                 with their certificates, from anywhere",
                 ...still,
             ),
         );
         expect(ended).toBe(
             lines(
-                "After this update, the account opens to:",
+                "Who gets in at the account: 1 loses access, 1 unchanged",
+                "- carol                 with their certificates, from anywhere",
                 "  alice                 with their certificates, from anywhere",
-                "and no longer to:",
-                "  carol                 with their certificates, from anywhere",
             ),
         );
     });
@@ -125,10 +125,9 @@ describe("one who left", () => {
         ];
         expect(tell(deployments)[1]).toBe(
             lines(
-                "After this update, the account opens to:",
+                "Who gets in at the account: 1 loses access, 1 unchanged",
+                "- bob                   with their certificates, from anywhere",
                 "  alice                 with their certificates, from anywhere",
-                "and no longer to:",
-                "  bob                   with their certificates, from anywhere",
             ),
         );
     });
@@ -160,10 +159,9 @@ test("another place to come from is told as the old way that ends", () => {
         ])[1],
     ).toBe(
         lines(
-            "After this update, the account opens to:",
-            "  alice                 with their certificates, from 192.0.2.0/24, 198.51.100.0/24",
-            "and no longer to:",
-            "  alice                 with their certificates, from anywhere",
+            "Who gets in at the account: 1 loses access, 1 gains",
+            "- alice                 with their certificates, from anywhere",
+            "+ alice                 with their certificates, from 192.0.2.0/24, 198.51.100.0/24",
         ),
     );
 });
@@ -175,7 +173,12 @@ test.each([
 ])("of %d names, twelve are listed and the others counted", (count, more) => {
     const clients = Array.from({ length: count }, (_, index) => client(`c${index}`));
     const [text = ""] = tell([{ rules: [anyCertificate()], clients }]);
-    const told = text.split("\n").slice(1, -1).join(" ").replaceAll(/\s+/g, " ").trim();
+    const told = text
+        .split("\n")
+        .slice(1, -1)
+        .join(" ")
+        .replaceAll(/[\s+]+/g, " ")
+        .trim();
     const listed = Array.from({ length: 12 }, (_, index) => `c${index}`).join(", ");
     expect(told).toBe(listed + more);
     for (const line of text.split("\n")) expect(line.length).toBeLessThanOrEqual(76);
@@ -198,9 +201,9 @@ test("what is not known yet counts as any, and a common name without a client sp
     const [text] = tell([{ rules: [unknown, named], clients: [client("alice", { until: Symbol("x") })] }]);
     expect(text).toBe(
         lines(
-            "After this update, the account opens to:",
-            "  alice                 with their certificates, from addresses that are not known yet",
-            "  alice, robot          with their certificates, from anywhere",
+            "Who gets in at the account: 2 gain access",
+            "+ alice                 with their certificates, from addresses that are not known yet",
+            "+ alice, robot          with their certificates, from anywhere",
         ),
     );
 });
@@ -215,11 +218,10 @@ test("an authority that is dropped takes its holders along, and a default rule t
     ]);
     expect(dropped).toBe(
         lines(
-            "After this update, the account opens to:",
+            "Who gets in at the account: 1 loses access, 1 unchanged",
+            '- holders of certificates that "gate 1" issued',
             "  alice                 with their certificates, from anywhere",
-            "and no longer to:",
-            '  holders of certificates that "gate 1" issued',
         ),
     );
-    expect(open).toContain("  everybody (0.0.0.0/0) with an access key alone");
+    expect(open).toContain("+ everybody (0.0.0.0/0) with an access key alone");
 });

@@ -68,8 +68,12 @@ describe("without protect", () => {
         const { refusal } = review(before, after);
         expect(refusal?.code).toBe("Lockout");
         const confirmed = review(before, after, { allowLockout: findToken(refusal) });
-        expect(confirmed).toMatchObject({ refusal: undefined, warnings: [], isConfirmed: true });
-        expect(confirmed.tables[0]).toContain("and no longer to:");
+        expect(confirmed).toMatchObject({
+            refusal: undefined,
+            warnings: [expect.stringContaining("A lock-out is confirmed")],
+            isConfirmed: true,
+        });
+        expect(confirmed.tables[0]).toContain("\n- ");
     });
 
     test.each<[string, Entry[], Entry[]]>([
@@ -98,18 +102,15 @@ describe("without protect", () => {
         const { tables, refusal } = review([office, pipeline], [range("office", "10.0.0.0/23")]);
         expect(refusal).toBeUndefined();
         expect(tables[0]?.split("\n")).toEqual([
-            "After this update, the service opens to:",
-            "  office                from 10.0.0.0/23",
-            "and of these, newly or more widely to:",
-            "  office                from 10.0.0.0/23",
-            "and no longer to:",
-            "  pipeline              from 10.0.4.0/24",
+            "Who gets in at the service: 1 loses access, 1 gains",
+            "- pipeline: from 10.0.4.0/24",
+            "+ office: from 10.0.0.0/23",
         ]);
     });
 
     test("warns if only a part of a range remains", () => {
         const after = [range("office", "10.0.0.0/28")];
-        expect(review([office], after).warnings).toEqual([expect.stringContaining("Only a part of office")]);
+        expect(review([office], after).warnings).toEqual([expect.stringContaining("stays whole for office")]);
         expect(review([office, pipeline], [...after, pipeline]).warnings).toEqual([]);
     });
 });
@@ -185,7 +186,7 @@ test("an unknown argument is named, and is not counted as a survivor", () => {
     expect(review([office], gate([], unknown))).toMatchObject({
         refusal: undefined,
         warnings: [expect.stringMatching(/might lock everybody out.*clients\.new/)],
-        tables: [expect.stringContaining("and perhaps no longer to:")],
+        tables: [expect.stringContaining("- office: from 10.0.0.0/24, perhaps")],
     });
     expect(review([office], gate([office], unknown)).warnings).toEqual([]);
     expect(admitsCaller(gate([office], unknown), { address: "10.9.9.9" }, NOW)).toBeUndefined();

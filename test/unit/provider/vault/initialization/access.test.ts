@@ -2,7 +2,10 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
 import { describeInitializationAccess } from "../../../../../provider/vault/initialization/access";
-import { verifyAccess } from "../../../../../provider/vault/initialization/access-review";
+import {
+    isHandoverConfirmed,
+    verifyAccess,
+} from "../../../../../provider/vault/initialization/access-review";
 import { vaultInitialization } from "../../../../../provider/vault/initialization/initialization";
 import { currentAuthority, type CurrentAuthority, type Pair } from "../../../../support/pki/certificates";
 import { checkedInputs, contextOf, type State } from "../../../../support/vault/initialization-context";
@@ -53,6 +56,24 @@ function preview(state: State, inputs: object, hasProgram = true): string {
     return lines.join("\n");
 }
 
+test("the value that confirms the loss of the nodes' sign-in confirms no handover", async () => {
+    const state = deploy(
+        { ada: "ada" },
+        { node: { authorityPem: authority.certificatePem, dnsNames: ["vault.example.org"] } },
+    );
+    const confirmsHandover = async (printedFor: Administrators) => {
+        const refusal = await Promise.resolve()
+            .then(() => preview(state, given(printedFor)))
+            .catch(String);
+        const [allowLockout] = /from-\w+/.exec(refusal) ?? [];
+        return isHandoverConfirmed(state, checkedInputs(given({ bob: "bob" }, { allowLockout })), new Date());
+    };
+    expect([await confirmsHandover({ ada: "ada" }), await confirmsHandover({ bob: "bob" })]).toEqual([
+        false,
+        true,
+    ]);
+});
+
 describe("a change of administrators", () => {
     test.each<[string, Administrators, Administrators]>([
         ["a certificate renewed in one step", { ada: "ada" }, { ada: "nextAda" }],
@@ -65,8 +86,8 @@ describe("a change of administrators", () => {
     test("renews the only, protected administrator in two steps", () => {
         const more = { protect: ["ada", "ada@example.org"] };
         const both: Administrators = { ada: "ada", "ada-next": "nextAda" };
-        expect(preview(deploy({ ada: "ada" }), given(both, more))).toMatch(/widely to:\s+ada-next/);
-        expect(preview(deploy(both), given({ ada: "nextAda" }, more))).toMatch(/no longer to:\s+ada /);
+        expect(preview(deploy({ ada: "ada" }), given(both, more))).toMatch(/\+ ada-next/);
+        expect(preview(deploy(both), given({ ada: "nextAda" }, more))).toMatch(/- ada: /);
     });
 
     test("does not swap a protected administrator's certificate, even for one that works", () => {
@@ -92,7 +113,7 @@ describe("a change of administrators", () => {
         ["they have all expired", () => deploy({ eve: "expired" })],
         ["the initialisation is unfinished", () => ({ ...deploy({ bob: "bob" }), unfinished: {} })],
     ])("replaces them all if %s", (_title, getState) => {
-        expect(preview(getState(), given({ ada: "ada" }))).toMatch(/opens to:\s+ada /);
+        expect(preview(getState(), given({ ada: "ada" }))).toMatch(/\+ ada: /);
     });
 
     test("is not reviewed in a refresh", () => {
@@ -102,7 +123,7 @@ describe("a change of administrators", () => {
     test("shows the first ones, and checks `protect` against them", () => {
         const check = (protect: string[]) =>
             vaultInitialization.check(given({ ada: "ada" }, { protect }), new Date(), {});
-        expect(check(["ada"]).note).toMatch(/opens to:\s+ada +with the certificate \w{8}, until 2060-01-01/);
+        expect(check(["ada"]).note).toMatch(/\+ ada: with the certificate \w{8}, until 2060-01-01/);
         expect(check(["nodes"]).failures[0]?.reason).toMatch(/`protect` lists nodes, which would not get in/);
     });
 });

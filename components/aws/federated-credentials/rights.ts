@@ -1,0 +1,146 @@
+/** Describes what the roles of FederatedCredentials may do. Policies are listed and compared, but not evaluated. */
+import type * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { hasUnknown } from "../../../provider/engine/inputs";
+import { digestValue } from "../../../provider/shared/access/confirmation";
+import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
+import { tryParseJson } from "../../../provider/shared/json";
+import { isObject } from "../../shared/arguments/type-guards";
+import type { DeployedChild } from "../../shared/state/find-deployment";
+import type { FederatedRoleArgs } from "./args";
+
+type Rights = Pick<Entry, "rights" | "limits" | "hasAllRights" | "isSecret">;
+
+export interface PolicyInputs {
+    readonly managed: NonNullable<FederatedRoleArgs["managedPolicies"]>;
+    readonly inline: NonNullable<FederatedRoleArgs["inlinePolicies"]>;
+    readonly boundary: pulumi.Input<string> | undefined;
+}
+
+/** A right, or a limit if `isDenial`. */
+interface Permission {
+    readonly text: string;
+    readonly isDenial: boolean;
+}
+
+const ROLE_TYPE = "aws:iam/role:Role";
+/** A statement with more pairs of actions and resources has one right for each action, to keep the state small. */
+const MAX_PAIRS = 512;
+const ALL_RIGHTS = /^(\* on \*|arn:[\w-]+:iam::aws:policy\/AdministratorAccess)$/;
+const DENYING_POLICY = /^arn:[\w-]+:iam::aws:policy\/(AWSDenyAll|AWSCompromisedKeyQuarantine)/;
+
+const listSchema = z.union([z.string().transform((value) => [value]), z.array(z.string())]);
+const statementSchema = z.looseObject({
+    Effect: z.string(),
+    Action: listSchema.optional(),
+    Resource: listSchema.optional(),
+});
+const documentSchema = z.object({
+    Statement: z.union([statementSchema.transform((one) => [one]), z.array(statementSchema)]),
+});
+
+/** An adopted role keeps its own boundary. */
+export function selectPolicies(role: FederatedRoleArgs): PolicyInputs {
+    const { managedPolicies: managed = {}, inlinePolicies: inline = {}, adopt = false } = role;
+    return { managed, inline, boundary: adopt ? undefined : role.permissionsBoundary };
+}
+
+/** @param policies the `PolicyInputs` of a role, with `UNKNOWN` for what is unknown or secret */
+export function describeRights(policies: unknown): Rights {
+    const { managed, inline, boundary } = isObject(policies) ? policies : {};
+    const list = (
+        byLabel: unknown,
+        describe: (value: unknown) => readonly Permission[],
+    ): readonly Permission[] =>
+        Object.entries(isObject(byLabel) ? byLabel : {}).flatMap(([label, value]) =>
+            hasUnknown(value)
+                ? { text: `the policy "${label}" (an output)`, isDenial: false }
+                : describe(value),
+        );
+    const permissions = [
+        ...list(managed, (arn) => [{ text: String(arn), isDenial: DENYING_POLICY.test(String(arn)) }]),
+        ...list(inline, describeDocument),
+        ...((boundary ?? "") === ""
+            ? []
+            : [
+                  {
+                      text: `the boundary ${typeof boundary === "string" ? boundary : "(an output)"}`,
+                      isDenial: true,
+                  },
+              ]),
+    ];
+    const select = (wanted: boolean): string[] =>
+        [
+            ...new Set(permissions.filter(({ isDenial }) => isDenial === wanted).map(({ text }) => text)),
+        ].sort();
+    const [rights, limits] = [select(false), select(true)];
+    return {
+        rights,
+        ...(limits.length > 0 && { limits }),
+        ...(rights.some((right) => ALL_RIGHTS.test(right)) && { hasAllRights: true }),
+    };
+}
+
+/** Lists each action with each resource, so that neither a policy's name nor the order of its parts matters. */
+function describeDocument(policy: unknown): readonly Permission[] {
+    const document = typeof policy === "string" ? (tryParseJson(policy) ?? policy) : policy;
+    const statements = documentSchema.safeParse(document).data?.Statement;
+    if (statements === undefined)
+        return [{ text: `the inline policy ${abbreviate(document)}`, isDenial: false }];
+    return statements.flatMap(({ Sid: _id, Effect, Action = ["*"], Resource = ["*"], ...others }) => {
+        const isDenial = Effect === "Deny";
+        const keys = Object.keys(others).sort();
+        const proviso = keys.length === 0 ? "" : ` with ${keys.join(" and ")} ${abbreviate(others)}`;
+        const isLarge = Resource.length > 1 && Action.length * Resource.length > MAX_PAIRS;
+        const resources = isLarge
+            ? [`${Resource.length} resources (${abbreviate(Resource.toSorted())})`]
+            : Resource;
+        const texts = Action.flatMap((action) => resources.map((resource) => `${action} on ${resource}`));
+        return texts.map((text) => ({
+            text: `${isDenial ? "a denial of " : ""}${text}${proviso}`,
+            isDenial,
+        }));
+    });
+}
+
+function abbreviate(value: unknown): string {
+    return digestValue(value).slice(0, 8);
+}
+
+/** Gives each entry that has no rights yet those of its role. */
+export function withRights(gates: readonly Gate[], describe: (role: string) => Rights): Gate[] {
+    const byRole = new Map<string, Rights>();
+    return mapEntries(gates, (entry) => {
+        if (entry.rights !== undefined) return entry;
+        const role = readCondition(entry.conditions.role) ?? "";
+        const rights = byRole.get(role) ?? describe(role);
+        byRole.set(role, rights);
+        return { ...entry, ...rights };
+    });
+}
+
+/** Completes gates that have no rights, as those of releases up to 0.3.0, from the deployed policies. */
+export function addDeployedRights(gates: readonly Gate[], children: readonly DeployedChild[]): Gate[] {
+    return withRights(gates, (role) => {
+        // The children may include those of a sibling with a longer name, and those that the program has added.
+        const own = children.filter(({ urn, type, suffix, outputs }) =>
+            type === ROLE_TYPE
+                ? suffix === role
+                : outputs.role === role && suffix.startsWith(`${role}-`) && urn.includes(`$${ROLE_TYPE}$`),
+        );
+        const read = (output: string): Record<string, unknown> =>
+            Object.fromEntries(
+                own
+                    .filter(({ outputs }) => output in outputs)
+                    .map(({ urn, outputs }) => [urn, outputs[output]]),
+            );
+        const [boundary] = Object.values(read("permissionsBoundary"));
+        const isSecret = own.some(({ secretNames = [] }) =>
+            secretNames.some((output) => ["policyArn", "policy", "permissionsBoundary"].includes(output)),
+        );
+        return {
+            ...describeRights({ managed: read("policyArn"), inline: read("policy"), boundary }),
+            ...(isSecret && { isSecret }),
+        };
+    });
+}

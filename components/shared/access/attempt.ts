@@ -1,0 +1,119 @@
+/** Stores what a deployment is about to change at a component's gates, in case it does not finish (docs/adr/0052). */
+import * as pulumi from "@pulumi/pulumi";
+import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";
+import {
+    identifyChild,
+    attemptSchema,
+    mergeGates,
+    subtractGates,
+    type Attempt,
+} from "../../../provider/shared/access/attempt";
+import { mapEntries, type Gate } from "../../../provider/shared/access/gate";
+import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { secretMarkers } from "../arguments/secret-values";
+import type { ComponentContext } from "../component-context";
+import { GRANT_TYPES } from "../revocable-grants";
+import type { DeployedChild } from "../state/find-deployment";
+import { readRegisteredOutputs, resolveUrn } from "../state/read-state";
+
+/** Besides plain grants: a role can be assumed, and deleting an invocation takes the SSH keys off the workers. */
+const ADMITTING_TYPES = ["aws:iam/role:Role", "aws:lambda/invocation:Invocation"];
+
+/** Returns whether a child of this type lets somebody in for as long as it exists. */
+export function isGrant(type: string): boolean {
+    return GRANT_TYPES.has(type) || ADMITTING_TYPES.includes(type);
+}
+
+export interface LastAttempt extends Attempt {
+    /** Whether the plugin has encrypted `gates`. It does not mark the entries that have the secrets. */
+    readonly hasUnmarkedSecrets: boolean;
+}
+
+/** A child that only has outputs. Pulumi stores them at once, even under `--target`, and finds them by any alias. */
+export class AccessAttempt extends pulumi.ComponentResource {
+    private resolveOutputs: ((outputs: pulumi.Inputs) => void) | undefined;
+
+    constructor({ name, parent, protection }: Omit<ComponentContext, "tags">) {
+        super(ATTEMPT_TYPE, `${name}-attempt`, {}, { parent, ...protection });
+        // Without a call in the constructor, the SDK would register empty outputs.
+        this.registerOutputs(new Promise<pulumi.Inputs>((resolve) => (this.resolveOutputs = resolve)));
+    }
+
+    public async readLast(): Promise<LastAttempt | undefined> {
+        const { outputs, secretNames = [] } = await readRegisteredOutputs(await resolveUrn(this.urn));
+        const attempt = attemptSchema.safeParse(outputs).data;
+        return attempt && { ...attempt, hasUnmarkedSecrets: secretNames.includes("gates") };
+    }
+
+    /** @param isKnown whether the deployment will store the same as this preview, as a saved plan demands */
+    public store({ gates, secretGates, ...others }: Attempt, isKnown: boolean): void {
+        const outputs = {
+            ...others,
+            gates: canonicalJson(gates),
+            secretGates: secretGates === undefined ? "" : pulumi.secret(canonicalJson(secretGates)),
+        };
+        const unknown = pulumi.output(pulumi.unknown);
+        const planned = isKnown
+            ? outputs
+            : { ...outputs, number: unknown, gates: unknown, secretGates: unknown };
+        this.resolveOutputs?.(secretMarkers.get(this)?.(planned) ?? planned);
+    }
+}
+
+/** Who gets in before a deployment. */
+export interface Baseline {
+    readonly deployed: readonly Gate[];
+    readonly unsettled: readonly Gate[] | undefined;
+    readonly children: readonly DeployedChild[];
+    readonly attempt: LastAttempt | undefined;
+    readonly recordedNumber: number;
+    readonly hasUnmarkedSecrets: boolean;
+}
+
+/** By each declared grant's name suffix: whether it is the component's own, and not a child that the program has added. */
+export type DeclaredGrants = ReadonlyMap<string, boolean>;
+
+export function planAttempt(baseline: Baseline, planned: Gate[], grants: DeclaredGrants): Attempt {
+    const {
+        deployed,
+        unsettled = [],
+        children,
+        attempt: last,
+        recordedNumber,
+        hasUnmarkedSecrets,
+    } = baseline;
+    const lastPlanned = (last?.secretGates ?? last?.gates)?.planned ?? deployed;
+    const isChanged =
+        subtractGates(planned, lastPlanned).length + subtractGates(lastPlanned, planned).length > 0;
+    const removed = mapEntries(subtractGates(mergeGates(deployed, unsettled), planned), (entry) =>
+        hasUnmarkedSecrets ? { ...entry, isSecret: true } : entry,
+    );
+    // A program may add children of its own, so only those count that the component is known to have declared.
+    const known = new Set(last?.grants);
+    const deletions = children.filter(
+        ({ type, suffix, isAmbiguous }) =>
+            isGrant(type) &&
+            !grants.has(suffix) &&
+            (last === undefined ? !isAmbiguous && removed.length > 0 : known.has(suffix)),
+    );
+    const hasSecrets = [...planned, ...removed].some(({ entries }) =>
+        entries.some(({ isSecret }) => isSecret === true),
+    );
+    return {
+        number: (last?.number ?? recordedNumber) + (isChanged ? 1 : 0),
+        gates: { planned: withoutSecrets(planned), removed: withoutSecrets(removed) },
+        secretGates: hasSecrets ? { planned, removed } : undefined,
+        grants: [
+            ...[...grants.keys()].filter((suffix) => grants.get(suffix) === true),
+            ...deletions.map(({ suffix }) => suffix).filter((suffix) => known.has(suffix)),
+        ].sort(),
+        deletions: deletions.map(identifyChild).sort(),
+    };
+}
+
+function withoutSecrets(gates: readonly Gate[]): Gate[] {
+    return gates.map((gate) => ({
+        ...gate,
+        entries: gate.entries.filter(({ isSecret }) => isSecret !== true),
+    }));
+}

@@ -1,0 +1,65 @@
+/** Defines the base class of the components that decide who gets in: it runs the check, and writes the record. */
+import type * as pulumi from "@pulumi/pulumi";
+import { waitForCheck } from "../chain";
+import { Component, withTransformation, type ComponentKind, type Context } from "../component";
+import { isGrant } from "./attempt";
+import { checkAccess, type AccessCheck, type AccessDeclaration, type Completion } from "./check-access";
+
+interface GateInternals {
+    check?: AccessCheck;
+    readonly grants: Map<string, boolean>;
+    isRecorded?: true;
+}
+
+/**
+ * A constructor calls `startAccessCheck` before it declares a child that grants access, and `recordAccess` after the
+ * last. Each such child waits for the check by itself. Leaving out either call throws.
+ */
+export abstract class GateComponent extends Component {
+    /** @internal */
+    private readonly __gate: GateInternals;
+
+    protected constructor(kind: ComponentKind, name: string, opts?: pulumi.ComponentResourceOptions) {
+        const gate: GateInternals = { grants: new Map() };
+        const holdGrant: pulumi.ResourceTransformation = (child) => {
+            if (!isGrant(child.type) || !child.name.startsWith(`${name}-`)) return undefined;
+            gate.grants.set(child.name.slice(name.length + 1), gate.isRecorded !== true);
+            const dependsOn = waitForCheck(requireCheck(gate).passed, child.opts.dependsOn);
+            return { props: child.props, opts: { ...child.opts, dependsOn } };
+        };
+        super(kind, name, withTransformation(opts, holdGrant));
+        this.__gate = gate;
+    }
+
+    /**
+     * Shows who gains and loses access, and refuses a lock-out. Resolves once the change has passed.
+     * @internal
+     */
+    protected startAccessCheck<Inputs extends object, Rights extends object = object>(
+        context: Omit<Context, "tags">,
+        declaration: AccessDeclaration<Inputs, Rights>,
+    ): AccessCheck["passed"] {
+        this.__gate.check = checkAccess(context, declaration, this.__gate.grants);
+        return this.__gate.check.passed;
+    }
+
+    /**
+     * Declares the record, which makes this deployment the one that the next is compared with.
+     * @internal
+     */
+    protected recordAccess(completion: Completion): pulumi.Resource {
+        this.__gate.isRecorded = true;
+        return requireCheck(this.__gate).record(completion);
+    }
+
+    protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
+        if (outputs !== undefined && this.__gate.isRecorded !== true)
+            throw new Error("The component has not called `recordAccess`.");
+        super.registerOutputs(outputs);
+    }
+}
+
+function requireCheck({ check }: GateInternals): AccessCheck {
+    if (check === undefined) throw new Error("The component has not called `startAccessCheck`.");
+    return check;
+}

@@ -1,0 +1,69 @@
+/** Reads who got in at a component's last finished deployment, and who may get in after one that did not finish. */
+import { z } from "zod";
+import { parseUrn } from "../../../provider/engine/engine-names";
+import { identifyChild, findUnsettled } from "../../../provider/shared/access/attempt";
+import { accessSchema, type Gate } from "../../../provider/shared/access/gate";
+import { settingSchema } from "../../../provider/shared/access/unchecked";
+import { PortcullisError } from "../../../provider/shared/errors";
+import { tryParseJson } from "../../../provider/shared/json";
+import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
+import type { Baseline, LastAttempt } from "./attempt";
+import { shellQuote } from "../../../provider/shared/text/shell-quote";
+
+const historySchema = z.object({
+    previous: z.record(z.string(), z.string()),
+    /** The items of `protect` that are plain strings. */
+    protect: z.array(z.string()),
+    settings: z.record(z.string(), settingSchema),
+});
+export type History = z.output<typeof historySchema>;
+
+const recordSchema = z.object({
+    access: accessSchema,
+    secretAccess: accessSchema.nullish(),
+    secretRevision: z.number().nullish(),
+    attempt: z.number().nullish(),
+    history: z.string().transform(tryParseJson).pipe(historySchema).nullish(),
+});
+
+export interface StoredAccess extends Baseline, History {
+    readonly secretRevision: number;
+}
+
+/** @param reconstruct describes the gates from the children, if there is no record */
+export function readStoredAccess(
+    children: readonly DeployedChild[],
+    attempt: LastAttempt | undefined,
+    reconstruct: () => readonly Gate[],
+): StoredAccess {
+    const child = children.find(
+        ({ type, suffix }) => suffix === RECORD_SUFFIX && type.endsWith("shared:AccessRecord"),
+    );
+    const record = child && parseRecord(child);
+    // Where the state shows nothing, the engine may still have handed over the last attempt.
+    const attempted = children.length === 0 ? (attempt?.secretGates ?? attempt?.gates)?.planned : undefined;
+    const recordedNumber = record?.attempt ?? 0;
+    const childIds = new Set(children.map(identifyChild));
+    return {
+        deployed: (record?.secretAccess ?? record?.access)?.gates ?? attempted ?? reconstruct(),
+        unsettled:
+            attempt && attempted === undefined ? findUnsettled(attempt, recordedNumber, childIds) : undefined,
+        children,
+        attempt,
+        recordedNumber,
+        hasUnmarkedSecrets:
+            attempt?.hasUnmarkedSecrets === true || child?.secretNames?.includes("access") === true,
+        secretRevision: record?.secretRevision ?? 0,
+        ...(record?.history ?? { previous: {}, protect: [], settings: {} }),
+    };
+}
+
+function parseRecord({ urn, outputs }: DeployedChild): z.output<typeof recordSchema> {
+    const record = recordSchema.safeParse(outputs).data;
+    if (record !== undefined) return record;
+    throw new PortcullisError({
+        code: "InvalidConfiguration",
+        problem: `The record of who gets in, "${parseUrn(urn).name}", cannot be read, so this change cannot be checked. Nothing was changed.`,
+        remedy: `If a newer release of Portcullis wrote it, use that release. Otherwise restore the state from a backup, or run \`pulumi state delete --force ${shellQuote(urn)}\` and deploy the unchanged program.`,
+    });
+}

@@ -1,0 +1,103 @@
+/** Reads the arguments that can affect who gets in, but are in no entry of a gate. A preview names those that change. */
+import * as pulumi from "@pulumi/pulumi";
+import { hasUnknown } from "../../../provider/engine/inputs";
+import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
+import { tryParseCertificate, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
+import { digestValue } from "../../../provider/shared/access/confirmation";
+import type { PlannedSetting, Setting } from "../../../provider/shared/access/unchecked";
+import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { tryParseDuration } from "../../../provider/shared/duration";
+import { isDeferred, isObject } from "../arguments/type-guards";
+import { resolvePlanned } from "./planned-values";
+
+/** Converts an argument's value, which is undefined if the program omits it. Returns undefined to skip it. */
+export type ReadSetting = (value: unknown) => Setting | undefined;
+
+/** By the argument's path, with `*` for a label: how to read it, and what completes "No check can know". */
+export type UncheckedArguments = Readonly<Record<string, readonly [read: ReadSetting, risk: string]>>;
+
+export async function readSettings(
+    table: UncheckedArguments,
+    args: object,
+): Promise<readonly PlannedSetting[]> {
+    const settings = Object.entries(table).flatMap(([path, [read, risk]]) =>
+        selectValues(args, path.split("."), "").map(async ([argument, input]) => {
+            const { all, hasSecrets } = await resolvePlanned(input);
+            if (hasUnknown(all)) return [{ argument, risk, setting: undefined }];
+            const setting = read(all);
+            return setting
+                ? [{ argument, risk, setting: { ...setting, ...(hasSecrets && { isSecret: true }) } }]
+                : [];
+        }),
+    );
+    return (await Promise.all(settings)).flat();
+}
+
+/** Lists the values at a path. There are none below an omitted object. */
+function selectValues(
+    value: unknown,
+    [key, ...rest]: readonly string[],
+    argument: string,
+): [string, unknown][] {
+    if (key === undefined) return [[argument, value]];
+    const name = argument === "" ? key : `${argument}.${key}`;
+    if (isDeferred(value)) {
+        const part = pulumi.all([value]).apply(([whole]) => (isObject(whole) ? whole[key] : undefined));
+        return selectValues(part, rest, name);
+    }
+    if (!isObject(value)) return [];
+    if (key !== "*") return selectValues(value[key], rest, name);
+    return Object.entries(value).flatMap(([label, part]) =>
+        selectValues(part, rest, `${argument}["${label}"]`),
+    );
+}
+
+/** Any other value may lock somebody out. */
+export function readText(fallback = ""): ReadSetting {
+    return (value = fallback) => ({ value: typeof value === "string" ? value : canonicalJson(value) });
+}
+
+/** A shorter one may. */
+export function readDuration(fallback: string): ReadSetting {
+    return (value = fallback) => ({ value: tryParseDuration(String(value)) ?? 0, text: String(value) });
+}
+
+/** Dropping an item may. The items are the strings in the value, at any depth, whatever their labels. */
+export function readList(...fallback: readonly string[]): ReadSetting {
+    const flatten = (value: unknown): string[] => {
+        if (typeof value === "string") return [value];
+        return typeof value === "object" && value !== null ? Object.values(value).flatMap(flatten) : [];
+    };
+    return (value = fallback) => ({ value: flatten(value).sort() });
+}
+
+/** Switching it off may. */
+export const readFlag: ReadSetting = (value) => ({
+    value: Number(value === true),
+    text: String(value === true),
+});
+
+/** Only a digest is stored, and nothing is printed. */
+export const readSecret: ReadSetting = (value) => ({ value: digestValue(value), isSecret: true });
+
+/** Dropping an authority may. One that is renewed with its key stays the same. */
+export const readAuthorities: ReadSetting = (pem) => {
+    if (pem === undefined) return { value: ["the system's"] };
+    const names = parseCertificates(pem).map(({ commonNames: [name = ""], publicKey }) => {
+        const key = digestValue(publicKey.export({ type: "spki", format: "pem" })).slice(0, 8);
+        return `"${name}" (key ${key})`;
+    });
+    return { value: names.sort() };
+};
+
+/** Dropping one of a server's names may. */
+export const readServerNames: ReadSetting = (pem) => ({
+    value: parseCertificates(pem)
+        .flatMap(({ x509 }) => x509.subjectAltName?.split(", ") ?? [])
+        .sort(),
+});
+
+/** The component's validation reports what cannot be parsed. */
+function parseCertificates(pem: unknown): readonly ParsedCertificate[] {
+    return findCertificateBlocks(String(pem)).flatMap((block) => tryParseCertificate(block) ?? []);
+}

@@ -1,0 +1,129 @@
+/** Defines the base class of every component: its options, its last deployment, its protection and its context. */
+import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../provider/engine/classes/engine";
+import { IDENTITY_OUTPUT, parseUrn } from "../../provider/engine/engine-names";
+import { waitForCheck } from "./chain";
+import type { ComponentContext } from "./component-context";
+import { createGuard } from "./guard";
+import type { DeployedContext } from "./labels";
+import { withRevocableGrants } from "./revocable-grants";
+import type { DeployedChild } from "./state/find-deployment";
+import { createDeploymentReader, type DeploymentReader } from "./state/last-deployment";
+import { readStackState, resolveUrn } from "./state/read-state";
+
+export interface ComponentKind {
+    /** The type token, which ends in the name of the class. Never change one: it is stored in users' state. */
+    readonly type: string;
+    /** Completes the warning "With `retainOnDelete`, …" about access that stays in place. */
+    readonly retainWarning?: string;
+    /** The default of the argument `deletionProtection`. Default: true. */
+    readonly isProtectedByDefault?: boolean;
+    /** Whether the component compares changes with its deployed children. Default: true. */
+    readonly readsChildren?: boolean;
+}
+
+/** @internal */
+export type Context<Tags = ComponentContext["tags"]> = DeployedContext &
+    Pick<ComponentContext, "protection"> & {
+        readonly parent: pulumi.ComponentResource;
+        readonly tags: Tags | Record<string, never>;
+    };
+
+interface Internals extends ComponentKind {
+    readonly deployed: DeployedContext;
+    readonly readRenamed: DeploymentReader["readRenamed"];
+}
+
+export abstract class Component extends pulumi.ComponentResource {
+    // Pulumi leaves out properties that begin with two underscores if a program exports the whole component.
+    /** @internal */
+    private readonly __portcullis: Internals;
+
+    protected constructor(
+        componentKind: ComponentKind,
+        name: string,
+        opts: pulumi.ComponentResourceOptions = {},
+    ) {
+        const { type, retainWarning, readsChildren = true } = componentKind;
+        const kind = type.slice(type.lastIndexOf(":") + 1);
+        // An update rewrites the state as it goes, so the component is only registered once the state is read.
+        const state = readsChildren && canRunProviders() ? readStackState() : undefined;
+        const dependsOn = state && waitForCheck(state, opts.dependsOn);
+        let aliasChild: pulumi.ResourceTransformation | undefined = undefined;
+        const options = withTransformation({ ...opts, ...(dependsOn && { dependsOn }) }, (child) =>
+            aliasChild?.(child),
+        );
+        super(type, name, {}, withRevocableGrants(options, retainWarning));
+        const guard = createGuard(name, this);
+        const { readRenamed, ...readers } = createDeploymentReader(this, opts.aliases, guard, state);
+        aliasChild = canRunProviders() ? createChildAliases(name, readRenamed) : undefined;
+        this.__portcullis = {
+            ...componentKind,
+            deployed: { kind, name, guard, ...readers },
+            readRenamed,
+        };
+    }
+
+    /**
+     * Returns what the functions that declare children need. The arguments must have been validated.
+     * @internal
+     */
+    protected createChildContext<Tags = never>(
+        args: { readonly tags?: Tags; readonly deletionProtection?: boolean } = {},
+    ): Context<Tags> {
+        const { deployed, isProtectedByDefault = true } = this.__portcullis;
+        const protection =
+            (args.deletionProtection ?? isProtectedByDefault) ? ({ protect: true } as const) : {};
+        return { ...deployed, parent: this, tags: args.tags ?? {}, protection };
+    }
+
+    /** Also stores what the component and its children are called, by which the next run finds them. */
+    protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
+        // The SDK calls this without outputs even after a constructor has thrown, which would erase the last ones.
+        if (outputs === undefined) return;
+        if (!canRunProviders()) {
+            super.registerOutputs(outputs);
+            return;
+        }
+        const identity = this.__portcullis.readRenamed().then(async (children) => ({
+            urn: await resolveUrn(this.urn),
+            formerNames: [...new Set(children.map(({ formerName }) => formerName))].sort(),
+        }));
+        super.registerOutputs(
+            Promise.resolve(outputs).then((own) => ({ ...own, [IDENTITY_OUTPUT]: identity })),
+        );
+    }
+}
+
+/** Adds a transformation that runs before the program's own, so that those can override it. */
+export function withTransformation(
+    opts: pulumi.ComponentResourceOptions | undefined,
+    transformation: pulumi.ResourceTransformation,
+): pulumi.ComponentResourceOptions {
+    return { ...opts, transformations: [transformation, ...(opts?.transformations ?? [])] };
+}
+
+/**
+ * Gives each child an alias for its deployed name. Pulumi derives one only in the run that renames the parent, which
+ * may fail halfway. Waiting for the alias also holds the child back if the state cannot be read.
+ */
+function createChildAliases(
+    name: string,
+    readRenamed: DeploymentReader["readRenamed"],
+): pulumi.ResourceTransformation {
+    // The dynamic provider and the plugin have different types for one resource, which end in the same class.
+    const toKey = (type: string, suffix: string): string => `${type.split(":").at(-1) ?? ""}:${suffix}`;
+    let byKey: Promise<ReadonlyMap<string, DeployedChild>> | undefined;
+    return ({ type, name: childName, props, opts }) => {
+        if (!`${childName}-`.startsWith(`${name}-`) || type.endsWith("shared:Refusal")) return undefined;
+        byKey ??= readRenamed().then(
+            (children) => new Map(children.map((child) => [toKey(child.type, child.suffix), child])),
+        );
+        const alias = byKey.then((children): pulumi.Alias => {
+            const deployed = children.get(toKey(type, childName.slice(name.length + 1)));
+            // An empty alias resolves to the child's own URN, and so has no effect.
+            return deployed === undefined ? {} : { name: parseUrn(deployed.urn).name, type: deployed.type };
+        });
+        return { props, opts: { ...opts, aliases: [...(opts.aliases ?? []), alias] } };
+    };
+}

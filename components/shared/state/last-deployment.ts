@@ -1,0 +1,96 @@
+/** Gives a component its last deployment, and refuses to go on if that cannot be read (docs/adr/0052). */
+import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { parseUrn, toEngineTypes } from "../../../provider/engine/engine-names";
+import { PortcullisError } from "../../../provider/shared/errors";
+import { valueIfKnown } from "../arguments/plain-values";
+import type { Guard } from "../guard";
+import { warn } from "../warn";
+import {
+    findDeployment,
+    listFormerNames,
+    type DeployedChild,
+    type Identity,
+    type ReadChildren,
+} from "./find-deployment";
+import {
+    readLastOutputs,
+    readStackState,
+    resolveUrn,
+    type DeployedResource,
+    type StackState,
+} from "./read-state";
+
+const OVERRIDE_VARIABLE = "PORTCULLIS_WITHOUT_STATE";
+
+export interface DeploymentReader {
+    readonly readChildren: ReadChildren;
+    /** Returns the stack's deployed resources of one type, given in full or as a token of this package. */
+    readonly readResources: (type: string) => Promise<readonly DeployedResource[]>;
+    /** Returns the children that are still called after a former name of the component. */
+    readonly readRenamed: () => Promise<readonly DeployedChild[]>;
+}
+
+/** @param earlyState the state before the component was registered. Without it, the state is only read if needed. */
+export function createDeploymentReader(
+    component: pulumi.Resource,
+    aliases: pulumi.ResourceOptions["aliases"],
+    guard: Guard,
+    earlyState: Promise<StackState> | undefined,
+): DeploymentReader {
+    const none = Promise.resolve([]);
+    if (!canRunProviders())
+        return { readChildren: () => none, readResources: () => none, readRenamed: () => none };
+    let state = earlyState;
+    const getState = (): Promise<StackState> => (state ??= readStackState());
+    let identity: Promise<Identity> | undefined;
+    const getIdentity = (): Promise<Identity> => (identity ??= guard(() => readIdentity(component, aliases)));
+    let children: Promise<readonly DeployedChild[]> | undefined;
+    const read = async (): Promise<readonly DeployedChild[]> => {
+        const last = findDeployment(await getState(), await getIdentity());
+        if (last.status !== "unreadable") return last.status === "found" ? last.children : [];
+        const problem = `The last deployment of "${parseUrn((await getIdentity()).urn).name}" cannot be read from the stack's state: ${last.problem}`;
+        const risk = "a renamed label may delete its object, and other checks of the change are incomplete";
+        if (process.env[OVERRIDE_VARIABLE] !== "1")
+            throw new PortcullisError({
+                code: "InvalidConfiguration",
+                problem: `${problem}\nSo this change cannot be checked. Nothing was changed.`,
+                remedy: `${last.remedy} To go on regardless, set ${OVERRIDE_VARIABLE}=1 for one run, and read its preview closely: ${risk}.`,
+            });
+        warn(`${problem}\n${OVERRIDE_VARIABLE} is set, so ${risk}.`, component);
+        return [];
+    };
+    const readChildren: ReadChildren = async (includeAmbiguous = false) => {
+        const all = await (children ??= guard(read));
+        return includeAmbiguous ? all : all.filter(({ isAmbiguous }) => !isAmbiguous);
+    };
+    const readRenamed = async (): Promise<readonly DeployedChild[]> =>
+        earlyState === undefined && listFormerNames(await getIdentity()).length === 0
+            ? []
+            : (await readChildren(true)).filter(({ formerName }) => formerName !== undefined);
+    const readResources = async (type: string): Promise<readonly DeployedResource[]> => {
+        // This refuses a state that cannot be read.
+        await readChildren();
+        return filterByType(await getState(), type);
+    };
+    return { readChildren, readResources, readRenamed };
+}
+
+async function readIdentity(
+    component: pulumi.Resource,
+    aliases: pulumi.ResourceOptions["aliases"] = [],
+): Promise<Identity> {
+    const [urn, outputs] = await Promise.all([resolveUrn(component.urn), readLastOutputs(component)]);
+    const aliasNames = aliases.map(async (input) => {
+        const name = pulumi
+            .output(input)
+            .apply((alias) => (typeof alias === "string" ? parseUrn(alias).name : alias.name));
+        return (await valueIfKnown(name)) ?? parseUrn(urn).name;
+    });
+    return { urn, outputs, aliasNames: await Promise.all(aliasNames) };
+}
+
+function filterByType(state: StackState, type: string): readonly DeployedResource[] {
+    const types = [type, ...toEngineTypes(type)];
+    return "resources" in state ? state.resources.filter((resource) => types.includes(resource.type)) : [];
+}

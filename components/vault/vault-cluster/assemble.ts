@@ -1,0 +1,182 @@
+/** Declares the parts of a VaultCluster, in the three steps that its constructor takes. */
+import * as pulumi from "@pulumi/pulumi";
+import type { VaultClusterArgs } from "./args";
+import { createEvidence } from "./audit/evidence";
+import { createLoadBalancer } from "./resources/balancer";
+import type { ClusterPlan } from "./validate-args";
+import { inspectCluster, verifySealKey } from "./existing-cluster";
+import { createGroup, createLifecycleHooks } from "./resources/group";
+import type { ClusterContext } from "./context";
+import { assertSafeRename } from "../../shared/labels";
+import { createNodeRole, createInstanceProfile, createRolePolicies } from "./resources/node-role";
+import { createSealKey, verifyVolumeKey } from "./resources/keys";
+import { collectNodeTags, createLaunchTemplate } from "./resources/launch-template";
+import { createDnsRecords } from "./resources/dns-record";
+import { resolveImage } from "./defaults/image";
+import { resolveInstanceTypes } from "./defaults/instance-types";
+import type { createNetwork } from "./resources/network";
+import { provideNodeFiles } from "./resources/node-files";
+import { buildUserData } from "./node/user-data";
+import { inspectSeal } from "./seal/deployed";
+import { withSealKeyTag } from "./seal/given-key";
+import { createTlsSecret, MOCK_SECRET_ARN } from "./resources/secret";
+import { ClusterRecord } from "./upgrade/record";
+import { digestNodeInputs, shortDigest, createNodeRelease } from "./upgrade/node-release";
+import { verifySubnets } from "./subnet-change";
+import { getSubnetProperty, resolvePlacement } from "./subnets";
+import { findRegion, lookUpArnScope } from "./region";
+import { awaitRelease, planUpgrade } from "./upgrade/upgrade";
+import { withMockFallback } from "../../shared/mock-fallback";
+
+/** What exists already, and where the nodes will run. */
+export type Site = ReturnType<typeof surveySite>;
+/** The nodes' role, and the keys, secrets and logs that it may use. */
+export type NodeSupport = ReturnType<typeof createNodeSupport>;
+
+/** Inspects the running cluster, if there is one, and looks up what the arguments leave open. */
+export function surveySite(context: ClusterContext, args: VaultClusterArgs, { settings }: ClusterPlan) {
+    const { name, parent, guard } = context;
+    // Keeps `rollout` in the state: how the nodes are configured, and whether to replace them.
+    const upgradeRecord = new ClusterRecord(context);
+    const inspection = guard(async () => {
+        if (args.clusterName === undefined) await assertRenameKeepsGroup(context);
+        const existing = await inspectCluster(
+            { name, cluster: parent, record: upgradeRecord },
+            settings,
+            args.adopt ?? false,
+        );
+        return { ...existing, sealKeyArn: (await inspectSeal(context, args, existing))?.arn };
+    });
+    // Every AWS resource depends on one of these outputs, so nothing is created or changed if the inspection fails.
+    const existingCluster = pulumi.output(inspection);
+    const region = findRegion(context, args);
+    const arnScope = existingCluster.apply(() => lookUpArnScope(region, parent));
+    const { subnets, vpcId } = resolvePlacement(context, args, existingCluster);
+    const subnetIds = verifySubnets(context, getSubnetProperty(args), existingCluster, subnets);
+    const image = resolveImage(context, args, existingCluster, arnScope);
+    const instanceTypes = resolveInstanceTypes(context, args, {
+        existing: existingCluster,
+        image,
+        subnets,
+    });
+
+    return {
+        upgradeRecord,
+        inspection,
+        existingCluster,
+        region,
+        arnScope,
+        vpcId,
+        subnetIds,
+        image,
+        instanceTypes,
+    };
+}
+
+export function createNodeSupport(
+    context: ClusterContext,
+    args: VaultClusterArgs,
+    { settings }: ClusterPlan,
+    { existingCluster, arnScope }: Site,
+) {
+    const role = createNodeRole(withSealKeyTag(context, args), arnScope, args.permissionsBoundary);
+    const sealKey = createSealKey(context, args, {
+        arnScope,
+        roleArn: role.arn,
+        deployedArn: existingCluster.apply(({ sealKeyArn }) => sealKeyArn),
+    });
+    const kmsKeyArn = verifySealKey(context, existingCluster, sealKey.arn);
+    const tlsSecret = createTlsSecret(context, args, kmsKeyArn);
+    const tlsSecretArn = withMockFallback(tlsSecret.secret.arn, MOCK_SECRET_ARN);
+    const rolePolicies = createRolePolicies(context, {
+        role,
+        arnScope,
+        kmsKeyArn,
+        tlsSecretArn,
+        autoScalingGroupName: settings.clusterName,
+        enableSsm: args.enableSsm ?? false,
+    });
+    const nodeFiles = provideNodeFiles(context, {
+        tlsSecret: tlsSecret.secret,
+        binary: settings.binary,
+        role,
+        arnScope,
+    });
+    const evidence = createEvidence(context, args, { settings, arnScope, role, kmsKeyArn });
+    const prerequisites = [...evidence.resources, ...rolePolicies, ...nodeFiles, tlsSecret.version];
+    return { role, sealKey, kmsKeyArn, tlsSecret, tlsSecretArn, evidence, prerequisites };
+}
+
+/** Declares the load balancer, its DNS record and the group of nodes, and decides whether the nodes are replaced. */
+export function createNodes(
+    context: ClusterContext,
+    args: VaultClusterArgs,
+    plan: ClusterPlan,
+    parts: Site & NodeSupport & { readonly securityGroups: ReturnType<typeof createNetwork> },
+) {
+    const { upgradeRecord, inspection, existingCluster, region, vpcId, subnetIds, image, instanceTypes } =
+        parts;
+    const { role, kmsKeyArn, tlsSecretArn, evidence, prerequisites, securityGroups } = parts;
+    const { settings } = plan;
+    const nodeInputs = {
+        plan,
+        image,
+        volumeKeyArn: verifyVolumeKey(context, args.volumeKeyArn, region),
+        userData: pulumi
+            .all([pulumi.output({ region, kmsKeyArn, tlsSecretArn }), evidence.nodeSettings])
+            .apply(([arns, audit]) => buildUserData({ ...settings, ...arns, ...audit })),
+    };
+    const nodeTags = collectNodeTags(context, settings.clusterName);
+    const desiredNodes = pulumi.output({
+        digest: pulumi.all([image.id, digestNodeInputs(nodeInputs)]).apply(shortDigest),
+        tagsDigest: nodeTags.apply(shortDigest),
+        subnetIds,
+        instanceTypes,
+    });
+    const upgrade = desiredNodes.apply((desired) =>
+        context.guard(async () => planUpgrade(context.parent, plan, await inspection, desired)),
+    );
+    const { rollout } = upgrade;
+    upgradeRecord.store(settings.clusterName, rollout);
+    const balancer = createLoadBalancer(context, subnetIds, vpcId, securityGroups.balancer.id);
+    const dnsRecords = createDnsRecords(context, args, { existing: existingCluster, vpcId, balancer });
+    const template = createLaunchTemplate(context, {
+        ...nodeInputs,
+        nodeTags,
+        rollout,
+        release: createNodeRelease(
+            context,
+            args,
+            nodeInputs,
+            { region, subnetIds, instanceTypes },
+            rollout,
+            dnsRecords,
+        ),
+        profileArn: createInstanceProfile(context, role).arn,
+        securityGroupId: securityGroups.node.id,
+    });
+    const group = createGroup(context, {
+        subnetIds,
+        instanceTypes,
+        nodeTags,
+        rollout,
+        plan,
+        template,
+        targetGroupArn: balancer.targetGroup.arn,
+        metrics: evidence.groupMetrics,
+        dependsOn: [...prerequisites, ...securityGroups.rules],
+    });
+    createLifecycleHooks(context, group, settings);
+    return { balancer, dnsRecords, group, release: awaitRelease(context, plan, region, upgrade, group) };
+}
+
+/** Refuses to rename the component while `clusterName` defaults to its name, which would replace the group. */
+function assertRenameKeepsGroup(context: ClusterContext): Promise<void> {
+    return assertSafeRename(context, {
+        property: "clusterName",
+        planned: context.name,
+        child: "group",
+        read: (outputs) => outputs.name,
+        effect: "All nodes would be replaced by empty ones.",
+    });
+}

@@ -1,0 +1,86 @@
+/**
+ * Wraps all that programs use of Pulumi's SDK and engine beyond their documented interface (docs/adr/0052).
+ * test/e2e/shared/sdk-versions.test.ts runs it on the oldest and the newest supported SDK.
+ */
+import { createRequire } from "node:module";
+import * as pulumi from "@pulumi/pulumi";
+import type * as resourceProto from "@pulumi/pulumi/proto/resource_pb";
+
+/** The members of an output that its public types omit. */
+interface OutputInternals<T> {
+    readonly isKnown: Promise<boolean>;
+    promise(): Promise<T | undefined>;
+    resources(): Set<pulumi.Resource>;
+    allResources(): Promise<ReadonlySet<pulumi.Resource>>;
+}
+
+export function inspectOutput<T>(output: pulumi.OutputInstance<T>): OutputInternals<T> {
+    // The cast is safe: the SDK itself relies on these members, even in outputs of other SDK versions.
+    return output as unknown as OutputInternals<T>;
+}
+
+export function getProviderPackage(provider: pulumi.ProviderResource): string {
+    // Every provider has this method, but Pulumi's types omit it.
+    return (provider as unknown as { getPackage(): string }).getPackage();
+}
+
+/**
+ * Returns the result of a transform that changes options. In an inline program, the SDK serialises that result
+ * outside the program's context, where it drops the secrecy of outputs. It keeps that of values in its wire format.
+ */
+export async function replaceOptions(
+    { props }: Pick<pulumi.ResourceTransformArgs, "props">,
+    opts: pulumi.CustomResourceOptions,
+): Promise<pulumi.ResourceTransformResult> {
+    const { specialSigKey, specialSecretSig } = pulumi.runtime;
+    const entries = Object.entries<unknown>(props).map(async ([name, value]) => {
+        const isSecret = await pulumi.isSecret(pulumi.output(value));
+        return [name, isSecret ? { [specialSigKey]: specialSecretSig, value } : value] as const;
+    });
+    return { props: Object.fromEntries(await Promise.all(entries)), opts };
+}
+
+/** Returns what a test has passed to `setMocks`, or undefined outside a test. */
+export function getMocks(): unknown {
+    return Reflect.get(pulumi.runtime.getMonitor() ?? {}, "mocks");
+}
+
+/** Returns `{ outputs: { <URN>: { type, outputs } } }` for a stack's saved state, with secrets marked. */
+export function fetchStackResources(stackName: string): Promise<unknown> {
+    return invokeEngine("pulumi:pulumi:readStackResourceOutputs", { stackName });
+}
+
+/**
+ * Returns `{ state }` for a resource that this run has registered, with secrets marked. A component keeps its last
+ * outputs until it registers new ones, whichever alias the engine has found it by.
+ */
+export function fetchResource(urn: string): Promise<unknown> {
+    return invokeEngine("pulumi:pulumi:getResource", { urn });
+}
+
+/** The SDK's `invoke` would load every resource that the response refers to, and fail if one is not registered yet. */
+function invokeEngine(token: string, args: Readonly<Record<string, string>>): Promise<unknown> {
+    // The casts are safe: these are the SDK's protobuf classes, and the library that they were generated for.
+    const { ResourceInvokeRequest } = loadFromSdk("./proto/resource_pb") as typeof resourceProto;
+    const { Struct } = loadFromSdk("google-protobuf/google/protobuf/struct_pb") as StructModule;
+    const request = new ResourceInvokeRequest().setTok(token).setArgs(Struct.fromJavaScript(args));
+    return new Promise((resolve, reject) => {
+        const monitor = pulumi.runtime.getMonitor();
+        if (monitor === undefined) throw new Error("The program runs without Pulumi's engine.");
+        monitor.invoke(request, (error, response) => {
+            if (error) reject(error);
+            else resolve(response.getReturn()?.toJavaScript());
+        });
+    });
+}
+
+interface StructModule {
+    readonly Struct: {
+        fromJavaScript(value: object): Parameters<resourceProto.ResourceInvokeRequest["setArgs"]>[0];
+    };
+}
+
+/** Loads one of the SDK's own modules or dependencies. */
+export function loadFromSdk(path: string): unknown {
+    return createRequire(require.resolve("@pulumi/pulumi/package.json"))(path);
+}

@@ -1,0 +1,76 @@
+/**
+ * Describes the outputs of an AccessAttempt, which a component stores before it changes who gets in. They tell who may
+ * get in after a deployment that did not finish (docs/adr/0052).
+ */
+import { z } from "zod";
+import { tryParseJson } from "../json";
+import { excludeEqual } from "./compare";
+import { gateSchema, type Gate } from "./gate";
+import { parseUrn } from "../../engine/engine-names";
+
+const gatesSchema = z.object({
+    planned: z.array(gateSchema),
+    /** The entries that get in, or may, and that the attempt removes. */
+    removed: z.array(gateSchema),
+});
+export type AttemptGates = z.output<typeof gatesSchema>;
+
+/** The gates are JSON text, because Pulumi's SDK is slow at serialising many small values. Encrypted ones are skipped. */
+const storedGatesSchema = z.string().transform(tryParseJson).pipe(gatesSchema).optional().catch(undefined);
+const namesSchema = z.array(z.string().catch("")).catch([]);
+
+export const attemptSchema = z.object({
+    /** Rises with each change of the planned gates. The record has the same number once all grants are in place. */
+    number: z.number(),
+    /** Without the entries that are derived from secrets. */
+    gates: storedGatesSchema,
+    /** The complete gates, if some entries are secret. */
+    secretGates: storedGatesSchema,
+    /** The name suffixes of the grants that the component has declared, and not yet deleted. */
+    grants: namesSchema,
+    /** The grants that the attempt deletes. Pulumi does that last, after it has written the record. */
+    deletions: namesSchema,
+});
+export type Attempt = z.output<typeof attemptSchema>;
+
+/**
+ * Returns who may get in because of the attempt, or undefined if it has finished.
+ * @param recordedNumber the attempt that the component's record completes
+ * @param childIds the component's children in the state
+ */
+export function findUnsettled(
+    { number, gates, secretGates = gates, deletions }: Attempt,
+    recordedNumber: unknown,
+    childIds: ReadonlySet<string>,
+): readonly Gate[] | undefined {
+    const { planned = [], removed = [] } = secretGates ?? {};
+    if (number !== (recordedNumber ?? 0)) return mergeGates(planned, removed);
+    return deletions.some((id) => childIds.has(id)) ? removed : undefined;
+}
+
+/** Unlike its URN, a child's type and name stay the same when a parent moves. */
+export function identifyChild({ type, urn }: { readonly type: string; readonly urn: string }): string {
+    return `${type}::${parseUrn(urn).name}`;
+}
+
+/** Returns all gates, each with the entries that it has in either list. */
+export function mergeGates(gates: readonly Gate[], others: readonly Gate[]): Gate[] {
+    return [
+        ...gates.map((gate) => ({
+            ...gate,
+            entries: [...gate.entries, ...excludeEqual(listEntries(others, gate), gate.entries)],
+        })),
+        ...others.filter(({ id }) => !gates.some((gate) => gate.id === id)),
+    ];
+}
+
+/** Returns the gates with only the entries that `others` lacks, and leaves out those that have none. */
+export function subtractGates(gates: readonly Gate[], others: readonly Gate[]): Gate[] {
+    return gates
+        .map((gate) => ({ ...gate, entries: [...excludeEqual(gate.entries, listEntries(others, gate))] }))
+        .filter(({ entries }) => entries.length > 0);
+}
+
+function listEntries(gates: readonly Gate[], { id }: Gate): Gate["entries"] {
+    return gates.find((gate) => gate.id === id)?.entries ?? [];
+}

@@ -1,0 +1,149 @@
+/** The lock-out check on the real engine, through refactorings, a denied deletion, and a backend with the old layout. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import * as pulumi from "@pulumi/pulumi";
+import { before, describe, it } from "mocha";
+import { formatPreviewComment } from "../../../cli/fleet/preview-comment";
+import { assessStack } from "../../../cli/status/assess";
+import { parseStateDetails } from "../../../provider/engine/exported-state";
+import { FederatedCredentials } from "../../../sdk/aws";
+import type { EngineStack } from "../../../tools/pulumi/engine";
+import { awsStacks } from "../../support/aws/aws-stacks";
+import { createPlace, enterPlace, refactor, type AliasStyle } from "../../support/shared/components/places";
+import { changesOf, skipWherePlain } from "../../support/shared/deployment";
+import { RemoteComponent } from "../../support/shared/languages/examples";
+import { failureOf } from "../../support/shared/secrets";
+
+const oidc = { issuer: "https://sso.example.org", clientIds: ["aws"] };
+const toRole = <Subject>(subject: Subject, label = "read") => ({
+    subjects: [subject],
+    managedPolicies: { [label]: "arn:aws:iam::aws:policy/ReadOnlyAccess" },
+});
+const toRun = (declare: () => unknown) => ({
+    outputs: false,
+    program: () => Promise.resolve(void declare()),
+});
+
+for (const isPlugin of [false, true]) {
+    describe(`a refactored wrapper, ${isPlugin ? "through the plugin" : "with the dynamic provider"}`, function () {
+        this.timeout(240_000);
+        const open = awsStacks();
+        let stack: EngineStack;
+        let deployed = createPlace(1, "-sso");
+        const run = (subject: string, place = deployed, style?: AliasStyle, label?: string) =>
+            toRun(() => {
+                const [name, opts] = enterPlace(place, deployed, style);
+                if (!isPlugin)
+                    return new FederatedCredentials(
+                        name,
+                        { oidc, roles: { admin: toRole(subject, label) } },
+                        opts,
+                    );
+                const roles = { admin: toRole(pulumi.secret(subject), label) };
+                return new RemoteComponent("portcullis:FederatedCredentials", name, { oidc, roles }, opts);
+            });
+
+        before(async function () {
+            skipWherePlain(this);
+            stack = await open(run("lovelace").program);
+            await stack.up({ outputs: false });
+        });
+
+        // Only the new wrapper is created, and only the record has the component's name.
+        for (const [kind, style, changes] of [
+            ["new type", "transform", {}],
+            ["new parent", "option", { create: 1 }],
+        ] as const) {
+            it(`hides no lock-out, and changes nothing even with a renamed label: ${kind} by ${style}`, async () => {
+                const place = refactor(deployed, kind, 0);
+                assert.match(
+                    (await failureOf(stack.preview(run("typo", place, style)))).message,
+                    /lock out everybody/,
+                );
+                assert.deepEqual(changesOf(await stack.up(run("lovelace", place, style, style))), changes);
+                deployed = place;
+            });
+        }
+
+        it("hides no lock-out by a rename, also once a refused update has renamed only the parents", async () => {
+            const place = refactor(deployed, "rename", deployed.wrappers.length - 1);
+            for (const attempt of ["first", "second"])
+                assert.match(
+                    (await failureOf(stack.up(run("typo", place)))).message,
+                    /lock out everybody/,
+                    attempt,
+                );
+            assert.deepEqual(changesOf(await stack.up(run("lovelace", place))), { update: 1 });
+            assert.equal(JSON.stringify(await stack.exportState()).includes("lovelace"), !isPlugin);
+        });
+    });
+}
+
+describe("a stack on a backend with the old layout", function () {
+    this.timeout(240_000);
+    const open = awsStacks();
+    let stack: EngineStack;
+    const run = (...names: string[]) =>
+        toRun(() => {
+            const roles = Object.fromEntries(names.map((name) => [name, toRole(name)]));
+            return new FederatedCredentials("sso", { oidc, roles, deletionProtection: false });
+        });
+    const readStatus = async () => {
+        const details = parseStateDetails(await stack.command(["stack", "export"]), "the export");
+        const { state, gates } = assessStack(details, { now: new Date(), until: new Date() });
+        return [state, ...gates.flatMap(({ entries }) => entries.map(({ who }) => who))];
+    };
+    const commentOn = ({ stdout }: { stdout: string }) =>
+        formatPreviewComment({ stack: "prod", outcome: "success", output: stdout });
+
+    before(async function () {
+        skipWherePlain(this);
+        const environment = {
+            PULUMI_DIY_BACKEND_LEGACY_LAYOUT: "true",
+            PULUMI_DIY_BACKEND_IGNORE_DEPRECATION_WARNING: "1",
+        };
+        stack = await open(run("ada", "eve").program, { environment });
+        await stack.up({ outputs: false });
+    });
+
+    it("refuses a lock-out, and heads the comment with its confirmation", async () => {
+        const [allowLockout = ""] =
+            /from-\w+/.exec((await failureOf(stack.preview(run("typo")))).message) ?? [];
+        const confirmed = toRun(
+            () => new FederatedCredentials("sso", { oidc, roles: { typo: toRole("typo") }, allowLockout }),
+        );
+        assert.match(
+            commentOn(await stack.preview(confirmed)),
+            /A lock-out is confirmed\. 2 lose access, 1 gains\n/,
+        );
+    });
+
+    it("counts a role whose deletion was denied, until it is gone", async () => {
+        const aws = createServer((request, response) => {
+            void json(request).then((body) =>
+                response
+                    .writeHead((body as { operation: string }).operation === "delete" ? 403 : 200)
+                    .end("{}"),
+            );
+        });
+        await once(aws.listen(0, "127.0.0.1"), "listening");
+        const environment = {
+            PORTCULLIS_AWS_HOOK: `http://127.0.0.1:${(aws.address() as AddressInfo).port}`,
+        };
+        await failureOf(stack.up({ ...run("ada"), environment })).finally(() => aws.close());
+        assert.deepEqual(await readStatus(), ["attention", "ada", "eve"]);
+        assert.match((await stack.up(run("ada"))).stdout, /- eve: .*unfinished/);
+        assert.deepEqual(await readStatus(), ["ok", "ada"]);
+        await stack.preview({ ...run("ada"), expectNoChanges: true });
+    });
+
+    it("says in the comment what the removal of the gate closes", async () => {
+        for (const diff of [false, true]) {
+            const comment = commentOn(await stack.preview({ ...toRun(() => undefined), diff }));
+            assert.match(comment, /1 gate is removed[^]*Removing the FederatedCredentials `sso`\*\* closes/);
+        }
+    });
+});

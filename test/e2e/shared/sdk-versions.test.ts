@@ -1,0 +1,49 @@
+/** What the package uses of Pulumi's internals works on the oldest and the newest supported SDK. */
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, it } from "mocha";
+import { findSdk, SDK_VERSIONS } from "../../../tools/pulumi/install/sdk-versions";
+import { runProgram } from "../../../tools/pulumi/processes";
+import { fetchNodeRelease, NODE_22 } from "../../../tools/services/shared/node-release";
+import { foundOrSkip } from "../../support/shared/skip";
+
+const FOLDER = "./test/support/shared/sdk";
+
+describe("Pulumi's SDK", function () {
+    this.timeout(300_000);
+
+    it("is tested from the start of the peer range", () => {
+        assert.ok(
+            readFileSync("package.json", "utf8").includes(`"@pulumi/pulumi": ">=${String(SDK_VERSIONS[0])} `),
+        );
+    });
+
+    for (const version of SDK_VERSIONS) {
+        it(`${version} finds a moved component, and refuses its lock-out`, async function () {
+            const { folder } = foundOrSkip(this, await findSdk(version));
+            // The newest SDK no longer runs on Node 20.
+            const { node } = foundOrSkip(this, await fetchNodeRelease(NODE_22));
+            const directory = mkdtempSync(join(tmpdir(), "portcullis-sdk-"));
+            try {
+                const args = [
+                    "--require",
+                    `${FOLDER}/use-sdk.cjs`,
+                    "--require",
+                    "tsx/cjs",
+                    `${FOLDER}/scenario.ts`,
+                    directory,
+                ];
+                const { stdout, stderr } = await runProgram(node, args, {
+                    cwd: process.cwd(),
+                    environment: { ...process.env, SDK_FOLDER: folder },
+                    timeoutMs: 240_000,
+                });
+                assert.ok(stdout.includes(`passed on ${version}`), stdout + stderr);
+            } finally {
+                rmSync(directory, { recursive: true, force: true });
+            }
+        });
+    }
+});

@@ -1,0 +1,144 @@
+/** The policies of AWS roles, as a reviewer sees them. */
+import { expect, test } from "@jest/globals";
+import { Policy } from "@pulumi/aws/iam/policy";
+import * as pulumi from "@pulumi/pulumi";
+import { FederatedCredentials } from "../../../../../sdk/aws";
+import { deploy } from "../../../../../sdk/testing";
+import {
+    findToken,
+    ADMIN,
+    declare,
+    GITHUB,
+    MAIN,
+    READER,
+    tryPullRequest,
+    useGates,
+    withDeployRole,
+} from "./programs";
+
+useGates();
+
+const role = (create: () => object) => declare("FederatedCredentials", () => withDeployRole(create()));
+const toPolicy = (Effect: string, ...Action: string[]) => ({
+    Version: "2012-10-17",
+    Statement: [{ Effect, Action, Resource: "*" }],
+});
+const inline = (inlinePolicies: object) => ({ managedPolicies: {}, inlinePolicies });
+const own = toPolicy("Allow", "s3:GetObject", "s3:PutObject");
+
+test.each<[string, object, string, string[]]>([
+    [
+        "renamed, reordered and given as text",
+        inline({ s3: JSON.stringify(toPolicy("Allow", "s3:PutObject", "s3:GetObject")) }),
+        "passed",
+        [],
+    ],
+    ["extended", inline({ own, more: toPolicy("Allow", "iam:*") }), "passed", ["+ role deploy: iam:* on *"]],
+    ["replaced by all rights", ADMIN, "passed", ["+ role deploy: AdministratorAccess"]],
+    [
+        "reduced",
+        inline({ own: toPolicy("Allow", "s3:GetObject") }),
+        "warned",
+        ["- role deploy: s3:PutObject on *"],
+    ],
+    [
+        "overruled",
+        inline({ own, stop: toPolicy("Deny", "*") }),
+        "warned",
+        ["- role deploy: limited by a denial of * on *"],
+    ],
+    [
+        "bounded",
+        { ...inline({ own }), permissionsBoundary: READER.managedPolicies.read },
+        "warned",
+        ["- role deploy: limited by the boundary ReadOnlyAccess"],
+    ],
+    ["turned into a denial", inline({ own: toPolicy("Deny", "*") }), "refused", []],
+])("an inline policy is %s", async (_title, after, verdict, rows) => {
+    const outcome = await tryPullRequest(
+        role(() => inline({ own })),
+        role(() => after),
+    );
+    expect([outcome.verdict, outcome.text.match(/^[-+] .*/gm) ?? []]).toEqual([verdict, rows]);
+});
+
+test("a policy that does not exist yet raises no alarm, and hides no lock-out", async () => {
+    const extend = (subject: string) =>
+        role(() => ({
+            subjects: [subject],
+            managedPolicies: { ...READER.managedPolicies, own: new Policy("own", { policy: "{}" }).arn },
+        }));
+    const decide = async (subject: string) =>
+        (
+            await tryPullRequest(
+                role(() => READER),
+                extend(subject),
+            )
+        ).verdict;
+    expect([await decide(MAIN), await decide("typo")]).toEqual(["passed", "refused"]);
+});
+
+test("a secret policy is printed neither when it comes nor when it goes", async () => {
+    const [plain, secret] = [role(() => READER), role(() => inline({ own: pulumi.secret(own) }))];
+    for (const { text } of [await tryPullRequest(plain, secret), await tryPullRequest(secret, plain)])
+        expect(text).toMatch(/^(?!.*s3:).*- \[secret\]/s);
+});
+
+test("a policy may depend on its own role", async () => {
+    const stack = await deploy(() => {
+        const [arn, resolve] = pulumi.deferredOutput<string>();
+        const managedPolicies = { own: arn.apply(() => READER.managedPolicies.read) };
+        const sso = new FederatedCredentials("sso", {
+            oidc: GITHUB,
+            roles: { deploy: { subjects: [MAIN], managedPolicies } },
+        });
+        resolve(sso.roles.deploy.arn);
+    });
+    const policies = [READER.managedPolicies.read, ADMIN.managedPolicies.all];
+    expect(policies.map((policy) => stack.admits("sso", { subject: MAIN, policy }))).toEqual([true, false]);
+});
+
+test("one typo among 25 roles takes three lines", async () => {
+    const declareRoles = (branch: string) => {
+        const roles = Array.from(
+            { length: 25 },
+            (_, index) =>
+                [
+                    `app${index}`,
+                    {
+                        ...READER,
+                        subjects: [
+                            `repo:example/app${index}:ref:refs/heads/${index === 7 ? branch : "main"}`,
+                        ],
+                    },
+                ] as const,
+        );
+        return declare("FederatedCredentials", { roles: Object.fromEntries(roles), protect: [] });
+    };
+    expect((await tryPullRequest(declareRoles("main"), declareRoles("mian"))).text.split("\n")).toEqual([
+        'Who gets in at AWS sign-in "gate": 1 loses access, 1 gains, 24 unchanged',
+        "- repo:example/app7:ref:refs/heads/main: as role app7, ReadOnlyAccess",
+        "+ repo:example/app7:ref:refs/heads/mian: as role app7, ReadOnlyAccess",
+        "  No check can know whether the issuer has these subjects and clients.",
+    ]);
+}, 60_000);
+
+test("a denial does not pass for a right because it is an output, and can be confirmed", async () => {
+    const denial = () => ({ inlinePolicies: { stop: pulumi.jsonStringify(toPolicy("Deny", "iam:*")) } });
+    const stripped = (more = {}) =>
+        declare("FederatedCredentials", () => ({
+            ...withDeployRole({ ...denial(), managedPolicies: {} }),
+            ...more,
+        }));
+    const allowLockout = findToken(await tryPullRequest(role(denial), stripped()));
+    expect((await tryPullRequest(role(denial), stripped({ allowLockout }))).text).toContain(
+        "A lock-out is confirmed",
+    );
+});
+
+test("one more action among a hundred is shown alone", async () => {
+    const actions = Array.from({ length: 100 }, (_, index) => `ec2:Describe${index}`);
+    const allow = (...all: string[]) => role(() => inline({ own: toPolicy("Allow", ...all) }));
+    const { text } = await tryPullRequest(allow(...actions), allow(...actions, "iam:*"));
+    expect(text.match(/^[-+] .*/gm)).toEqual(["+ role deploy: iam:* on *"]);
+});
