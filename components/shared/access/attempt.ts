@@ -33,8 +33,9 @@ export interface LastAttempt extends Attempt {
 export class AccessAttempt extends pulumi.ComponentResource {
     private resolveOutputs: ((outputs: pulumi.Inputs) => void) | undefined;
 
-    constructor({ name, parent, protection }: Omit<ComponentContext, "tags">) {
-        super(ATTEMPT_TYPE, `${name}-attempt`, {}, { parent, ...protection });
+    constructor({ name, parent }: Pick<ComponentContext, "name" | "parent">) {
+        // A refused first deployment must leave nothing protected. Later, the protected record depends on this.
+        super(ATTEMPT_TYPE, `${name}-attempt`, {}, { parent });
         // Without a call in the constructor, the SDK would register empty outputs.
         this.registerOutputs(new Promise<pulumi.Inputs>((resolve) => (this.resolveOutputs = resolve)));
     }

@@ -27,6 +27,8 @@ import { readStoredAccess, type History, type StoredAccess } from "./stored-acce
 import { readSettings, type UncheckedArguments } from "./unchecked-arguments";
 import { subtractGates } from "../../../provider/shared/access/attempt";
 import { isPlain } from "../arguments/plain-values";
+import { toDependency } from "../../../provider/engine/classes/internals";
+import { resolveUrn } from "../state/read-state";
 
 type Values<Inputs> = PlannedInputs<pulumi.Unwrap<Inputs>>;
 
@@ -106,13 +108,17 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     declaration: AccessDeclaration<Inputs, Rights>,
     grants: DeclaredGrants,
 ): AccessCheck {
-    const passed = decideChange(context, declaration, grants);
+    const attempt = canRunProviders() ? new AccessAttempt(context) : undefined;
+    const passed = decideChange(context, declaration, grants, attempt);
     const result = passed.then((decision) =>
         context.guard(() => reportChange(context, declaration, decision)),
     );
     // Avoid an unhandled rejection: the resources that wait for the check report its failure.
     result.catch(() => undefined);
-    return { passed, record: (completion) => declareRecord(context, declaration, result, completion) };
+    return {
+        passed,
+        record: (completion) => declareRecord(context, declaration, result, completion, attempt),
+    };
 }
 
 /** Refuses a lock-out. Otherwise stores the attempt. */
@@ -120,9 +126,9 @@ async function decideChange<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
     grants: DeclaredGrants,
+    attemptResource: AccessAttempt | undefined,
 ): Promise<Decision> {
     const { args, inputs, rights = {}, readDeployed, completeDeployed, reviseDeployed } = declaration;
-    const attemptResource = canRunProviders() ? new AccessAttempt(context) : undefined;
     const [values, items, children, lastAttempt] = await Promise.all([
         resolvePlanned(inputs),
         resolvePlanned(args.protect ?? []),
@@ -234,6 +240,7 @@ function declareRecord(
     { args, inputs, rights }: Pick<AccessDeclaration<object>, "args" | "inputs" | "rights">,
     result: Promise<Result>,
     { after, expiries = [] }: Completion,
+    attempt: AccessAttempt | undefined,
 ): pulumi.Resource {
     // Unknown in a preview if any input is, because the deployment will then record something else. Pulumi copies an
     // object at each `apply`, which is slow for a large gate, but not a function.
@@ -263,7 +270,7 @@ function declareRecord(
         {
             parent,
             ...protection,
-            dependsOn: [...after],
+            dependsOn: [...after, ...(attempt ? [resolveUrn(attempt.urn).then(toDependency)] : [])],
             hideDiffs: ["access", "secretAccess", "secretRevision", "attempt", "history"],
         },
     );

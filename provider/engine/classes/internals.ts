@@ -40,6 +40,15 @@ export async function replaceOptions(
     return { props: Object.fromEntries(await Promise.all(entries)), opts };
 }
 
+/** Returns what to list in `dependsOn` to depend on a component itself. The SDK would only take its children. */
+export function toDependency(urn: string): pulumi.Resource {
+    // The cast is safe: the SDK has this class for the dependencies that it gets from the engine.
+    const { DependencyResource } = loadFromSdk("./resource") as {
+        DependencyResource: new (urn: string) => pulumi.Resource;
+    };
+    return new DependencyResource(urn);
+}
+
 /** Returns what a test has passed to `setMocks`, or undefined outside a test. */
 export function getMocks(): unknown {
     return Reflect.get(pulumi.runtime.getMonitor() ?? {}, "mocks");

@@ -312,7 +312,7 @@ describe("VaultCluster on the real engine", function () {
             const kept = resources.filter(({ protect }) => protect === true).map(({ urn }) => urn);
             assert.deepEqual(
                 kept.map((urn) => urn.slice(urn.lastIndexOf("::") + 2 + CLUSTER.length + 1)).sort(),
-                ["access", "attempt", "group", "join", "key", "lb", "leave", "listener", "record"],
+                ["access", "group", "join", "key", "lb", "leave", "listener", "record"],
             );
             assert.equal(record().length, before);
             assert.deepEqual((await stack.preview()).changes, { same: WHOLE });
