@@ -3,6 +3,7 @@ import { parseResourceName, type StateDetails } from "../../provider/engine/expo
 import { filterByToken } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import {
+    UNFINISHED_WARNING,
     identifyChild,
     attemptSchema,
     findUnsettled,
@@ -66,7 +67,7 @@ export function reportUnsettled(unsettled: Unsettled): readonly Finding[] {
         component: parseResourceName(urn),
         topic: "deployment",
         state: "attention",
-        text: "The last update did not finish changing who gets in. Whoever it was to add or to remove may get in.",
+        text: UNFINISHED_WARNING,
         remedy: "Run `pulumi up` without `--target`. It tries again, and shows the error if it remains.",
     }));
 }

@@ -25,7 +25,7 @@ import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
 import { readStoredAccess, type History, type StoredAccess } from "./stored-access";
 import { readSettings, type UncheckedArguments } from "./unchecked-arguments";
-import { subtractGates } from "../../../provider/shared/access/attempt";
+import { UNFINISHED_WARNING, subtractGates } from "../../../provider/shared/access/attempt";
 import { isPlain } from "../arguments/plain-values";
 import { toDependency } from "../../../provider/engine/classes/internals";
 import { resolveUrn } from "../state/read-state";
@@ -98,9 +98,6 @@ interface Decision {
     readonly attempt: number;
     readonly isConfirmed: boolean;
 }
-
-const UNFINISHED_WARNING =
-    "The last update did not finish changing who gets in. Whoever it was to add or to remove may get in until an update finishes.";
 
 /** @param grants complete once the constructor has returned */
 export function checkAccess<Inputs extends object, Rights extends object>(

@@ -105,7 +105,7 @@ function isRecordOf(component: DeployedResource, { type, types }: DeployedResour
     return type.endsWith("shared:AccessRecord") && types === `${component.types}$${type}`;
 }
 
-/** The state has only the types of a resource's parents, so siblings' children are told apart by their prefix. */
+/** The state has only the types of a resource's parents, so siblings' children are distinguished by their prefix. */
 function findChildren(
     descendants: readonly DeployedResource[],
     { urn }: Identity,

@@ -8,12 +8,14 @@ import { excludeEqual } from "./compare";
 import { gateSchema, type Gate } from "./gate";
 import { parseUrn } from "../../engine/engine-names";
 
+export const UNFINISHED_WARNING =
+    "The last update did not finish changing who gets in. The callers that it was adding or removing may have access.";
+
 const gatesSchema = z.object({
     planned: z.array(gateSchema),
     /** The entries that get in, or may, and that the attempt removes. */
     removed: z.array(gateSchema),
 });
-export type AttemptGates = z.output<typeof gatesSchema>;
 
 /** The gates are JSON text, because Pulumi's SDK is slow at serialising many small values. Encrypted ones are skipped. */
 const storedGatesSchema = z.string().transform(tryParseJson).pipe(gatesSchema).optional().catch(undefined);

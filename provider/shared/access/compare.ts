@@ -6,8 +6,7 @@ import { compareRights, identifyEntry, toCaller, toRule, type RightsChange } fro
 export interface GateChange {
     /** The planned gate. */
     readonly gate: Gate;
-    /** Whether there is no earlier deployment to compare with. */
-    readonly isNew: boolean;
+
     /** The entries that are valid today. */
     readonly before: readonly Entry[];
     /** The planned entries that are valid today. */
@@ -42,7 +41,6 @@ export function compareGates(
         const coverages = changedBefore.map((entry) => coverageAfter(toCaller(entry).conditions));
         return {
             gate,
-            isNew: last === undefined,
             before,
             after,
             gained: changedAfter.filter(({ conditions }) => coverageBefore(conditions) !== "all"),

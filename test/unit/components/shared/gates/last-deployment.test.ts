@@ -97,7 +97,7 @@ describe("a state that cannot be read", () => {
     });
 });
 
-test("an unchanged stack of 0.3.0 is told nothing, and its roles' policies count at once", async () => {
+test("an unchanged stack of 0.3.0 prints nothing, and its roles' policies count at once", async () => {
     const state = downgrade(await deploy(sso()));
     expect(await run(state, sso())).toMatchObject({
         printed: "",

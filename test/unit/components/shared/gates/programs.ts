@@ -217,7 +217,7 @@ export interface Outcome {
     readonly text: string;
 }
 
-/** What these programs are always told, whatever changes. */
+/** The warnings that these programs always get, whatever changes. */
 const STANDING_WARNINGS =
     /not signed|is active|certificate request|Register at least|maintained|the audit log stays/;
 
