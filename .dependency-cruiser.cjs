@@ -38,6 +38,7 @@ const ACROSS = [
     "releases/recorded-stack.ts", // and so has each recorded one
     "releases/contract.ts", // lists the flags of all commands
     "releases/(receipts|shares|sign-ins|ssh-table|vault-example).ts", // record what each capability stores
+    "components/gate-arguments.ts", // has arguments for every gate
     "ordinary/providers.ts", // knows the names that each service takes
     "languages/example-files.ts", // writes the files that all examples read
 ].map((file) => `^test/support/shared/${file}$`);

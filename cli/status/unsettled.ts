@@ -3,13 +3,13 @@ import { parseResourceName, type StateDetails } from "../../provider/engine/expo
 import { filterByToken } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import {
+    parseAttempt,
     UNFINISHED_WARNING,
     identifyChild,
-    attemptSchema,
     findUnsettled,
     mergeGates,
 } from "../../provider/shared/access/attempt";
-import { type Entry, mapEntries, type Gate } from "../../provider/shared/access/gate";
+import { mapEntries, type Gate } from "../../provider/shared/access/gate";
 import { groupBy } from "./group-by";
 import type { Finding } from "./report";
 
@@ -20,7 +20,7 @@ export function findUnsettledGates({ state, attempts }: StateDetails): Unsettled
     const byParent = groupBy(state.resources, ({ parent = "" }) => parent);
     const listChildren = (urn: string) => byParent.get(urn) ?? [];
     const found = attempts.flatMap(({ parent = "", outputs }) => {
-        const attempt = attemptSchema.safeParse(outputs).data;
+        const attempt = parseAttempt(outputs);
         if (attempt === undefined) return [];
         // A role's policies are its own children.
         const children = listChildren(parent).flatMap((child) => [child, ...listChildren(child.urn)]);
@@ -31,11 +31,7 @@ export function findUnsettledGates({ state, attempts }: StateDetails): Unsettled
             record?.outputs.attempt,
             new Set(children.map(identifyChild)),
         );
-        if (gates === undefined) return [];
-        // If the plugin has encrypted the public gates too, any entry may have a secret.
-        const hide = (entry: Entry): Entry =>
-            attempt.gates === undefined ? { ...entry, isSecret: true } : entry;
-        return [[parent, mapEntries(gates, hide)] as const];
+        return gates === undefined ? [] : [[parent, gates] as const];
     });
     return new Map(found);
 }

@@ -10,6 +10,7 @@ import { withRevocableGrants } from "./revocable-grants";
 import type { DeployedChild } from "./state/find-deployment";
 import { createDeploymentReader, type DeploymentReader } from "./state/last-deployment";
 import { readStackState, resolveUrn } from "./state/read-state";
+import { withTransformation } from "./transformations";
 
 export interface ComponentKind {
     /** The type token, which ends in the name of the class. Never change one: it is stored in users' state. */
@@ -93,14 +94,6 @@ export abstract class Component extends pulumi.ComponentResource {
             Promise.resolve(outputs).then((own) => ({ ...own, [IDENTITY_OUTPUT]: identity })),
         );
     }
-}
-
-/** Adds a transformation that runs before the program's own, so that those can override it. */
-export function withTransformation(
-    opts: pulumi.ComponentResourceOptions | undefined,
-    transformation: pulumi.ResourceTransformation,
-): pulumi.ComponentResourceOptions {
-    return { ...opts, transformations: [transformation, ...(opts?.transformations ?? [])] };
 }
 
 /**

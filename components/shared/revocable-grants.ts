@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { toEngineTypes } from "../../provider/engine/engine-names";
 import { warn } from "./warn";
+import { withTransformation } from "./transformations";
 
 /** The types of children that only grant access. They contain no data, and deleting one revokes the access. */
 export const GRANT_TYPES: ReadonlySet<string> = new Set([
@@ -43,6 +44,5 @@ export function withRevocableGrants(
         if (!GRANT_TYPES.has(type) || opts.retainOnDelete !== undefined) return undefined;
         return { props, opts: { ...opts, retainOnDelete: false, deletedWith: component } };
     };
-    // This transformation runs first, so that the program's transformations can override it.
-    return { ...options, transformations: [transformation, ...(options.transformations ?? [])] };
+    return withTransformation(options, transformation);
 }

@@ -1,6 +1,8 @@
 /** Prints a component's warnings and notes in the diagnostics of a Pulumi run. */
 import * as pulumi from "@pulumi/pulumi";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
+import { maskArguments } from "../../provider/shared/text/mask-arguments";
+import { getUnwrappedSecrets } from "./arguments/unwrapped-secrets";
 
 let formatWarning = (message: string): string => message;
 
@@ -11,10 +13,14 @@ export function setWarningFormatter(formatter: (message: string) => string): voi
 
 /** Logs a warning. A failure to deliver it is ignored. */
 export function warn(message: string, component: pulumi.Resource): void {
-    void pulumi.log.warn(escapeMultiline(formatWarning(message)), component).catch(() => undefined);
+    void pulumi.log.warn(formatMessage(message, component), component).catch(() => undefined);
 }
 
 /** Logs a note, such as a table. A failure to deliver it is ignored. */
 export function inform(message: string, component: pulumi.Resource): void {
-    void pulumi.log.info(escapeMultiline(formatWarning(message)), component).catch(() => undefined);
+    void pulumi.log.info(formatMessage(message, component), component).catch(() => undefined);
+}
+
+function formatMessage(message: string, component: pulumi.Resource): string {
+    return escapeMultiline(formatWarning(maskArguments(message, getUnwrappedSecrets(component))));
 }

@@ -4,7 +4,7 @@ import { PortcullisError } from "../shared/errors";
 import { parseJson } from "../shared/input/json";
 import { LIMITS } from "../shared/input/limits";
 import { EXPORT_STATE_REMEDY, parseStateJson } from "./state-json";
-import { ATTEMPT_TYPE, IDENTITY_OUTPUT } from "./engine-names";
+import { parseUrn, ATTEMPT_TYPE, IDENTITY_OUTPUT } from "./engine-names";
 
 /** The placeholder for a value that is encrypted in the state. */
 export const ENCRYPTED_VALUE: unique symbol = Symbol("encrypted in the state");
@@ -226,5 +226,5 @@ function parseStackName(urn: string): string {
 
 /** Returns the resource's name, which is the last part of its URN. */
 export function parseResourceName(urn: string): string {
-    return urn.split("::").slice(3).join("::");
+    return parseUrn(urn).name;
 }

@@ -1,7 +1,7 @@
 /** Finds resources in a stack's state by type, and tells which component each belongs to. */
 import type { z } from "zod";
 import type { Expiry, Gate } from "../shared/access/gate";
-import { PACKAGE, toEngineTypes } from "./engine-names";
+import { parseUrn, PACKAGE, toEngineTypes } from "./engine-names";
 import { hasEncrypted, parseResourceName } from "./exported-state";
 
 /** What is needed of a resource in a state. An `ExportedResource` has all of it. */
@@ -89,8 +89,7 @@ export function findOwner({ type, name, parent }: StoredResource): Owner {
 
 /** Returns undefined unless the URN is that of a component of this package. */
 export function parseComponentUrn(urn: string): Owner | undefined {
-    // The third part lists the types of all ancestors and of the resource itself, joined by `$`.
-    const type = urn.split("::")[2]?.split("$").at(-1) ?? "";
+    const type = parseUrn(urn).types.split("$").at(-1) ?? "";
     const prefix = `${PACKAGE}:index:`;
     if (!type.startsWith(prefix)) return undefined;
     return { id: urn, type: type.slice(prefix.length), name: parseResourceName(urn) };

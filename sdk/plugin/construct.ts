@@ -1,9 +1,14 @@
 /** Constructs a component from awaited Pulumi outputs, and restores their lost dependencies and secrecy. */
 import * as pulumi from "@pulumi/pulumi";
-import { isDeferred } from "../../components/shared/arguments/type-guards";
 import { warn } from "../../components/shared/warn";
 import type { ResolvedArgs } from "./arguments";
-import { secretMarkers } from "../../components/shared/arguments/secret-values";
+import {
+    markSecretsInEntries,
+    quotesSecret,
+    setUnwrappedSecrets,
+} from "../../components/shared/arguments/unwrapped-secrets";
+import { maskError } from "../../provider/shared/text/mask-arguments";
+import { getNetworkAddress, isRange } from "../../provider/shared/ranges";
 
 export type ComponentClass = new (
     name: string,
@@ -13,8 +18,8 @@ export type ComponentClass = new (
 
 /**
  * Constructs the component. `secretTexts` holds the plain text of each secret argument, by argument path. Any child
- * input or component output that contains such a text is marked as secret. A resource's name cannot be secret, so a
- * child's name that contains such a text causes a warning.
+ * input or component output that contains such a text is marked as secret, and messages mask it. A resource's name
+ * cannot be secret, so a child's name that contains such a text causes a warning.
  */
 export function constructComponent(
     BaseComponent: ComponentClass,
@@ -22,15 +27,14 @@ export function constructComponent(
     { args, dependsOn, secretTexts }: ResolvedArgs,
     options: pulumi.ComponentResourceOptions,
 ): { component: pulumi.ComponentResource; getOutputs: (names: readonly string[]) => pulumi.Inputs } {
-    const secrets = [...secretTexts.values()];
-    const markSecrets = (values: pulumi.Inputs): pulumi.Inputs =>
-        secrets.length === 0 ? values : markSecretsInEntries(values, secrets);
+    const secrets = [...secretTexts.values()].flatMap((text) => [text, ...listAddresses(text)]);
+    const markSecrets = (values: pulumi.Inputs): pulumi.Inputs => markSecretsInEntries(values, secrets);
     const unreportedSecrets = new Map(secretTexts);
     const markChildSecrets: pulumi.ResourceTransformation = ({ resource, name: childName, props, opts }) => {
-        secretMarkers.set(resource, markSecrets);
+        setUnwrappedSecrets(resource, secrets);
         for (const [argumentPath, secret] of unreportedSecrets) {
             // A child's name contains the component's name, which is left out of the search.
-            if (opts.parent === undefined || !containsSecret(childName.replace(name, ""), secret)) continue;
+            if (opts.parent === undefined || !quotesSecret(childName.replace(name, ""), [secret])) continue;
             unreportedSecrets.delete(argumentPath);
             warn(
                 `\`${argumentPath}\` is secret, but it is part of the name of a resource, which Pulumi does not encrypt. Use a value that need not be secret.`,
@@ -44,45 +48,32 @@ export function constructComponent(
             super.registerOutputs(outputs && Promise.resolve(outputs).then(markSecrets));
         }
     }
-    const component = new SecretMarkingComponent(
-        name,
-        args,
-        pulumi.mergeOptions(options, {
-            dependsOn: [...dependsOn],
-            transformations: secrets.length === 0 ? [] : [markChildSecrets],
-        }),
-    );
-    return {
-        component,
-        getOutputs: (names) =>
-            markSecrets(Object.fromEntries(names.map((key) => [key, Reflect.get(component, key)]))),
-    };
+    try {
+        const component = new SecretMarkingComponent(
+            name,
+            args,
+            pulumi.mergeOptions(options, {
+                dependsOn: [...dependsOn],
+                transformations: secrets.length === 0 ? [] : [markChildSecrets],
+            }),
+        );
+        return {
+            component,
+            getOutputs: (names) =>
+                markSecrets(Object.fromEntries(names.map((key) => [key, Reflect.get(component, key)]))),
+        };
+    } catch (error) {
+        throw maskError(error, secrets);
+    }
 }
 
-function markSecretsInEntries(values: object, secrets: readonly string[]): pulumi.Inputs {
-    return Object.fromEntries(
-        Object.entries(values).map(([key, value]) => [key, markSecretsInValue(value, secrets)]),
-    );
-}
-
-/** Marks each string that contains a secret, instead of the whole value, so that a preview still shows the rest. */
-function markSecretsInValue(value: unknown, secrets: readonly string[]): unknown {
-    if (typeof value === "string")
-        return secrets.some((secret) => containsSecret(value, secret)) ? pulumi.secret(value) : value;
-    if (typeof value !== "object" || value === null) return value;
-    // An output or a promise.
-    if (isDeferred(value))
-        return pulumi
-            .all([value])
-            .apply(([resolved]) => pulumi.output(markSecretsInValue(resolved, secrets)));
-    if (Array.isArray(value)) return value.map((item) => markSecretsInValue(item, secrets));
-    return Object.getPrototypeOf(value) === Object.prototype ? markSecretsInEntries(value, secrets) : value;
-}
-
-/** Checks whether the text contains the secret, verbatim or JSON-escaped. A match inside a word is ignored. */
-function containsSecret(text: string, secret: string): boolean {
-    return [secret, JSON.stringify(secret).slice(1, -1)].some((form) => {
-        const escaped = form.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-        return text.includes(form) && new RegExp(`(?<![A-Za-z0-9])${escaped}(?![A-Za-z0-9])`).test(text);
+/** Components take the addresses and patterns out of SSH's `from="…"`, and write ranges in their usual form. */
+function listAddresses(text: string): readonly string[] {
+    const origins = /from="([^"]*)"/i.exec(text)?.[1]?.match(/[^\s,!]+/g) ?? [text].filter(isRange);
+    return origins.flatMap((origin) => {
+        const forms = [origin, origin.toLowerCase()];
+        if (!isRange(origin)) return forms;
+        const cidr = origin.includes("/") ? origin : `${origin}/${origin.includes(":") ? 128 : 32}`;
+        return [...forms, origin.replace(/^[^/]+/, getNetworkAddress(cidr))];
     });
 }

@@ -9,6 +9,7 @@ import {
 import { PortcullisError } from "../../../provider/shared/errors";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { groupBy } from "../group-by";
+import { parseComponentUrn } from "../../../provider/engine/stored-resources";
 
 export interface DeployedComponent {
     readonly name: string;
@@ -20,9 +21,7 @@ export function listComponents(
     resources: readonly ExportedResource[],
     type: string,
 ): readonly DeployedComponent[] {
-    // A URN is `urn:pulumi:<stack>::<project>::<the ancestors' types and its own, joined by $>::<name>`.
-    const isComponent = (urn = ""): boolean =>
-        urn.split("::")[2]?.split("$").at(-1) === `portcullis:index:${type}`;
+    const isComponent = (urn = ""): boolean => parseComponentUrn(urn)?.type === type;
     const children = resources.filter(({ parent }) => isComponent(parent));
     return [...groupBy(children, ({ parent = "" }) => parent)].map(([urn, group]) => ({
         name: parseResourceName(urn),

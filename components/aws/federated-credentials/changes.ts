@@ -21,7 +21,7 @@ import { addDeployedRights, describeRights, selectPolicies, withRights, type Pol
 
 const OVERRIDE_HINT = "If this change is intended, set `deletionProtection: false` for this deployment.";
 
-type CheckContext = Omit<FederationContext, "gate">;
+type CheckContext = Omit<FederationContext, "gate" | "policyGate">;
 
 /** Refuses to rename the component or to move a role in a way that would delete what people sign in with. */
 async function checkMovedResources(context: CheckContext, args: FederatedCredentialsArgs): Promise<void> {

@@ -4,6 +4,8 @@ import type { InputGate } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
 
 export interface FederationContext extends ComponentContext, DeployedContext {
-    /** Delays an input until `checkChanges` has confirmed that the change is not a lock-out. */
+    /** Delays an input until the change has passed the lock-out check. */
     readonly gate: InputGate;
+    /** Delays an input until the policies that are outputs have passed it too. */
+    readonly policyGate: InputGate;
 }

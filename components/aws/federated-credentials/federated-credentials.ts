@@ -81,8 +81,11 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         const checkContext = this.createChildContext(args);
         const guard = explainProtocolSwitch(checkContext, args.oidc === undefined ? "saml" : "oidc");
         const passed = this.startAccessCheck({ ...checkContext, guard }, declareSignIn(checkContext, args));
-        // `gate` delays an input until the changes since the last deployment have passed their checks.
-        const context: FederationContext = { ...checkContext, gate: createInputGate(passed) };
+        const context: FederationContext = {
+            ...checkContext,
+            gate: createInputGate(passed),
+            policyGate: createInputGate(passed.then(({ rightsPassed }) => rightsPassed)),
+        };
         const provider = createIamProvider(
             context,
             args,

@@ -52,11 +52,14 @@ export function describeRights(policies: unknown): Rights {
         byLabel: unknown,
         describe: (value: unknown) => readonly Permission[],
     ): readonly Permission[] =>
-        Object.entries(isObject(byLabel) ? byLabel : {}).flatMap(([label, value]) =>
-            hasUnknown(value)
-                ? { text: `the policy "${label}" (an output)`, isDenial: false }
-                : describe(value),
-        );
+        Object.entries(isObject(byLabel) ? byLabel : {})
+            // An output without a value, such as a misspelt output of another stack, allows nothing.
+            .filter(([, value]) => (value ?? "") !== "")
+            .flatMap(([label, value]) =>
+                hasUnknown(value)
+                    ? { text: `the policy "${label}" (an output)`, isDenial: false }
+                    : describe(value),
+            );
     const permissions = [
         ...list(managed, (arn) => [{ text: String(arn), isDenial: DENYING_POLICY.test(String(arn)) }]),
         ...list(inline, describeDocument),

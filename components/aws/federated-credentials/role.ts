@@ -8,6 +8,7 @@ import { aws } from "./aws";
 import type { FederationContext } from "./context";
 import { getMaxSessionSeconds } from "./validation";
 import { buildOidcTrust, buildSamlTrust } from "./policies";
+import { isPlain } from "../../shared/arguments/plain-values";
 
 /** The properties that an adopted role keeps unchanged while `adopt` is set. */
 const IGNORED_WHILE_ADOPTING = [
@@ -51,17 +52,26 @@ export function declareRole(
         },
         { parent, ...(args.adopt === true && { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING }) },
     );
+    // An output may turn out to be a denial, which leaves the role without rights.
+    const hasOutputs = !isPlain([args.managedPolicies, args.inlinePolicies]);
+    const owner = { role, roleName, nameInput: hasOutputs ? context.policyGate(role.name) : role.name };
     const policies = [
-        ...attachManagedPolicies(context, roleName, role, args),
-        ...createInlinePolicies(context, roleName, role, args),
+        ...attachManagedPolicies(context, owner, args),
+        ...createInlinePolicies(context, owner, args),
     ];
     return { role, policies };
 }
 
+interface PolicyOwner {
+    readonly role: Role;
+    readonly roleName: string;
+    /** Resolves once the role's policies may change. */
+    readonly nameInput: pulumi.Output<string>;
+}
+
 function attachManagedPolicies(
     context: FederationContext,
-    roleName: string,
-    role: Role,
+    { role, roleName, nameInput }: PolicyOwner,
     { managedPolicies = {} }: FederatedRoleArgs,
 ): readonly pulumi.Resource[] {
     const arnsBySuffix = Object.entries(managedPolicies).map(
@@ -79,7 +89,7 @@ function attachManagedPolicies(
         ([suffix, policyArn]) =>
             new (aws("iam/rolePolicyAttachment").RolePolicyAttachment)(
                 `${context.name}-${suffix}`,
-                { role: role.name, policyArn },
+                { role: nameInput, policyArn },
                 { parent: role, aliases: findAliases(suffix) },
             ),
     );
@@ -87,8 +97,7 @@ function attachManagedPolicies(
 
 function createInlinePolicies(
     { name }: FederationContext,
-    roleName: string,
-    role: Role,
+    { role, roleName, nameInput }: PolicyOwner,
     { inlinePolicies = {} }: FederatedRoleArgs,
 ): readonly pulumi.Resource[] {
     return Object.entries(inlinePolicies).map(([policyName, document]) => {
@@ -97,7 +106,7 @@ function createInlinePolicies(
             .apply((resolved) => (typeof resolved === "string" ? resolved : JSON.stringify(resolved)));
         return new (aws("iam/rolePolicy").RolePolicy)(
             `${name}-${roleName}-${policyName}-policy`,
-            { name: policyName, role: role.name, policy },
+            { name: policyName, role: nameInput, policy },
             { parent: role },
         );
     });

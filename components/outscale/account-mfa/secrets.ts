@@ -4,6 +4,7 @@ import { MASKED_VALUES_INPUT, toEngineTypes } from "../../../provider/engine/eng
 import { RESOURCE_TYPES } from "../../../provider/engine/type-declarations";
 import { readArgumentStrings } from "../../shared/arguments/secret-values";
 import type { AccountMfaArgs } from "./args";
+import { withTransformation } from "../../shared/transformations";
 
 /** Keys, passwords and certificates are in no message and no summary, so the provider need not look for them. */
 const NEVER_QUOTED = /Pems?$|^(password|secretKey|certificates)$/;
@@ -33,5 +34,5 @@ export function withMaskedSecrets(
         OWN_TYPES.has(type)
             ? { props: { ...props, [MASKED_VALUES_INPUT]: secrets }, opts: childOpts }
             : undefined;
-    return { ...opts, transformations: [addSecrets, ...(opts.transformations ?? [])] };
+    return withTransformation(opts, addSecrets);
 }

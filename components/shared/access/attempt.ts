@@ -2,19 +2,20 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";
 import {
+    advanceNumber,
+    parseAttempt,
     identifyChild,
-    attemptSchema,
     mergeGates,
     subtractGates,
     type Attempt,
 } from "../../../provider/shared/access/attempt";
-import { mapEntries, type Gate } from "../../../provider/shared/access/gate";
+import type { Gate } from "../../../provider/shared/access/gate";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
-import { secretMarkers } from "../arguments/secret-values";
 import type { ComponentContext } from "../component-context";
 import { GRANT_TYPES } from "../revocable-grants";
 import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs, resolveUrn } from "../state/read-state";
+import { getUnwrappedSecrets, markSecretsInEntries } from "../arguments/unwrapped-secrets";
 
 /** Besides plain grants: a role can be assumed, and deleting an invocation takes the SSH keys off the workers. */
 const ADMITTING_TYPES = ["aws:iam/role:Role", "aws:lambda/invocation:Invocation"];
@@ -22,11 +23,6 @@ const ADMITTING_TYPES = ["aws:iam/role:Role", "aws:lambda/invocation:Invocation"
 /** Returns whether a child of this type lets somebody in for as long as it exists. */
 export function isGrant(type: string): boolean {
     return GRANT_TYPES.has(type) || ADMITTING_TYPES.includes(type);
-}
-
-export interface LastAttempt extends Attempt {
-    /** Whether the plugin has encrypted `gates`. It does not mark the entries that have the secrets. */
-    readonly hasUnmarkedSecrets: boolean;
 }
 
 /** A child that only has outputs. Pulumi stores them at once, even under `--target`, and finds them by any alias. */
@@ -40,10 +36,9 @@ export class AccessAttempt extends pulumi.ComponentResource {
         this.registerOutputs(new Promise<pulumi.Inputs>((resolve) => (this.resolveOutputs = resolve)));
     }
 
-    public async readLast(): Promise<LastAttempt | undefined> {
-        const { outputs, secretNames = [] } = await readRegisteredOutputs(await resolveUrn(this.urn));
-        const attempt = attemptSchema.safeParse(outputs).data;
-        return attempt && { ...attempt, hasUnmarkedSecrets: secretNames.includes("gates") };
+    public async readLast(): Promise<Attempt | undefined> {
+        const { outputs } = await readRegisteredOutputs(await resolveUrn(this.urn));
+        return parseAttempt(outputs);
     }
 
     /** @param isKnown whether the deployment will store the same as this preview, as a saved plan demands */
@@ -57,7 +52,7 @@ export class AccessAttempt extends pulumi.ComponentResource {
         const planned = isKnown
             ? outputs
             : { ...outputs, number: unknown, gates: unknown, secretGates: unknown };
-        this.resolveOutputs?.(secretMarkers.get(this)?.(planned) ?? planned);
+        this.resolveOutputs?.(markSecretsInEntries(planned, getUnwrappedSecrets(this)));
     }
 }
 
@@ -66,29 +61,19 @@ export interface Baseline {
     readonly deployed: readonly Gate[];
     readonly unsettled: readonly Gate[] | undefined;
     readonly children: readonly DeployedChild[];
-    readonly attempt: LastAttempt | undefined;
+    readonly attempt: Attempt | undefined;
     readonly recordedNumber: number;
-    readonly hasUnmarkedSecrets: boolean;
 }
 
 /** By each declared grant's name suffix: whether it is the component's own, and not a child that the program has added. */
 export type DeclaredGrants = ReadonlyMap<string, boolean>;
 
 export function planAttempt(baseline: Baseline, planned: Gate[], grants: DeclaredGrants): Attempt {
-    const {
-        deployed,
-        unsettled = [],
-        children,
-        attempt: last,
-        recordedNumber,
-        hasUnmarkedSecrets,
-    } = baseline;
+    const { deployed, unsettled = [], children, attempt: last, recordedNumber } = baseline;
     const lastPlanned = (last?.secretGates ?? last?.gates)?.planned ?? deployed;
     const isChanged =
         subtractGates(planned, lastPlanned).length + subtractGates(lastPlanned, planned).length > 0;
-    const removed = mapEntries(subtractGates(mergeGates(deployed, unsettled), planned), (entry) =>
-        hasUnmarkedSecrets ? { ...entry, isSecret: true } : entry,
-    );
+    const removed = subtractGates(mergeGates(deployed, unsettled), planned);
     // A program may add children of its own, so only those count that the component is known to have declared.
     const known = new Set(last?.grants);
     const deletions = children.filter(
@@ -101,7 +86,7 @@ export function planAttempt(baseline: Baseline, planned: Gate[], grants: Declare
         entries.some(({ isSecret }) => isSecret === true),
     );
     return {
-        number: (last?.number ?? recordedNumber) + (isChanged ? 1 : 0),
+        number: advanceNumber(last, recordedNumber, isChanged),
         gates: { planned: withoutSecrets(planned), removed: withoutSecrets(removed) },
         secretGates: hasSecrets ? { planned, removed } : undefined,
         grants: [

@@ -8,7 +8,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Planned, PlannedInputs } from "../../../provider/engine/resource";
 import { advancePrevious } from "../../../provider/shared/access/confirmation";
-import { mapEntries, type Access, type Expiry, type Gate } from "../../../provider/shared/access/gate";
+import { markSecretEntries, type Access, type Expiry, type Gate } from "../../../provider/shared/access/gate";
 import {
     changesSecretEntries,
     reviewAccess,
@@ -29,6 +29,8 @@ import { UNFINISHED_WARNING, subtractGates } from "../../../provider/shared/acce
 import { isPlain } from "../arguments/plain-values";
 import { toDependency } from "../../../provider/engine/classes/internals";
 import { resolveUrn } from "../state/read-state";
+import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
+import { inheritSecrecy, markSecrets } from "./secret-entries";
 
 type Values<Inputs> = PlannedInputs<pulumi.Unwrap<Inputs>>;
 
@@ -77,8 +79,8 @@ export interface Completion {
 }
 
 export interface AccessCheck {
-    /** Resolves once the change has passed. */
-    readonly passed: Promise<{ readonly isConfirmed: boolean }>;
+    /** Resolves once the change has passed. `rightsPassed` also waits for the rights that are outputs. */
+    readonly passed: Promise<{ readonly isConfirmed: boolean; readonly rightsPassed: Promise<unknown> }>;
     readonly record: (completion: Completion) => pulumi.Resource;
 }
 
@@ -106,12 +108,13 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     grants: DeclaredGrants,
 ): AccessCheck {
     const attempt = canRunProviders() ? new AccessAttempt(context) : undefined;
-    const passed = decideChange(context, declaration, grants, attempt);
-    const result = passed.then((decision) =>
+    const decided = decideChange(context, declaration, grants, attempt);
+    const result = decided.then((decision) =>
         context.guard(() => reportChange(context, declaration, decision)),
     );
+    const passed = decided.then(({ isConfirmed }) => ({ isConfirmed, rightsPassed: result }));
     // Avoid an unhandled rejection: the resources that wait for the check report its failure.
-    result.catch(() => undefined);
+    for (const promise of [passed, result]) promise.catch(() => undefined);
     return {
         passed,
         record: (completion) => declareRecord(context, declaration, result, completion, attempt),
@@ -132,10 +135,16 @@ async function decideChange<Inputs extends object, Rights extends object>(
         context.readChildren(true),
         context.guard(() => attemptResource?.readLast()),
     ]);
+    const unwrapped = getUnwrappedSecrets(context.parent);
     const describe = (knownRights: PlannedValues<unknown>): Description => {
         // The casts are safe: both are plain objects, so only their properties can be unknown.
-        const build = (variant: "all" | "nonSecret"): Access =>
-            declaration.describe(values[variant] as Values<Inputs>, knownRights[variant] as Values<Rights>);
+        const build = (variant: "all" | "nonSecret"): Access => {
+            const { gates, expiries } = declaration.describe(
+                values[variant] as Values<Inputs>,
+                knownRights[variant] as Values<Rights>,
+            );
+            return { gates: markSecretEntries(gates, (entry) => quotesSecret(entry, unwrapped)), expiries };
+        };
         const access = build("nonSecret");
         const hasSecrets = values.hasSecrets || knownRights.hasSecrets;
         return { access, secretAccess: hasSecrets ? markSecrets(build("all"), access) : undefined };
@@ -150,14 +159,16 @@ async function decideChange<Inputs extends object, Rights extends object>(
         const planned = (secretAccess ?? access).gates;
         // The children do not show which argument was secret, so all that they reveal is hidden if any is.
         const found = readStoredAccess(children, lastAttempt, () =>
-            mapEntries(readDeployed(children, values.all as Values<Inputs>), (entry) =>
-                values.hasSecrets ? { ...entry, isSecret: true } : entry,
+            markSecretEntries(
+                readDeployed(children, values.all as Values<Inputs>),
+                () => values.hasSecrets || unwrapped.length > 0,
             ),
         );
         const stored = { ...found, deployed: completeDeployed?.(found.deployed, children) ?? found.deployed };
         const [protect, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
+        const revised = await reviseDeployed?.(stored.deployed, children, planned);
         const change: AccessChange = {
-            deployed: (await reviseDeployed?.(stored.deployed, children, planned)) ?? stored.deployed,
+            deployed: revised === undefined ? stored.deployed : inheritSecrecy(revised, stored.deployed),
             planned,
             previous: stored.previous,
             unsettled: stored.unsettled ?? [],
@@ -192,9 +203,10 @@ async function reportChange<Inputs extends object, Rights extends object>(
     declaration: AccessDeclaration<Inputs, Rights>,
     { change, stored, describe, attempt, isConfirmed }: Decision,
 ): Promise<Result> {
+    const unwrapped = getUnwrappedSecrets(parent);
     const [rights, settings] = await Promise.all([
         resolvePlanned<object>(declaration.rights ?? {}),
-        readSettings(declaration.unchecked, declaration.args),
+        readSettings(declaration.unchecked, declaration.args, unwrapped),
     ]);
     const description = describe(rights);
     const planned = (description.secretAccess ?? description.access).gates;
@@ -205,7 +217,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
         unsettled,
         wasConfirmed: isConfirmed,
     });
-    // A role's remaining policy has turned out to be only a denial. Pulumi deletes the others last, so this is in time.
+    // A role's remaining policy has turned out to be only a denial. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
     const unchecked = reviewSettings(stored.settings, settings);
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
@@ -218,7 +230,9 @@ async function reportChange<Inputs extends object, Rights extends object>(
         setting ? [[argument, setting] as const] : [],
     );
     const previous = advancePrevious(stored.deployed, planned, stored.previous);
-    const protect = (declaration.args.protect ?? []).filter((item) => typeof item === "string");
+    const protect = (declaration.args.protect ?? [])
+        .filter((item) => typeof item === "string")
+        .filter((item) => !quotesSecret(item, unwrapped));
     const history = canonicalJson({
         previous,
         protect,
@@ -275,13 +289,4 @@ function declareRecord(
 
 function listKnown(items: Planned<readonly unknown[]>): readonly string[] {
     return Array.isArray(items) ? items.filter((item) => typeof item === "string") : [];
-}
-
-/** Marks the entries of `complete` that are missing from `nonSecret`, which was described without the secrets. */
-function markSecrets(complete: Access, nonSecret: Access): Access {
-    const publicEntries = new Set(nonSecret.gates.flatMap(({ entries }) => entries.map(canonicalJson)));
-    const gates = mapEntries(complete.gates, (entry) =>
-        publicEntries.has(canonicalJson(entry)) ? entry : { ...entry, isSecret: true },
-    );
-    return { ...complete, gates };
 }

@@ -1,9 +1,10 @@
 /** Defines the base class of the components that decide who gets in: it runs the check, and writes the record. */
 import type * as pulumi from "@pulumi/pulumi";
 import { waitForCheck } from "../chain";
-import { Component, withTransformation, type ComponentKind, type Context } from "../component";
+import { Component, type ComponentKind, type Context } from "../component";
 import { isGrant } from "./attempt";
 import { checkAccess, type AccessCheck, type AccessDeclaration, type Completion } from "./check-access";
+import { withTransformation } from "../transformations";
 
 interface GateInternals {
     check?: AccessCheck;

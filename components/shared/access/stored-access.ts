@@ -1,13 +1,13 @@
 /** Reads who got in at a component's last finished deployment, and who may get in after one that did not finish. */
 import { z } from "zod";
 import { parseUrn } from "../../../provider/engine/engine-names";
-import { identifyChild, findUnsettled } from "../../../provider/shared/access/attempt";
-import { accessSchema, type Gate } from "../../../provider/shared/access/gate";
+import { type Attempt, identifyChild, findUnsettled } from "../../../provider/shared/access/attempt";
+import { markSecretEntries, accessSchema, type Gate } from "../../../provider/shared/access/gate";
 import { settingSchema } from "../../../provider/shared/access/unchecked";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { tryParseJson } from "../../../provider/shared/json";
 import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
-import type { Baseline, LastAttempt } from "./attempt";
+import type { Baseline } from "./attempt";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 
 const historySchema = z.object({
@@ -33,7 +33,7 @@ export interface StoredAccess extends Baseline, History {
 /** @param reconstruct describes the gates from the children, if there is no record */
 export function readStoredAccess(
     children: readonly DeployedChild[],
-    attempt: LastAttempt | undefined,
+    attempt: Attempt | undefined,
     reconstruct: () => readonly Gate[],
 ): StoredAccess {
     const child = children.find(
@@ -44,15 +44,16 @@ export function readStoredAccess(
     const attempted = children.length === 0 ? (attempt?.secretGates ?? attempt?.gates)?.planned : undefined;
     const recordedNumber = record?.attempt ?? 0;
     const childIds = new Set(children.map(identifyChild));
+    const deployed = (record?.secretAccess ?? record?.access)?.gates ?? attempted ?? reconstruct();
+    // The plugin of 0.3.0 encrypted the secrets in `access`, but did not mark the entries that have them.
+    const hasUnmarkedSecrets = child?.secretNames?.includes("access") === true && !record?.history;
     return {
-        deployed: (record?.secretAccess ?? record?.access)?.gates ?? attempted ?? reconstruct(),
+        deployed: markSecretEntries(deployed, () => hasUnmarkedSecrets),
         unsettled:
             attempt && attempted === undefined ? findUnsettled(attempt, recordedNumber, childIds) : undefined,
         children,
         attempt,
         recordedNumber,
-        hasUnmarkedSecrets:
-            attempt?.hasUnmarkedSecrets === true || child?.secretNames?.includes("access") === true,
         secretRevision: record?.secretRevision ?? 0,
         ...(record?.history ?? { previous: {}, protect: [], settings: {} }),
     };

@@ -9,6 +9,7 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { tryParseDuration } from "../../../provider/shared/duration";
 import { isDeferred, isObject } from "../arguments/type-guards";
 import { resolvePlanned } from "./planned-values";
+import { quotesSecret } from "../arguments/unwrapped-secrets";
 
 /** Converts an argument's value, which is undefined if the program omits it. Returns undefined to skip it. */
 export type ReadSetting = (value: unknown) => Setting | undefined;
@@ -19,14 +20,16 @@ export type UncheckedArguments = Readonly<Record<string, readonly [read: ReadSet
 export async function readSettings(
     table: UncheckedArguments,
     args: object,
+    unwrappedSecrets: readonly string[],
 ): Promise<readonly PlannedSetting[]> {
     const settings = Object.entries(table).flatMap(([path, [read, risk]]) =>
         selectValues(args, path.split("."), "").map(async ([argument, input]) => {
             const { all, hasSecrets } = await resolvePlanned(input);
             if (hasUnknown(all)) return [{ argument, risk, setting: undefined }];
             const setting = read(all);
+            const isSecret = hasSecrets || quotesSecret(all, unwrappedSecrets);
             return setting
-                ? [{ argument, risk, setting: { ...setting, ...(hasSecrets && { isSecret: true }) } }]
+                ? [{ argument, risk, setting: { ...setting, ...(isSecret && { isSecret }) } }]
                 : [];
         }),
     );

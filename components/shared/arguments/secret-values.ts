@@ -3,6 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { isPlainObject } from "../../../provider/shared/text/mask-arguments";
 import { valueIfKnown } from "./plain-values";
+import { getUnwrappedSecrets } from "./unwrapped-secrets";
 
 export interface ArgumentStrings {
     readonly secret: Set<string>;
@@ -25,7 +26,7 @@ export async function listResolvedSecrets(component: pulumi.Resource): Promise<r
     const { secret = [], done } = watches.get(component) ?? {};
     // An output's value and its secrecy are separate promises, which may settle a few ticks apart.
     await Promise.race([done, setImmediate()]);
-    return [...secret];
+    return [...secret, ...getUnwrappedSecrets(component)];
 }
 
 /** Waits for the arguments, and returns their strings. Leaves out what a preview does not know. */
@@ -56,6 +57,3 @@ async function collectStrings(
     };
     await visit([args], false);
 }
-
-/** Marks the secrets in a resource's outputs. The plugin sets one, because it passes secret arguments as plain values. */
-export const secretMarkers = new WeakMap<pulumi.Resource, (outputs: pulumi.Inputs) => pulumi.Inputs>();

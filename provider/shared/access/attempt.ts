@@ -21,9 +21,12 @@ const gatesSchema = z.object({
 const storedGatesSchema = z.string().transform(tryParseJson).pipe(gatesSchema).optional().catch(undefined);
 const namesSchema = z.array(z.string().catch("")).catch([]);
 
-export const attemptSchema = z.object({
+/** No record has this number, so an attempt that cannot be read counts as unfinished. */
+const UNREADABLE_NUMBER = -1;
+
+const attemptSchema = z.object({
     /** Rises with each change of the planned gates. The record has the same number once all grants are in place. */
-    number: z.number(),
+    number: z.number().catch(UNREADABLE_NUMBER),
     /** Without the entries that are derived from secrets. */
     gates: storedGatesSchema,
     /** The complete gates, if some entries are secret. */
@@ -34,6 +37,18 @@ export const attemptSchema = z.object({
     deletions: namesSchema,
 });
 export type Attempt = z.output<typeof attemptSchema>;
+
+/** Returns undefined if no change has passed the check yet. */
+export function parseAttempt(outputs: object): Attempt | undefined {
+    const isEmpty = Object.values(outputs).every((value) => value === undefined);
+    return isEmpty ? undefined : attemptSchema.parse(outputs);
+}
+
+/** Returns the number of the next attempt, which stays ahead of the record's until a deployment finishes. */
+export function advanceNumber(last: Attempt | undefined, recordedNumber: number, isChanged: boolean): number {
+    if (last?.number === UNREADABLE_NUMBER) return recordedNumber + 1;
+    return (last?.number ?? recordedNumber) + (isChanged ? 1 : 0);
+}
 
 /**
  * Returns who may get in because of the attempt, or undefined if it has finished.

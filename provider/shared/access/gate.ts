@@ -105,3 +105,7 @@ export function mapEntries(gates: readonly Gate[], replace: (entry: Entry, gate:
 export function readCondition(condition: Condition | undefined): string | undefined {
     return Object.values<string>(condition ?? {})[0];
 }
+
+export function markSecretEntries(gates: readonly Gate[], isSecret: (entry: Entry) => boolean): Gate[] {
+    return mapEntries(gates, (entry) => (isSecret(entry) ? { ...entry, isSecret: true } : entry));
+}

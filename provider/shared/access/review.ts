@@ -3,7 +3,7 @@ import { canonicalJson } from "../canonical-json";
 import type { PortcullisError } from "../errors";
 import { joinNames } from "../text/join-names";
 import { compareGates, countRegular, losesEverybody, type GateChange } from "./compare";
-import { listValidEntries, isFullyKnown, type Gate } from "./gate";
+import { type Entry, listValidEntries, isFullyKnown, type Gate } from "./gate";
 import { lockoutError, type Lockout } from "./lockout-error";
 import { keepsWholeWay, type GateEntries, checkProtection, type Protection } from "./protect";
 import { formatItems, formatGateChange, formatNames } from "./text";
@@ -130,6 +130,7 @@ function decideGate(change: GateChange, request: AccessChange): Verdict {
             ...(excuse === undefined ? [] : [formatExcuse(excuse, found)]),
             ...(isLockout && !isFullyKnown(gate) ? [formatUndecidedWarning(lockout)] : []),
             ...formatNarrowingWarning(change, entries, kept, request),
+            ...formatNoRightsWarning(change),
             ...formatUnprotectedWarning(gate, entries, request),
         ],
     };
@@ -184,14 +185,13 @@ function formatUndecidedWarning({ change: { gate }, isTotal, replaced, removed }
 
 /** Warns about the protected items that keep no whole way in, or if nothing is protected and nobody keeps one. */
 function formatNarrowingWarning(
-    { gate, before, lost, narrowed, rights }: GateChange,
+    change: GateChange,
     entries: GateEntries,
     keptItems: readonly string[],
     request: AccessChange,
 ): readonly string[] {
-    const reduced = [
-        ...new Set([...narrowed, ...rights.filter((each) => each.lost.length > 0).map(({ entry }) => entry)]),
-    ];
+    const { gate, before, lost } = change;
+    const reduced = listReduced(change);
     if (lost.length + reduced.length === 0) return [];
     const results = keptItems.map((item) => keepsWholeWay(item, entries));
     const items = keptItems
@@ -203,6 +203,23 @@ function formatNarrowingWarning(
     const keepsWholeEntry =
         results.includes(true) || countRegular([...lost, ...reduced]) < countRegular(before);
     return keepsWholeEntry || countRegular(reduced) === 0 ? [] : [format(formatNames(reduced))];
+}
+
+function listReduced({ narrowed, rights }: GateChange): readonly Entry[] {
+    return [
+        ...new Set([...narrowed, ...rights.filter(({ lost }) => lost.length > 0).map(({ entry }) => entry)]),
+    ];
+}
+
+/** A role without a policy is a way in only if something else attaches one, which no check can know. */
+function formatNoRightsWarning(change: GateChange): readonly string[] {
+    const affected = new Set([...change.lost, ...listReduced(change)]);
+    const whole = change.before.filter((entry) => entry.isAuxiliary !== true && !affected.has(entry));
+    const hasRights = ({ rights }: Entry): boolean => rights?.length !== 0;
+    if (whole.length === 0 || whole.some(hasRights) || ![...affected].some(hasRights)) return [];
+    return [
+        `The only ways into ${change.gate.title} that stay whole have no policy that allows anything: ${formatNames(whole)}. Unless policies are attached elsewhere, this change may lock everybody out.`,
+    ];
 }
 
 /** A search and replace changes `protect` along with what it names, so that alone is no sign of intent. */

@@ -59,10 +59,9 @@ for (const isPlugin of [false, true]) {
         ] as const) {
             it(`hides no lock-out, and changes nothing even with a renamed label: ${kind} by ${style}`, async () => {
                 const place = refactor(deployed, kind, 0);
-                assert.match(
-                    (await failureOf(stack.preview(run("typo", place, style)))).message,
-                    /lock out everybody/,
-                );
+                const { message } = await failureOf(stack.preview(run("typo", place, style)));
+                assert.match(message, /lock out everybody/);
+                assert.equal(/lovelace|typo/.test(message), !isPlugin, message);
                 assert.deepEqual(changesOf(await stack.up(run("lovelace", place, style, style))), changes);
                 deployed = place;
             });

@@ -1,6 +1,7 @@
 /** Deploys a program under the package's mocks, and returns its state as `pulumi stack export` would print it. */
 import * as pulumi from "@pulumi/pulumi";
 import { deploy, type DeployOptions } from "../../../sdk/testing";
+import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";
 
 /** Outputs that are secret in a real state are plain here. */
 export async function exportMockedStack(program: () => unknown, options?: DeployOptions): Promise<string> {
@@ -22,5 +23,6 @@ export async function exportMockedStack(program: () => unknown, options?: Deploy
         // The mocks do not record a component's outputs. After a finished deployment, it has some.
         return { urn, type, parent, outputs: custom ? outputs : { urn }, custom };
     });
-    return JSON.stringify({ deployment: { resources: entries } });
+    // Without its real outputs, an attempt would count as unfinished.
+    return JSON.stringify({ deployment: { resources: entries.filter(({ type }) => type !== ATTEMPT_TYPE) } });
 }

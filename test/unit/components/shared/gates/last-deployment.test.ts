@@ -108,6 +108,15 @@ test("an unchanged stack of 0.3.0 prints nothing, and its roles' policies count 
     );
 });
 
+test("a subject that the plugin of 0.3.0 has encrypted is not printed when it goes", async () => {
+    const { specialSigKey, specialSecretSig } = pulumi.runtime;
+    const state = downgrade(await deploy(sso(withDeployRole({ subjects: [MAIN, "hush"] }))));
+    const encrypted = JSON.parse(JSON.stringify([...state.values()]), (_key, value: unknown) =>
+        value === "hush" ? { [specialSigKey]: specialSecretSig, value } : value,
+    ) as Stored[];
+    expect((await run(toState(encrypted), sso())).printed.match(/^[-+] .*/gm)).toEqual(["- [secret]"]);
+});
+
 test("the upgrade takes neither a sibling's policies nor the program's own for those of a role", async () => {
     const program = together(sso({}, "gate-dev"), () => {
         const parent = new FederatedCredentials("gate", {
@@ -211,6 +220,19 @@ describe("after a failed update", () => {
         expect(printed).toMatch(/1 loses access.*\n- eve: [^]*did not finish/);
         expect(assess(state)).toEqual({ state: "ok", callers: usual });
         expect(await run(state, sso())).toMatchObject({ printed: "", steps: [] });
+    });
+
+    test("an attempt that cannot be read counts as unfinished, until an update finishes", async () => {
+        const resources = [...(await deploy(sso())).values()];
+        const damaged = toState(
+            resources.map((each) =>
+                each.name === "gate-attempt" ? { ...each, outputs: { number: "one" } } : each,
+            ),
+        );
+        const { printed, state } = await run(damaged, sso());
+        expect(printed).toContain("did not finish");
+        const states = [damaged, await failBeforeRecord(damaged, sso()), state];
+        expect(states.map((each) => assess(each).state)).toEqual(["attention", "attention", "ok"]);
     });
 
     test("a deleted role is not confused with another child of its name", async () => {

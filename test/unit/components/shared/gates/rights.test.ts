@@ -1,4 +1,5 @@
 /** The policies of AWS roles, as a reviewer sees them. */
+import { setTimeout } from "node:timers/promises";
 import { expect, test } from "@jest/globals";
 import { Policy } from "@pulumi/aws/iam/policy";
 import * as pulumi from "@pulumi/pulumi";
@@ -141,4 +142,53 @@ test("one more action among a hundred is shown alone", async () => {
     const allow = (...all: string[]) => role(() => inline({ own: toPolicy("Allow", ...all) }));
     const { text } = await tryPullRequest(allow(...actions), allow(...actions, "iam:*"));
     expect(text.match(/^[-+] .*/gm)).toEqual(["+ role deploy: iam:* on *"]);
+});
+
+test("an output that turns into a denial is refused before it reaches AWS", async () => {
+    const stack = await deploy(role(() => inline({ own })));
+    const written: string[] = [];
+    const program = declare("FederatedCredentials", () => ({
+        roles: {
+            deploy: { subjects: [MAIN], ...inline({ own: pulumi.jsonStringify(toPolicy("Deny", "*")) }) },
+            slow: { subjects: [MAIN], ...inline({ own: setTimeout(500, JSON.stringify(own)) }) },
+        },
+    }));
+    const mocks = { newResource: ({ name }: { name: string }) => void written.push(name) };
+    await expect(stack.update(program, { mocks })).rejects.toThrow("would lock out");
+    expect(written.filter((name) => name.endsWith("-policy"))).toEqual([]);
+});
+
+test.each(["managedPolicies", "inlinePolicies"])(
+    "an output without a value in %s is no policy",
+    async (argument) => {
+        const missing = role(() => ({ managedPolicies: {}, [argument]: { own: pulumi.output(undefined) } }));
+        expect(
+            (
+                await tryPullRequest(
+                    role(() => READER),
+                    missing,
+                )
+            ).text,
+        ).toContain("would lock out deploy");
+    },
+);
+
+test.each<[string, object, object, string]>([
+    ["no policy", {}, { subjects: ["ada"] }, "warned"],
+    ["only a denial", inline({ stop: toPolicy("Deny", "*") }), { ...READER, subjects: ["typo"] }, "warned"],
+    ["a policy", READER, { subjects: ["ada"] }, "passed"],
+])("one of two roles is locked out, and the other has %s", async (_title, other, changed, verdict) => {
+    const declareRoles = (first: object) =>
+        declare("FederatedCredentials", {
+            roles: { first, second: { ...other, subjects: ["bob"] } },
+            protect: [],
+        });
+    const outcome = await tryPullRequest(
+        declareRoles({ ...READER, subjects: ["ada"] }),
+        declareRoles(changed),
+    );
+    expect([outcome.verdict, outcome.text.includes("allows anything: bob")]).toEqual([
+        verdict,
+        verdict === "warned",
+    ]);
 });
