@@ -56,7 +56,7 @@ export abstract class Component extends pulumi.ComponentResource {
         );
         super(type, name, {}, withRevocableGrants(options, retainWarning));
         const guard = createGuard(name, this);
-        const { readRenamed, ...readers } = createDeploymentReader(this, opts.aliases, guard, state);
+        const { readRenamed, ...readers } = createDeploymentReader(this, opts, guard, state);
         aliasChild = canRunProviders() ? createChildAliases(name, readRenamed) : undefined;
         this.__portcullis = {
             ...componentKind,
@@ -88,7 +88,9 @@ export abstract class Component extends pulumi.ComponentResource {
         }
         const identity = this.__portcullis.readRenamed().then(async (children) => ({
             urn: await resolveUrn(this.urn),
-            formerNames: [...new Set(children.map(({ formerName }) => formerName))].sort(),
+            formerNames: [
+                ...new Set(children.map(({ formerName }) => formerName ?? this.__portcullis.deployed.name)),
+            ].sort(),
         }));
         super.registerOutputs(
             Promise.resolve(outputs).then((own) => ({ ...own, [IDENTITY_OUTPUT]: identity })),
@@ -112,8 +114,9 @@ function createChildAliases(
         byKey ??= readRenamed().then(
             (children) => new Map(children.map((child) => [toKey(child.type, child.suffix), child])),
         );
-        const alias = byKey.then((children): pulumi.Alias => {
+        const alias = byKey.then((children): pulumi.Alias | string => {
             const deployed = children.get(toKey(type, childName.slice(name.length + 1)));
+            if (deployed?.isLeftBehind === true) return deployed.urn;
             // An empty alias resolves to the child's own URN, and so has no effect.
             return deployed === undefined ? {} : { name: parseUrn(deployed.urn).name, type: deployed.type };
         });

@@ -2,8 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parseResourceName } from "../../../provider/engine/exported-state";
 import { resolveUrn } from "../../shared/state/read-state";
-
-const ACCOUNT_MFA_TYPE = "portcullis:index:AccountMfa";
+import { resolveAliasUrns } from "../../shared/state/last-deployment";
 
 interface DeclaredComponent {
     readonly name: string;
@@ -29,23 +28,8 @@ export function registerComponent(
     componentsByProgram.set(program, components);
     components.push(entry);
     return async () => ({
-        urns: await Promise.all([resolveUrn(component.urn), ...resolveAliasUrns(name, opts)]),
+        urns: [await resolveUrn(component.urn), ...(await resolveAliasUrns(component, opts))],
         otherNames: components.filter((other) => other !== entry).flatMap(listNames),
-    });
-}
-
-function resolveAliasUrns(
-    name: string,
-    { aliases = [], parent }: pulumi.ResourceOptions,
-): readonly Promise<string>[] {
-    return aliases.map((input) => {
-        const urn = pulumi.output(input).apply((alias) => {
-            if (typeof alias === "string") return pulumi.output(alias);
-            const oldParent = "parent" in alias ? alias.parent : parent;
-            const oldType = alias.type ?? ACCOUNT_MFA_TYPE;
-            return pulumi.createUrn(alias.name ?? name, oldType, oldParent, alias.project, alias.stack);
-        });
-        return resolveUrn(urn);
     });
 }
 

@@ -13,6 +13,8 @@ export interface DeployedChild extends StoredOutputs {
     readonly formerName: string | undefined;
     /** Whether the child may belong to another component: "db-eu-key" could be a child of "db" or of "db-eu". */
     readonly isAmbiguous: boolean;
+    /** Whether the child is still below the component's former entry in the state. Default: false. */
+    readonly isLeftBehind?: boolean;
 }
 
 /** Returns the deployed children, or none under Pulumi's test mocks. Ambiguous children are left out by default. */
@@ -28,8 +30,8 @@ export interface Identity {
     readonly urn: string;
     /** Its last outputs. The engine has resolved every alias to find them. */
     readonly outputs: StoredOutputs["outputs"];
-    /** The names in its own option `aliases`. They only count where the outputs leave a doubt. */
-    readonly aliasNames: readonly string[];
+    /** The URNs in its own option `aliases`. They only count where the outputs leave a doubt. */
+    readonly aliasUrns: readonly string[];
 }
 
 export const RECORD_SUFFIX = "access";
@@ -39,10 +41,29 @@ const ALIAS_REMEDY =
 const storedIdentitySchema = z.object({ urn: z.string(), formerNames: z.array(z.string()) });
 
 /** Lists the names after which the component's children may still be called, if an update that renamed it failed. */
-export function listFormerNames({ urn, outputs, aliasNames }: Identity): readonly string[] {
+function listFormerNames({ urn, outputs, aliasUrns }: Identity): readonly string[] {
     const stored = storedIdentitySchema.safeParse(outputs[IDENTITY_OUTPUT]).data;
     const storedNames = stored === undefined ? [] : [parseUrn(stored.urn).name, ...stored.formerNames];
-    return [...storedNames, ...aliasNames].filter((name) => name !== parseUrn(urn).name);
+    return [...storedNames, ...aliasUrns.map((alias) => parseUrn(alias).name)].filter(
+        (name) => name !== parseUrn(urn).name,
+    );
+}
+
+/**
+ * Lists the aliases that the engine may ignore. An update that fails for want of an alias leaves a second entry in the
+ * state, without outputs. The engine prefers that entry even after the user has added the alias.
+ */
+function listIgnoredAliases({
+    outputs: { [IDENTITY_OUTPUT]: stored, ...others },
+    aliasUrns,
+}: Identity): readonly string[] {
+    if (Object.keys(others).length === 0) return aliasUrns;
+    const { formerNames = [] } = storedIdentitySchema.safeParse(stored).data ?? {};
+    return aliasUrns.filter((alias) => formerNames.includes(parseUrn(alias).name));
+}
+
+export function hasFormerIdentity(identity: Identity): boolean {
+    return listFormerNames(identity).length + listIgnoredAliases(identity).length > 0;
 }
 
 export function findDeployment(state: StackState, identity: Identity): LastDeployment {
@@ -60,10 +81,7 @@ export function findDeployment(state: StackState, identity: Identity): LastDeplo
         const problem = `${entry === undefined ? "No component in the state has" : "Several components in the state have"} its outputs.`;
         return { status: "unreadable", problem, remedy: ALIAS_REMEDY };
     }
-    const siblings = resources
-        .filter((each) => each.types === entry.types && each !== entry)
-        .map(({ name }) => name);
-    const descendants = resources.filter(({ types }) => types.startsWith(`${entry.types}$`));
+    const { siblings, descendants } = findRelatives(resources, entry);
     const names = [entry.name, ...listFormerNames(identity)].filter((name) => !siblings.includes(name));
     // Releases up to 0.3.0 stored no name. After a failed rename, only a record without an owner reveals it.
     const owners = descendants
@@ -77,16 +95,37 @@ export function findDeployment(state: StackState, identity: Identity): LastDeplo
             problem: "An update that renamed it has not finished.",
             remedy: ALIAS_REMEDY,
         };
+    const own = findChildren(descendants, identity, [...names, ...orphans], siblings);
+    const aliases = listIgnoredAliases(identity);
+    const leftBehind = resources
+        .filter((each) => each !== entry && aliases.includes(each.urn))
+        .flatMap((former) => {
+            const relatives = findRelatives(resources, former);
+            return findChildren(relatives.descendants, identity, [former.name], relatives.siblings);
+        })
+        .filter(({ type, suffix }) => !own.some((child) => child.type === type && child.suffix === suffix));
     return {
         status: "found",
-        children: findChildren(descendants, identity, [...names, ...orphans], siblings),
+        children: [...own, ...leftBehind.map((child) => ({ ...child, isLeftBehind: true }))],
+    };
+}
+
+function findRelatives(
+    resources: readonly DeployedResource[],
+    entry: DeployedResource,
+): { readonly siblings: readonly string[]; readonly descendants: readonly DeployedResource[] } {
+    return {
+        siblings: resources
+            .filter((each) => each.types === entry.types && each !== entry)
+            .map(({ name }) => name),
+        descendants: resources.filter(({ types }) => types.startsWith(`${entry.types}$`)),
     };
 }
 
 /** Like the engine, this prefers the component's own URN to any alias. */
 function findEntries(
     resources: readonly DeployedResource[],
-    { urn, outputs, aliasNames }: Identity,
+    { urn, outputs, aliasUrns }: Identity,
 ): readonly DeployedResource[] {
     const own = resources.filter((resource) => resource.urn === urn);
     if (own.length > 0) return own;
@@ -94,7 +133,7 @@ function findEntries(
     const matches = resources.filter(
         (each) => each.type === types.split("$").at(-1) && isDeepStrictEqual(each.outputs, outputs),
     );
-    const aliased = matches.filter((each) => aliasNames.includes(each.name));
+    const aliased = matches.filter((each) => aliasUrns.some((alias) => parseUrn(alias).name === each.name));
     // Having no outputs does not tell a new component from one whose first deployment failed.
     if (aliased.length > 0 || Object.keys(outputs).length === 0) return aliased;
     const named = matches.filter((each) => each.name === name);

@@ -8,7 +8,7 @@ import type { Guard } from "../guard";
 import { warn } from "../warn";
 import {
     findDeployment,
-    listFormerNames,
+    hasFormerIdentity,
     type DeployedChild,
     type Identity,
     type ReadChildren,
@@ -27,14 +27,14 @@ export interface DeploymentReader {
     readonly readChildren: ReadChildren;
     /** Returns the stack's deployed resources of one type, given in full or as a token of this package. */
     readonly readResources: (type: string) => Promise<readonly DeployedResource[]>;
-    /** Returns the children that are still called after a former name of the component. */
+    /** Returns the children that are still called after a former name of the component, or were left behind. */
     readonly readRenamed: () => Promise<readonly DeployedChild[]>;
 }
 
 /** @param earlyState the state before the component was registered. Without it, the state is only read if needed. */
 export function createDeploymentReader(
     component: pulumi.Resource,
-    aliases: pulumi.ResourceOptions["aliases"],
+    opts: pulumi.ResourceOptions,
     guard: Guard,
     earlyState: Promise<StackState> | undefined,
 ): DeploymentReader {
@@ -44,7 +44,7 @@ export function createDeploymentReader(
     let state = earlyState;
     const getState = (): Promise<StackState> => (state ??= readStackState());
     let identity: Promise<Identity> | undefined;
-    const getIdentity = (): Promise<Identity> => (identity ??= guard(() => readIdentity(component, aliases)));
+    const getIdentity = (): Promise<Identity> => (identity ??= guard(() => readIdentity(component, opts)));
     let children: Promise<readonly DeployedChild[]> | undefined;
     const read = async (): Promise<readonly DeployedChild[]> => {
         const last = findDeployment(await getState(), await getIdentity());
@@ -65,9 +65,11 @@ export function createDeploymentReader(
         return includeAmbiguous ? all : all.filter(({ isAmbiguous }) => !isAmbiguous);
     };
     const readRenamed = async (): Promise<readonly DeployedChild[]> =>
-        earlyState === undefined && listFormerNames(await getIdentity()).length === 0
+        earlyState === undefined && !hasFormerIdentity(await getIdentity())
             ? []
-            : (await readChildren(true)).filter(({ formerName }) => formerName !== undefined);
+            : (await readChildren(true)).filter(
+                  ({ formerName, isLeftBehind }) => formerName !== undefined || isLeftBehind,
+              );
     const readResources = async (type: string): Promise<readonly DeployedResource[]> => {
         // This refuses a state that cannot be read.
         await readChildren();
@@ -76,18 +78,32 @@ export function createDeploymentReader(
     return { readChildren, readResources, readRenamed };
 }
 
-async function readIdentity(
-    component: pulumi.Resource,
-    aliases: pulumi.ResourceOptions["aliases"] = [],
-): Promise<Identity> {
+async function readIdentity(component: pulumi.Resource, opts: pulumi.ResourceOptions): Promise<Identity> {
     const [urn, outputs] = await Promise.all([resolveUrn(component.urn), readLastOutputs(component)]);
-    const aliasNames = aliases.map(async (input) => {
-        const name = pulumi
-            .output(input)
-            .apply((alias) => (typeof alias === "string" ? parseUrn(alias).name : alias.name));
-        return (await valueIfKnown(name)) ?? parseUrn(urn).name;
-    });
-    return { urn, outputs, aliasNames: await Promise.all(aliasNames) };
+    return { urn, outputs, aliasUrns: await resolveAliasUrns(component, opts) };
+}
+
+/** Resolves the component's own option `aliases`. Leaves out those that a preview does not know. */
+export async function resolveAliasUrns(
+    component: pulumi.Resource,
+    { aliases = [], parent }: pulumi.ResourceOptions,
+): Promise<readonly string[]> {
+    const { types, name } = parseUrn(await resolveUrn(component.urn));
+    const type = types.slice(types.lastIndexOf("$") + 1);
+    const urns = aliases.map((input) =>
+        pulumi.output(input).apply((alias) => {
+            if (typeof alias === "string") return pulumi.output(alias);
+            const oldParent = "parent" in alias ? alias.parent : parent;
+            return pulumi.createUrn(
+                alias.name ?? name,
+                alias.type ?? type,
+                oldParent,
+                alias.project,
+                alias.stack,
+            );
+        }),
+    );
+    return (await Promise.all(urns.map(valueIfKnown))).filter((urn) => urn !== undefined);
 }
 
 function filterByType(state: StackState, type: string): readonly DeployedResource[] {

@@ -23,6 +23,7 @@ import {
     useGates,
     withDeployRole,
     type Changes,
+    type Kind,
     type Program,
 } from "./programs";
 import { FederatedCredentials } from "../../../../../sdk/aws";
@@ -171,6 +172,42 @@ describe.each([
         const other = { roles: { other: ROLES.plan }, protect: [] };
         const program = together(at(), sso(other, "w0-gate"), sso(other, "w0"));
         expect((await run(convert(await deploy(at())), program)).refusal).toBeUndefined();
+    });
+});
+
+describe.each([
+    ["renamed", "new", false],
+    ["moved", "gate", true],
+])("a gate that was %s without an alias, in an update that failed,", (_title, name, isMoved) => {
+    const at =
+        (kind: Kind, aliases: string[], changes: Changes = {}) =>
+        () => {
+            const parent = isMoved && new pulumi.ComponentResource("test:index:Platform", "platform");
+            declare(kind, changes, name, { aliases, ...(parent && { parent }) })();
+        };
+
+    /** The failed update has only registered the new components. */
+    async function fail(kind: Kind) {
+        const old = [...(await deploy(declare(kind))).values()];
+        const added = [...(await deploy(at(kind, []))).values()].filter(({ isCustom }) => !isCustom);
+        const state = toState([...added.map((each) => ({ ...each, outputs: {} })), ...old]);
+        return { state, aliases: old.filter(({ type }) => type.endsWith(`:${kind}`)).map(({ urn }) => urn) };
+    }
+
+    test.each(["FederatedCredentials", "AccountMfa"] as const)(
+        "keeps its children once it has one: %s",
+        async (kind) => {
+            const { state, aliases } = await fail(kind);
+            const { refusal, steps } = await run(state, at(kind, aliases));
+            expect([refusal, steps.filter((step) => step.startsWith("create"))]).toEqual([undefined, []]);
+        },
+    );
+
+    test("refuses a lock-out once it has one", async () => {
+        const { state, aliases } = await fail("FederatedCredentials");
+        expect((await run(state, at("FederatedCredentials", aliases, TYPO))).refusal).toContain(
+            "would lock out deploy",
+        );
     });
 });
 
