@@ -6,6 +6,8 @@ import type { Sources } from "./sources";
 /** An argument or output, with its TypeScript types. A property of a union can have one type per variant. */
 export interface TypedProperty extends Argument {
     readonly types: readonly ts.Type[];
+    /** Whether its doc comment has the tag `@secret`. */
+    readonly isSecret: boolean;
 }
 
 /** Describes an output by the type of its resolved value. */
@@ -35,6 +37,9 @@ export function readOutput(member: ts.PropertyDeclaration, { program, reader }: 
         renamed: undefined,
         comment: symbol === undefined ? "" : reader.readComment(symbol),
         types: [type],
+        // For a secret output, the Java and C# generators set an option that components lack (pulumi/pulumi#11545).
+        // A component's output is secret by its value, and a resource's by the `secrets` of its type.
+        isSecret: false,
     };
 }
 

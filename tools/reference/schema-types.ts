@@ -68,7 +68,9 @@ export class SchemaTypeConverter {
             Object.entries(args).map(([name, argument]) => {
                 const symbols = variants.flatMap((variant) => variant.getProperty(name) ?? []);
                 const propertyTypes = symbols.map((symbol) => this.#checker.getTypeOfSymbol(symbol));
-                return [name, { ...argument, types: propertyTypes }];
+                const tags = symbols.flatMap((symbol) => symbol.getJsDocTags());
+                const isSecret = tags.some((tag) => tag.name === "secret");
+                return [name, { ...argument, types: propertyTypes, isSecret }];
             }),
         );
     }
@@ -98,7 +100,11 @@ export class SchemaTypeConverter {
         };
     }
 
-    #convertProperty(name: string, { shape, types, comment }: TypedProperty, site: UseSite): PropertySpec {
+    #convertProperty(
+        name: string,
+        { shape, types, comment, isSecret }: TypedProperty,
+        site: UseSite,
+    ): PropertySpec {
         const description = [comment, describeAllowedValues(shape, comment)]
             .filter((text) => text !== "")
             .join(" ");
@@ -106,7 +112,7 @@ export class SchemaTypeConverter {
         return {
             ...this.#convertType(shape, types, propertySite),
             ...(description === "" ? {} : { description }),
-            ...(isSecret(shape, comment) ? { secret: true } : {}),
+            ...(isSecret ? { secret: true } : {}),
         };
     }
 
@@ -229,16 +235,6 @@ export class SchemaTypeConverter {
     #isFunction(type: ts.Type): boolean {
         return this.#unwrap(type).variants.some((part) => part.getCallSignatures().length > 0);
     }
-}
-
-/** Returns whether the doc comment calls the value secret. An object published as a map is secret if any field is. */
-function isSecret(shape: Shape, comment: string): boolean {
-    if (/\bencrypted in state\b|\bSecret\./i.test(comment)) return true;
-    return (
-        shape.kind === "object" &&
-        !hasIdentifierKeys(shape) &&
-        Object.values(shape.properties).some((part) => isSecret(part.shape, part.comment))
-    );
 }
 
 /** Returns whether all keys are valid property names in every language. For example, `vault-key.pem` is not. */

@@ -75,10 +75,10 @@ function convertResource(
     const state = { ...inputs, ...Object.fromEntries(providerOutputs) };
     const spec = buildResourceSpec({ comment, inputs, outputs: state }, { module, name }, converter);
     const { secrets }: TypeDeclaration = RESOURCE_TYPES[token];
-    // The converter infers `secret` from doc comments. Replace those flags with the resource type's `secrets` list.
+    // The provider encrypts what `secrets` lists, so a resource's own properties need no `@secret` tag.
     const setSecretFlags = (properties: PropertySpecs): PropertySpecs =>
         Object.fromEntries(
-            Object.entries(properties).map(([key, { secret: _, ...property }]) => [
+            Object.entries(properties).map(([key, property]) => [
                 key,
                 { ...property, ...(secrets.includes(key) ? { secret: true } : {}) },
             ]),

@@ -36,6 +36,7 @@ export interface CustomKeyStoreArgs {
      * the key store is connected.
      *
      * @remedy Take it from the stack's secret configuration: config.requireSecret("kmsuserPassword").
+     * @secret
      */
     password: pulumi.Output<string>;
 }

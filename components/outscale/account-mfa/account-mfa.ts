@@ -22,14 +22,20 @@ import { isObject } from "../../shared/arguments/type-guards";
 export interface ClientOutput {
     /** The current certificate. */
     readonly certificatePem: string;
-    /** PKCS#8 PEM if the component generated the key, otherwise as given; absent if the key is held elsewhere. */
+    /**
+     * PKCS#8 PEM if the component generated the key, otherwise as given; absent if the key is held elsewhere.
+     * @secret
+     */
     readonly privateKeyPem?: string | undefined;
 }
 
 /** An access key as the component's output. */
 export interface AccessKeyOutput {
     readonly accessKeyId: string;
-    /** Absent if the component took over an existing key. */
+    /**
+     * Absent if the component took over an existing key.
+     * @secret
+     */
     readonly secretKey?: string | undefined;
 }
 

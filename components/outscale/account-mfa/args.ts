@@ -65,6 +65,7 @@ export interface GivenAuthorityArgs {
     /**
      * The issuer's private key, unencrypted PEM; encrypted in state. If neither this nor `privateKeyFile` is set, every
      * client must provide its own certificate.
+     * @secret
      */
     privateKeyPem?: pulumi.Input<string>;
     /** An encrypted file with the issuer's private key, only needed for issuing. Overrides `privateKeyPem`. */
@@ -101,7 +102,10 @@ export interface IssuedClientArgs {
 export interface GivenClientArgs {
     /** Exactly one certificate (PEM), issued by an accepted authority. */
     certificatePem: pulumi.Input<string>;
-    /** The private key, unencrypted PEM; encrypted in state. Required for `operator`. Returned in `certificates`. */
+    /**
+     * The private key, unencrypted PEM; encrypted in state. Required for `operator`. Returned in `certificates`.
+     * @secret
+     */
     privateKeyPem?: pulumi.Input<string>;
 }
 
@@ -126,7 +130,10 @@ export interface ProtectedClientArgs {
 /** An access key of your own. */
 export interface KeyPairArgs {
     accessKeyId: pulumi.Input<string>;
-    /** Encrypted in state. */
+    /**
+     * Encrypted in state.
+     * @secret
+     */
     secretKey: pulumi.Input<string>;
 }
 

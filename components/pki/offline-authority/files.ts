@@ -29,7 +29,10 @@ export interface AuthorityFiles {
 export interface AuthorityTls {
     /** The server's certificate, then the intermediate's, PEM. */
     readonly certificate: pulumi.Output<string>;
-    /** PKCS#8 PEM. Secret. */
+    /**
+     * PKCS#8 PEM. Secret.
+     * @secret
+     */
     readonly privateKey: pulumi.Output<string>;
     /** The roots to trust, PEM. */
     readonly authorities: pulumi.Output<string>;

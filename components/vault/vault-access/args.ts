@@ -34,6 +34,7 @@ export interface VaultOidcArgs {
      * The client's secret. Encrypted in state, even if you give it as plain text.
      *
      * @remedy Give the client's secret, for example config.requireSecret("oidcClientSecret").
+     * @secret
      */
     clientSecret: pulumi.Input<string>;
     /** The certificates that verify the issuer's server, PEM. Default: those that Vault's machine trusts. */

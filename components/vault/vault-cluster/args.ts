@@ -68,6 +68,7 @@ export interface TlsArgs {
      * Secrets Manager.
      *
      * @remedy Give its private key, PEM.
+     * @secret
      */
     privateKey: pulumi.Input<string>;
     /**

@@ -5,7 +5,10 @@ import type * as pulumi from "@pulumi/pulumi";
 export interface PresentedCertificateArgs {
     /** Exactly one certificate. */
     certificatePem: pulumi.Input<string>;
-    /** The certificate's private key, unencrypted. Always encrypted in state. */
+    /**
+     * The certificate's private key, unencrypted. Always encrypted in state.
+     * @secret
+     */
     privateKeyPem: pulumi.Input<string>;
 }
 

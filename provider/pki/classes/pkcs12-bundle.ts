@@ -18,6 +18,7 @@ export interface Pkcs12BundleArgs {
      * Anyone who has the file can try passwords offline, so let a password manager generate it.
      *
      * @remedy Take it from the stack's secret configuration: config.requireSecret("bundlePassword").
+     * @secret
      */
     password: pulumi.Input<string>;
     /**

@@ -22,6 +22,7 @@ const FILE = "generated/schema.json";
 
 const properties = z.record(z.string(), z.looseObject({ secret: z.boolean().optional() }));
 const form = z.looseObject({
+    types: z.record(z.string(), z.looseObject({ properties })),
     resources: z.record(
         z.string(),
         z.looseObject({
@@ -36,8 +37,32 @@ const form = z.looseObject({
 /** Where the program gives what the arguments leave out; the provider cannot do without. */
 const GIVEN_BY_CLASS = ["vault:VaultInitialization.owner"];
 
+/** The properties with the tag `@secret`. */
+const TAGGED_SECRETS = [
+    "index:AccessKeyOutput.secretKey",
+    "index:AccountMfaAuthority.privateKeyPem",
+    "index:AccountMfaClient.privateKeyPem",
+    "index:AppRoleAccess.wrappingToken",
+    "index:AuthorityTls.privateKey",
+    "index:Bundle.password",
+    "index:ClientOutput.privateKeyPem",
+    "index:CustomKeyStore.password",
+    "index:KeyPair.secretKey",
+    "index:SnapshotAccess.wrappingToken",
+    "index:Tls.privateKey",
+    "index:VaultOidc.clientSecret",
+    "outscale:PresentedCertificate.privateKeyPem",
+];
+
+function listSecrets(token: string, all: z.infer<typeof properties>): readonly string[] {
+    return Object.keys(all)
+        .filter((name) => all[name]?.secret)
+        .map((name) => `${token.replace("portcullis:", "")}.${name}`);
+}
+
 describe("the schema for other languages", () => {
-    const { resources } = form.parse(JSON.parse(readFileSync(FILE, "utf8")));
+    const { resources, types } = form.parse(JSON.parse(readFileSync(FILE, "utf8")));
+    const components = Object.entries(resources).filter(([, { isComponent }]) => isComponent);
     const tokens = Object.keys(RESOURCE_TYPES) as TypeToken[];
     const described = (token: TypeToken) => {
         const resource = resources[`portcullis:${token}`];
@@ -60,13 +85,12 @@ describe("the schema for other languages", () => {
     });
 
     it("has every resource and every component, and no other", () => {
-        const components = Object.keys(ARGUMENTS).map((name) => `index:${name}`);
+        const names = Object.keys(ARGUMENTS).map((name) => `index:${name}`);
         assert.deepEqual(
             Object.keys(resources).sort(),
-            [...tokens, ...components].map((token) => `portcullis:${token}`).sort(),
+            [...tokens, ...names].map((token) => `portcullis:${token}`).sort(),
         );
-        const marked = Object.entries(resources).filter(([, { isComponent }]) => isComponent);
-        assert.equal(marked.length, components.length);
+        assert.equal(components.length, names.length);
     });
 
     for (const release of releasesWith("property-types.txt")) {
@@ -92,6 +116,21 @@ describe("the schema for other languages", () => {
                 assert.deepEqual(marked.sort(), secrets.filter((name) => name in all).sort(), token);
             }
         }
+    });
+
+    it("marks the keys, passwords and tokens in arguments and object types, and nothing else", () => {
+        const marked = [
+            ...Object.entries(types).flatMap(([token, type]) => listSecrets(token, type.properties)),
+            ...components.flatMap(([token, { inputProperties }]) => listSecrets(token, inputProperties)),
+        ];
+        assert.deepEqual(marked.sort(), TAGGED_SECRETS);
+    });
+
+    it("marks no output of a component, with which Java and C# would not compile", () => {
+        assert.deepEqual(
+            components.flatMap(([token, component]) => listSecrets(token, component.properties)),
+            [],
+        );
     });
 
     it("requires what the provider refuses to do without", () => {

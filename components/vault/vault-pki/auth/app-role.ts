@@ -16,6 +16,7 @@ export interface AppRoleAccess {
     /**
      * The single-use token that `bao unwrap` or `vault unwrap` exchanges for the secret id; encrypted in the state. It
      * expires after `wrappingTtl`. If the token has already been used, someone else has the secret id.
+     * @secret
      */
     readonly wrappingToken: pulumi.Output<string>;
     /** The accessor with which the secret id can be looked up and destroyed. */
