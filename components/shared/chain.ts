@@ -1,12 +1,13 @@
 /** Declares resources so that Pulumi creates them one at a time. */
-import * as pulumi from "@pulumi/pulumi";
-import { UNKNOWN } from "../../provider/engine/resource";
-import { resolvePlanned } from "./access/planned-values";
+import type * as pulumi from "@pulumi/pulumi";
 
 /**
  * Makes each resource depend on the previous one, because concurrent configuration writes can deadlock OpenBao 2.6.
  * This costs little, as each write takes only milliseconds. Children do not inherit a component's `dependsOn`, so the
  * first resource gets that option explicitly.
+ *
+ * Pass the outputs of earlier links through `withoutDependencies`. `pulumi destroy` walks every path through the
+ * dependencies of a protected resource (as of 3.256), so each redundant one multiplies its time.
  */
 export class ResourceChain {
     private last: pulumi.CustomResourceOptions["dependsOn"];
@@ -28,19 +29,6 @@ export class ResourceChain {
         this.last = resource;
         return resource;
     }
-}
-
-/**
- * Returns an output of an earlier link without its dependencies, which the chain implies. `pulumi destroy` walks every
- * path through the dependencies of a protected resource (as of 3.256), so each redundant one multiplies its time.
- */
-export function withoutDependencies<T>(output: pulumi.Output<T>): pulumi.Output<T> {
-    const detached = resolvePlanned(output).then(({ all, hasSecrets }) => {
-        const value: unknown = all === UNKNOWN ? pulumi.unknown : all;
-        return hasSecrets ? pulumi.secret(value) : value;
-    });
-    // The cast is safe: the value is that of `output`.
-    return pulumi.output(detached) as pulumi.Output<T>;
 }
 
 type Dependencies = pulumi.ResourceOptions["dependsOn"];

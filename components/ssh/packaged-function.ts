@@ -14,6 +14,7 @@ import { isAwsVersionAtLeast, type createAwsLoader } from "../shared/aws";
 import { buildNetworkDenyPolicy, buildRuntimePolicy, buildLambdaTrustPolicy } from "./function-policies";
 import type { PolicyDocument } from "../shared/iam-policies";
 import type { ComponentContext } from "../shared/component-context";
+import { createRole } from "../shared/iam-role";
 
 /** A function that loads a module of @pulumi/aws on demand, such as `aws("iam/role")`. */
 export type Aws = ReturnType<typeof createAwsLoader>;
@@ -35,14 +36,15 @@ export interface FunctionPrerequisites {
 /** Creates the role, log group and dead-letter queue that a function needs before it can be created. */
 export function createFunctionPrerequisites(
     aws: Aws,
-    { name, parent, tags }: Omit<ComponentContext, "protection">,
+    context: Omit<ComponentContext, "protection">,
     logRetentionDays: number,
+    permissionsBoundary: pulumi.Input<string> | undefined,
 ): FunctionPrerequisites {
-    const role = new (aws("iam/role").Role)(
-        `${name}-role`,
-        { assumeRolePolicy: JSON.stringify(buildLambdaTrustPolicy()), tags },
-        { parent },
-    );
+    const { name, parent, tags } = context;
+    const role = createRole(aws, context, "role", {
+        trustPolicy: buildLambdaTrustPolicy(),
+        permissionsBoundary,
+    });
     const logGroup = new (aws("cloudwatch/logGroup").LogGroup)(
         `${name}-log`,
         { retentionInDays: logRetentionDays, tags },

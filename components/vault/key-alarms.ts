@@ -5,6 +5,7 @@ import { isDeferred } from "../shared/arguments/type-guards";
 import { forwardEventsToTopic, TOPIC_ARN, type AlarmContext } from "../shared/cloudwatch";
 import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam-policies";
 import type { VaultAlarmsArgs } from "./alarm-args";
+import { createRole } from "../shared/iam-role";
 
 /** Validates a topic's ARN unless it is an output, and its region if the component's is known. */
 export function validateAlarms(
@@ -40,7 +41,7 @@ export interface WatchedKeys {
     readonly arns: readonly pulumi.Input<string>[];
     /** The regions of those keys that are not in the component's region. */
     readonly otherRegions: readonly string[];
-    readonly permissionsBoundary?: pulumi.Input<string> | undefined;
+    readonly permissionsBoundary: pulumi.Input<string> | undefined;
 }
 
 export function createKeyAlarms(
@@ -57,21 +58,17 @@ export function createKeyAlarms(
 
 /** A key's events appear in its own region, and a rule reaches no topic in another. So they go to this region's bus. */
 function relayEvents(
-    { aws, name, parent, tags }: AlarmContext,
+    context: AlarmContext,
     description: string,
     pattern: pulumi.Output<object>,
     { scope, otherRegions, permissionsBoundary }: WatchedKeys,
 ): readonly pulumi.Resource[] {
-    const role = new (aws("iam/role").Role)(
-        `${name}-key-relay`,
-        {
-            description: "Passes events of KMS keys on to the region of the alarms' topic",
-            assumeRolePolicy: scope.apply((known) => JSON.stringify(buildRelayTrustPolicy(known))),
-            ...(permissionsBoundary !== undefined && { permissionsBoundary }),
-            tags,
-        },
-        { parent },
-    );
+    const { aws, name, parent, tags } = context;
+    const role = createRole(aws, context, "key-relay", {
+        description: "Passes events of KMS keys on to the region of the alarms' topic",
+        trustPolicy: scope.apply(buildRelayTrustPolicy),
+        permissionsBoundary,
+    });
     const policy = new (aws("iam/rolePolicy").RolePolicy)(
         `${name}-key-relay-policy`,
         { role: role.name, policy: scope.apply((known) => JSON.stringify(buildRelayPolicy(known))) },

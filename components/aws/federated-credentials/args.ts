@@ -63,7 +63,7 @@ export interface FederatedRoleArgs {
      * afterwards: the next preview then shows what else the program would change. Default: false.
      */
     adopt?: boolean;
-    /** The ARN of a managed policy that limits the role's permissions. */
+    /** The ARN of a managed policy that limits the role's permissions, in place of the component's boundary. */
     permissionsBoundary?: pulumi.Input<string>;
     /** The longest session, from 1h to 12h. Default: "1h". */
     maxSessionDuration?: string;
@@ -132,6 +132,11 @@ export interface FederatedCredentialsArgs extends LockoutArgs {
     guard?: LongLivedKeysGuardArgs;
     /** Whether the provider and the roles are protected against `destroy`: without them, nobody can sign in. Default: true. */
     deletionProtection?: boolean;
+    /**
+     * The ARN of a managed policy that limits the permissions of each role that has no `permissionsBoundary` of its
+     * own. A role with `adopt` keeps the boundary that it has. Default: none.
+     */
+    permissionsBoundary?: pulumi.Input<string>;
     /** Tags for every resource that supports them. Default: none. */
     tags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }

@@ -70,7 +70,7 @@ export function declareSignIn(
     return {
         args: withAllRoles,
         inputs: { ...documents, dates, earlierCheck },
-        rights: Object.fromEntries(roles.map((role) => [role.name, selectPolicies(role)])),
+        rights: Object.fromEntries(roles.map((role) => [role.name, selectPolicies(role, args)])),
         unchecked: FEDERATION_UNCHECKED,
         describe: ({ metadata, formerMetadata, dates: expiries }, policies) => {
             const describe = (provider: TrustedProvider): Gate[] =>

@@ -39,10 +39,17 @@ const documentSchema = z.object({
     Statement: z.union([statementSchema.transform((one) => [one]), z.array(statementSchema)]),
 });
 
+type Bounded = Pick<FederatedRoleArgs, "permissionsBoundary">;
+
+/** IAM allows one boundary for a role, so the role's replaces the component's. */
+export function selectBoundary(role: Bounded, component: Bounded): pulumi.Input<string> | undefined {
+    return role.permissionsBoundary ?? component.permissionsBoundary;
+}
+
 /** An adopted role keeps its own boundary. */
-export function selectPolicies(role: FederatedRoleArgs): PolicyInputs {
+export function selectPolicies(role: FederatedRoleArgs, component: Bounded): PolicyInputs {
     const { managedPolicies: managed = {}, inlinePolicies: inline = {}, adopt = false } = role;
-    return { managed, inline, boundary: adopt ? undefined : role.permissionsBoundary };
+    return { managed, inline, boundary: adopt ? undefined : selectBoundary(role, component) };
 }
 
 /** @param policies the `PolicyInputs` of a role, with `UNKNOWN` for what is unknown or secret */

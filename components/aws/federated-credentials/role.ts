@@ -9,6 +9,8 @@ import type { FederationContext } from "./context";
 import { getMaxSessionSeconds } from "./validation";
 import { buildOidcTrust, buildSamlTrust } from "./policies";
 import { isPlain } from "../../shared/arguments/plain-values";
+import { createRole } from "../../shared/iam-role";
+import { selectBoundary } from "./rights";
 
 /** The properties that an adopted role keeps unchanged while `adopt` is set. */
 const IGNORED_WHILE_ADOPTING = [
@@ -25,32 +27,31 @@ export function declareRole(
     context: FederationContext,
     roleName: string,
     args: FederatedRoleArgs,
-    identityProvider: Pick<FederatedCredentialsArgs, "saml" | "oidc"> & {
+    common: Pick<FederatedCredentialsArgs, "saml" | "oidc" | "permissionsBoundary"> & {
         providerArn: pulumi.Output<string>;
     },
 ): { readonly role: Role; readonly policies: readonly pulumi.Resource[] } {
-    const { saml, oidc, providerArn } = identityProvider;
-    const { name, parent, tags, gate } = context;
-    const { description, path, permissionsBoundary } = args;
+    const { saml, oidc, providerArn } = common;
+    const { gate } = context;
+    const { description, path } = args;
     const buildTrust = (arn: string) =>
         oidc === undefined
             ? buildSamlTrust(arn, args, saml ?? {})
             : buildOidcTrust(arn, args, oidc.clientIds);
-    const role = new (aws("iam/role").Role)(
-        `${name}-${roleName}`,
+    const role = createRole(
+        aws,
+        context,
+        roleName,
         {
             // The identity provider sends this name, so it is fixed. `gate` delays it until lock-out checks pass.
             name: gate(roleName),
-            assumeRolePolicy: withMockFallback(providerArn, "arn:aws:iam:::").apply((arn) =>
-                JSON.stringify(buildTrust(arn)),
-            ),
+            trustPolicy: withMockFallback(providerArn, "arn:aws:iam:::").apply(buildTrust),
             maxSessionDuration: getMaxSessionSeconds(args),
             ...(description !== undefined && { description }),
             ...(path !== undefined && { path }),
-            ...(permissionsBoundary !== undefined && { permissionsBoundary }),
-            tags,
+            permissionsBoundary: selectBoundary(args, common),
         },
-        { parent, ...(args.adopt === true && { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING }) },
+        args.adopt === true ? { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING } : {},
     );
     // An output may turn out to be a denial, which leaves the role without rights.
     const hasOutputs = !isPlain([args.managedPolicies, args.inlinePolicies]);

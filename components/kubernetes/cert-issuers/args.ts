@@ -238,6 +238,11 @@ export interface CertIssuersArgs<VaultIssuer extends string = string> {
     waitForReady?: boolean;
     /** How long the deployment waits for each issuer, from "1s" to "1d". Default: "10m". */
     readyTimeout?: string;
+    /**
+     * The ARN of a managed policy that limits the permissions of the IAM role for DNS challenges, if the component
+     * creates one. It must allow all that the role's own policy allows. Default: none.
+     */
+    permissionsBoundary?: pulumi.Input<string>;
     /** Tags for the resources on AWS. Default: none. */
     tags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }

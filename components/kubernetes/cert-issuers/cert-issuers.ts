@@ -88,6 +88,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
             // `gate(input)` holds an input back until these checks have passed.
             gate: createInputGate(validation.then(rejectUnsafeChanges)),
             isRendering: isRenderingYaml(this),
+            permissionsBoundary: args.permissionsBoundary,
         };
         const identity = letsEncrypt && createDnsIdentity(baseContext, letsEncrypt);
         // With Pod Identity, EKS gives the role only to pods that start after the Pod Identity association exists.

@@ -13,6 +13,7 @@ export interface BaseContext extends DeployedContext {
     /** Whether the Kubernetes provider writes YAML files instead of deploying to a cluster. */
     readonly isRendering: boolean | Promise<boolean>;
     readonly tags: NonNullable<CertIssuersArgs["tags"]>;
+    readonly permissionsBoundary: CertIssuersArgs["permissionsBoundary"];
 }
 
 /** The resources that install cert-manager. They depend on `isRendering`, so they too may be a promise. */

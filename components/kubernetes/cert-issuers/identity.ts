@@ -1,12 +1,18 @@
 /** Creates the IAM role that cert-manager uses for Route 53 DNS challenges, and lets cert-manager assume it. */
 import * as pulumi from "@pulumi/pulumi";
 import { createAwsLoader } from "../../shared/aws";
-import { irsaTrustPolicy, podIdentityTrustPolicy, type ServiceAccountName } from "../../shared/iam-policies";
+import {
+    irsaTrustPolicy,
+    podIdentityTrustPolicy,
+    type PolicyDocument,
+    type ServiceAccountName,
+} from "../../shared/iam-policies";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
 import { getDnsServiceAccount } from "./acme";
 import type { LetsEncryptArgs } from "./args";
 import type { BaseContext } from "./context";
 import { buildDnsPolicy } from "./policies";
+import { createRole } from "../../shared/iam-role";
 
 /**
  * Loads modules of the optional package @pulumi/aws. The arguments go into the error that reports a missing package.
@@ -42,7 +48,7 @@ export function createDnsIdentity(context: BaseContext, args: LetsEncryptArgs): 
         case "podIdentity": {
             const account = { namespace: manager.namespace, name: manager.serviceAccount };
             const trustPolicy = gate(identity.clusterName).apply((clusterName) =>
-                JSON.stringify(podIdentityTrustPolicy(clusterName, account)),
+                podIdentityTrustPolicy(clusterName, account),
             );
             const { roleArn, dependencies } = createDnsRole(context, args, trustPolicy);
             const association = new (aws("eks/podIdentityAssociation").PodIdentityAssociation)(
@@ -61,7 +67,7 @@ export function createDnsIdentity(context: BaseContext, args: LetsEncryptArgs): 
         }
         case "irsa": {
             const account = getDnsServiceAccount(context.name, args, manager);
-            const buildTrustPolicy = (arn: string) => JSON.stringify(irsaTrustPolicy(arn, account));
+            const buildTrustPolicy = (arn: string) => irsaTrustPolicy(arn, account);
             const { roleArn, dependencies } =
                 "roleArn" in identity
                     ? { roleArn: gate(identity.roleArn), dependencies: [] }
@@ -91,15 +97,16 @@ export async function rejectServiceAccountRename(
 
 /** Creates the role that may write challenge records to the hosted zone. */
 function createDnsRole(
-    { name, parent, tags }: BaseContext,
+    context: BaseContext,
     args: LetsEncryptArgs,
-    assumeRolePolicy: pulumi.Output<string>,
+    trustPolicy: pulumi.Output<PolicyDocument>,
 ): { readonly roleArn: pulumi.Output<string>; readonly dependencies: readonly pulumi.Resource[] } {
-    const role = new (aws("iam/role").Role)(
-        `${name}-dns-role`,
-        { description: "cert-manager: proofs by DNS in one hosted zone", assumeRolePolicy, tags },
-        { parent },
-    );
+    const { name, parent, permissionsBoundary } = context;
+    const role = createRole(aws, context, "dns-role", {
+        description: "cert-manager: proofs by DNS in one hosted zone",
+        trustPolicy,
+        permissionsBoundary,
+    });
     const { getPartitionOutput } = aws("getPartition");
     const policy = pulumi
         .all([getPartitionOutput({}, { parent }), args.hostedZoneId])

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { InputGate } from "../../shared/guard";
 import { isDeferred } from "../../shared/arguments/type-guards";
 import { buildRuleMetadata, type AlertRuleArgs } from "../alerts";
-import { withoutDependencies } from "../output-dependencies";
+import { withoutDependencies } from "../../shared/output-dependencies";
 import { buildAlertsManifest, getAlertsName } from "./alerts";
 import {
     IGNORE_LISTENERS_ANNOTATION,
@@ -86,6 +86,8 @@ function buildMetadata(
     return {
         name: gate(name),
         namespace: gate(namespace),
+        // If a dependency of a label or annotation were replaced with `deleteBeforeReplace`, Pulumi would treat all of
+        // `metadata` as unknown, and replace the object too.
         labels: withoutDependencies(gate(args.labels).apply(omitIfEmpty)),
     };
 }

@@ -2,7 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { createKubernetesLoader } from "../../shared/kubernetes";
-import { findDependencies } from "../output-dependencies";
+import { findDependencies } from "../../shared/output-dependencies";
 import type { GatewayTlsArgs } from "./args";
 import type { ObjectInputs } from "./inputs";
 

@@ -15,7 +15,12 @@ import {
     type Roles,
 } from "../access";
 import type { CertificatesConfig } from "./config";
-import { readDuration, readList, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
+import {
+    readDuration,
+    readList,
+    readText,
+    type UncheckedArguments,
+} from "../../shared/access/unchecked-arguments";
 import type { Setting } from "../../../provider/shared/access/unchecked";
 
 /** The certificates that one authority issues. */
@@ -124,6 +129,7 @@ export const CERTIFICATES_UNCHECKED: UncheckedArguments = {
     validity: [readDuration("5m"), "whether the workers' clocks are exact enough"],
     extensions: [readList("permit-pty"), "which of them clients need"],
     command: [readCommand, "whether the workers have this command, and clients need no other"],
+    permissionsBoundary: [readText(), "whether the functions may still sign, and reach the workers"],
 };
 
 /** Without a forced command, every command is allowed. The entries show when one comes or goes. */

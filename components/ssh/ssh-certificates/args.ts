@@ -86,6 +86,11 @@ export interface SshCertificatesArgs extends LockoutArgs {
     logRetentionDays?: number;
     /** Whether the authorities, and the resources that keep them trusted, are protected against `destroy`. Default: true. */
     deletionProtection?: boolean;
+    /**
+     * The ARN of a managed policy that limits the permissions of the functions' IAM roles. It must allow all that their
+     * own policies allow. Default: none.
+     */
+    permissionsBoundary?: pulumi.Input<string>;
     /** Tags for every resource that supports them. Default: none. */
     tags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }

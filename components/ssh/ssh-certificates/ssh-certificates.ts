@@ -87,7 +87,12 @@ export class SshCertificates extends GateComponent {
         });
         const afterChecks = createInputGate(passed);
         const createPrerequisites = (suffix: string) =>
-            createFunctionPrerequisites(aws, { ...context, name: `${name}-${suffix}` }, logRetentionDays);
+            createFunctionPrerequisites(
+                aws,
+                { ...context, name: `${name}-${suffix}` },
+                logRetentionDays,
+                args.permissionsBoundary,
+            );
         // The "trust" function installs the authorities' public keys on the workers.
         const trustPrerequisites = createPrerequisites("trust");
         const installOnWorkers = (authorities: pulumi.Output<TrustedAuthority[]>): TrustResources =>

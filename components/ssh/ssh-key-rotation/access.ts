@@ -90,6 +90,7 @@ export const ROTATION_UNCHECKED: UncheckedArguments = {
     keyType: [readText("ed25519"), "whether every client supports it"],
     overlap: [readDuration("1d"), "how long clients cache the key"],
     kmsKeyArn: [readText(), "whether the key's policy lets readers decrypt the secret"],
+    permissionsBoundary: [readText(), "whether the function may still put the key on new workers"],
 };
 
 /** The entries have the other options: where the key works from, until when, and whether it has a forced command. */

@@ -97,6 +97,11 @@ export interface SshKeyRotationArgs extends LockoutArgs {
     logRetentionDays?: number;
     /** Whether the key, and the resources that keep it working, are protected against `destroy`. Default: true. */
     deletionProtection?: boolean;
+    /**
+     * The ARN of a managed policy that limits the permissions of the function's IAM role. It must allow all that the
+     * role's own policies allow. Default: none.
+     */
+    permissionsBoundary?: pulumi.Input<string>;
     /** Tags for every resource that supports them. Default: none. */
     tags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }

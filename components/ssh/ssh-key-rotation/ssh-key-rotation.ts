@@ -92,7 +92,12 @@ export class SshKeyRotation extends GateComponent {
             formerKeyArns: deployedKeys.then(({ arns }) => [...arns]),
             tableArn: table.arn,
         });
-        const prerequisites = createFunctionPrerequisites(aws, context, config.logRetentionDays);
+        const prerequisites = createFunctionPrerequisites(
+            aws,
+            context,
+            config.logRetentionDays,
+            args.permissionsBoundary,
+        );
         const roleName = prerequisites.role.name;
         const workerAccess = createWorkerAccess(context, config, {
             scope: arnScope,

@@ -253,8 +253,8 @@ export interface VaultClusterArgs extends LockoutArgs {
      */
     alarms?: VaultAlarmsArgs;
     /**
-     * The ARN of a managed policy that limits the permissions of the nodes' role. It must allow all that the role's own
-     * policies allow. Default: none.
+     * The ARN of a managed policy that limits the permissions of the component's IAM roles. It must allow all that their
+     * own policies allow. Default: none.
      */
     permissionsBoundary?: pulumi.Input<string>;
     /** Whether nodes accept Session Manager sessions, and can tunnel them to the load balancer. Default: false. */

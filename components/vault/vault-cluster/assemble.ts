@@ -18,7 +18,7 @@ import type { createNetwork } from "./resources/network";
 import { provideNodeFiles } from "./resources/node-files";
 import { buildUserData } from "./node/user-data";
 import { inspectSeal } from "./seal/deployed";
-import { withSealKeyTag } from "./seal/given-key";
+import { buildGivenKeyTag } from "./seal/given-key";
 import { createTlsSecret, MOCK_SECRET_ARN } from "./resources/secret";
 import { ClusterRecord } from "./upgrade/record";
 import { digestNodeInputs, shortDigest, createNodeRelease } from "./upgrade/node-release";
@@ -79,7 +79,7 @@ export function createNodeSupport(
     { settings }: ClusterPlan,
     { existingCluster, arnScope }: Site,
 ) {
-    const role = createNodeRole(withSealKeyTag(context, args), arnScope, args.permissionsBoundary);
+    const role = createNodeRole(context, arnScope, args.permissionsBoundary, buildGivenKeyTag(args));
     const sealKey = createSealKey(context, args, {
         arnScope,
         roleArn: role.arn,

@@ -24,6 +24,7 @@ import {
     type BackupLocation,
     type EncryptedLocation,
 } from "./policies";
+import { createRole, type RoleTag } from "../../../shared/iam-role";
 
 /** The roles that every backup has. The roles for copies and drills (test restores) are optional. */
 export const BASE_ROLE_PURPOSES = ["save", "prune", "restore"] as const;
@@ -67,10 +68,11 @@ export interface Identity {
 }
 
 export function createIdentity(
-    { name, parent, tags }: ComponentContext,
+    context: ComponentContext,
     purpose: RolePurpose,
     { args, settings, gate, location, kmsKeyArn, copy }: RoleArgs,
 ): Identity {
+    const { name, parent, tags } = context;
     const { oidcProviderArn = "", podIdentity, drill, permissionsBoundary } = args;
     const serviceAccount = { namespace: settings.namespace, name: `${settings.name}-${purpose}` };
     const trustPolicy =
@@ -80,18 +82,15 @@ export function createIdentity(
                   podIdentityTrustPolicy(cluster, serviceAccount),
               );
     const sealKeyArn = gate(purpose === "drill" && drill !== undefined ? drill.seal.kmsKeyArn : "");
-    const role = new (aws("iam/role").Role)(
-        `${name}-${purpose}-role`,
-        {
-            // The drill's role has a fixed name, because the policy of Vault's seal key must refer to it in advance.
-            ...(purpose === "drill" && { name: drillRoleName(settings.bucketName) }),
-            description: DESCRIPTIONS[purpose],
-            assumeRolePolicy: trustPolicy.apply((document) => JSON.stringify(document)),
-            ...(permissionsBoundary !== undefined && { permissionsBoundary: gate(permissionsBoundary) }),
-            tags: purpose === "drill" ? addSealKeyTag(tags, sealKeyArn) : tags,
-        },
-        { parent },
-    );
+    const role = createRole(aws, context, `${purpose}-role`, {
+        // The drill's role has a fixed name, because the policy of Vault's seal key must refer to it in advance.
+        ...(purpose === "drill" && { name: drillRoleName(settings.bucketName) }),
+        description: DESCRIPTIONS[purpose],
+        trustPolicy,
+        permissionsBoundary: permissionsBoundary === undefined ? undefined : gate(permissionsBoundary),
+        extraTag:
+            purpose === "drill" && drill !== undefined ? buildSealKeyTag(drill.seal.kmsKeyArn) : undefined,
+    });
     const downloads = purpose === "drill" ? listS3Objects([drill?.sealPlugin?.url]) : [];
     const policy = pulumi.all([location, kmsKeyArn, sealKeyArn, copy]).apply((inputs) => {
         const own = buildRolePolicy(purpose, ...inputs).Statement;
@@ -120,15 +119,13 @@ export function createIdentity(
 }
 
 /** A second stack cannot change the policy of a replica, which admits the drill by this tag. */
-function addSealKeyTag(
-    tags: ComponentContext["tags"],
-    sealKeyArn: pulumi.Output<string>,
-): ComponentContext["tags"] {
-    return pulumi
-        .all([tags, sealKeyArn])
-        .apply(([common, arn]) =>
-            isMultiRegionKey(arn) ? { ...common, [SEAL_KEY_TAG]: parseKmsKeyId(arn) } : common,
+function buildSealKeyTag(sealKeyArn: pulumi.Input<string>): RoleTag {
+    const value = pulumi
+        .output(sealKeyArn)
+        .apply((arn: unknown) =>
+            typeof arn === "string" && isMultiRegionKey(arn) ? parseKmsKeyId(arn) : undefined,
         );
+    return { key: SEAL_KEY_TAG, value };
 }
 
 function buildRolePolicy(

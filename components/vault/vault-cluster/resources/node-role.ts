@@ -9,30 +9,27 @@ import type { ClusterContext } from "../context";
 import type { ArnScope } from "../../../shared/iam-policies";
 import { buildNodePolicy, buildSessionManagerPolicy, buildNodeTrustPolicy } from "./policies";
 import type { ComponentContext } from "../../../shared/component-context";
+import { createRole, type RoleTag } from "../../../shared/iam-role";
 
 /** Creates the role without permissions: they need the KMS key's ARN, and the key's policy needs the role's ARN. */
 export function createNodeRole(
     context: ClusterContext,
     arnScope: pulumi.Output<ArnScope>,
     boundary: pulumi.Input<string> | undefined,
+    extraTag: RoleTag | undefined,
 ): Role {
     const verifyBoundary = (arn: string): Promise<string> =>
         context.guard(() => {
             throwIfFailures("VaultCluster", context.name, validateBoundary(arn));
             return arn;
         });
-    return new (aws("iam/role").Role)(
-        `${context.name}-role`,
-        {
-            description: "The nodes of the Vault cluster",
-            assumeRolePolicy: arnScope.apply((scope) => JSON.stringify(buildNodeTrustPolicy(scope))),
-            ...(boundary !== undefined && {
-                permissionsBoundary: pulumi.output(boundary).apply(verifyBoundary),
-            }),
-            tags: context.tags,
-        },
-        { parent: context.parent },
-    );
+    return createRole(aws, context, "role", {
+        description: "The nodes of the Vault cluster",
+        trustPolicy: arnScope.apply(buildNodeTrustPolicy),
+        permissionsBoundary:
+            boundary === undefined ? undefined : pulumi.output(boundary).apply(verifyBoundary),
+        extraTag,
+    });
 }
 
 export interface RolePolicyArgs {

@@ -8,6 +8,7 @@ import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
 import { validateKeyArn, validateKeyMetadata } from "./rules";
+import type { RoleTag } from "../../../shared/iam-role";
 
 const PROPERTY = "seal.kmsKeyArn";
 
@@ -32,9 +33,9 @@ export function verifyGivenKey(
     );
 }
 
-/** Adds the tag by which the policy of a given key can admit the nodes' role before that role exists. */
-export function withSealKeyTag(context: ClusterContext, { seal }: VaultClusterArgs): ClusterContext {
-    if (seal?.kmsKeyArn === undefined) return context;
+/** Returns the tag by which the policy of a given key can admit the nodes' role before that role exists. */
+export function buildGivenKeyTag({ seal }: VaultClusterArgs): RoleTag | undefined {
+    if (seal?.kmsKeyArn === undefined) return undefined;
     const keyId = pulumi.output(seal.kmsKeyArn).apply((arn: unknown) => parseKmsKeyId(String(arn)));
-    return { ...context, tags: { ...context.tags, [SEAL_KEY_TAG]: keyId } };
+    return { key: SEAL_KEY_TAG, value: keyId };
 }

@@ -12,7 +12,7 @@ import type { VaultPkiSettings } from "../settings";
 import { LookupGuard } from "../transforms";
 import { loadVault } from "../vault";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import { withoutDependencies } from "../../../shared/chain";
+import { withoutDependencies } from "../../../shared/output-dependencies";
 import { withMockFallback } from "../../../shared/mock-fallback";
 
 /** The issuers' CA chains, and a digest of the mount path and certificates that they were chosen for. */

@@ -46,7 +46,7 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
         unchecked: FEDERATION_UNCHECKED,
         entries: `saml.{metadata,formerMetadata,name,signInRegions,encryptedAssertions} oidc.{issuer,clientIds}
             roles.*.{managedPolicies,inlinePolicies,adopt,permissionsBoundary,path,sessionNames,sourceIdentities}
-            roles.*.{allowSessionTags,subjects,formerNames}`,
+            roles.*.{allowSessionTags,subjects,formerNames} permissionsBoundary`,
         inert: `${CHECK} {saml,oidc}.adoptArn roles.*.description deletionProtection tags`,
     },
     VaultCluster: {
@@ -149,6 +149,7 @@ test.each(KINDS)("each argument of %s is accounted for, once", (kind) => {
 });
 
 const ARN = "arn:aws:iam::123456789012:role/break-glass";
+const permissionsBoundary = "arn:aws:iam::123456789012:policy/limit";
 
 describe("an unchecked argument", () => {
     test.each<[Kind, string, Changes, Changes]>([
@@ -164,7 +165,7 @@ describe("an unchecked argument", () => {
             { ui: true, telemetry: { cidrs: ["10.0.0.0/24"] }, sealUsers: [ARN] },
             () => ({
                 tls: files.otherRootTls,
-                permissionsBoundary: "arn:aws:iam::123456789012:policy/limit",
+                permissionsBoundary,
             }),
         ],
         [
@@ -183,12 +184,17 @@ describe("an unchecked argument", () => {
                 ...withWorkloads({}, { caBundle: files.root }),
             }),
         ],
-        ["SshKeyRotation", "keyOptions overlap", {}, { keyOptions: "restrict", overlap: "1h" }],
+        [
+            "SshKeyRotation",
+            "keyOptions overlap permissionsBoundary",
+            {},
+            { keyOptions: "restrict", overlap: "1h", permissionsBoundary },
+        ],
         [
             "SshCertificates",
-            "validity extensions command",
+            "validity extensions command permissionsBoundary",
             { command: "/bin/a" },
-            { validity: "1m", extensions: [], command: "/bin/b" },
+            { validity: "1m", extensions: [], command: "/bin/b", permissionsBoundary },
         ],
     ])(
         "of %s is named when it changes: %s",

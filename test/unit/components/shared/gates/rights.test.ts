@@ -63,6 +63,15 @@ test.each<[string, object, string, string[]]>([
     expect([outcome.verdict, outcome.text.match(/^[-+] .*/gm) ?? []]).toEqual([verdict, rows]);
 });
 
+test("the component's boundary limits its roles", async () => {
+    const { verdict, text } = await tryPullRequest(
+        declare("FederatedCredentials"),
+        declare("FederatedCredentials", { permissionsBoundary: READER.managedPolicies.read }),
+    );
+    expect(verdict).toBe("warned");
+    expect(text).toMatch(/^- role deploy.*limited by the boundary ReadOnlyAccess/m);
+});
+
 test("a policy that does not exist yet raises no alarm, and hides no lock-out", async () => {
     const extend = (subject: string) =>
         role(() => ({

@@ -1,12 +1,11 @@
-/** Strips dependencies from Pulumi outputs, so that labels and annotations never force an object's replacement. */
+/** Separates Pulumi outputs from their dependencies. */
 import * as pulumi from "@pulumi/pulumi";
-import { valueIfKnown } from "../shared/arguments/plain-values";
+import { valueIfKnown } from "./arguments/plain-values";
 import { inspectOutput } from "../../provider/engine/classes/internals";
 
 /**
- * Copies an output without its dependencies, and keeps it unknown or secret. If a label's dependency is replaced with
- * `deleteBeforeReplace`, Pulumi treats all of `metadata` as unknown and replaces the Kubernetes object too. The copy
- * avoids that. To keep the order of creation, pass the result of `findDependencies` to `dependsOn`.
+ * Copies an output without its dependencies, and keeps it unknown or secret. To keep the order of creation, pass
+ * the result of `findDependencies` to `dependsOn`.
  */
 export function withoutDependencies<T>(output: pulumi.OutputInstance<T>): pulumi.Output<T> {
     const parts = [
