@@ -1,5 +1,6 @@
 /** Defines the base class of every component: its options, its last deployment, its protection and its context. */
 import * as pulumi from "@pulumi/pulumi";
+import type { z } from "zod";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { IDENTITY_OUTPUT, parseUrn } from "../../provider/engine/engine-names";
 import { waitForCheck } from "./chain";
@@ -11,6 +12,9 @@ import type { DeployedChild } from "./state/find-deployment";
 import { createDeploymentReader, type DeploymentReader } from "./state/last-deployment";
 import { readStackState, resolveUrn } from "./state/read-state";
 import { withTransformation } from "./transformations";
+import { parseArgs } from "./arguments/parse-args";
+import type { WithDefaults } from "./arguments/schema";
+import { normalizeArgs } from "./arguments/validate-args";
 
 export interface ComponentKind {
     /** The type token, which ends in the name of the class. Never change one: it is stored in users' state. */
@@ -63,6 +67,17 @@ export abstract class Component extends pulumi.ComponentResource {
             deployed: { kind, name, guard, ...readers },
             readRenamed,
         };
+    }
+
+    /**
+     * Returns the arguments with their defaults, and with checked outputs. Use only the result from then on.
+     * @throws PortcullisError `InvalidInput` that lists every invalid argument with its remedy
+     * @internal
+     */
+    protected parseArgs<Args, Values>(args: Args, schema: z.ZodType<Values>): WithDefaults<Args, Values> {
+        const { deployed } = this.__portcullis;
+        normalizeArgs(this, deployed.kind, args);
+        return parseArgs(deployed, args, schema);
     }
 
     /**

@@ -66,7 +66,7 @@ const TYPE_DESCRIPTIONS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the message for an issue that has no custom message in the schema. It never quotes an input's value. */
-function formatIssue(issue: z.core.$ZodRawIssue): string | undefined {
+export function formatIssue(issue: z.core.$ZodRawIssue): string | undefined {
     if (issue.code === "invalid_type") {
         const problem = issue.input === undefined ? "It is missing." : "It has the wrong type.";
         return `${problem} Give ${TYPE_DESCRIPTIONS[issue.expected] ?? issue.expected}.`;
@@ -85,7 +85,7 @@ function formatIssue(issue: z.core.$ZodRawIssue): string | undefined {
 }
 
 /** Returns whether the value at the path, or one of its ancestors, is unknown. */
-function isUnknownAt(value: unknown, [step, ...rest]: readonly PropertyKey[]): boolean {
+export function isUnknownAt(value: unknown, [step, ...rest]: readonly PropertyKey[]): boolean {
     return value === UNKNOWN || (step !== undefined && isUnknownAt(getProperty(value, step), rest));
 }
 

@@ -27,7 +27,7 @@ async function resolve(input: unknown): Promise<PlannedValues<unknown>> {
         return { all, nonSecret: hasSecrets ? UNKNOWN : all, hasSecrets };
     }
     if (input instanceof Promise) return resolve(await input);
-    if (typeof input !== "object" || input === null)
+    if (typeof input !== "object" || input === null || pulumi.Resource.isInstance(input))
         return { all: input, nonSecret: input, hasSecrets: false };
     const parts = await Promise.all(
         Object.entries(input).map(async ([key, value]) => ({ key, resolved: await resolve(value) })),
@@ -44,6 +44,6 @@ async function resolve(input: unknown): Promise<PlannedValues<unknown>> {
 export function hideDeferred(value: unknown): unknown {
     if (isDeferred(value)) return UNKNOWN;
     if (Array.isArray(value)) return value.map(hideDeferred);
-    if (!isObject(value)) return value;
+    if (!isObject(value) || pulumi.Resource.isInstance(value)) return value;
     return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, hideDeferred(part)]));
 }

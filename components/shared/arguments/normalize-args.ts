@@ -10,7 +10,12 @@ export interface RenameReport {
 }
 
 /** Returns the normalised value, or the same object if nothing changes. Records renames and conflicts in `report`. */
-export function normalizeValue(value: unknown, spec: ValueSpec, path: string, report: RenameReport): unknown {
+export function normalizeValue(
+    value: unknown,
+    spec: ValueSpec,
+    path = "",
+    report: RenameReport = { renamed: new Map(), failures: [] },
+): unknown {
     const { of: properties, each: itemSpec } = spec;
     if (Array.isArray(value) && itemSpec !== undefined)
         return mapIfChanged(value, (item, i) => normalizeValue(item, itemSpec, `${path}[${i}]`, report));

@@ -88,9 +88,17 @@ export function assertArgTypes(type: string, name: string, args: unknown): void 
     throwIfFailures(type, name, findArgTypeFailures(type, args));
 }
 
-function inspectArgs(type: string, args: unknown) {
+export function describeArgs(type: string): ValueSpec & { readonly of: ArgumentSpecs } {
     const specs = ARGUMENTS[type];
     if (specs === undefined) throw new Error(`${type} is not described: run \`npm run reference\``);
+    return { kind: "object", of: specs };
+}
+
+export function inspectArgs(
+    type: string,
+    args: unknown,
+): Problems & RenameReport & { readonly normalized: unknown } {
+    const { of: specs } = describeArgs(type);
     const renaming: RenameReport = { renamed: new Map(), failures: [] };
     const normalized = normalizeValue(args, { kind: "object", of: specs }, "", renaming);
     const problems: Problems = { failures: renaming.failures, unknownNames: [] };

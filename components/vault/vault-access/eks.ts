@@ -1,22 +1,22 @@
 /** Recognises the usual mistakes with the token issuer of an EKS cluster. */
 import * as pulumi from "@pulumi/pulumi";
-import type { CheckFailure, Planned } from "../../../provider/engine/resource";
 import { warn } from "../../shared/warn";
-import type { ClusterSettings } from "./settings";
+import type { VaultWorkloadsArgs } from "./args";
 
 const ISSUER = /^https:\/\/oidc[.-]eks\./;
 /** The issuer as IAM writes it, without a scheme, and the API server's endpoint. */
 const NOT_THE_ISSUER = /^oidc[.-]eks\.|\.eks\.amazonaws\.com\/?$/;
 
-export function checkEksIssuer(issuer: Planned<string>, property: string): readonly CheckFailure[] {
-    if (typeof issuer !== "string" || !NOT_THE_ISSUER.test(issuer)) return [];
-    const reason =
-        "No token of EKS has this issuer. Give what `aws eks describe-cluster --name CLUSTER --query cluster.identity.oidc.issuer` prints.";
-    return [{ property, reason }];
+export function isMistakenEksIssuer(issuer: string): boolean {
+    return NOT_THE_ISSUER.test(issuer);
 }
 
 export function warnOfFixedKeys(
-    { label, issuer, publicKeys }: ClusterSettings,
+    {
+        label,
+        issuer,
+        publicKeys,
+    }: Pick<VaultWorkloadsArgs, "issuer" | "publicKeys"> & { readonly label: string },
     parent: pulumi.Resource,
 ): void {
     if (publicKeys === undefined) return;

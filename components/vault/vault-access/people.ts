@@ -4,18 +4,16 @@ import * as pulumi from "@pulumi/pulumi";
 import { normaliseBundleForGo } from "../../../provider/pki/x509/pem";
 import { isObject } from "../../shared/arguments/type-guards";
 import { createLabelAliases } from "../../shared/labels";
-import { parseOrigin } from "../vault-pki/settings";
 import { loadVault } from "../vault-pki/vault";
 import { createAuthMount, type AccessContext } from "./auth-mount";
 import { listScopes, normalizePolicies, PEOPLE_ROLE, toSeconds, type PeopleSettings } from "./settings";
-import { checkClientSecret } from "./validation";
 
 /** Where `bao login` and `vault login` listen for the browser. */
 const CLI_REDIRECT_URI = "http://localhost:8250/oidc/callback";
 
 /** Lists the redirect URIs of the CLI and the web UI. OpenBao's UI has the same path as Vault's. */
 export function listRedirectUris(address: string, mount: string): string[] {
-    return [CLI_REDIRECT_URI, `${parseOrigin(address)}/ui/vault/auth/${mount}/oidc/callback`];
+    return [CLI_REDIRECT_URI, `${new URL(address).origin}/ui/vault/auth/${mount}/oidc/callback`];
 }
 
 export function createPeople(
@@ -24,7 +22,7 @@ export function createPeople(
     clientSecret: pulumi.Input<string>,
     redirectUris: pulumi.Output<string[]>,
 ): void {
-    const { name, chain, takeover, guard, whenValid } = context;
+    const { name, chain, takeover, whenValid } = context;
     const { mount: path, groupsClaim, mfa, groups } = people;
     const mount = createAuthMount(context, {
         type: "oidc",
@@ -35,9 +33,7 @@ export function createPeople(
             oidc_discovery_url: people.issuer,
             oidc_discovery_ca_pem: whenValid(people.caBundle).apply((pem) => normaliseBundleForGo(pem ?? "")),
             oidc_client_id: people.clientId,
-            oidc_client_secret: pulumi
-                .secret(clientSecret)
-                .apply((secret) => guard(() => checkClientSecret(secret))),
+            oidc_client_secret: pulumi.secret(clientSecret),
             default_role: PEOPLE_ROLE,
         },
     });

@@ -1,54 +1,30 @@
-/** Fills in the defaults of VaultAccess's arguments. */
-import * as pulumi from "@pulumi/pulumi";
+/** Arranges VaultAccess's checked arguments as sorted lists, and converts them to what Vault stores. */
+import type * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
-import type { VaultAccessArgs, VaultOidcArgs, VaultWorkloadsArgs } from "./args";
+import type { Settings } from "../../shared/arguments/schema";
+import type { VaultAccessArgs } from "./args";
+import { deriveMount, type accessSchema } from "./schema";
 
-type Text = pulumi.Input<string>;
-type TextList = pulumi.Input<Text[]>;
+type Args = Settings<VaultAccessArgs, typeof accessSchema>;
 
-export interface GroupSettings {
-    readonly label: string;
-    readonly name: Text;
-    readonly administrators: boolean;
-    readonly policies: TextList;
-}
+export type GroupSettings = Required<Args["groups"][string]> & { readonly label: string };
+export type RoleSettings = Args["workloads"][string]["roles"][string] & { readonly role: string };
 
 /** The client's secret is not part of these, so that no check or table ever has it. */
-export interface PeopleSettings {
-    readonly mount: string;
-    readonly issuer: Text;
-    readonly clientId: Text;
-    readonly caBundle: Text | undefined;
-    readonly groupsClaim: string;
-    readonly scopes: readonly string[];
-    readonly mfa: { readonly claim: string; readonly values: readonly string[] } | undefined;
-    readonly tokenTtl: string;
+export interface PeopleSettings extends Omit<NonNullable<Args["oidc"]>, "clientSecret"> {
     readonly groups: readonly GroupSettings[];
 }
 
-export interface RoleSettings {
-    readonly role: string;
-    readonly namespace: string;
-    readonly serviceAccount: string;
-    readonly audience: Text;
-    readonly policies: TextList;
-    readonly boundCidrs: TextList | undefined;
-    readonly tokenTtl: string;
-}
-
-export interface ClusterSettings {
+export interface ClusterSettings extends Omit<Args["workloads"][string], "roles"> {
     readonly label: string;
     readonly mount: string;
     readonly hasDefaultMount: boolean;
-    readonly issuer: Text;
-    readonly caBundle: Text | undefined;
-    readonly publicKeys: TextList | undefined;
     readonly roles: readonly RoleSettings[];
 }
 
 export interface AccessSettings {
-    readonly address: Text;
+    readonly address: pulumi.Input<string>;
     readonly people: PeopleSettings | undefined;
     readonly clusters: readonly ClusterSettings[];
 }
@@ -58,67 +34,23 @@ export const PEOPLE_ROLE = "people";
 /** The algorithms of Kubernetes's tokens. They include those of the usual identity providers. */
 export const SIGNING_ALGORITHMS = ["RS256", "ES256", "ES384", "ES512"];
 
-export function resolveAccessSettings({ address, oidc, groups, workloads }: VaultAccessArgs): AccessSettings {
-    return {
-        address,
-        people: oidc && resolvePeople(oidc, groups),
-        clusters: sortEntries(workloads).map(([label, cluster]) => resolveCluster(label, cluster)),
-    };
-}
-
-function resolvePeople(oidc: VaultOidcArgs, groups: VaultAccessArgs["groups"]): PeopleSettings {
-    return {
-        mount: oidc.mount ?? "oidc",
-        issuer: oidc.issuer,
-        clientId: oidc.clientId,
-        caBundle: oidc.caBundle ?? undefined,
-        groupsClaim: oidc.groupsClaim ?? "groups",
-        scopes: oidc.scopes ?? [],
-        mfa: oidc.mfa && { claim: oidc.mfa.claim ?? "amr", values: oidc.mfa.values },
-        tokenTtl: oidc.tokenTtl ?? "1h",
-        groups: sortEntries(groups).map(([label, group]) => ({
-            label,
-            name: withDefault(group.name, label),
-            administrators: group.administrators ?? false,
-            policies: orEmpty(group.policies ?? []),
-        })),
-    };
-}
-
-function resolveCluster(label: string, cluster: VaultWorkloadsArgs): ClusterSettings {
-    return {
+export function resolveAccessSettings({ address, oidc, groups, workloads }: Args): AccessSettings {
+    const listPeople = ({ clientSecret: _secret, ...client }: NonNullable<typeof oidc>): PeopleSettings => ({
+        ...client,
+        groups: sortEntries(groups).map(([label, group]) => ({ name: label, ...group, label })),
+    });
+    const clusters = sortEntries(workloads).map(([label, cluster]) => ({
+        ...cluster,
         label,
-        mount: cluster.mount ?? `jwt-${label.toLowerCase()}`,
+        mount: cluster.mount ?? deriveMount(label),
         hasDefaultMount: cluster.mount === undefined,
-        issuer: cluster.issuer,
-        caBundle: cluster.caBundle ?? undefined,
-        publicKeys: cluster.publicKeys && orEmpty(cluster.publicKeys),
-        roles: sortEntries(cluster.roles).map(([role, args]) => ({
-            role,
-            namespace: args.namespace,
-            serviceAccount: args.serviceAccount,
-            audience: withDefault(args.audience, "vault"),
-            policies: orEmpty(args.policies),
-            boundCidrs: args.boundCidrs,
-            tokenTtl: args.tokenTtl ?? "10m",
-        })),
-    };
-}
-
-/** Applies a default, also to an output that turns out to have no value. */
-function withDefault(value: pulumi.Input<string | undefined>, fallback: string): Text {
-    return typeof value === "string" || value === undefined
-        ? (value ?? fallback)
-        : pulumi.output(value).apply((text) => text ?? fallback);
-}
-
-/** Turns an output without a value into an empty list. */
-function orEmpty(list: TextList): TextList {
-    return Array.isArray(list) ? list : pulumi.output<Text[] | undefined>(list).apply((items) => items ?? []);
+        roles: sortEntries(cluster.roles).map(([role, args]) => ({ ...args, role })),
+    }));
+    return { address, people: oidc && listPeople(oidc), clusters };
 }
 
 /** Sorts by key, so that reordering a map in the program changes nothing. */
-function sortEntries<Value>(map: Readonly<Record<string, Value>> = {}): [string, Value][] {
+function sortEntries<Value>(map: Readonly<Record<string, Value>>): [string, Value][] {
     return Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 

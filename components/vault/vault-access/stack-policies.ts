@@ -8,8 +8,11 @@ import { mapEntries, readCondition, type Gate } from "../../../provider/shared/a
 import type { Context } from "../../shared/component";
 import { readRegisteredOutputs } from "../../shared/state/read-state";
 import { warn } from "../../shared/warn";
-import { listKnown, planImmediately } from "./planned";
+import { listKnown, type PlannedRole, type PlannedSettings } from "./planned";
 import { normalizePolicies, type AccessSettings } from "./settings";
+import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
+import { hideDeferred } from "../../shared/access/planned-values";
 
 type PolicyContext = Pick<Context, "parent" | "readResources">;
 
@@ -40,7 +43,8 @@ export async function followRenamedPolicies(
 
 /** Warns about each policy that is named by a plain string, while its resource is renamed or removed. */
 export async function warnOfMissingPolicies(context: PolicyContext, settings: AccessSettings): Promise<void> {
-    const { people, clusters } = planImmediately(settings);
+    // The cast is safe: `hideDeferred` keeps the shape, and only replaces inputs.
+    const { people, clusters } = hideDeferred(settings) as PlannedSettings;
     const holders = [...(people?.groups ?? []), ...clusters.flatMap(({ roles }) => roles)];
     const names = normalizePolicies(holders.flatMap(({ policies }) => listKnown(policies)));
     for (const [name, newName] of await lookUpNewNames(context, names, POLLS.brief)) {
@@ -86,4 +90,34 @@ async function awaitName(urn: string, polls: number): Promise<string | undefined
         await sleep(POLL_MS);
     }
     return undefined;
+}
+
+/**
+ * @param namespace the Vault provider's namespace, "" for the root
+ * @throws PortcullisError `InvalidInput` if the administrators' policy is granted in a namespace, which lacks it
+ */
+export function assertPoliciesInNamespace(
+    name: string,
+    { people, clusters }: PlannedSettings,
+    namespace: string,
+): void {
+    if (namespace === "") return;
+    const hasPolicy = ({ policies }: Pick<PlannedRole, "policies">): boolean =>
+        normalizePolicies(listKnown(policies)).includes(ADMINISTRATOR_POLICY);
+    const groups = people?.groups ?? [];
+    const properties = [
+        ...groups
+            .filter((group) => group.administrators)
+            .map(({ label }) => `groups["${label}"].administrators`),
+        ...groups.filter(hasPolicy).map(({ label }) => `groups["${label}"].policies`),
+        ...clusters.flatMap(({ label, roles }) =>
+            roles.filter(hasPolicy).map(({ role }) => `workloads["${label}"].roles["${role}"].policies`),
+        ),
+    ];
+    const reason = `The administrators' policy is in the root namespace, but the provider works in "${namespace}". Name a policy of that namespace instead.`;
+    throwIfFailures(
+        "VaultAccess",
+        name,
+        properties.map((property) => ({ property, reason })),
+    );
 }

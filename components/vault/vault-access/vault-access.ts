@@ -1,7 +1,7 @@
 /** Defines the VaultAccess component: how people and Kubernetes workloads sign in to Vault without a stored secret. */
 import * as pulumi from "@pulumi/pulumi";
+import type { z } from "zod";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { ResourceChain, waitForCheck } from "../../shared/chain";
 import { createInputGate } from "../../shared/guard";
 import { resolveUrn } from "../../shared/state/read-state";
@@ -18,10 +18,10 @@ import type { PlannedSettings } from "./planned";
 import { assertMountsKept } from "./renamed-clusters";
 import { resolveAccessSettings } from "./settings";
 import { Takeover } from "./takeover";
-import { validatePlainArgs, validateSettings } from "./validation";
 import { createWorkloads, type DeclaredWorkloads, type WorkloadsAccess } from "./workloads";
 import { GateComponent } from "../../shared/access/gate-component";
-import { followRenamedPolicies, warnOfMissingPolicies } from "./stack-policies";
+import { assertPoliciesInNamespace, followRenamedPolicies, warnOfMissingPolicies } from "./stack-policies";
+import { accessSchema } from "./schema";
 
 /**
  * Sign-in to Vault or OpenBao without long-lived secrets: people by OpenID Connect, with policies by group, and
@@ -38,19 +38,17 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
 
     constructor(name: string, args: VaultAccessArgs<Workloads>, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:VaultAccess" }, name, opts);
-        args = validateArgs(this, "VaultAccess", name, args, (normalized) => {
-            validatePlainArgs(name, normalized);
-        });
+        const parsed = this.parseArgs<VaultAccessArgs, z.output<typeof accessSchema>>(args, accessSchema);
         loadVault("VaultAccess");
-        const settings = resolveAccessSettings(args);
+        const settings = resolveAccessSettings(parsed);
         const { address, people, clusters } = settings;
         for (const cluster of clusters) warnOfFixedKeys(cluster, this);
-        const deployed = this.createChildContext(args);
+        const deployed = this.createChildContext(parsed);
         const lookups = new VaultLookups(this);
         const namespace = lookUpNamespace(this, lookups, readLastUpdate(this)).path;
         const mountsKept = assertMountsKept(deployed, clusters);
         const passed = this.startAccessCheck(deployed, {
-            args,
+            args: parsed,
             // The advice for a renamed label is better than the refusal of the lock-out that it would cause.
             inputs: { settings, namespace: mountsKept.then(() => namespace) },
             unchecked: SIGN_IN_UNCHECKED,
@@ -58,7 +56,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
                 // The cast is safe: only the settings' inputs can be unknown.
                 const planned = inputs.settings as PlannedSettings;
                 const path = inputs.namespace === UNKNOWN ? "" : inputs.namespace;
-                validateSettings(name, planned, path);
+                assertPoliciesInNamespace(name, planned, path);
                 return { gates: describeGates(name, planned, path), expiries: [] };
             },
             // Every finished deployment has a record. Correcting a first one that failed is no lock-out.
@@ -71,7 +69,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         const context: AccessContext = {
             ...deployed,
             chain,
-            takeover: new Takeover(this, lookups, deployed.readChildren, args.adopt ?? false),
+            takeover: new Takeover(this, lookups, deployed.readChildren, parsed.adopt ?? false),
             owner: resolveUrn(this.urn),
             whenValid: createInputGate(passed),
         };
@@ -83,8 +81,8 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         // This does not wait for the check, so that a program can create the client from it.
         this.redirectUris = pulumi
             .output(address)
-            .apply((url) => deployed.guard(() => (people ? listRedirectUris(url, people.mount) : [])));
-        if (people && args.oidc) createPeople(context, people, args.oidc.clientSecret, this.redirectUris);
+            .apply((url) => (people ? listRedirectUris(url, people.mount) : []));
+        if (people && parsed.oidc) createPeople(context, people, parsed.oidc.clientSecret, this.redirectUris);
         // The record is the chain's last link, so it is only written once every other child has succeeded.
         // Only it is protected: `destroy` cannot delete what it depends on, but the program can remove a role.
         chain.add(({ dependsOn }) =>

@@ -108,7 +108,13 @@ export class Secret {
     constructor(readonly text: string) {}
 }
 
+/** A value that a program passes as an output, as if from another stack. */
+export class Known {
+    constructor(readonly value: unknown) {}
+}
+
 export function withOutputs(value: unknown): unknown {
+    if (value instanceof Known) return pulumi.output(withOutputs(value.value));
     if (value instanceof Secret) return pulumi.secret(value.text);
     if (Array.isArray(value)) return value.map(withOutputs);
     if (!isObject(value)) return value;

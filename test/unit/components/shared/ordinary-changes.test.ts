@@ -6,6 +6,7 @@ import { ARGUMENTS } from "../../../../generated/component-arguments";
 import { isObject } from "../../../../components/shared/arguments/type-guards";
 import { simulate, type Run, type State } from "../../../support/shared/ordinary/simulate";
 import {
+    Known,
     listOthers,
     listPositions,
     valueAt,
@@ -26,7 +27,15 @@ import {
 import { findSample } from "../../../support/shared/ordinary/samples";
 import { removeMaterial } from "../vault/vault-pki/fixture";
 import { classOf } from "./declare";
-import { createSubjects, DECIDED, LOCKOUTS, REFUSED, UNTRIED, type Subject } from "./ordinary-subjects";
+import {
+    createSubjects,
+    DECIDED,
+    LOCKOUTS,
+    NO_VALUE_ALLOWED,
+    REFUSED,
+    UNTRIED,
+    type Subject,
+} from "./ordinary-subjects";
 
 const NAME = "example";
 const SOURCE = "urn:pulumi:stack::project::test:index:Source::source";
@@ -136,6 +145,38 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
                 ...(await deploy(program)).errors,
                 ...describeSteps((await run(state, program, { isPreview: true })).steps),
             ]),
+        TIMEOUT_MS,
+    );
+
+    const listInputs = (): Position[] =>
+        [...positions.values()].filter(({ described }) => described.plain !== true);
+    /** Deploys the program with the argument as an output of this value. */
+    const runWithOutput = (state: State, { program, path }: Position, value: unknown): Promise<Run> =>
+        run(state, withValue(program, path, new Known(value)));
+
+    test(
+        "takes each input as an output, which changes nothing",
+        () =>
+            expectNoFaults(listInputs(), async (position, state) => {
+                const value = valueAt(position.program, position.path);
+                const { refusal, steps } = await runWithOutput(state, position, value);
+                return refusal === undefined ? describeSteps(steps) : [refusal];
+            }),
+        TIMEOUT_MS,
+    );
+
+    test(
+        "refuses an output without a value, by the argument's name",
+        () =>
+            expectNoFaults(listInputs(), async (position, state) => {
+                const { refusal = "accepted" } = await runWithOutput(state, position, undefined);
+                const isNamed = refusal
+                    .replaceAll(/\["?(.*?)"?\]/g, ".$1")
+                    .includes(`- ${position.path.join(".")}: The output has no value`);
+                return (matches(NO_VALUE_ALLOWED, position.key) ? refusal === "accepted" : isNamed)
+                    ? []
+                    : [refusal];
+            }),
         TIMEOUT_MS,
     );
 

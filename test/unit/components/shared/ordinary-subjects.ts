@@ -15,6 +15,14 @@ export interface Subject {
     readonly others: readonly Bag[];
 }
 
+/** Arguments for which an output without a value counts as omitted: by a pattern of their keys, why. */
+export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
+    "\\.tags\\b": "Pulumi leaves out a tag without a value.",
+    "\\.jwt\\.discoveryUrl$": "VaultAccess gives none for a cluster with `publicKeys`.",
+    "^VaultMonitoring\\.(revocationLists|secretIds)\\.":
+        "A list may be unsigned, and a secret id may never expire.",
+};
+
 /** Arguments that the test leaves alone, with all below them: by a pattern of their keys, why. */
 export const UNTRIED: Readonly<Record<string, string>> = {
     "\\.adopt(Arn|KeyArn|Id)?$": "It imports what the simulation does not have.",

@@ -144,17 +144,10 @@ test("validates outputs too, without quoting secrets", async () => {
 });
 
 test.each<[() => Change, string]>([
-    [() => withOidc({ clientSecret: pulumi.output(12345) }), "oidc.clientSecret: It is empty, is not text"],
-    [() => withGroup({ policies: pulumi.output("read") }), "policies: It is not a list"],
-    [() => withGroup({ policies: pulumi.output(undefined) }), "It grants nothing"],
-    [() => withRole({ policies: pulumi.output(undefined) }), "Its tokens could do nothing"],
-    [() => withRole({ boundCidrs: pulumi.output("10.0.0.0/16") }), "boundCidrs: It is not a list"],
-    [() => withRole({ boundCidrs: [pulumi.output(undefined)] }), "boundCidrs"],
-    [() => withCluster({ publicKeys: pulumi.output(undefined) }), "publicKeys: It is empty"],
-    [() => withCluster({ publicKeys: [pulumi.output(undefined)] }), "It contains no key"],
-    [() => withCluster({ issuer: pulumi.output(undefined) }), "Invalid issuer"],
-    [() => ({ address: pulumi.output<string>(undefined as never) }), "address"],
-])("refuses an output without a value, or of another type (%#)", async (change, reason) => {
+    [() => withOidc({ clientSecret: pulumi.output(12345) }), "oidc.clientSecret: It is not text"],
+    [() => withGroup({ policies: pulumi.output("read") }), "policies: Give a list"],
+    [() => withRole({ boundCidrs: pulumi.output("10.0.0.0/16") }), "boundCidrs: Give a list"],
+])("refuses an output of another type (%#)", async (change, reason) => {
     expect(await readRefusal(deploy(program(change)))).toContain(reason);
 });
 

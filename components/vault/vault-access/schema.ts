@@ -1,0 +1,226 @@
+/** Defines the defaults and limits of VaultAccess's arguments. */
+import { X509Certificate } from "node:crypto";
+import { z } from "zod";
+import { assertNoPrivateKey, findCertificateBlocks } from "../../../provider/pki/x509/pem";
+import { invalidInput } from "../../../provider/shared/errors";
+import { NODE_POLICY } from "../../../provider/vault/initialization/policies";
+import { namespaceField, objectNameField } from "../../kubernetes/api/fields";
+import { checkedText, durationBetween, parsedText, textField } from "../../shared/arguments/fields";
+import {
+    ifKnown,
+    isGiven,
+    knownEntries,
+    refuseDuplicates,
+    refuseIf,
+    rule,
+} from "../../shared/arguments/rules";
+import { mapOf, schemaFor } from "../../shared/arguments/schema";
+import { boundCidrsField, originField } from "../fields";
+import type {
+    VaultAccessArgs,
+    VaultGroupArgs,
+    VaultMfaArgs,
+    VaultOidcArgs,
+    VaultWorkloadRoleArgs,
+    VaultWorkloadsArgs,
+} from "./args";
+import { isMistakenEksIssuer } from "./eks";
+import { parseSigningKeys } from "./public-keys";
+
+const RESERVED_MOUNTS = new Map([
+    ["cert", "Administrators and nodes sign in there with their certificates."],
+    ["token", "Vault reserves it."],
+    ["approle", "It is the default of VaultPki's `authMount`."],
+]);
+/** Values that identity providers send after a password alone. Keycloak's `acr` is "0" or "1" then. */
+const SINGLE_FACTOR_VALUES = new Map([
+    ["amr", ["pwd"]],
+    ["acr", ["0", "1", "urn:okta:loa:1fa:any", "urn:okta:loa:1fa:pwd"]],
+]);
+const LABEL = /^[A-Za-z0-9][\w-]{0,62}$/;
+const INVALID_LABEL = 'Invalid label. Use 1 to 63 letters, digits, "_" and "-".';
+const INVALID_ISSUER =
+    'Invalid issuer. Give the `issuer` of its discovery document: an https URL without "/.well-known/…", a query or credentials.';
+
+const pathField = textField(
+    /^[a-z0-9][a-z0-9_-]{0,69}$/,
+    'Invalid name. Use lower-case letters, digits, "_" and "-".',
+);
+const wordField = textField(/^[^\s\p{C}]+$/u, "Give one word, without spaces and line breaks.");
+/** The Vault provider splits bound claims at commas, and trims the parts. Each part would then be admitted. */
+const claimValueField = textField(
+    /^(?!\s)[^,\p{C}]+(?<!\s)$/u,
+    "Give one value as the token has it, without spaces at either end. The Vault provider only takes values without commas: in place of a distinguished name, have the identity provider send a plain name or an id.",
+);
+const mountField = pathField.superRefine((mount, context) => {
+    const owner = RESERVED_MOUNTS.get(mount);
+    if (owner !== undefined) context.addIssue(`"${mount}" is taken. ${owner} Use another path.`);
+});
+const policyField = checkedText((name) => {
+    if (name.toLowerCase() === "root")
+        return 'Vault grants "root" at no sign-in. Give a group `administrators: true` instead.';
+    if (name.toLowerCase() === NODE_POLICY)
+        return `"${NODE_POLICY}" is for the cluster's nodes. Leave it out.`;
+    return /^[^\s,\p{C}]+$/u.test(name) ? undefined : "Give the name of one policy, not its text.";
+});
+const caBundleField = parsedText((bundle) => {
+    assertNoPrivateKey(bundle, "caBundle");
+    const blocks = findCertificateBlocks(bundle);
+    if (blocks.length === 0 || !blocks.every(isCertificate))
+        throw invalidInput(
+            undefined,
+            "It is not a list of certificates.",
+            "Give the PEM text, not a file's name or base64.",
+        );
+});
+
+const mfaSchema = schemaFor<VaultMfaArgs>()
+    .fields({
+        claim: wordField.default("amr"),
+        values: z
+            .array(claimValueField)
+            .min(1, 'Nobody could sign in. Give at least one, for example "mfa".'),
+    })
+    .check(
+        rule(({ claim, values }, refuse) => {
+            for (const [, value] of knownEntries(values))
+                if (SINGLE_FACTOR_VALUES.get(claim)?.includes(value) === true)
+                    refuse(
+                        "values",
+                        `A password alone gives "${value}", and one listed value is enough to sign in. Leave it out.`,
+                    );
+        }),
+    );
+
+const oidcSchema = schemaFor<VaultOidcArgs>()
+    .fields({
+        issuer: textField(isIssuerUrl, INVALID_ISSUER),
+        clientId: wordField,
+        clientSecret: textField(
+            (secret) => secret !== "" && secret.trim() === secret,
+            "It is empty, or begins or ends with a space or line break. Give the secret exactly as the identity provider shows it.",
+        ),
+        caBundle: caBundleField,
+        groupsClaim: wordField.default("groups"),
+        scopes: z.array(wordField).default([]),
+        mfa: mfaSchema,
+        tokenTtl: durationBetween("5m", "12h").default("1h"),
+        mount: mountField.default("oidc"),
+    })
+    .check(
+        refuseIf(
+            ({ mfa, groupsClaim }) => mfa?.claim === groupsClaim,
+            "mfa.claim",
+            'It is the claim of the groups. Give another, such as "amr".',
+        ),
+    );
+
+const groupSchema = schemaFor<VaultGroupArgs>()
+    .fields({
+        name: claimValueField,
+        administrators: z.boolean().default(false),
+        policies: z.array(policyField).default([]),
+    })
+    .check(
+        refuseIf(
+            ({ administrators, policies }) => !administrators && policies.length === 0,
+            "",
+            "It grants nothing. Give `policies`, or `administrators: true`.",
+        ),
+    );
+
+const roleSchema = schemaFor<VaultWorkloadRoleArgs>().fields({
+    namespace: namespaceField,
+    serviceAccount: objectNameField,
+    audience: claimValueField.default("vault"),
+    policies: z.array(policyField).min(1, "Its tokens could do nothing. Give at least one."),
+    boundCidrs: boundCidrsField,
+    tokenTtl: durationBetween("1m", "1h").default("10m"),
+});
+
+const clusterSchema = schemaFor<VaultWorkloadsArgs>()
+    .fields({
+        issuer: wordField.refine(
+            (issuer) => !isMistakenEksIssuer(issuer),
+            "No token of EKS has this issuer. Give what `aws eks describe-cluster --name CLUSTER --query cluster.identity.oidc.issuer` prints.",
+        ),
+        caBundle: caBundleField,
+        publicKeys: z
+            .array(parsedText((text) => parseSigningKeys(text, "publicKeys")))
+            .min(1, "It is empty. Give a key, or leave it out so that Vault fetches the keys."),
+        roles: mapOf(pathField, roleSchema),
+        mount: mountField,
+    })
+    .check(
+        refuseIf(
+            (cluster) => !isGiven(cluster, "publicKeys") && !isIssuerUrl(cluster.issuer),
+            "issuer",
+            INVALID_ISSUER,
+        ),
+        refuseIf(
+            (cluster) => isGiven(cluster, "publicKeys") && isGiven(cluster, "caBundle"),
+            "caBundle",
+            "With `publicKeys`, Vault does not connect to the issuer. Leave one of them out.",
+        ),
+    );
+
+export const accessSchema = schemaFor<VaultAccessArgs>()
+    .fields({
+        address: originField,
+        oidc: oidcSchema,
+        groups: mapOf(
+            textField(LABEL, `${INVALID_LABEL} Give the group's own name as \`name\`.`),
+            groupSchema,
+        ).default({}),
+        workloads: mapOf(textField(LABEL, INVALID_LABEL), clusterSchema).default({}),
+    })
+    .check(
+        rule(({ oidc, groups }, refuse) => {
+            const hasGroups = Object.keys(groups).length > 0;
+            if (!oidc && hasGroups)
+                refuse("oidc", "It is missing. Give the identity provider that has the `groups`.");
+            if (oidc && !hasGroups)
+                refuse(
+                    "groups",
+                    "Nobody could sign in. Give at least one, for example { platform: { administrators: true } }.",
+                );
+        }),
+        rule(({ groups }, refuse) => {
+            const names = knownEntries(groups).map(([label, group]) => {
+                const name = isGiven(group, "name") ? ifKnown(group, "name") : label;
+                return [`groups["${label}"].name`, name?.toLowerCase()] as const;
+            });
+            refuseDuplicates(
+                refuse,
+                names,
+                "Vault ignores case. List each group once, with all its policies.",
+            );
+        }),
+        rule(({ oidc, workloads }, refuse) => {
+            const mounts = knownEntries(workloads).map(
+                ([label, { mount }]) => [`workloads["${label}"].mount`, mount ?? deriveMount(label)] as const,
+            );
+            refuseDuplicates(refuse, [["oidc.mount", oidc?.mount], ...mounts], "Give each its own path.");
+        }),
+    );
+
+/** Returns the default path of a cluster's auth method. */
+export function deriveMount(label: string): string {
+    return `jwt-${label.toLowerCase()}`;
+}
+
+function isIssuerUrl(text: string): boolean {
+    return (
+        /^https:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/.test(text) &&
+        URL.canParse(text) &&
+        !text.includes("/.well-known")
+    );
+}
+
+function isCertificate(pem: string): boolean {
+    try {
+        return new X509Certificate(pem).raw.length > 0;
+    } catch {
+        return false;
+    }
+}
