@@ -230,9 +230,11 @@ async function reportChange<Inputs extends object, Rights extends object>(
         setting ? [[argument, setting] as const] : [],
     );
     const previous = advancePrevious(stored.deployed, planned, stored.previous);
-    const protect = (declaration.args.protect ?? [])
-        .filter((item) => typeof item === "string")
-        .filter((item) => !quotesSecret(item, unwrapped));
+    const protect = change.protect.filter(
+        (item) => change.secretItems?.includes(item) !== true && !quotesSecret(item, unwrapped),
+    );
+    const isKnown =
+        known.length === settings.length && !hasUnknown((await resolvePlanned(declaration.args.protect)).all);
     const history = canonicalJson({
         previous,
         protect,
@@ -242,7 +244,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
         ...description,
         secretRevision,
         attempt,
-        history: known.length === settings.length ? history : undefined,
+        history: isKnown ? history : undefined,
     };
 }
 

@@ -12,7 +12,7 @@ import { shellQuote } from "../../../provider/shared/text/shell-quote";
 
 const historySchema = z.object({
     previous: z.record(z.string(), z.string()),
-    /** The items of `protect` that are plain strings. */
+    /** The items of `protect` that are not secret. */
     protect: z.array(z.string()),
     settings: z.record(z.string(), settingSchema),
 });

@@ -102,7 +102,7 @@ test.each<[Change, string]>([
     [withOidc({ clientId: 123456789 }), "Put it in quotes"],
     [{ groups: {} }, "groups: Nobody could sign in"],
     [withGroup({ name: "CN=ops,OU=staff", policies: ["ops"] }), "without commas"],
-    [withGroup({ name: "Platform", policies: ["ops"] }), 'It is the same as groups["more"].name'],
+    [withGroup({ name: "Platform", policies: ["ops"] }), 'It is the same as groups["platform"].name'],
     [withGroup({}), "It grants nothing"],
     [withGroup({ policies: ["Root"] }), 'Vault grants "root" at no sign-in'],
     [withRole({ policies: ["portcullis-node"] }), "is for the cluster's nodes"],
