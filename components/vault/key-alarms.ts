@@ -1,11 +1,22 @@
 /** Reports to an SNS topic that a KMS key of VaultCluster or VaultBackup is disabled or to be deleted. */
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../provider/engine/resource";
+import { topicArnField } from "../shared/arguments/aws-fields";
+import { schemaFor } from "../shared/arguments/schema";
 import { isDeferred } from "../shared/arguments/type-guards";
 import { forwardEventsToTopic, TOPIC_ARN, type AlarmContext } from "../shared/cloudwatch";
 import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam-policies";
 import type { VaultAlarmsArgs } from "./alarm-args";
 import { createRole } from "../shared/iam-role";
+
+export const alarmsSchema = schemaFor<VaultAlarmsArgs>().fields({ topicArn: topicArnField });
+
+/** Compares the topic's region with the component's, which may come from a lookup. */
+export function checkTopicRegion(topicArn: string | undefined, region: string): readonly CheckFailure[] {
+    if ((TOPIC_ARN.exec(topicArn ?? "")?.[1] ?? region) === region) return [];
+    const reason = `The topic is in another region, where alarms cannot publish. Give a topic in ${region}.`;
+    return [{ property: "alarms.topicArn", reason }];
+}
 
 /** Validates a topic's ARN unless it is an output, and its region if the component's is known. */
 export function validateAlarms(

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { isOidcProviderArn, isRoleArn } from "../../../provider/shared/arn";
 import { isRegion } from "../../../provider/shared/region";
+import { RETENTION_DAYS, TOPIC_ARN } from "../cloudwatch";
 import { textField } from "./fields";
 import { allowNoValue } from "./schema";
 
@@ -23,6 +24,29 @@ export const oidcProviderArnField = textField(
     isOidcProviderArn,
     'Not the ARN of an OpenID Connect provider. Use the form "arn:aws:iam::123456789012:oidc-provider/…".',
 );
+
+export const kmsKeyArnField = textField(
+    /^arn:aws[a-z-]*:kms:[a-z0-9-]+:\d{12}:key\/[A-Za-z0-9-]+$/,
+    'Not the ARN of a KMS key. Use the form "arn:aws:kms:eu-west-3:123456789012:key/…", not an id or an alias.',
+);
+
+export const topicArnField = textField(TOPIC_ARN, "Not the ARN of a standard SNS topic. Use topic.arn.");
+
+export const subnetIdField = textField(
+    /^subnet-[0-9a-f]+$/,
+    'Invalid subnet ID. Use IDs such as "subnet-0123456789abcdef0".',
+);
+
+export const securityGroupIdField = textField(
+    /^sg-[0-9a-f]+$/,
+    'Invalid security group ID. Use an ID such as "sg-0123456789abcdef0".',
+);
+
+const INVALID_RETENTION = `CloudWatch only allows certain numbers of days. Use one of ${RETENTION_DAYS.join(", ")}, or 0 to keep logs forever.`;
+
+export const logRetentionDaysField = z
+    .number(INVALID_RETENTION)
+    .refine((days) => days === 0 || RETENTION_DAYS.includes(days), INVALID_RETENTION);
 
 /** Pulumi leaves out a tag without a value. */
 export const tagsField = allowNoValue(z.record(z.string(), z.unknown()));
