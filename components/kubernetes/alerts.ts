@@ -1,4 +1,7 @@
 /** Builds and validates the parts of Prometheus Operator alert rules that several components share. */
+import { checkedText, textField } from "../shared/arguments/fields";
+import { mapOf } from "../shared/arguments/schema";
+import { labelsField } from "./api/fields";
 import { isLabelKey, isLabelValue } from "./api/names";
 import type { KubernetesObject, Metadata } from "./api/object";
 import type { CheckFailure } from "../../provider/engine/resource";
@@ -132,6 +135,26 @@ const RESERVED_LABELS: ReadonlySet<string> = new Set([
     "secret_id",
     "vault_cluster",
 ]);
+
+const alertLabelField = checkedText((name) => {
+    if (!PROMETHEUS_LABEL.test(name) || name.startsWith("__"))
+        return "Invalid Prometheus label. Use letters, digits and underscores, and do not start with a digit or two underscores.";
+    if (name === "severity") return "Set `alerts.severity` and `alerts.warningSeverity` instead.";
+    return RESERVED_LABELS.has(name)
+        ? "This label tells alerts apart, and cannot be set. Use another name."
+        : undefined;
+});
+
+/** The fields of `AlertRuleArgs`. */
+export const alertRuleFields = {
+    ruleLabels: labelsField,
+    labels: mapOf(
+        alertLabelField,
+        textField(/./s, "It is empty, and Prometheus would drop the label. Give it a value."),
+    ),
+    severity: textField(/./s, 'It is empty. Use a value such as "critical".').default("critical"),
+    warningSeverity: textField(/./s, 'It is empty. Use a value such as "warning".').default("warning"),
+};
 
 /** Validates the `alerts` arguments that all components share. */
 export function validateAlertRuleArgs(alerts: AlertRuleArgs): readonly CheckFailure[] {

@@ -3,6 +3,7 @@ import type { CustomTimeouts } from "@pulumi/pulumi";
 import { z } from "zod";
 import { tryParseDuration } from "../../provider/shared/duration";
 import type { CheckFailure } from "../../provider/engine/resource";
+import { durationBetween } from "../shared/arguments/fields";
 
 export interface ReadinessArgs {
     /**
@@ -19,6 +20,13 @@ export const WAIT_ANNOTATIONS = { [WAIT_FOR]: "condition=Ready" } as const;
 
 const DEFAULT_TIMEOUT = "10m";
 const DAY_MS = 86_400_000;
+
+/** The fields of `ReadinessArgs`. */
+export const readinessFields = {
+    readyTimeout: durationBetween("1s", "1d", 'Use a duration from "1s" to "1d", such as "10m".').default(
+        DEFAULT_TIMEOUT,
+    ),
+};
 
 export function validateReadinessArgs({
     readyTimeout = DEFAULT_TIMEOUT,

@@ -1,9 +1,30 @@
 /** Validates Vault connection arguments: the address, CA bundle, server name, auth mount and role name. */
+import type { z } from "zod";
 import { PortcullisError } from "../../provider/shared/errors";
 import { parseCertificate } from "../../provider/pki/x509/parsed-certificate";
 import { findCertificateBlocks } from "../../provider/pki/x509/pem";
 import { looksLikePrivateKey } from "../../provider/pki/x509/private-key-text";
 import { isMountPath } from "../../provider/vault/client/mount-path";
+import { checkedText, textField } from "../shared/arguments/fields";
+
+export const addressField = checkedText(findAddressProblem);
+
+export const caBundleField = checkedText((text) => findCaBundleProblem(text, new Date()));
+
+export const serverNameField = textField(
+    isServerName,
+    'Invalid server name. Use a name such as "vault.example.org".',
+);
+
+export const vaultRoleField = textField(
+    isRoleName,
+    "Invalid Vault role. Use letters, digits, hyphens, dots and underscores.",
+);
+
+export function authMountField(defaultMount: string): z.ZodDefault<z.ZodString> {
+    const reason = `Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "${defaultMount}".`;
+    return textField(isAuthMount, reason).default(defaultMount);
+}
 
 /** Returns an error message if `text` is not an https:// address with only a host and an optional port. */
 export function findAddressProblem(text: string): string | undefined {
