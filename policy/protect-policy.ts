@@ -3,6 +3,7 @@ import type { ResourceValidationPolicy } from "@pulumi/policy";
 import { toEngineTypes } from "../provider/engine/engine-names";
 import { resolvePolicySettings, type AccessPolicyOptions } from "./options";
 import { unwrapProperties, type PlainObject, type PlainValue } from "./properties";
+import { RESOURCE_TYPES } from "../provider/catalogue";
 
 export function createProtectPolicy(options: AccessPolicyOptions): ResourceValidationPolicy {
     return {
@@ -21,16 +22,9 @@ export function createProtectPolicy(options: AccessPolicyOptions): ResourceValid
     };
 }
 
-/** The resources that take `protect` themselves. For OUTSCALE's, an ApiAccessPlan may supply it instead. */
-const RESOURCE_TOKENS = [
-    "vault:VaultInitialization",
-    "cloudhsm:QuorumPolicy",
-    "outscale:ApiAccessPlan",
-    "outscale:ApiAccessProof",
-    "outscale:ApiAccessRule",
-    "outscale:RetiredApiAccessRule",
-    "outscale:Ca",
-];
+const RESOURCE_TOKENS = Object.entries(RESOURCE_TYPES).flatMap(([token, entry]) =>
+    "needsProtect" in entry ? token : [],
+);
 
 /**
  * Returns the type and name of the component or resource whose `protect` is missing or empty, such as

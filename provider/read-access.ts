@@ -16,6 +16,7 @@ import { readOutscaleAccounts } from "./outscale/stored-access/read-accounts";
 import { readCertificateExpiries } from "./pki/stored-expiries";
 import { accessSchema, type Access } from "./shared/access/gate";
 import { describeInitializationAccess } from "./vault/initialization/access";
+import type { GateKey, TypeToken } from "./catalogue";
 
 export type { StoredResource };
 
@@ -34,12 +35,16 @@ const recordSchema = z.object({
     secretAccess: accessSchema.optional().catch(undefined),
 });
 
+const RESOURCE_GATES = {
+    "vault:VaultInitialization": describeInitializationAccess,
+    "cloudhsm:QuorumPolicy": describeQuorumAccess,
+} satisfies Record<GateKey & TypeToken, unknown>;
+
 /** Takes the resources of the dynamic provider and of the plugin, and ignores those that say nothing about access. */
 export function readAccess(resources: readonly StoredResource[]): readonly ComponentAccess[] {
     const records = [
         ...readRecords(resources),
-        ...describeEach(resources, "vault:VaultInitialization", describeInitializationAccess),
-        ...describeEach(resources, "cloudhsm:QuorumPolicy", describeQuorumAccess),
+        ...Object.entries(RESOURCE_GATES).flatMap((gate) => describeEach(resources, ...gate)),
     ];
     return mergeByOwner([
         ...readOutscaleAccounts(resources),

@@ -1,4 +1,4 @@
-/** Lists every resource type that this package serves, with its implementation and its client factory. */
+/** Links the catalogue's resource types to their implementations and clients. Only providers load this file. */
 import { cliProfile } from "./aws/profile/cli-profile";
 import { approvedOperation } from "./cloudhsm/approved-operation";
 import { connectHsm } from "./cloudhsm/connect";
@@ -9,7 +9,6 @@ import { apiAccessRule } from "./outscale/rule/api-access-rule";
 import { apiAccessRuleRecord } from "./outscale/rule/api-access-rule-record";
 import { bindToAccount } from "./outscale/binding/bind";
 import { ca } from "./outscale/ca/ca";
-import type { OutscaleApi } from "./outscale/api/client";
 import { connectOutscale, withRegionNote } from "./outscale/connect";
 import { keyAudit } from "./outscale/access-key/key-audit";
 import { asAccountMfaChild, withRuleIdTracking } from "./outscale/mfa/children";
@@ -26,7 +25,7 @@ import { signedCertificates } from "./pki/signed-certificates";
 import { refusalResource } from "./engine/refusal-resource";
 import type { ResourceType } from "./engine/resource";
 import type { ExplainError, ReadConfig } from "./engine/serve";
-import type { TypeToken } from "./engine/type-declarations";
+import { RESOURCE_TYPES, type TypeToken } from "./catalogue";
 import { accessRecord } from "./shared/access/record";
 import { loadVaultAccess } from "./vault/client/connect";
 import { vaultInitialization } from "./vault/initialization/initialization";
@@ -44,22 +43,19 @@ export interface RegistryEntry {
     readonly explain?: ExplainError;
 }
 
-function createEntry<Inputs extends object, State extends Inputs, Client>(
-    type: ResourceType<Inputs, State, Client>,
-    connect: (config: ReadConfig) => Client,
-): RegistryEntry {
-    // The cast is safe: a type is only ever called with its own inputs, state and client.
-    return { type: type as unknown as AnyResourceType, connect };
-}
+const CLIENTS = {
+    nothing: { connect: () => undefined },
+    files: { connect: () => undefined },
+    outscale: { connect: connectOutscale, explain: withRegionNote },
+    vault: { connect: (config) => loadVaultAccess(config) },
+    // The credentials may not exist yet.
+    vaultOnDemand: { connect: (config) => () => loadVaultAccess(config) },
+    cloudhsm: { connect: (config) => connectHsm(config) },
+} satisfies Record<string, Omit<RegistryEntry, "type">>;
 
-/** Creates the entry for a type that calls the OUTSCALE API. */
-function outscaleEntry<Inputs extends object, State extends Inputs>(
-    type: ResourceType<Inputs, State, OutscaleApi>,
-): RegistryEntry {
-    return { ...createEntry(type, connectOutscale), explain: withRegionNote };
-}
-
-const noClient = (): undefined => undefined;
+type ClientOf<Token extends TypeToken> = ReturnType<
+    (typeof CLIENTS)[(typeof RESOURCE_TYPES)[Token]["uses"]]["connect"]
+>;
 
 /**
  * The resource types by token. Wrappers add behaviour to some OUTSCALE types:
@@ -67,34 +63,38 @@ const noClient = (): undefined => undefined;
  * - `asAccountMfaChild` adds the checks for children of the AccountMfa component.
  * - `withRuleIdTracking` records the id of each existing rule for that component.
  */
-export const REGISTRY: Readonly<Record<TypeToken, RegistryEntry>> = {
-    "outscale:Ca": outscaleEntry(bindToAccount(ca)),
-    "outscale:ApiAccessRule": outscaleEntry(
-        withRuleIdTracking(bindToAccount(asAccountMfaChild(apiAccessRule))),
-    ),
-    "outscale:ApiAccessRuleRecord": outscaleEntry(bindToAccount(asAccountMfaChild(apiAccessRuleRecord))),
-    "outscale:RetiredApiAccessRule": outscaleEntry(bindToAccount(asAccountMfaChild(retiredApiAccessRule))),
+const IMPLEMENTATIONS: { [Token in TypeToken]: ResourceType<object, object, ClientOf<Token>> } = {
+    "outscale:Ca": bindToAccount(ca),
+    "outscale:ApiAccessRule": withRuleIdTracking(bindToAccount(asAccountMfaChild(apiAccessRule))),
+    "outscale:ApiAccessRuleRecord": bindToAccount(asAccountMfaChild(apiAccessRuleRecord)),
+    "outscale:RetiredApiAccessRule": bindToAccount(asAccountMfaChild(retiredApiAccessRule)),
     // `accountMfaPlan` and `accountMfaProof` are the plain types, extended for AccountMfa.
-    "outscale:ApiAccessPlan": outscaleEntry(accountMfaPlan),
-    "outscale:ApiAccessProof": outscaleEntry(bindToAccount(accountMfaProof)),
-    "outscale:AccessKey": outscaleEntry(bindToAccount(accessKey)),
-    "outscale:KeyAudit": outscaleEntry(bindToAccount(asAccountMfaChild(keyAudit))),
-    "outscale:ApiAccessPolicy": outscaleEntry(bindToAccount(asAccountMfaChild(apiAccessPolicy))),
-    "outscale:SdkProfile": createEntry(sdkProfile, noClient),
-    // This PKI type needs the OUTSCALE API, so that it never recreates a CA that an AccountMfa still uses.
-    "pki:CertificateAuthority": outscaleEntry(authorityGeneration),
-    "pki:ClientCertificate": createEntry(clientCertificate, noClient),
-    "pki:CertificateRequest": createEntry(certificateRequest, noClient),
-    "pki:SignedCertificates": createEntry(signedCertificates, noClient),
-    "pki:TrustRecord": createEntry(trustRecord, noClient),
-    "pki:Pkcs12Bundle": createEntry(pkcs12Bundle, noClient),
-    "vault:VaultInitialization": createEntry(vaultInitialization, (config) => loadVaultAccess(config)),
-    "vault:TlsFilesCheck": createEntry(tlsFilesCheck, noClient),
-    // This client is a function that loads the credentials on demand, because they may not exist yet.
-    "vault:NodeRelease": createEntry(nodeRelease, (config) => () => loadVaultAccess(config)),
-    "shared:AccessRecord": createEntry(accessRecord, noClient),
-    "shared:Refusal": createEntry(refusalResource, noClient),
-    "aws:CliProfile": createEntry(cliProfile, noClient),
-    "cloudhsm:QuorumPolicy": createEntry(quorumPolicy, (config) => connectHsm(config)),
-    "cloudhsm:ApprovedOperation": createEntry(approvedOperation, (config) => connectHsm(config)),
+    "outscale:ApiAccessPlan": accountMfaPlan,
+    "outscale:ApiAccessProof": bindToAccount(accountMfaProof),
+    "outscale:AccessKey": bindToAccount(accessKey),
+    "outscale:KeyAudit": bindToAccount(asAccountMfaChild(keyAudit)),
+    "outscale:ApiAccessPolicy": bindToAccount(asAccountMfaChild(apiAccessPolicy)),
+    "outscale:SdkProfile": sdkProfile,
+    "pki:CertificateAuthority": authorityGeneration,
+    "pki:ClientCertificate": clientCertificate,
+    "pki:CertificateRequest": certificateRequest,
+    "pki:SignedCertificates": signedCertificates,
+    "pki:TrustRecord": trustRecord,
+    "pki:Pkcs12Bundle": pkcs12Bundle,
+    "vault:VaultInitialization": vaultInitialization,
+    "vault:TlsFilesCheck": tlsFilesCheck,
+    "vault:NodeRelease": nodeRelease,
+    "shared:AccessRecord": accessRecord,
+    "shared:Refusal": refusalResource,
+    "aws:CliProfile": cliProfile,
+    "cloudhsm:QuorumPolicy": quorumPolicy,
+    "cloudhsm:ApprovedOperation": approvedOperation,
 };
+
+// The casts are safe: the keys are the tokens, and a type is only ever called with its own inputs, state and client.
+export const REGISTRY = Object.fromEntries(
+    Object.entries(RESOURCE_TYPES).map(([token, { uses }]) => [
+        token,
+        { type: IMPLEMENTATIONS[token as TypeToken], ...CLIENTS[uses] },
+    ]),
+) as Readonly<Record<TypeToken, RegistryEntry>>;

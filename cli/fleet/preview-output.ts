@@ -1,6 +1,6 @@
 /** Parses the output of `pulumi preview --color never` into refusals, policy violations, messages and a summary. */
 import { extractAccessTables, MACHINE_WARNING, startsAccessTable } from "../../sdk/fleet/messages";
-import { GATE_TYPES } from "../../provider/shared/access/gate-types";
+import { GATE_TYPES } from "../../provider/catalogue";
 import { parseUrn } from "../../provider/engine/engine-names";
 
 /** A resource or component whose inputs were rejected, and the reason. */

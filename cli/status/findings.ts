@@ -7,7 +7,7 @@ import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { findUnsettledShares } from "./recovery-shares";
 import type { Finding } from "./report";
 import { findUnfinishedComponents } from "./unfinished";
-import { GATE_TYPES } from "../../provider/shared/access/gate-types";
+import { COMPONENTS } from "../../provider/catalogue";
 
 const CERT_MANAGER_TYPES = ["CertIssuers", "GatewayTls"];
 
@@ -79,7 +79,8 @@ function checkComponentTypes({ state, components }: StateDetails): readonly Find
             const remedy = `Watch them with \`alerts\`, and pass \`--allow-unknown ${name}\`.`;
             return [{ ...base, topic: "certificates", text, remedy }];
         }
-        if (GATE_TYPES.get(type)?.hasRecord !== true || recorded.has(urn)) return [];
+        const { removal, hasOwnCheck } = COMPONENTS.get(type) ?? {};
+        if (removal === undefined || hasOwnCheck || recorded.has(urn)) return [];
         const text = `This ${type} has no record of who gets in: an older release deployed it, or no deployment has finished.`;
         return [{ ...base, topic: "gate", text, remedy: "Run `pulumi up`, which writes the record." }];
     });

@@ -3,17 +3,7 @@ import type { StateDetails } from "../../provider/engine/exported-state";
 import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import type { Finding } from "./report";
-
-/** The components without a gate. Every release has given them outputs. */
-const GATELESS_TYPES = [
-    "OfflineAuthority",
-    "DevelopmentVault",
-    "VaultBackup",
-    "VaultMonitoring",
-    "CertIssuers",
-    "GatewayTls",
-    "TrustBundle",
-];
+import { COMPONENTS, GATE_TYPES } from "../../provider/catalogue";
 
 const REMEDY = "Run `pulumi up`, which tries again, and shows the error if it remains.";
 
@@ -28,7 +18,8 @@ export function findUnfinishedComponents(
     return components.flatMap((urn): Finding[] => {
         const { type = "", name = "" } = parseComponentUrn(urn) ?? {};
         const base = { component: name, topic: "deployment", state: "attention", remedy: REMEDY } as const;
-        if (GATELESS_TYPES.includes(type) && componentsWithoutOutputs.includes(urn))
+        // Every release has given outputs to the components without a gate.
+        if (COMPONENTS.has(type) && !GATE_TYPES.has(type) && componentsWithoutOutputs.includes(urn))
             return [{ ...base, text: `No deployment of this ${type} has finished.` }];
         if (type !== "AccountMfa") return [];
         if (!proven.includes(urn)) {

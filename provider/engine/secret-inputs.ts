@@ -5,7 +5,7 @@
 import { SECRET_INPUTS } from "./engine-names";
 import { hasUnknown } from "./inputs";
 import { UNKNOWN } from "./resource";
-import { RESOURCE_TYPES, type TypeDeclaration } from "./type-declarations";
+import { RESOURCE_TYPES, type TypeDeclaration } from "../catalogue";
 
 type Props = Readonly<Record<string, unknown>>;
 

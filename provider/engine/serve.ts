@@ -28,7 +28,7 @@ import { buildSecretFlags } from "./secret-inputs";
 import { maskArguments, maskError } from "../shared/text/mask-arguments";
 import { formatTruncatedList } from "../shared/text/shorten";
 import { stabilizeInputs } from "./stable-inputs";
-import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "./type-declarations";
+import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../catalogue";
 import { UNKNOWN_SENTINELS, UNKNOWN_STRING } from "./unknown-sentinels";
 import { escapeMultiline } from "../shared/text/escape-controls";
 

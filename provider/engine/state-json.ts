@@ -3,7 +3,7 @@ import { toDynamicType, PACKAGE } from "./engine-names";
 import { decodeBytes } from "../shared/input/encoding";
 import { checkJson, parseJson } from "../shared/input/json";
 import { LIMITS, tooLargeError, tooManyError } from "../shared/input/limits";
-import { RESOURCE_TYPES } from "./type-declarations";
+import { RESOURCE_TYPES } from "../catalogue";
 
 export const EXPORT_STATE_REMEDY = "Write it with `pulumi stack export --file state.json`.";
 

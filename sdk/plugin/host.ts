@@ -10,25 +10,7 @@ import { findEmptyEntries } from "./empty-entries";
 import { installMessageRewriting } from "./host-messages";
 import { readProject } from "./project";
 import { readGeneratedSchema, VERSION, WHEN_SIGNED } from "./schema";
-
-/** The module that exports each component. Modules load lazily, because each needs other Pulumi packages. */
-const MODULE_LOADERS: Readonly<Record<string, () => Promise<object>>> = {
-    AccountMfa: () => import("../index.js"),
-    FederatedCredentials: () => import("../aws.js"),
-    SshCertificates: () => import("../aws.js"),
-    SshKeyRotation: () => import("../aws.js"),
-    HsmCluster: () => import("../cloudhsm.js"),
-    CertIssuers: () => import("../kubernetes.js"),
-    GatewayTls: () => import("../kubernetes.js"),
-    TrustBundle: () => import("../kubernetes.js"),
-    VaultBackup: () => import("../kubernetes.js"),
-    VaultMonitoring: () => import("../kubernetes.js"),
-    DevelopmentVault: () => import("../vault.js"),
-    OfflineAuthority: () => import("../vault.js"),
-    VaultAccess: () => import("../vault.js"),
-    VaultCluster: () => import("../vault.js"),
-    VaultPki: () => import("../vault.js"),
-};
+import { COMPONENTS } from "../../provider/catalogue";
 
 const schema = readGeneratedSchema();
 const project = readProject(process.cwd());
@@ -37,9 +19,9 @@ const provider: Provider = {
     version: VERSION,
     async construct(name, type, inputs, options) {
         const [, , componentName = ""] = type.split(":");
-        const loadModule = MODULE_LOADERS[componentName];
+        const entry = COMPONENTS.get(componentName);
         const componentSchema = schema.resources[type];
-        if (loadModule === undefined || componentSchema === undefined)
+        if (entry === undefined || componentSchema === undefined)
             throw new Error(`This version of pulumi-portcullis has no component "${type}".`);
         // Pulumi YAML silently drops a map entry with no value (a bare `key:`), so search the project file for those.
         const emptyEntries = findEmptyEntries(schema, project.resources, type, name);
@@ -50,7 +32,9 @@ const provider: Provider = {
             const placeholder = new pulumi.ComponentResource(type, name, {}, options);
             return { urn: placeholder.urn, state: {} };
         }
-        const moduleExports = (await loadModule()) as Readonly<Record<string, ComponentClass | undefined>>;
+        // Modules load on demand, because each needs other Pulumi packages. The cast is safe: the name is a component's.
+        const path = `../${entry.module}.js`;
+        const moduleExports = (await import(path)) as Readonly<Record<string, ComponentClass | undefined>>;
         const componentClass = moduleExports[componentName];
         if (componentClass === undefined)
             throw new Error(`No module of pulumi-portcullis exports ${componentName}.`);

@@ -9,7 +9,7 @@ import {
     type TypeToken,
     type TypeDeclaration,
     withDefaultLabel,
-} from "../../provider/engine/type-declarations";
+} from "../../provider/catalogue";
 import { UNKNOWN_STRING } from "../../provider/engine/unknown-sentinels";
 import { unaryHandler } from "./responses";
 import { Empty, Struct } from "./protocol";

@@ -3,7 +3,7 @@ import { formatCommandLine } from "../../provider/aws/profile/command-line";
 import type { CliProfileInputs } from "../../provider/aws/profile/inputs";
 import { buildCredentialsFlags } from "../../provider/aws/profile/sign-in";
 import { UNKNOWN, type Context } from "../../provider/engine/resource";
-import type { TypeToken } from "../../provider/engine/type-declarations";
+import type { KeysWith, TypeToken } from "../../provider/catalogue";
 import { REGISTRY, type AnyResourceType } from "../../provider/registry";
 import { rememberAccess, verifyAccess } from "../../provider/vault/initialization/access-review";
 import { computeOperationOutputs } from "./services/cloudhsm";
@@ -11,28 +11,17 @@ import { deriveUuid } from "./services/mocked-resource";
 import { computeInitializationOutputs } from "./services/vault";
 import { asProperties, type Properties } from "./values";
 
-/** Each type either runs as it is, or is adapted by a function. A new type does not compile until it is listed. */
-const ADAPTERS: Readonly<Record<TypeToken, "unchanged" | ((type: AnyResourceType) => AnyResourceType)>> = {
-    "outscale:Ca": "unchanged",
-    "outscale:ApiAccessRule": "unchanged",
-    "outscale:ApiAccessRuleRecord": "unchanged",
-    "outscale:RetiredApiAccessRule": "unchanged",
-    "outscale:ApiAccessPlan": "unchanged",
-    "outscale:ApiAccessProof": "unchanged",
-    "outscale:AccessKey": "unchanged",
-    "outscale:KeyAudit": "unchanged",
-    "outscale:ApiAccessPolicy": "unchanged",
+type Adapter = (type: AnyResourceType) => AnyResourceType;
+/** The types that would reach a real server or file. OUTSCALE's API is emulated. */
+type ExternalToken = Exclude<TypeToken, KeysWith<{ uses: "nothing" | "outscale" }>>;
+
+const ADAPTERS: Record<ExternalToken, Adapter> & Partial<Record<TypeToken, Adapter>> = {
     "outscale:SdkProfile": (type) => ({
         ...onlyCheck(type, () => ({ driftedKeys: [] })),
         // The real default is the region in this machine's settings.
         check: (inputs, ...rest) => type.check({ region: "eu-west-2", ...asProperties(inputs) }, ...rest),
     }),
-    "pki:CertificateAuthority": "unchanged",
-    "pki:ClientCertificate": "unchanged",
-    "pki:CertificateRequest": "unchanged",
     "pki:SignedCertificates": ignoreRequests,
-    "pki:TrustRecord": "unchanged",
-    "pki:Pkcs12Bundle": "unchanged",
     "vault:VaultInitialization": (type) => ({
         ...onlyCheck(type, computeInitializationOutputs),
         verify: verifyVaultAccess,
@@ -52,8 +41,6 @@ const ADAPTERS: Readonly<Record<TypeToken, "unchanged" | ((type: AnyResourceType
     }),
     "vault:TlsFilesCheck": ignoreRequestedKey,
     "vault:NodeRelease": (type) => onlyCheck(type, () => ({})),
-    "shared:AccessRecord": "unchanged",
-    "shared:Refusal": "unchanged",
     "aws:CliProfile": (type) => onlyCheck(type, computeProfileOutputs),
     "cloudhsm:QuorumPolicy": (type) =>
         onlyCheck(type, () => ({ pending: [], isSettled: true, hsmSerials: [] })),
@@ -67,13 +54,13 @@ const ADAPTERS: Readonly<Record<TypeToken, "unchanged" | ((type: AnyResourceType
 /** Returns the token of one of this package's custom resources, or undefined for any other Pulumi type. */
 export function parseTypeToken(type: string): TypeToken | undefined {
     const token = /^(?:pulumi-nodejs:dynamic\/|portcullis:)(.+)$/.exec(type)?.[1];
-    // The cast is safe: the keys of `ADAPTERS` are the tokens.
-    return token !== undefined && Object.hasOwn(ADAPTERS, token) ? (token as TypeToken) : undefined;
+    // The cast is safe: the keys of `REGISTRY` are the tokens.
+    return token !== undefined && Object.hasOwn(REGISTRY, token) ? (token as TypeToken) : undefined;
 }
 
 export function getOfflineType(token: TypeToken): AnyResourceType {
-    const adapter = ADAPTERS[token];
-    return adapter === "unchanged" ? REGISTRY[token].type : adapter(REGISTRY[token].type);
+    const { type } = REGISTRY[token];
+    return ADAPTERS[token]?.(type) ?? type;
 }
 
 /**

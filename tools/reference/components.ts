@@ -1,10 +1,10 @@
 /** Reads each component's doc comment, arguments, outputs and import path from the TypeScript sources. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import ts from "typescript";
+import { COMPONENTS } from "../../provider/catalogue";
 import { readOutput, type TypedProperty } from "./outputs";
 import type { Argument } from "./shape";
-import { PUBLIC_MODULES, type Sources } from "./sources";
+import type { Sources } from "./sources";
+import { indexExports } from "./resources";
 
 export interface ComponentInfo {
     readonly name: string;
@@ -29,10 +29,13 @@ function readComponent(declaration: ts.ClassDeclaration, sources: Sources): Comp
     const symbol = name && program.getTypeChecker().getSymbolAtLocation(name);
     if (name === undefined || argsParameter === undefined || symbol === undefined) return undefined;
     const shape = reader.readShape(program.getTypeChecker().getTypeAtLocation(argsParameter));
-    const fileNamesComponent = (file: string): boolean =>
-        new RegExp(`\\b${name.text}\\b`).test(readFileSync(join(sources.root, file), "utf8"));
-    const [module] = Object.entries(PUBLIC_MODULES).find(([, file]) => fileNamesComponent(file)) ?? [];
-    if (shape.kind !== "object" || module === undefined) return undefined;
+    const module = indexExports(sources).get(symbol)?.module;
+    const entry = COMPONENTS.get(name.text);
+    if (entry === undefined || module !== `pulumi-portcullis/${entry.module}`.replace("/index", ""))
+        throw new Error(`Export ${name.text} from sdk/, and name that module in provider/catalogue.ts.`);
+    if (/extends\s+GateComponent/.test(declaration.getText()) !== ("removal" in entry && !entry.hasOwnCheck))
+        throw new Error(`${name.text} must extend GateComponent and have a \`removal\`, or do neither.`);
+    if (shape.kind !== "object") return undefined;
     const outputs = members.filter(
         (member): member is ts.PropertyDeclaration =>
             ts.isPropertyDeclaration(member) && ts.isIdentifier(member.name) && isPublic(member),

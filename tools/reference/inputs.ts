@@ -1,11 +1,7 @@
 /** Checks that the input types of a resource's class match its provider's separately written zod schema. */
 import { z } from "zod";
 import { REGISTRY } from "../../provider/registry";
-import {
-    RESOURCE_TYPES,
-    type TypeToken,
-    type TypeDeclaration,
-} from "../../provider/engine/type-declarations";
+import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../../provider/catalogue";
 import type { Argument, Shape } from "./shape";
 
 type Schema = z.core.JSONSchema.JSONSchema;

@@ -1,11 +1,7 @@
 /** Reads each resource's doc comment, arguments, outputs, secrets and import path from the TypeScript sources. */
 import { dirname, sep } from "node:path";
 import ts from "typescript";
-import {
-    RESOURCE_TYPES,
-    type TypeToken,
-    type TypeDeclaration,
-} from "../../provider/engine/type-declarations";
+import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../../provider/catalogue";
 import { readOutput, type TypedProperty } from "./outputs";
 import type { Argument } from "./shape";
 import { PUBLIC_MODULES, type Sources } from "./sources";
@@ -71,7 +67,9 @@ function readResource(
             .filter((member) => (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private) === 0)
             .map((member) => [member.name.getText(), readOutput(member, sources)]),
     );
-    const { secrets }: TypeDeclaration = RESOURCE_TYPES[token];
+    const { secrets, needsProtect }: TypeDeclaration = RESOURCE_TYPES[token];
+    if ("protect" in shape.properties && !needsProtect)
+        throw new Error(`Set \`needsProtect\` for ${token} in provider/catalogue.ts.`);
     return {
         name: name.text,
         token,
@@ -92,7 +90,7 @@ function findTypeToken(constructorNode: ts.ConstructorDeclaration): TypeToken | 
 }
 
 /** Maps the symbol of each public export, including the members of exported namespaces, to its import path. */
-function indexExports({ root, program }: Sources): ReadonlyMap<ts.Symbol, ImportInfo> {
+export function indexExports({ root, program }: Sources): ReadonlyMap<ts.Symbol, ImportInfo> {
     const checker = program.getTypeChecker();
     const resolveAlias = (symbol: ts.Symbol): ts.Symbol =>
         (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);

@@ -1,6 +1,6 @@
 /** Generates Pulumi's package schema, which programs in other languages need to use this package. */
 import ts from "typescript";
-import { RESOURCE_TYPES, type TypeDeclaration } from "../../provider/engine/type-declarations";
+import { RESOURCE_TYPES, type TypeDeclaration } from "../../provider/catalogue";
 import type { ComponentInfo } from "./components";
 import { findInputMismatches } from "./inputs";
 import type { TypedProperty } from "./outputs";

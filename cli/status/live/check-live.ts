@@ -16,22 +16,26 @@ import type { LiveFinding, LiveOptions, Probe, ProbeContext, Verdict } from "./p
 import { listClusterProbes } from "./vault/cluster";
 import { listRoleProbes } from "./vault/roles";
 import { listSnapshotProbes } from "./vault/snapshots";
+import type { GateKey } from "../../../provider/catalogue";
 
 export type { LiveFinding, LiveOptions, LiveTopic } from "./probe";
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-const PROBE_SOURCES = [
-    listOutscaleProbes,
-    listFederationProbes,
-    listSecurityGroupProbes,
-    listClusterProbes,
-    listRoleProbes,
-    listSnapshotProbes,
-    listSshPolicyProbes,
-    listWorkerProbes,
-    listQuorumProbes,
-];
+/** Every gate needs a probe. Each function runs once, on the whole stack. */
+const PROBE_SOURCES = {
+    AccountMfa: [listOutscaleProbes],
+    FederatedCredentials: [listFederationProbes],
+    HsmCluster: [listSecurityGroupProbes],
+    VaultCluster: [listSecurityGroupProbes],
+    "vault:VaultInitialization": [listClusterProbes],
+    VaultAccess: [listRoleProbes],
+    VaultPki: [listRoleProbes],
+    VaultBackup: [listSnapshotProbes],
+    SshCertificates: [listRoleProbes, listSshPolicyProbes, listWorkerProbes],
+    SshKeyRotation: [listSshPolicyProbes, listWorkerProbes],
+    "cloudhsm:QuorumPolicy": [listQuorumProbes],
+} satisfies Record<GateKey | "VaultBackup", unknown>;
 
 /**
  * Runs all probes at once, with the credentials in the environment. Never rejects: what cannot be found out in time is
@@ -45,7 +49,7 @@ export async function checkLive(
     process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
     // A replaced resource may already be gone, and its successor describes what should be there.
     const current = resources.filter(({ isPendingDelete }) => !isPendingDelete);
-    const probes = PROBE_SOURCES.flatMap((listProbes) => listProbes(current));
+    const probes = [...new Set(Object.values(PROBE_SOURCES).flat())].flatMap((list) => list(current));
     const findings = await Promise.all(
         probes.map(async (probe): Promise<LiveFinding> => {
             const { component, topic } = probe;

@@ -1,7 +1,7 @@
 /** Tells the provider which of AccountMfa's arguments are secret. Pulumi hands a provider only their values. */
 import * as pulumi from "@pulumi/pulumi";
 import { MASKED_VALUES_INPUT, toEngineTypes } from "../../../provider/engine/engine-names";
-import { RESOURCE_TYPES } from "../../../provider/engine/type-declarations";
+import { RESOURCE_TYPES } from "../../../provider/catalogue";
 import { readArgumentStrings } from "../../shared/arguments/secret-values";
 import type { AccountMfaArgs } from "./args";
 import { withTransformation } from "../../shared/transformations";

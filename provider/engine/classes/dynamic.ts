@@ -4,7 +4,7 @@ import { DEPLOYING_INPUT, toDynamicType, PACKAGE, SECRET_INPUTS, STACK_INPUT } f
 import { canRunProviders, getFullStackName } from "./engine";
 import { findForeignProvider, TIMEOUT_OPTIONS, validateOptions, type UnsupportedOptions } from "./options";
 import { chooseProvider } from "./plugin";
-import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../type-declarations";
+import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
 
 export { toDynamicType } from "../engine-names";
 

@@ -4,7 +4,7 @@ import { toEngineTypes } from "../../engine/engine-names";
 import type { ExportedResource } from "../../engine/exported-state";
 import type { Context } from "../../engine/resource";
 import { exportStack } from "../../engine/stack-export";
-import { RESOURCE_TYPES } from "../../engine/type-declarations";
+import { RESOURCE_TYPES } from "../../catalogue";
 import { getRunState } from "../run-state";
 import { PLAN_TOKEN, parsePlans } from "../plan/plan-inputs";
 

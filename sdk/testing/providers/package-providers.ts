@@ -3,11 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { Declarations, explicitProviderName } from "../../../provider/engine/declarations";
 import { PACKAGE, STACK_INPUT } from "../../../provider/engine/engine-names";
 import { createProvider, type ResourceProvider } from "../../../provider/engine/serve";
-import {
-    RESOURCE_TYPES,
-    type TypeDeclaration,
-    type TypeToken,
-} from "../../../provider/engine/type-declarations";
+import { RESOURCE_TYPES, type TypeDeclaration, type TypeToken } from "../../../provider/catalogue";
 import { getRunState } from "../../../provider/outscale/run-state";
 import { keyFilesInMemory } from "../../../provider/pki/key-file";
 import { getOfflineType } from "../resource-types";

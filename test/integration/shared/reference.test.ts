@@ -5,10 +5,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { describe, it } from "mocha";
-import { RESOURCE_TYPES } from "../../../provider/engine/type-declarations";
+import { COMPONENTS, RESOURCE_TYPES } from "../../../provider/catalogue";
 import { findInputMismatches } from "../../../tools/reference/inputs";
 import { generateReferenceFiles } from "../../../tools/reference/main";
 import { writeExampleFiles } from "../../support/shared/languages/example-files";
+import { readComponents } from "../../../tools/reference/components";
+import { readResources } from "../../../tools/reference/resources";
+import { loadSources } from "../../../tools/reference/sources";
 
 describe("the reference", function () {
     this.timeout(120_000);
@@ -29,9 +32,34 @@ describe("the reference", function () {
             pages.map((path) => path.slice(15)).sort(),
         );
         const resources = pages.filter((path) => path.startsWith("docs/reference/resources/"));
-        assert.equal(pages.length - resources.length, 16);
+        assert.equal(pages.length - resources.length, COMPONENTS.size + 1);
         // All but TlsFilesCheck, NodeRelease, TrustRecord, Refusal and AccessRecord, which programs cannot import.
         assert.equal(resources.length, Object.keys(RESOURCE_TYPES).length - 5);
+    });
+
+    it("is not written where the catalogue and the classes differ", () => {
+        const sources = loadSources(resolve("."));
+        for (const [name, wrong, message] of [
+            ["TrustBundle", undefined, /Export TrustBundle from sdk/],
+            ["TrustBundle", { module: "aws" }, /Export TrustBundle from sdk/],
+            ["TrustBundle", { module: "kubernetes", removal: "closes" }, /TrustBundle must extend Gate/],
+            ["VaultPki", { module: "vault" }, /VaultPki must extend Gate/],
+        ] as const) {
+            const entry = COMPONENTS.get(name) ?? assert.fail(name);
+            try {
+                if (wrong === undefined) COMPONENTS.delete(name);
+                else COMPONENTS.set(name, wrong);
+                assert.throws(() => readComponents(sources), message);
+            } finally {
+                COMPONENTS.set(name, entry);
+            }
+        }
+        try {
+            Reflect.deleteProperty(RESOURCE_TYPES["outscale:Ca"], "needsProtect");
+            assert.throws(() => readResources(sources), /Set `needsProtect` for outscale:Ca/);
+        } finally {
+            Object.assign(RESOURCE_TYPES["outscale:Ca"], { needsProtect: true });
+        }
     });
 
     it("is not written where arguments and the provider's schema differ", () => {

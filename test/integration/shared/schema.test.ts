@@ -7,11 +7,7 @@ import { describe, it } from "mocha";
 import { z } from "zod";
 import { ARGUMENTS } from "../../../generated/component-arguments";
 import { REGISTRY } from "../../../provider/registry";
-import {
-    RESOURCE_TYPES,
-    type TypeToken,
-    type TypeDeclaration,
-} from "../../../provider/engine/type-declarations";
+import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../../../provider/catalogue";
 import { readGeneratedSchema } from "../../../sdk/plugin/schema";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { runProgram } from "../../../tools/pulumi/processes";

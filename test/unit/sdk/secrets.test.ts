@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { DynamicResource } from "../../../provider/engine/classes/dynamic";
 import { SECRET_INPUTS } from "../../../provider/engine/engine-names";
 import { InitializationError, type ResourceProvider } from "../../../provider/engine/serve";
-import { RESOURCE_TYPES, type TypeToken } from "../../../provider/engine/type-declarations";
+import { RESOURCE_TYPES, type TypeToken } from "../../../provider/catalogue";
 import { Provider } from "../../../sdk";
 import { createResourceHandlers } from "../../../sdk/plugin/resources";
 import { unwrapProperties, wrapSecrets, type PropertyMap } from "../../../sdk/plugin/values";

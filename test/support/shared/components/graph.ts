@@ -1,6 +1,6 @@
 /** The dependency graph of a Pulumi program, captured under mocks: resources whose inputs refer to one another. */
 import * as pulumi from "@pulumi/pulumi";
-import { RESOURCE_TYPES, type TypeDeclaration } from "../../../../provider/engine/type-declarations";
+import { RESOURCE_TYPES, type TypeDeclaration } from "../../../../provider/catalogue";
 
 /** One custom resource of a program. */
 export interface Node {

@@ -8,7 +8,7 @@ import { z } from "zod";
 import { FLAGS, SWITCHES } from "../../../../cli/aws/credentials/flags";
 import { runProgram } from "../../../../cli/commands";
 import { buildServedSchema } from "../../../../sdk/plugin/schema";
-import { RESOURCE_TYPES } from "../../../../provider/engine/type-declarations";
+import { RESOURCE_TYPES } from "../../../../provider/catalogue";
 import type { Release } from "./releases";
 
 /** One thing that has a name, and what is named within it. */

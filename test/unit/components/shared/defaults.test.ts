@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { afterAll, expect, test } from "@jest/globals";
 import { z } from "zod";
 import { REGISTRY } from "../../../../provider/registry";
-import type { TypeToken } from "../../../../provider/engine/type-declarations";
+import type { TypeToken } from "../../../../provider/catalogue";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { DRILL } from "../../../support/vault/snapshot/backup-arguments";
 import { LEAST, removeMaterial } from "../vault/vault-pki/fixture";

@@ -2,7 +2,7 @@
 import { GENESIS } from "../../../../provider/cloudhsm/ledger/ledger";
 import { manifestText } from "../../../../provider/cloudhsm/manifest/manifest";
 import { policyDigest } from "../../../../provider/cloudhsm/quorum/policy";
-import type { TypeToken } from "../../../../provider/engine/type-declarations";
+import type { TypeToken } from "../../../../provider/catalogue";
 import { makeApprovers, policyOf } from "../../../support/cloudhsm/quorum";
 import type { Subject } from "../engine/contract-subject";
 

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from "@jest/globals";
 import { fingerprintSha1 } from "../../../../provider/pki/x509/pem";
 import { REGISTRY } from "../../../../provider/registry";
 import { UNKNOWN } from "../../../../provider/engine/resource";
-import { RESOURCE_TYPES, type TypeToken } from "../../../../provider/engine/type-declarations";
+import { RESOURCE_TYPES, type TypeToken } from "../../../../provider/catalogue";
 import { daysFromNow, makeHolders, NOW, type Holders } from "../../../support/shared/holders";
 import { makeTiers, type Tiers } from "../../../support/pki/tiers";
 import { withUnknowns } from "../../../support/shared/components/unknowns";

@@ -1,5 +1,5 @@
 /** The resources of certificates, for the test of every resource type. */
-import type { TypeToken } from "../../../../provider/engine/type-declarations";
+import type { TypeToken } from "../../../../provider/catalogue";
 import type { Holders } from "../../../support/shared/holders";
 import type { Tiers } from "../../../support/pki/tiers";
 import type { Subject } from "../engine/contract-subject";

@@ -1,7 +1,7 @@
 /** The resources of Vault, for the test of every resource type. */
 import { normalisePgpKey } from "../../../../provider/vault/initialization/pgp";
 import { derivePublicKeyPem } from "../../../../provider/vault/nodes/tls-files";
-import type { TypeToken } from "../../../../provider/engine/type-declarations";
+import type { TypeToken } from "../../../../provider/catalogue";
 import type { Holders } from "../../../support/shared/holders";
 import { HOLDER_A, HOLDER_B, HOLDER_C } from "../../../support/pki/pgp-keys";
 import { SERVER_NAME, type TlsFixture } from "../../../support/vault/cluster/cluster-arguments";

@@ -1,7 +1,7 @@
 /** For every gate: no refactoring changes a verdict, and a refactoring alone changes only what quotes the component's name. */
 import { expect, test } from "@jest/globals";
 import fc from "fast-check";
-import { GATE_TYPES } from "../../../../../provider/shared/access/gate-types";
+import { GATE_TYPES } from "../../../../../provider/catalogue";
 import { deploy } from "../../../../../sdk/testing";
 import {
     createPlace,
@@ -25,7 +25,7 @@ const refactorings = fc.record({
 const LABELS = /^(description|metadata|owner|plan)$/;
 
 test("has a program for every gate", () => {
-    expect(KINDS.toSorted()).toEqual([...GATE_TYPES.keys()]);
+    expect(KINDS.toSorted()).toEqual([...GATE_TYPES.keys()].sort());
 });
 
 test.each(KINDS)(

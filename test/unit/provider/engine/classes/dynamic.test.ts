@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { toDynamicType, providerSource, RUNTIME } from "../../../../../provider/engine/classes/dynamic";
-import { RESOURCE_TYPES } from "../../../../../provider/engine/type-declarations";
+import { RESOURCE_TYPES } from "../../../../../provider/catalogue";
 
 /** What users' state holds. A line of this table may never change or go; new types add lines. */
 const FROZEN: Readonly<Record<string, string>> = {

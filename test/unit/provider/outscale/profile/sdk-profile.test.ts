@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { sdkProfile } from "../../../../../provider/outscale/profile/sdk-profile";
 import { resolveSettings } from "../../../../../provider/outscale/settings";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
-import { RESOURCE_TYPES } from "../../../../../provider/engine/type-declarations";
+import { RESOURCE_TYPES } from "../../../../../provider/catalogue";
 import { readFileSync } from "node:fs";
 import { makeHolders, NOW, type Holders } from "../../../../support/shared/holders";
 import { all, home, isThere, put, refusal, withOwnHome } from "../../engine/own-home";
