@@ -1,28 +1,20 @@
 /** Loads modules of @pulumi/kubernetes on demand, because that package is an optional peer dependency. */
-import type * as customResource from "@pulumi/kubernetes/apiextensions/customResource";
-import type * as cronJob from "@pulumi/kubernetes/batch/v1/cronJob";
-import type * as configMap from "@pulumi/kubernetes/core/v1/configMap";
-import type * as serviceAccount from "@pulumi/kubernetes/core/v1/serviceAccount";
-import type * as release from "@pulumi/kubernetes/helm/v3/release";
-import type * as networkPolicy from "@pulumi/kubernetes/networking/v1/networkPolicy";
-import type * as role from "@pulumi/kubernetes/rbac/v1/role";
-import type * as roleBinding from "@pulumi/kubernetes/rbac/v1/roleBinding";
-import type * as utilities from "@pulumi/kubernetes/utilities";
+/* oxlint-disable typescript/consistent-type-imports -- Otherwise each module would be listed twice. */
 import { loadOptionalPeer } from "./optional-peer";
 
 /**
  * The modules, by their path in the package. They are loaded singly, because the package's index takes seconds to load.
  */
 export interface KubernetesModules {
-    readonly "apiextensions/customResource": typeof customResource;
-    readonly "batch/v1/cronJob": typeof cronJob;
-    readonly "core/v1/configMap": typeof configMap;
-    readonly "core/v1/serviceAccount": typeof serviceAccount;
-    readonly "helm/v3/release": typeof release;
-    readonly "networking/v1/networkPolicy": typeof networkPolicy;
-    readonly "rbac/v1/role": typeof role;
-    readonly "rbac/v1/roleBinding": typeof roleBinding;
-    readonly utilities: typeof utilities;
+    readonly "apiextensions/customResource": typeof import("@pulumi/kubernetes/apiextensions/customResource");
+    readonly "batch/v1/cronJob": typeof import("@pulumi/kubernetes/batch/v1/cronJob");
+    readonly "core/v1/configMap": typeof import("@pulumi/kubernetes/core/v1/configMap");
+    readonly "core/v1/serviceAccount": typeof import("@pulumi/kubernetes/core/v1/serviceAccount");
+    readonly "helm/v3/release": typeof import("@pulumi/kubernetes/helm/v3/release");
+    readonly "networking/v1/networkPolicy": typeof import("@pulumi/kubernetes/networking/v1/networkPolicy");
+    readonly "rbac/v1/role": typeof import("@pulumi/kubernetes/rbac/v1/role");
+    readonly "rbac/v1/roleBinding": typeof import("@pulumi/kubernetes/rbac/v1/roleBinding");
+    readonly utilities: typeof import("@pulumi/kubernetes/utilities");
 }
 
 /**
