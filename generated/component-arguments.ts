@@ -1936,8 +1936,8 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             remedy: 'Give Vault\'s address, for example "https://vault.example.org:8200".',
             kind: "text",
         },
-        revocationUrl: { plain: true, kind: "text" },
-        reservedNames: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+        revocationUrl: { kind: "text" },
+        reservedNames: { kind: "list", each: { kind: "text" } },
         mount: { plain: true, kind: "text" },
         commonName: {
             required: true,

@@ -1,5 +1,6 @@
 /** Validates the two-letter country codes (ISO 3166-1) used in certificate subjects. */
 import { invalidInput } from "../../provider/shared/errors";
+import { parsedText } from "../shared/arguments/fields";
 
 /** Region codes that Unicode defines but ISO 3166-1 does not assign to a country. */
 const UNASSIGNED = "AC CP CQ DG EA EU EZ IC QO TA UN XA XB XK ZZ".split(" ");
@@ -43,6 +44,8 @@ export function validateCountryCode(text: string, property: string): string {
             : `Use ${JSON.stringify(suggestedCode)}, the ISO 3166 code.`,
     );
 }
+
+export const countryField = parsedText((text) => validateCountryCode(text, "country"));
 
 function suggestCode(text: string): string | undefined {
     const query = normaliseName(text);

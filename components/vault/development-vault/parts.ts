@@ -4,8 +4,10 @@ import type { TlsArgs, VaultClusterArgs } from "../vault-cluster/args";
 import { planCluster } from "../vault-cluster/validate-args";
 import type { VaultPkiArgs } from "../vault-pki/args";
 import { assertNotIssuable } from "../vault-pki/authority/reserved-names";
-import { resolvePkiSettings } from "../vault-pki/settings";
 import { CLUSTER_ARGS, type ClusterArgs, type DevelopmentVaultArgs } from "./args";
+import { listDomains, pkiSchema } from "../vault-pki/schema";
+import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import { findArgFailures } from "../../shared/arguments/parse-args";
 
 /** Passes on only `CLUSTER_ARGS`, so that an untyped program cannot set VaultCluster's other arguments. */
 export function buildClusterArgs(args: DevelopmentVaultArgs, tls: TlsArgs): VaultClusterArgs {
@@ -32,7 +34,12 @@ export function listChecks(name: string): readonly ((args: DevelopmentVaultArgs)
     return [
         (args) => planCluster(name, buildClusterArgs(args, tls), new Date()),
         (args) => {
-            assertNotIssuable(args.serverName, resolvePkiSettings(name, buildPkiArgs(args, later)).limits);
+            throwIfFailures(
+                "VaultPki",
+                name,
+                findArgFailures("VaultPki", buildPkiArgs(args, later), pkiSchema),
+            );
+            assertNotIssuable(args.serverName, { domains: listDomains(args), allowBareDomains: false });
         },
     ];
 }

@@ -6,7 +6,8 @@ import { isObject } from "../../shared/arguments/type-guards";
 import { createLabelAliases } from "../../shared/labels";
 import { loadVault } from "../vault-pki/vault";
 import { createAuthMount, type AccessContext } from "./auth-mount";
-import { listScopes, normalizePolicies, PEOPLE_ROLE, toSeconds, type PeopleSettings } from "./settings";
+import { listScopes, normalizePolicies, PEOPLE_ROLE, type PeopleSettings } from "./settings";
+import { toSeconds } from "../vault-pki/settings";
 
 /** Where `bao login` and `vault login` listen for the browser. */
 const CLI_REDIRECT_URI = "http://localhost:8250/oidc/callback";

@@ -1,6 +1,5 @@
 /** Arranges VaultAccess's checked arguments as sorted lists, and converts them to what Vault stores. */
 import type * as pulumi from "@pulumi/pulumi";
-import { parseDuration } from "../../../provider/shared/duration";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
 import type { Settings } from "../../shared/arguments/schema";
 import type { VaultAccessArgs } from "./args";
@@ -63,10 +62,6 @@ export function normalizePolicies(policies: readonly string[], administrators = 
 /** Returns the scopes that Vault requests besides "openid". */
 export function listScopes(scopes: readonly string[]): string[] {
     return [...new Set(["profile", ...scopes])].filter((scope) => scope !== "openid");
-}
-
-export function toSeconds(duration: string): number {
-    return Math.ceil(parseDuration(duration) / 1_000);
 }
 
 export function formatSubject(account: Pick<RoleSettings, "namespace" | "serviceAccount">): string {

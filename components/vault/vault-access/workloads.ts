@@ -6,13 +6,8 @@ import { loadVault } from "../vault-pki/vault";
 import type { WorkloadsByLabel } from "./args";
 import { createAuthMount, type AccessContext } from "./auth-mount";
 import { parseSigningKeys } from "./public-keys";
-import {
-    formatSubject,
-    normalizePolicies,
-    toSeconds,
-    type ClusterSettings,
-    type RoleSettings,
-} from "./settings";
+import { formatSubject, normalizePolicies, type ClusterSettings, type RoleSettings } from "./settings";
+import { toSeconds } from "../vault-pki/settings";
 
 /** What a workload needs to sign in. Pass it to CertIssuers or VaultBackup as `auth: { jwt }`. */
 export interface WorkloadRoleAccess {

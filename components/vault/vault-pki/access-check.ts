@@ -4,7 +4,6 @@ import { UNKNOWN } from "../../../provider/engine/resource";
 import type { AccessDeclaration } from "../../shared/access/check-access";
 import {
     PKI_UNCHECKED,
-    APP_ROLE_PROPERTIES,
     describeAppRoles,
     describeSecretIdExpiry,
     listIssuerExpiries,
@@ -19,6 +18,7 @@ import type { ValidatedIssuer } from "./authority/issuer";
 import type { LastUpdate } from "./last-update";
 import type { VaultPkiSettings } from "./settings";
 import type { Expiry } from "../../../provider/shared/access/gate";
+import { APP_ROLE_PROPERTIES } from "./schema";
 
 type AppRoleInputs = Record<"certManager" | "snapshot", AppRoleArgs["boundCidrs"]> &
     Record<"namespace" | "lastNamespace", Promise<string>>;

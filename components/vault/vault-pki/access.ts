@@ -16,9 +16,8 @@ import type { AppRoleSettings, VaultPkiSettings } from "./settings";
 import { readFlag, readText, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
 import type { Setting } from "../../../provider/shared/access/unchecked";
 import { isObject } from "../../shared/arguments/type-guards";
+import { APP_ROLE_PROPERTIES } from "./schema";
 
-/** The arguments of VaultPki that each declare an AppRole. */
-export const APP_ROLE_PROPERTIES = ["certManager", "snapshot", "drill"] as const;
 export type AppRoleProperty = (typeof APP_ROLE_PROPERTIES)[number];
 
 /** Where a client signs in. Changing any part breaks the clients that are set up today. */
@@ -174,8 +173,8 @@ const SIGN_PATH_RISK = "whether clients in other stacks have the new `signPath`"
 const REQUEST_RISK = "which certificates clients request";
 
 export const PKI_UNCHECKED: UncheckedArguments = {
-    mount: [readText("pki_private_issuer"), SIGN_PATH_RISK],
-    role: [readText("server"), SIGN_PATH_RISK],
+    mount: [readText(), SIGN_PATH_RISK],
+    role: [readText(), SIGN_PATH_RISK],
     domains: [readDomains, REQUEST_RISK],
     leafKeyType: [readKeyTypes, REQUEST_RISK],
     allowClientAuth: [readFlag, REQUEST_RISK],

@@ -91,14 +91,14 @@ export interface VaultPkiArgs extends LockoutArgs {
      * The http:// address of your own proxy to Vault, which leaves then name for issuer, CRL and OCSP. Windows and OpenSSL
      * do not fetch these over HTTPS. Default: leaves name `address`.
      */
-    revocationUrl?: string;
+    revocationUrl?: pulumi.Input<string>;
     /**
      * DNS names, besides the host of `address`, for which no leaf may be signed, to prevent impersonation. List Vault's
      * other names. With `allowClientAuth`, also list the names of clients that sign in to Vault with a certificate from
      * the same root CA, such as the `commonNames` of Vault's administrators. No reserved name may be within `domains`.
      * Default: none.
      */
-    reservedNames?: string[];
+    reservedNames?: pulumi.Input<pulumi.Input<string>[]>;
     /** Path of the secrets engine. Changing it later creates a new authority. Default: "pki_private_issuer". */
     mount?: string;
     /**

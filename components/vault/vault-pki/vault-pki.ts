@@ -22,9 +22,10 @@ import { resolvePkiSettings, type VaultPkiSettings } from "./settings";
 import { formatNamespaceWarning, type SnapshotAccess } from "./auth/snapshot-role";
 import { Takeover } from "./takeover";
 import { loadVault } from "./vault";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
 import { GateComponent } from "../../shared/access/gate-component";
+import { pkiSchema } from "./schema";
+import { resolvePlanned } from "../../shared/access/planned-values";
 
 /** The credentials of the clients that request certificates, take snapshots, and check test restores (drills). */
 export interface AppRoles {
@@ -73,36 +74,33 @@ export class VaultPki extends GateComponent {
         signIssuer?: SignIssuer,
     ) {
         super({ type: "portcullis:index:VaultPki", isProtectedByDefault: false }, name, opts);
-        args = validateArgs(this, "VaultPki", name, args, (normalized) =>
-            resolvePkiSettings(name, normalized),
-        );
+        const parsed = this.parseArgs(args, pkiSchema);
         const { pkisecret, Policy } = loadVault();
-        // `validateArgs` returns only the normalized arguments, so the settings are resolved again here.
-        const settings = resolvePkiSettings(name, args);
+        const settings = resolvePkiSettings(parsed);
         const { mount, authMount, certManager, snapshot, drill } = settings;
         const lookups = new VaultLookups(this);
         const lastUpdate = readLastUpdate(this);
         // `guard` fails the run if asynchronous work throws. `readChildren` reads the children's last deployed state.
-        const deployed = this.createChildContext(args);
+        const deployed = this.createChildContext(parsed);
         const { guard, readChildren } = deployed;
         const namespace = lookUpNamespace(this, lookups, lastUpdate);
         const checkContext = { name, namespace: namespace.path, lastUpdate };
         const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
-        const issuer = args.signed && validateIssuer(args.signed, limits, new Date());
+        const issuer = parsed.signed && validateIssuer(parsed.signed, limits, new Date());
         const passed = this.startAccessCheck(
             deployed,
-            declareAppRoleAccess(checkContext, args, settings, issuer),
+            declareAppRoleAccess(checkContext, parsed, settings, issuer),
         );
-        this.stage = args.signed === undefined && signIssuer === undefined ? "requests" : "signed";
-        const stillSigned = checkStillSigned(deployed, "certificates", args, () => {
+        this.stage = parsed.signed === undefined && signIssuer === undefined ? "requests" : "signed";
+        const stillSigned = checkStillSigned(deployed, "certificates", parsed, () => {
             if (this.stage === "requests") warn(`${name}: ${formatUnsignedWarning()}`, this);
         });
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
-        const checks = Promise.all([passed, stillSigned, chainCheck]);
+        const checks = Promise.all([passed, stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
         const chain = new ResourceChain(this, waitForCheck(checks, opts?.dependsOn));
         // Imports objects that exist in Vault but not in the stack's state.
-        const takeover = new Takeover(this, lookups, { lastUpdate, readChildren }, args.adopt ?? false);
+        const takeover = new Takeover(this, lookups, { lastUpdate, readChildren }, parsed.adopt ?? false);
         const warnWithName = (message: string): void => {
             warn(`${name}: ${message}`, this);
         };
@@ -115,12 +113,12 @@ export class VaultPki extends GateComponent {
             guard,
             warn: warnWithName,
         };
-        const ca = createAuthority(name, args, settings, context, { validatedIssuer: issuer, signIssuer });
+        const ca = createAuthority(name, settings, context, { validatedIssuer: issuer, signIssuer });
         ca.namespace.apply((path) => {
             if (path !== "" && settings.canaryMount !== undefined)
                 context.warn(formatNamespaceWarning(path, snapshot !== undefined));
         });
-        const roleArgs = buildRoleArgs(args, settings);
+        const roleArgs = buildRoleArgs(settings);
         const role = chain.add(
             (childOpts) => new pkisecret.SecretBackendRole(`${name}-role`, roleArgs, childOpts),
         );
@@ -136,7 +134,7 @@ export class VaultPki extends GateComponent {
         const clientsContext = { ...context, parent: this, readChildren, policyPrefix };
         const { approles, workloadRoles, authMountReleased } = createClients(
             name,
-            args,
+            parsed,
             settings,
             clientsContext,
         );
@@ -193,10 +191,7 @@ export class VaultPki extends GateComponent {
 /**
  * Sets every input of the PKI role, because the Vault provider's defaults allow localhost, wildcards and IP addresses.
  */
-function buildRoleArgs(
-    args: VaultPkiArgs,
-    settings: VaultPkiSettings,
-): Vault.pkisecret.SecretBackendRoleArgs {
+function buildRoleArgs(settings: VaultPkiSettings): Vault.pkisecret.SecretBackendRoleArgs {
     const minKeyBits = { any: 0, rsa: 2048, ec: 256, ed25519: 0 } as const;
     const lifetime = String(settings.leafLifetime);
     return {
@@ -227,7 +222,7 @@ function buildRoleArgs(
         // Enough for TLS 1.2 and 1.3 with every kind of key.
         keyUsages: ["DigitalSignature"],
         serverFlag: true,
-        clientFlag: args.allowClientAuth ?? false,
+        clientFlag: settings.allowClientAuth,
         codeSigningFlag: false,
         emailProtectionFlag: false,
         // A certificate must be stored to be revocable by its serial number.

@@ -44,13 +44,13 @@ export function getAppRoleSuffix(property: string): string {
 }
 
 /**
- * Creates the policy, role and secret id. `chain` orders the writes to Vault, `takeover` imports objects that already
- * exist, and `guard` fails the deployment if its callback throws.
+ * Creates the policy, role and secret id. `chain` orders the writes to Vault, and `takeover` imports objects that already
+ * exist.
  */
 export function createAppRole(
     name: string,
     options: AppRoleOptions,
-    { chain, takeover, guard }: PkiContext,
+    { chain, takeover }: PkiContext,
 ): AppRoleAccess {
     const { approle, Policy } = loadVault();
     const { property, settings, backend } = options;
@@ -58,7 +58,7 @@ export function createAppRole(
     const policyName = `${options.policyPrefix}-${settings.name}`;
     const boundRanges = pulumi
         .output(options.boundCidrs)
-        .apply((cidrs) => guard(() => normalizeBoundCidrs(cidrs, `${property}.boundCidrs`)));
+        .apply((cidrs) => normalizeBoundCidrs(cidrs, `${property}.boundCidrs`));
     const policy = chain.add(
         (opts) => new Policy(`${name}-${suffix}-policy`, { name: policyName, policy: options.policy }, opts),
         takeover.policyOptions(`${suffix}-policy`, policyName, property),

@@ -20,15 +20,8 @@ const ADDRESS_BITS = { 4: 32, 6: 128 } as const;
 /** The shortest allowed prefix by IP version: a whole private IPv4 network, or one organisation's IPv6 allocation. */
 const MIN_PREFIX_LENGTH = { 4: 8, 6: 32 } as const;
 
-/** @throws PortcullisError `InvalidInput` if the list is empty, or a range is malformed or too broad */
+/** @throws PortcullisError `InvalidInput` if a range is malformed or too broad */
 export function normalizeBoundCidrs(texts: readonly string[], property: string): BoundCidrs {
-    if (texts.length === 0) {
-        throw invalidInput(
-            property,
-            "Must not be empty: anyone could connect.",
-            "Give the networks that the clients connect from.",
-        );
-    }
     const ranges = texts.map((text) => parseNarrowRange(text, property));
     return {
         forSecretIds: ranges.map(formatCidr),

@@ -2,9 +2,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { invalidInput } from "../../../../provider/shared/errors";
 import type { ReadChildren } from "../../../shared/state/find-deployment";
-import type { VaultPkiArgs } from "../args";
 import type { PkiContext } from "../context";
-import { getCanaryProperty, type VaultPkiSettings } from "../settings";
+import type { VaultPkiSettings } from "../settings";
 import { createAppRole, type AppRoleAccess } from "./app-role";
 import { declareAuthMount, releaseAuthMount } from "./auth-mount";
 import { DRILL_CIDRS } from "./cidrs";
@@ -12,6 +11,7 @@ import { buildDrillPolicy, buildSignPolicy } from "./policies";
 import { withSecretIdExpiry } from "./secret-id-expiry";
 import { createCanaryMount, createSnapshotRole, type SnapshotAccess } from "./snapshot-role";
 import { createWorkloadRoles, type PkiWorkloadRoles } from "./workload-roles";
+import { findCanary, type ParsedPkiArgs } from "../schema";
 
 export interface Clients {
     readonly approles: {
@@ -33,14 +33,14 @@ interface ClientsContext extends PkiContext {
 
 export function createClients(
     name: string,
-    args: VaultPkiArgs,
+    args: ParsedPkiArgs,
     settings: VaultPkiSettings,
     context: ClientsContext,
 ): Clients {
     const { parent, chain, policyPrefix } = context;
     const { certManager, snapshot, drill, canaryMount } = settings;
     const signPath = `${settings.mount}/sign/${settings.role}`;
-    const managesAuthMount = args.enableAuthMount ?? true;
+    const managesAuthMount = args.enableAuthMount;
     if (managesAuthMount && (certManager ?? snapshot ?? drill)) declareAuthMount(name, settings, context);
     const authMountReleased = managesAuthMount
         ? undefined
@@ -58,7 +58,8 @@ export function createClients(
     };
     const certManagerAccess =
         args.certManager && createRole("certManager", args.certManager.boundCidrs, buildSignPolicy(signPath));
-    if (canaryMount !== undefined) createCanaryMount(name, canaryMount, getCanaryProperty(args), context);
+    const canary = findCanary(args);
+    if (canary) createCanaryMount(name, canary.path, canary.property, context);
     const snapshotAccess =
         snapshot &&
         args.snapshot &&

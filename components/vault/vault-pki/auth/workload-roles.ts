@@ -1,15 +1,11 @@
 /** Creates the policies of VaultPki's `workloads`, and describes the JWT roles that VaultAccess creates for them. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { CheckFailure } from "../../../../provider/engine/resource";
-import { isDnsLabel, isSubdomain } from "../../../kubernetes/api/names";
-import { DEFAULT_ISSUER_ACCOUNT } from "../../jwt-auth";
 import { buildServiceAccountName } from "../../vault-backup/jobs/names";
-import type { VaultPkiArgs } from "../args";
 import type { PkiContext } from "../context";
 import { loadVault } from "../vault";
 import { DRILL_CIDRS } from "./cidrs";
 import { buildDrillPolicy, buildSignPolicy, buildSnapshotPolicy } from "./policies";
-import type { PkiWorkloadsArgs } from "./workload-args";
+import type { ParsedPkiArgs } from "../schema";
 
 /** A service account and what it may do: one of the `roles` of VaultAccess's `workloads`. */
 export interface PkiWorkloadRole {
@@ -50,7 +46,7 @@ export interface WorkloadRoleOptions {
 /** The policies are separate from those of the AppRoles, so that removing an AppRole does not touch them. */
 export function createWorkloadRoles(
     name: string,
-    { certManager = {}, backup, boundCidrs }: PkiWorkloadsArgs,
+    { certManager, backup, boundCidrs }: NonNullable<ParsedPkiArgs["workloads"]>,
     { policyPrefix, signPath, canaryMount }: WorkloadRoleOptions,
     { chain }: PkiContext,
 ): Partial<PkiWorkloadRoles> {
@@ -64,8 +60,8 @@ export function createWorkloadRoles(
     };
     const networks = boundCidrs === undefined ? {} : { boundCidrs };
     const sign = {
-        namespace: certManager.namespace ?? "cert-manager",
-        serviceAccount: certManager.serviceAccount ?? DEFAULT_ISSUER_ACCOUNT,
+        namespace: certManager.namespace,
+        serviceAccount: certManager.serviceAccount,
         policies: createPolicy("sign", buildSignPolicy(signPath)),
         ...networks,
     };
@@ -85,41 +81,4 @@ export function createWorkloadRoles(
             boundCidrs: DRILL_CIDRS,
         },
     };
-}
-
-/** Validates `workloads`, and how it combines with the AppRoles. */
-export function validateWorkloads(args: VaultPkiArgs): readonly CheckFailure[] {
-    if (args.workloads === undefined) {
-        const reason =
-            'It is missing. Give `workloads: {}` for a cert-manager that signs in with its service account. For an AppRole, give the networks that it connects from: { boundCidrs: ["10.0.0.0/16"] }.';
-        return args.certManager === undefined ? [{ property: "certManager", reason }] : [];
-    }
-    const { certManager, backup } = args.workloads;
-    const names = [
-        ["certManager.namespace", certManager?.namespace, isDnsLabel],
-        ["certManager.serviceAccount", certManager?.serviceAccount, isSubdomain],
-        ["backup.name", backup?.name, isDnsLabel],
-        ["backup.namespace", backup?.namespace, isDnsLabel],
-    ] as const;
-    const failures = names
-        .filter(([, text, isValid]) => text !== undefined && !isValid(text))
-        .map(([field]) => ({
-            property: `workloads.${field}`,
-            reason: "Invalid name in Kubernetes. Use lower-case letters, digits and hyphens.",
-        }));
-    const canaryMounts = new Set([backup?.canaryMount, args.snapshot?.canaryMount]);
-    if (canaryMounts.size > 1 && !canaryMounts.has(undefined)) {
-        failures.push({
-            property: "workloads.backup.canaryMount",
-            reason: "It differs from snapshot.canaryMount, but there is only one canary. Give the same path.",
-        });
-    }
-    for (const property of ["certManager", "snapshot", "drill"] as const) {
-        if (!/^jwt-(sign|snapshot|drill)$/i.test(args[property]?.name ?? "")) continue;
-        failures.push({
-            property: `${property}.name`,
-            reason: "Its policy would have the same name as one of `workloads`. Use another name.",
-        });
-    }
-    return failures;
 }

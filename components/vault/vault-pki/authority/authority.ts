@@ -5,10 +5,9 @@ import { normaliseListFolder } from "../../../../provider/pki/offline/list-addre
 import type { KeyAlgorithm } from "../../../../provider/pki/x509/keys";
 import type { SignIssuer } from "../../../pki/offline-authority/development";
 import type { ResourceChain } from "../../../shared/chain";
-import type { VaultPkiArgs } from "../args";
 import type { PkiContext, Retention } from "../context";
 import { deriveIssuerName, type ValidatedIssuer } from "./issuer";
-import { parseVaultAddress, type VaultPkiSettings } from "../settings";
+import type { VaultPkiSettings } from "../settings";
 import { declareSignedIssuer, type SignedIssuer } from "./signed-issuer";
 import type { TransformOptions } from "../transforms";
 import { loadVault } from "../vault";
@@ -36,7 +35,6 @@ const FIXED_REQUEST_INPUTS = ["commonName", "organization", "country", "keyType"
 
 export function createAuthority(
     name: string,
-    args: VaultPkiArgs,
     settings: VaultPkiSettings,
     context: PkiContext,
     {
@@ -48,7 +46,7 @@ export function createAuthority(
     const { chain, takeover, warn } = context;
     const { Mount, pkisecret } = loadVault();
     const { mount: mountPath, leafLifetime } = settings;
-    const retention = { retainOnDelete: args.keepOnDestroy ?? true };
+    const retention = { retainOnDelete: settings.keepOnDestroy };
     for (const warning of validatedIssuer?.warnings ?? []) warn(warning);
     const description = `${settings.organization}: issuing authority`;
     const mount = chain.add(
@@ -73,9 +71,7 @@ export function createAuthority(
             ...takeover.pkiMountOptions(mountPath, description, validatedIssuer?.name),
         },
     );
-    const address = pulumi
-        .output(args.address)
-        .apply((text) => context.guard(() => parseVaultAddress(text, settings.limits)));
+    const address = pulumi.output(settings.address).apply((text) => new URL(text).origin);
     const namespace = mount.urn.apply(() => context.namespace.path);
     const buildMountUrl = (base: pulumi.Input<string>) =>
         pulumi
@@ -83,7 +79,10 @@ export function createAuthority(
             .apply(([origin, namespacePath]) =>
                 [origin, "v1", namespacePath, mountPath].filter((part) => part !== "").join("/"),
             );
-    const proxy = args.revocationUrl && normaliseListFolder(args.revocationUrl).slice(0, -1);
+    const proxy =
+        settings.revocationUrl === undefined
+            ? undefined
+            : pulumi.output(settings.revocationUrl).apply((url) => normaliseListFolder(url).slice(0, -1));
     const mountUrls = { path: buildMountUrl(address), aiaPath: buildMountUrl(proxy ?? address) };
     configureMount(name, mountUrls, mountPath, chain, { ...retention, ...context.namespace.guardOptions });
     // A generation numbers one of the CA's keys. The list has the current one first, then the previous one, if any.

@@ -1,5 +1,4 @@
 /** Ensures that the Vault PKI role of VaultPki cannot issue certificates for reserved DNS names, such as Vault's. */
-import { isDnsName } from "../../../../provider/pki/offline/general-names";
 import { isInSubtree } from "../../../../provider/pki/offline/name-constraints";
 import { invalidInput } from "../../../../provider/shared/errors";
 
@@ -9,19 +8,6 @@ export interface IssuableNames {
     readonly domains: readonly string[];
     /** Whether a certificate may be for a domain itself, rather than only for its subdomains. */
     readonly allowBareDomains: boolean;
-}
-
-/**
- * Returns the name in lower case.
- * @throws PortcullisError `InvalidInput` if it is not a full DNS name
- */
-export function parseReservedName(name: string): string {
-    if (isDnsName(name) && !name.startsWith("*")) return name.toLowerCase();
-    throw invalidInput(
-        "reservedNames",
-        `Invalid DNS name ${JSON.stringify(name.slice(0, 255))}.`,
-        'Use a full name without "*", for example "vault.example.org".',
-    );
 }
 
 /**

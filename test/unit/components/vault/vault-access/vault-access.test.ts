@@ -107,7 +107,7 @@ test.each<[Change, string]>([
     [withGroup({ policies: ["Root"] }), 'Vault grants "root" at no sign-in'],
     [withRole({ policies: ["portcullis-node"] }), "is for the cluster's nodes"],
     [withRole({ policies: ['path "*" {}'] }), "not its text"],
-    [withRole({ serviceAccount: "*" }), "one service account"],
+    [withRole({ serviceAccount: "*" }), "serviceAccount: Invalid name in Kubernetes"],
     [withRole({ boundCidrs: [] }), "Must not be empty"],
     [withRole({ tokenTtl: "2h" }), "out of range"],
     [withCluster({ issuer: EKS, publicKeys: [KEY] }), "No token of EKS has this issuer"],

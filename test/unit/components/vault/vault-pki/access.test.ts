@@ -130,7 +130,7 @@ describe.each([
         [
             "a malformed output, as malformed",
             () => bothFrom(pulumi.output("10.2")),
-            /^certManager\.boundCidrs: /,
+            /- certManager\.boundCidrs\[0\]: "10\.2" is neither/,
         ],
         [
             "an empty output, as empty",

@@ -1,13 +1,24 @@
 import { describe, expect, test } from "@jest/globals";
 import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
-import { parseOrigin, resolvePkiSettings } from "../../../../../components/vault/vault-pki/settings";
+import { resolvePkiSettings } from "../../../../../components/vault/vault-pki/settings";
 import { LEAST } from "./fixture";
+import { pkiSchema } from "../../../../../components/vault/vault-pki/schema";
+import { parseArgs } from "../../../../../components/shared/arguments/parse-args";
+
+function resolve(args: VaultPkiArgs) {
+    const owner = {
+        kind: "VaultPki",
+        name: "pki",
+        guard: async <T>(work: () => T | Promise<T>) => await work(),
+    };
+    return resolvePkiSettings(parseArgs(owner, args, pkiSchema));
+}
 
 const DAY = 86_400;
 
 test("what is not given has its default", () => {
     const { address: _address, certManager: _certManager, domains, ...given } = LEAST;
-    expect(resolvePkiSettings("pki", LEAST)).toEqual({
+    expect(resolve(LEAST)).toMatchObject({
         ...given,
         limits: { domains, allowWildcards: false, allowBareDomains: false, leafLifetime: "90d" },
         mount: "pki_private_issuer",
@@ -31,7 +42,7 @@ test("what is not given has its default", () => {
 
 test("the canary has a place of its own, beside the engine or in another folder", () => {
     const canaryMount = (args: Partial<VaultPkiArgs>) =>
-        resolvePkiSettings("pki", { ...LEAST, snapshot: certManager, ...args }).snapshot?.canaryMount;
+        resolve({ ...LEAST, snapshot: certManager, ...args }).snapshot?.canaryMount;
     expect(canaryMount({})).toBe("portcullis-canary");
     expect(canaryMount({ mount: "portcullis-canary-pki" })).toBe("portcullis-canary");
     const snapshot = { ...certManager, canaryMount: "team/canary" };
@@ -39,7 +50,7 @@ test("the canary has a place of its own, beside the engine or in another folder"
 });
 
 test("a generation keeps the one before at its side", () => {
-    expect(resolvePkiSettings("pki", { ...LEAST, generation: 3 }).generations).toEqual([3, 2]);
+    expect(resolve({ ...LEAST, generation: 3 }).generations).toEqual([3, 2]);
 });
 
 test.each<readonly [string, Partial<VaultPkiArgs>]>([
@@ -54,7 +65,7 @@ test.each<readonly [string, Partial<VaultPkiArgs>]>([
     ],
     ["that is an address, for which no leaf may be", { address: "https://10.0.0.1:8200" }],
 ])("the name of Vault may be one %s", (_what, args) => {
-    expect(() => resolvePkiSettings("pki", { ...LEAST, ...args })).not.toThrow();
+    expect(() => resolve({ ...LEAST, ...args })).not.toThrow();
 });
 
 test.each([
@@ -62,7 +73,7 @@ test.each([
     "http://vault.priv.example.org.",
     "https://a.b.priv.example.org",
 ])("%s lies within the domains, however it is written", (address) => {
-    expect(() => resolvePkiSettings("pki", { ...LEAST, address })).toThrow("a reserved name");
+    expect(() => resolve({ ...LEAST, address })).toThrow("a reserved name");
 });
 
 const certManager = LEAST.certManager;
@@ -76,22 +87,27 @@ describe("refused, with what to do", () => {
             'leafLifetime: "1095d" is out of range. Give a duration from "1h" to "397d".',
         ],
         ["leaves of minutes", { leafLifetime: "59m" }, 'leafLifetime: "59m" is out of range.'],
-        ["a lifetime without unit", { leafLifetime: "90" }, 'Invalid duration "90" for leafLifetime'],
+        ["a lifetime without unit", { leafLifetime: "90" }, "leafLifetime: Invalid duration"],
+        [
+            "no range",
+            { certManager: { boundCidrs: [] } },
+            "certManager.boundCidrs: Must not be empty: anyone could connect.",
+        ],
         ["no domain", { domains: [] }, "domains: Must not be empty: no certificate could be issued."],
-        ["a wildcard as domain", { domains: ["*.example.org"] }, 'domains: Invalid domain "*.example.org".'],
-        ["a top-level domain", { domains: ["example.org", "org"] }, 'domains: Invalid domain "org".'],
-        ["a domain with a space", { domains: ["exa mple.org"] }, 'Invalid domain "exa mple.org".'],
-        ["an address as domain", { domains: ["10.0.0.1"] }, 'domains: Invalid domain "10.0.0.1".'],
-        ["a mount that leads elsewhere", { mount: "pki/../sys" }, 'mount: Invalid mount path "pki/../sys".'],
+        ["a wildcard as domain", { domains: ["*.example.org"] }, "domains[0]: Invalid domain."],
+        ["a top-level domain", { domains: ["example.org", "org"] }, "domains[1]: Invalid domain."],
+        ["a domain with a space", { domains: ["exa mple.org"] }, "Invalid domain."],
+        ["an address as domain", { domains: ["10.0.0.1"] }, "domains[0]: Invalid domain."],
+        ["a mount that leads elsewhere", { mount: "pki/../sys" }, "mount: Invalid mount path."],
         ["a mount below Vault's own", { mount: "sys/pki" }, "mount: "],
         ["a mount with slashes around", { mount: "/pki/" }, "mount: "],
         ["a mount with a wildcard", { mount: "pki*" }, "mount: "],
         ["an auth mount below Vault's own", { authMount: "auth/x" }, "authMount: "],
-        ["a role that is a path", { role: "a/b" }, 'role: Invalid name "a/b".'],
+        ["a role that is a path", { role: "a/b" }, "role: Invalid name."],
         ["a role that is a wildcard", { role: "+" }, "role: "],
         ["an empty common name", { commonName: "" }, "commonName: Invalid text for a certificate's subject."],
         ["an organization of 65 characters", { organization: "x".repeat(65) }, "organization: "],
-        ["generation 0", { generation: 0 }, "generation: 0 is not a positive whole number."],
+        ["generation 0", { generation: 0 }, "generation: It is not a positive whole number."],
         [
             "a token of two hours",
             { certManager: { ...certManager, tokenTtl: "2h" } },
@@ -115,17 +131,17 @@ describe("refused, with what to do", () => {
         [
             "two AppRoles of one name",
             { snapshot: { ...certManager, name: "cert-manager" } },
-            'snapshot.name: "cert-manager" is already the name of certManager\'s AppRole.',
+            "snapshot.name: It is the same as certManager.name.",
         ],
         [
             "a drill's AppRole of cert-manager's name",
             { snapshot: certManager, drill: { name: "cert-manager" } },
-            'drill.name: "cert-manager" is already the name of certManager\'s AppRole.',
+            "drill.name: It is the same as certManager.name.",
         ],
         [
             "a drill's AppRole of the name of whoever saves",
             { snapshot: { ...certManager, name: "drill" }, drill: {} },
-            'drill.name: "drill" is already the name of snapshot\'s AppRole. Give the two AppRoles different names.',
+            "drill.name: It is the same as snapshot.name. Give the two AppRoles different names.",
         ],
         [
             "a drill without a canary",
@@ -161,12 +177,12 @@ describe("refused, with what to do", () => {
         [
             "an address as reserved name",
             { reservedNames: ["10.0.0.1"] },
-            'reservedNames: Invalid DNS name "10.0.0.1".',
+            "reservedNames[0]: Invalid DNS name.",
         ],
         [
             "a wildcard as reserved name",
             { reservedNames: ["*.example.org"] },
-            'reservedNames: Invalid DNS name "*.example.org".',
+            "reservedNames[0]: Invalid DNS name.",
         ],
         [
             "a canary in the engine's place",
@@ -186,7 +202,7 @@ describe("refused, with what to do", () => {
         [
             "a canary that leads elsewhere",
             { snapshot: { ...certManager, canaryMount: "../sys" } },
-            'snapshot.canaryMount: Invalid mount path "../sys".',
+            "snapshot.canaryMount: Invalid mount path.",
         ],
         [
             "a canary with a wildcard",
@@ -201,17 +217,15 @@ describe("refused, with what to do", () => {
         [
             "names that differ in case",
             { snapshot: { ...certManager, name: "Cert-Manager" } },
-            "is already the name of certManager's",
+            "It is the same as certManager.name",
         ],
         ["a role name with a slash", { snapshot: { ...certManager, name: "a/b" } }, "snapshot.name: "],
     ])("%s", (_what, args, message) => {
-        expect(() => resolvePkiSettings("pki", { ...LEAST, ...args })).toThrow(message);
+        expect(() => resolve({ ...LEAST, ...args })).toThrow(message);
     });
 });
 
-test("the address of a server is brought to one form; anything more than that is refused", () => {
-    expect(parseOrigin("https://vault.example.org:8200/")).toBe("https://vault.example.org:8200");
-    expect(parseOrigin("http://pki.example.org")).toBe("http://pki.example.org");
+test("the address of a server has nothing after its port", () => {
     for (const text of [
         "vault.example.org:8200",
         "vault.example.org",
@@ -220,6 +234,6 @@ test("the address of a server is brought to one form; anything more than that is
         "ldap://vault.example.org",
         "https://vault.example.org/?x=1",
     ]) {
-        expect(() => parseOrigin(text)).toThrow("address: Invalid server address.");
+        expect(() => resolve({ ...LEAST, address: text })).toThrow("address: Invalid server address.");
     }
 });

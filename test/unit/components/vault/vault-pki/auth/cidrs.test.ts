@@ -10,7 +10,6 @@ test("ranges are written as Vault gives them back: single addresses of tokens wi
 });
 
 test.each<readonly [string[], string]>([
-    [[], "certManager.boundCidrs: Must not be empty: anyone could connect."],
     [["0.0.0.0/0"], "certManager.boundCidrs: 0.0.0.0/0 is too broad: the limit is /8."],
     [["10.0.0.0/8", "::/0"], "certManager.boundCidrs: ::/0 is too broad: the limit is /32."],
     [["128.0.0.0/1"], "certManager.boundCidrs: 128.0.0.0/1 is too broad"],
