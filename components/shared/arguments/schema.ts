@@ -22,7 +22,8 @@ type Complete<Args, Values> =
                     >
               : Args;
 
-type PartOf<Values, Key> = Key extends keyof Values ? Exclude<Values[Key], undefined> : unknown;
+type PartOf<Values, Key> = Key extends AnyKey<Values> ? Exclude<AnyPart<Values, Key>, undefined> : unknown;
+type AnyPart<Union, Key> = Union extends unknown ? (Key extends keyof Union ? Union[Key] : never) : never;
 type RequiredKeys<Values> = {
     [Key in keyof Values]-?: undefined extends Values[Key] ? never : Key;
 }[keyof Values];
