@@ -456,8 +456,8 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             plain: true,
             kind: "object",
             of: {
-                ruleLabels: { plain: true, kind: "table", each: { kind: "text" } },
-                labels: { plain: true, kind: "table", each: { kind: "text" } },
+                ruleLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+                labels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 severity: { plain: true, kind: "text" },
                 warningSeverity: { plain: true, kind: "text" },
             },
@@ -851,8 +851,8 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             plain: true,
             kind: "object",
             of: {
-                ruleLabels: { plain: true, kind: "table", each: { kind: "text" } },
-                labels: { plain: true, kind: "table", each: { kind: "text" } },
+                ruleLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+                labels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 severity: { plain: true, kind: "text" },
                 warningSeverity: { plain: true, kind: "text" },
             },
@@ -1044,7 +1044,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     remedy: 'Give the address from which clients fetch revocation lists, for example "http://pki.example.org".',
                     kind: "text",
                 },
-                lists: { plain: true, kind: "table", each: { kind: "text" } },
+                lists: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 bucketName: { plain: true, kind: "text" },
                 vpcEndpointIds: { plain: true, kind: "list", each: { kind: "text" } },
                 adopt: { plain: true, kind: "boolean" },
@@ -1209,7 +1209,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         pkcs12Key: { plain: true, kind: "text" },
         includePublicRoots: { plain: true, kind: "boolean" },
         namespaces: { kind: "list", each: { kind: "text" } },
-        namespaceLabels: { plain: true, kind: "table", each: { kind: "text" } },
+        namespaceLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
     },
     VaultAccess: {
         address: {
@@ -1688,8 +1688,8 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 maxAge: { plain: true, kind: "text" },
                 maxPruneAge: { plain: true, kind: "text" },
                 maxDrillAge: { plain: true, kind: "text" },
-                ruleLabels: { plain: true, kind: "table", each: { kind: "text" } },
-                labels: { plain: true, kind: "table", each: { kind: "text" } },
+                ruleLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+                labels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 severity: { plain: true, kind: "text" },
                 warningSeverity: { plain: true, kind: "text" },
             },
@@ -1908,7 +1908,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             plain: true,
             remedy: 'Give the labels of the scraped nodes as plain strings, for example { job: "vault" }.',
             kind: "table",
-            each: { kind: "text" },
+            each: { kind: "text", plain: true },
         },
         nodes: {
             required: true,
@@ -1922,13 +1922,13 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             plain: true,
             kind: "object",
             of: {
-                ruleLabels: { plain: true, kind: "table", each: { kind: "text" } },
-                labels: { plain: true, kind: "table", each: { kind: "text" } },
+                ruleLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+                labels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 severity: { plain: true, kind: "text" },
                 warningSeverity: { plain: true, kind: "text" },
             },
         },
-        dashboardLabels: { plain: true, kind: "table", each: { kind: "text" } },
+        dashboardLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
     },
     VaultPki: {
         address: {

@@ -54,8 +54,8 @@ function buildValueSpec(shape: Shape, remedy?: string): object {
                 each: { ...buildValueSpec(shape.of, remedy), ...(shape.allPlain && { plain: true }) },
             };
         case "table": {
-            // Forbid outputs only for entries that are objects. Components forward or validate other entries.
-            const isPlain = shape.allPlain && shape.of.kind === "object";
+            // Forbid outputs only for entries that are objects or text. Components forward the others.
+            const isPlain = shape.allPlain && ["object", "text"].includes(shape.of.kind);
             return {
                 kind: "table",
                 each: { ...buildValueSpec(shape.of, remedy), ...(isPlain && { plain: true }) },

@@ -169,7 +169,8 @@ function checkValue(value: unknown, spec: ArgumentSpec, path: string, problems: 
             checkArgument(item, itemSpec, `${path}[${index}]`, problems);
     } else if (kind === "table") {
         for (const [key, item] of Object.entries(value as object))
-            checkArgument(item, itemSpec, `${path}["${key}"]`, problems);
+            if (itemSpec.kind !== "text" || (item ?? undefined) !== undefined)
+                checkArgument(item, itemSpec, `${path}["${key}"]`, problems);
     } else if (properties !== undefined && isObject(value)) {
         const failureCount = problems.failures.length;
         checkObject(value, properties, `${path}.`, problems);
