@@ -113,7 +113,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 ipRanges: { kind: "list", each: { kind: "text" } },
             },
         },
-        knownRules: { kind: "list", each: { kind: "text", plain: true } },
+        knownRules: { kind: "list", each: { kind: "text" } },
         accessKeys: {
             plain: true,
             kind: "table",
@@ -980,7 +980,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 },
                 request: { plain: true, kind: "text" },
                 permittedDnsDomains: { plain: true, kind: "list", each: { kind: "text", plain: true } },
-                permittedIpRanges: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                permittedIpRanges: { kind: "list", each: { kind: "text" } },
                 keyAlgorithm: {
                     plain: true,
                     kind: "text",
@@ -997,12 +997,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             of: {
                 dnsNames: {
                     required: true,
-                    plain: true,
                     remedy: 'Give the DNS names of Vault, for example ["vault.priv.example.org"].',
                     kind: "list",
-                    each: { kind: "text", plain: true },
+                    each: { kind: "text" },
                 },
-                ipAddresses: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                ipAddresses: { kind: "list", each: { kind: "text" } },
                 commonName: { plain: true, kind: "text" },
                 keyAlgorithm: {
                     plain: true,
@@ -1046,7 +1045,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 },
                 lists: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 bucketName: { plain: true, kind: "text" },
-                vpcEndpointIds: { plain: true, kind: "list", each: { kind: "text" } },
+                vpcEndpointIds: { kind: "list", each: { kind: "text" } },
                 adopt: { plain: true, kind: "boolean" },
             },
         },

@@ -11,6 +11,7 @@ import { throwIfFailures } from "../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../provider/engine/resource";
 import { findTypeProperties, WHEN_SIGNED, type Schema, type TypeSpec } from "./schema";
 import { inspectOutput } from "../../provider/engine/classes/internals";
+import { NO_VALUE } from "../../components/shared/arguments/parse-args";
 
 const ANY_TYPE = "pulumi.json#/Any";
 const UNKNOWN_VALUE_MESSAGE =
@@ -48,7 +49,7 @@ interface Position {
 /**
  * Awaits each output, at any depth, where the component's constructor needs a plain value. Other outputs are passed
  * through. If an awaited output was secret, each of its parts that may be an output is wrapped as a secret again.
- * @throws PortcullisError (InvalidInput) with the path of each needed value that is not known yet.
+ * @throws PortcullisError (InvalidInput) with the path of each needed value that is missing or not known yet.
  */
 export async function resolveArgs(
     schema: Schema,
@@ -99,13 +100,12 @@ async function resolveValue(value: unknown, position: Position, context: Context
     if (schemaType?.plain !== true && argumentSpec?.plain !== true)
         return isSecret ? pulumi.secret(value) : value;
     const awaited = await awaitOutput(value);
-    if (awaited === undefined) {
-        // The value is not known yet. It can stay an output if its type is Any, or if the component's own rules do not
-        // require a plain value.
+    if (awaited?.value === undefined || awaited.value === null) {
+        // It can stay an output if its type is Any, or if the component's own rules do not require a plain value.
         const acceptsOutput =
             schemaType?.$ref === ANY_TYPE || (argumentSpec !== undefined && argumentSpec.plain !== true);
         if (acceptsOutput) return pulumi.output(value);
-        context.failures.push({ property: path, reason: `It ${UNKNOWN_VALUE_MESSAGE}` });
+        context.failures.push({ property: path, reason: awaited ? NO_VALUE : `It ${UNKNOWN_VALUE_MESSAGE}` });
         return undefined;
     }
     for (const resource of awaited.resources) context.dependsOn.add(resource);

@@ -1,9 +1,7 @@
 /** Defines the AccountMfa component, which makes an OUTSCALE account require client certificates. */
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessKey } from "../../../provider/outscale/classes/access-key";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import type { AccountMfaArgs } from "./args";
-import { checkArgs } from "./check-args";
 import type { Client } from "./clients";
 import { createBundles, createProfiles } from "./profiles-and-bundles";
 import { buildSavedOutputHints } from "./hints";
@@ -17,6 +15,7 @@ import { createAccessRules, createFinalProof, createFirstProof, retireDefaultRul
 import { trackActiveKeys, warnAboutOtherRules, warnAboutSettings } from "./warnings";
 import { Component } from "../../shared/component";
 import { isObject } from "../../shared/arguments/type-guards";
+import { accountSchema } from "./schema";
 
 /** A client's certificate as the component's output. */
 export interface ClientOutput {
@@ -72,14 +71,12 @@ export class AccountMfa extends Component {
             withMaskedSecrets(args, opts),
         );
         validateComponentOptions(this, name, opts);
-        args = validateArgs(this, "AccountMfa", name, args, (plainArgs) => {
-            checkArgs(name, plainArgs);
-        });
+        const settings = this.parseArgs(args, accountSchema);
         // Hints are extra inputs of the child resources. They give the provider the last finished deployment's outputs.
         const savedOutputs = readSavedOutputs(this);
         const hints = buildSavedOutputHints(this, name, opts, savedOutputs);
 
-        const setup = createCertificates({ name, args, parent: this }, savedOutputs, hints);
+        const setup = createCertificates({ name, args: settings, parent: this }, savedOutputs, hints);
         const plan = createPlan(setup, hints);
         const { caIds, rules } = createAccessRules(setup, plan);
         const sessionBaseline = prepareTrustedSession(setup, plan);
@@ -97,11 +94,11 @@ export class AccountMfa extends Component {
         this.certificates = toCertificatesOutput(setup.clients);
         this.accessKeys = toAccessKeysOutput(accessKeys);
         this.otherRules = finalProof.otherRules;
-        warnAboutOtherRules(this.otherRules, args.knownRules ?? [], this);
-        warnAboutSettings(args, this);
+        warnAboutOtherRules(this.otherRules, settings.knownRules ?? [], this);
+        warnAboutSettings(settings, this);
         // The secret outputs are not registered: the children's states already contain them.
         const { authorityPems, ruleIds, otherRules } = this;
-        const activeKeys = trackActiveKeys(args, savedOutputs, this);
+        const activeKeys = trackActiveKeys(settings, savedOutputs, this);
         const outputs = { activeKeys, authorityPems, caIds: this.caIds, ruleIds, otherRules };
         this.registerOutputs(buildOutputsToSave(outputs, setup, finalProof, savedOutputs));
     }

@@ -232,10 +232,8 @@ export interface AccountMfaArgs {
     /**
      * Ids (`aar-…`) of rules that the component does not manage and that may stay. Any other unmanaged rule causes a
      * warning, because it admits callers too. Default: none.
-     *
-     * @eventual
      */
-    knownRules?: string[];
+    knownRules?: pulumi.Input<pulumi.Input<string>[]>;
     /** Access keys to create, by name; see `outscale.AccessKey`. Default: none. */
     accessKeys?: Record<string, Omit<AccessKeyArgs, "clientCertificates" | "plan">>;
     /** Profiles to write, by name, after the last lock-out check (which covers clients in `protect`). Default: none. */

@@ -8,7 +8,7 @@ import { CertificateAuthority, type KeyFileArgs } from "../../../provider/pki/cl
 import { keyMatchesCertificate } from "../../../provider/pki/x509/keys";
 import { warn } from "../../shared/warn";
 import type { GivenAuthorityArgs, MadeAuthorityArgs } from "./args";
-import { UNPROTECTED } from "./unprotected";
+import { UNPROTECTED } from "./options";
 import { withHints, type HintArgs } from "./hints";
 
 /** An authority whose client certificates the account's API access rules accept. */
@@ -44,27 +44,7 @@ export function createAuthorities(
 
 /** Returns the numbers of the accepted generations, starting with the current one. */
 export function listGenerations({ generation = 1, keepPrevious = true }: MadeAuthorityArgs): number[] {
-    if (!Number.isInteger(generation) || generation < 1) {
-        throw new PortcullisError({
-            code: "InvalidInput",
-            property: "authority.generation",
-            problem: `authority.generation is ${generation}, which is not a positive whole number.`,
-            remedy: "Start with 1 and raise it by one for each rotation.",
-        });
-    }
     return keepPrevious && generation > 1 ? [generation, generation - 1] : [generation];
-}
-
-export function validateKeyFilePath({ privateKeyFile }: MadeAuthorityArgs): void {
-    if (privateKeyFile !== undefined && !privateKeyFile.path.includes("{generation}")) {
-        throw new PortcullisError({
-            code: "InvalidInput",
-            property: "authority.privateKeyFile.path",
-            problem:
-                "The path of the authority's key file is the same for every generation, so a rotation would keep the key.",
-            remedy: 'Add "{generation}" to the path, for example "keys/authority-{generation}.pem".',
-        });
-    }
 }
 
 /** Changes to these arguments are ignored for the previous generation, which must stay as it is. */

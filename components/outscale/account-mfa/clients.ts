@@ -10,7 +10,8 @@ import type {
 import { ClientCertificate } from "../../../provider/pki/classes/client-certificate";
 import type { AccountMfaArgs, GivenClientArgs, IssuedClientArgs, ProtectedClientArgs } from "./args";
 import type { Authorities, Issuer } from "./authority";
-import { UNPROTECTED } from "./unprotected";
+import { UNPROTECTED } from "./options";
+import { findClient } from "./references";
 
 export interface Client {
     readonly name: string;
@@ -24,12 +25,6 @@ export interface Client {
     readonly privateKeyPem?: pulumi.Output<string>;
     /** The client's current and earlier certificates with their keys, newest first. Absent without a private key. */
     readonly credentials?: pulumi.Input<PresentedCertificateArgs[]>;
-}
-
-/** The part of a client that is needed to validate a reference to it. */
-export interface NamedClient {
-    readonly name: string;
-    readonly privateKeyPem?: object | symbol;
 }
 
 export function createClients(
@@ -74,20 +69,6 @@ function certificateFieldOrEmpty(pem: unknown, readField: (pem: string) => strin
     }
 }
 
-export function validateCanIssue(
-    name: string,
-    { privateKeyPem, privateKeyFile }: Omit<Issuer, "certificatePem">,
-): void {
-    if (privateKeyPem === undefined && privateKeyFile === undefined) {
-        throw new PortcullisError({
-            code: "InvalidInput",
-            property: `clients.${name}`,
-            problem: `Cannot issue a certificate for the client "${name}": the authority has no private key.`,
-            remedy: "Set `authority.privateKeyPem` or `authority.privateKeyFile`, or the client's own `certificatePem`.",
-        });
-    }
-}
-
 function issueCertificate(
     resourceName: string,
     clientName: string,
@@ -125,32 +106,5 @@ export function buildProtectedIdentities(
         const { certificatePem } = findClient(entry.client, clients, "protect");
         const source = entry.sourceIp === undefined ? {} : { sourceIp: entry.sourceIp };
         return { name: entry.client, ...source, certificatePem, authorityPems };
-    });
-}
-
-export function findClientWithKey<T extends NamedClient>(
-    name: string,
-    clients: readonly T[],
-    property: string,
-): T & { readonly privateKeyPem: NonNullable<T["privateKeyPem"]> } {
-    const client = findClient(name, clients, property);
-    const { privateKeyPem } = client;
-    if (privateKeyPem !== undefined) return { ...client, privateKeyPem };
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property,
-        problem: `\`${property}\` needs the private key of the client "${name}", which is not available.`,
-        remedy: "Use a client whose private key is available. For a key on a card or in an HSM, configure that tool by hand.",
-    });
-}
-
-export function findClient<T extends NamedClient>(name: string, clients: readonly T[], property: string): T {
-    const client = clients.find((candidate) => candidate.name === name);
-    if (client !== undefined) return client;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property,
-        problem: `\`${property}\` names the client "${name}", which is not in \`clients\`.`,
-        remedy: `Use one of: ${clients.map((candidate) => candidate.name).join(", ") || "(none declared)"}.`,
     });
 }

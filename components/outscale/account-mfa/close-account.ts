@@ -9,13 +9,13 @@ import { ApiAccessProof } from "../../../provider/outscale/classes/api-access-pr
 import { ApiAccessRule } from "../../../provider/outscale/classes/api-access-rule";
 import { Ca } from "../../../provider/outscale/classes/ca";
 import { RetiredApiAccessRule } from "../../../provider/outscale/classes/retired-api-access-rule";
-import type { AccountMfaArgs } from "./args";
-import { UNPROTECTED } from "./unprotected";
+import { UNPROTECTED } from "./options";
 import { withHints } from "./hints";
 import { SAVED_PROPERTY_ARGS } from "./saved-outputs";
 import type { Plan } from "./plan";
 import { listDefaultRules, isAuthorityManaged, usesClientNames, toPlannedRule } from "./rules";
 import type { Setup } from "./setup";
+import type { AccountSettings } from "./schema";
 
 type CreatedRule = PlannedRuleArgs & { readonly name: string; readonly ruleId: pulumi.Output<string> };
 
@@ -116,6 +116,6 @@ export function createFinalProof(
 }
 
 /** Whether rules admit only declared clients because of the default, rather than an explicit `onlyClients`. */
-function isOnlyClientsByDefault(args: AccountMfaArgs): boolean {
+function isOnlyClientsByDefault(args: AccountSettings): boolean {
     return args.onlyClients === undefined && isAuthorityManaged(args);
 }

@@ -1,12 +1,13 @@
 /** Chooses AccountMfa's operator: the client whose certificate Pulumi itself presents to the API. */
 import * as pulumi from "@pulumi/pulumi";
-import { PortcullisError } from "../../../provider/shared/errors";
 import { ANY_IPV4 } from "../../../provider/shared/ranges";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { isDeferred } from "../../shared/arguments/type-guards";
-import type { AccountMfaArgs, CertificateRuleArgs } from "./args";
-import { findClient, type Client, type NamedClient } from "./clients";
+import type { CertificateRuleArgs } from "./args";
+import type { Client } from "./clients";
 import { findLastOperator, type RawSavedOutputs } from "./saved-outputs";
+import { findOperator, isProtectedClient } from "./references";
+import type { AccountSettings } from "./schema";
 
 export interface Operator {
     /** The operator's certificates, newest first; undefined if Pulumi has no client's private key. */
@@ -20,7 +21,7 @@ const RANK = { fromAnywhere: 0, perhapsFromAnywhere: 1, fromSomewhere: 2, fromNo
 
 /** @param savedOutputs the outputs of the last finished deployment, which name the previous operator */
 export function chooseOperator(
-    args: AccountMfaArgs,
+    args: AccountSettings,
     clients: readonly Client[],
     savedOutputs: Promise<RawSavedOutputs | undefined>,
 ): Operator {
@@ -30,30 +31,21 @@ export function chooseOperator(
     return { credentials: findOperator(operator, clients).credentials };
 }
 
-export function findOperator<T extends NamedClient>(name: string, clients: readonly T[]): T {
-    const client = findClient(name, clients, "operator");
-    if (client.privateKeyPem !== undefined) return client;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property: "operator",
-        problem: `The client "${name}" cannot be the operator: its private key is not available.`,
-        remedy: "Use a client whose private key is available, or configure the certificate for the provider.",
-    });
-}
-
 /** Picks the most widely admitted client. Ignores the order of `clients`, which not every Pulumi language preserves. */
 function chooseDefaultOperator(
-    { rules = { certificate: {} }, protect }: AccountMfaArgs,
+    { rules, protect }: AccountSettings,
     clients: readonly Client[],
     savedOutputs: Promise<RawSavedOutputs | undefined>,
 ): Operator {
-    const isProtected = (name: string): boolean =>
-        protect?.some((entry) => "client" in entry && entry.client === name) ?? true;
     const rankClient = (client: Client): number =>
         Math.min(RANK.fromNowhere, ...Object.values(rules).map((rule) => rankAdmission(rule, client)));
     const candidates = clients
         .filter(({ credentials }) => credentials !== undefined)
-        .map((client) => ({ client, rank: rankClient(client), isProtected: isProtected(client.name) }))
+        .map((client) => ({
+            client,
+            rank: rankClient(client),
+            isProtected: isProtectedClient(client.name, protect),
+        }))
         .sort(
             (a, b) =>
                 a.rank - b.rank ||

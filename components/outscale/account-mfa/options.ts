@@ -1,4 +1,4 @@
-/** Rejects the Pulumi resource options that would have no effect on AccountMfa. */
+/** Handles AccountMfa's resource options: rejects those without an effect, and keeps removable children deletable. */
 import type * as pulumi from "@pulumi/pulumi";
 import {
     findForeignProvider,
@@ -6,6 +6,12 @@ import {
     validateOptions,
     type UnsupportedOptions,
 } from "../../../provider/engine/classes/options";
+
+/**
+ * Children inherit Pulumi's `protect` option, so without this override no client could be removed. `destroy` is still
+ * blocked: it starts with the component's last lock-out check (an ApiAccessProof), which stays protected.
+ */
+export const UNPROTECTED = { protect: false } as const;
 
 const NOT_INHERITED_REMEDY = "Pulumi does not pass this option on to a component's resources. Remove it.";
 const ROTATE_REMEDY = "Remove it. For new keys and certificates, raise `authority.generation`.";

@@ -4,7 +4,6 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { ApiAccessPlan } from "../../../provider/outscale/classes/api-access-plan";
 import type { DeclaredRuleArgs } from "../../../provider/outscale/classes/api-access-proof";
 import type { ProtectedIdentityArgs, SharedArgs } from "../../../provider/outscale/classes/shared";
-import type { AccountMfaArgs } from "./args";
 import { buildProtectedIdentities } from "./clients";
 import { withHints, type HintArgs } from "./hints";
 import {
@@ -18,6 +17,7 @@ import {
 } from "./rules";
 import { readQuotableValues } from "./secrets";
 import type { Setup } from "./setup";
+import type { AccountSettings } from "./schema";
 
 /** The values and options that the resources declared after the plan need. */
 export interface Plan {
@@ -79,7 +79,7 @@ export function createPlan(setup: Setup, componentHints: HintArgs): Plan {
     };
 }
 
-function buildPlanHints(args: AccountMfaArgs, managedRules: readonly ManagedRule[]): object {
+function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRule[]): object {
     return {
         // Whether the component creates the certificate authority itself.
         isMade: isAuthorityManaged(args),

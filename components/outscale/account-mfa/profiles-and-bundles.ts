@@ -1,12 +1,11 @@
 /** Declares the files that AccountMfa creates for clients: profiles for OUTSCALE's tools, and PKCS#12 bundles. */
 import * as pulumi from "@pulumi/pulumi";
-import { PortcullisError } from "../../../provider/shared/errors";
 import type { AccessKey } from "../../../provider/outscale/classes/access-key";
 import { SdkProfile } from "../../../provider/outscale/classes/sdk-profile";
 import { Pkcs12Bundle } from "../../../provider/pki/classes/pkcs12-bundle";
 import type { KeyPairArgs } from "./args";
-import { findClientWithKey } from "./clients";
-import { UNPROTECTED } from "./unprotected";
+import { findAccessKey, findClientWithKey } from "./references";
+import { UNPROTECTED } from "./options";
 import type { Setup } from "./setup";
 
 /** Writes the profiles after `finalProof`, the deployment's last lock-out check, has passed. */
@@ -17,8 +16,8 @@ export function createProfiles(
 ): void {
     // Do not inherit Pulumi's `protect` option, so that a profile can be removed.
     const opts = { parent, dependsOn: finalProof, ...UNPROTECTED };
-    for (const [profile, { holder, accessKey, ...profileArgs }] of Object.entries(args.profiles ?? {})) {
-        const argPath = `profiles.${profile}`;
+    for (const [profile, { holder, accessKey, ...profileArgs }] of Object.entries(args.profiles)) {
+        const argPath = `profiles["${profile}"]`;
         const { certificatePem, privateKeyPem } = findClientWithKey(holder, clients, argPath);
         const keyPair = resolveKeyPair(accessKey, keys, argPath);
         const clientCertificate = { certificatePem, privateKeyPem };
@@ -29,7 +28,7 @@ export function createProfiles(
 
 /** Returns the PKCS#12 bundles in base64, by client name. */
 export function createBundles({ name, args, parent, clients }: Setup): pulumi.Output<Record<string, string>> {
-    const entries = Object.entries(args.bundles ?? {}).map(([client, bundleArgs]) => {
+    const entries = Object.entries(args.bundles).map(([client, bundleArgs]) => {
         const { certificatePem, privateKeyPem } = findClientWithKey(client, clients, "bundles");
         const inputs = { ...bundleArgs, certificatePem, privateKeyPem };
         const bundle = new Pkcs12Bundle(`${name}-bundle-${client}`, inputs, { parent, ...UNPROTECTED });
@@ -48,15 +47,4 @@ function resolveKeyPair(
     // The secret of an adopted (pre-existing) key is unknown. Pass "", so that SdkProfile reports it as missing.
     const secretKey = pulumi.secret(key.secretKey.apply((secret) => secret ?? ""));
     return { accessKeyId: key.accessKeyId, secretKey };
-}
-
-export function findAccessKey<Key>(accessKey: string, keys: ReadonlyMap<string, Key>, argPath: string): Key {
-    const key = keys.get(accessKey);
-    if (key !== undefined) return key;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property: argPath,
-        problem: `\`${argPath}\` names the access key "${accessKey}", which is not in \`accessKeys\`.`,
-        remedy: `Use one of: ${[...keys.keys()].join(", ") || "(none declared)"}; or set \`accessKeyId\` and \`secretKey\`.`,
-    });
 }

@@ -1,6 +1,5 @@
 /** Derives AccountMfa's access rules from its arguments: those that it manages, and the account's default rules. */
 import type * as pulumi from "@pulumi/pulumi";
-import { PortcullisError } from "../../../provider/shared/errors";
 import type { RecordedRule } from "../../../provider/outscale/rule/recorded-rule";
 import { COCKPIT_RULE, ALLOW_ALL_RULE } from "./default-rules";
 import { EVERYBODY } from "../../../provider/shared/access/table";
@@ -12,11 +11,12 @@ import {
     type RuleCriteriaArgs,
 } from "../../../provider/outscale/classes/retired-api-access-rule";
 import type { SharedArgs } from "../../../provider/outscale/classes/shared";
-import type { AccountMfaArgs, CertificateRuleArgs } from "./args";
+import type { CertificateRuleArgs } from "./args";
 import type { AcceptedAuthority } from "./authority";
 import type { Client } from "./clients";
-import { UNPROTECTED } from "./unprotected";
+import { UNPROTECTED } from "./options";
 import { withHints, type HintArgs } from "./hints";
+import type { AccountSettings } from "./schema";
 
 /** A rule that the component creates. */
 export interface ManagedRule {
@@ -39,12 +39,12 @@ export interface ManagedRule {
  * (docs/adr/0004).
  */
 export function buildManagedRules(
-    args: AccountMfaArgs,
+    args: AccountSettings,
     authorities: readonly AcceptedAuthority[],
     clients: readonly Client[],
 ): readonly ManagedRule[] {
     const onlyClients = args.onlyClients ?? isAuthorityManaged(args);
-    const certificateRules = Object.entries(args.rules ?? { certificate: {} }).flatMap(([rule, criteria]) =>
+    const certificateRules = Object.entries(args.rules).flatMap(([rule, criteria]) =>
         authorities.map((authority): ManagedRule => {
             const name = `${rule}-${authority.label}`;
             const commonNames =
@@ -58,7 +58,7 @@ export function buildManagedRules(
 }
 
 /** Checks whether the component creates the authority, in which case only its clients have certificates. */
-export function isAuthorityManaged({ authority = {} }: AccountMfaArgs): boolean {
+export function isAuthorityManaged({ authority }: AccountSettings): boolean {
     return !("certificates" in authority);
 }
 
@@ -73,7 +73,7 @@ export function usesClientNames({ holders, cns }: ManagedRule): boolean {
  * That certificate may share a removed client's common name, so the rule must be recreated and checked for lock-out.
  */
 function getClientCommonNames(
-    { protect = [] }: AccountMfaArgs,
+    { protect = [] }: AccountSettings,
     clients: readonly Client[],
 ): Partial<Pick<ManagedRule, "holders" | "cns">> {
     // An empty list would admit any common name, so use a placeholder name.
@@ -83,18 +83,6 @@ function getClientCommonNames(
     );
     if (hasOtherCertificate) return { cns: clients.map(({ commonName }) => commonName) };
     return { holders: Object.fromEntries(clients.map(({ name, commonName }) => [name, commonName])) };
-}
-
-/** Names can collide: rule `ops` with authority `eu-1`, and rule `ops-eu` with authority `1`. */
-export function validateUniqueRuleNames(names: readonly string[]): void {
-    const duplicate = names.find((name, index) => names.indexOf(name) !== index);
-    if (duplicate === undefined) return;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property: "rules",
-        problem: `Two combinations of rule and authority would have the same name, "${duplicate}".`,
-        remedy: "Choose other names in `rules`, or other labels in `authority.certificates`.",
-    });
 }
 
 /** Converts a rule to the form that ApiAccessPlan and ApiAccessProof take. */
@@ -119,8 +107,8 @@ export interface DefaultRule {
     readonly criteria: RuleCriteriaArgs;
 }
 
-export function listDefaultRules(args: AccountMfaArgs): readonly DefaultRule[] {
-    const { keepDefaultRule = false, keepCockpitRule = false, defaultRule = ALLOW_ALL_RULE } = args;
+export function listDefaultRules(args: AccountSettings): readonly DefaultRule[] {
+    const { keepDefaultRule, keepCockpitRule, defaultRule = ALLOW_ALL_RULE } = args;
     const cockpitCallers = "Cockpit's own address";
     return [
         { suffix: "default-rule", isKept: keepDefaultRule, who: EVERYBODY, criteria: defaultRule },

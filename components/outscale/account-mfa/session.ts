@@ -3,12 +3,9 @@
  * requires every key to expire, and every access rule to name a certificate authority.
  */
 import type * as pulumi from "@pulumi/pulumi";
-import { tryParseDuration } from "../../../provider/shared/duration";
-import { PortcullisError } from "../../../provider/shared/errors";
-import { AccessKey, type AccessKeyArgs } from "../../../provider/outscale/classes/access-key";
+import { AccessKey } from "../../../provider/outscale/classes/access-key";
 import { ApiAccessPolicy } from "../../../provider/outscale/classes/api-access-policy";
 import { KeyAudit, type AccountRecord } from "../../../provider/outscale/classes/key-audit";
-import type { AccountMfaArgs } from "./args";
 import { withHints } from "./hints";
 import type { Plan } from "./plan";
 import type { Setup } from "./setup";
@@ -43,16 +40,14 @@ export function createAccessKeys(
     baseline: SessionBaseline | undefined,
 ): ReadonlyMap<string, AccessKey> {
     const dependsOn = [...childOpts.dependsOn, ...(baseline === undefined ? [] : [baseline.relaxed])];
-    const keys = Object.entries(args.accessKeys ?? {}).map(
-        ([keyName, accessKeyArgs]): [string, AccessKey] => [
-            keyName,
-            new AccessKey(
-                `${name}-key-${keyName}`,
-                { ...accessKeyArgs, plan: name },
-                { ...childOpts, dependsOn },
-            ),
-        ],
-    );
+    const keys = Object.entries(args.accessKeys).map(([keyName, accessKeyArgs]): [string, AccessKey] => [
+        keyName,
+        new AccessKey(
+            `${name}-key-${keyName}`,
+            { ...accessKeyArgs, plan: name },
+            { ...childOpts, dependsOn },
+        ),
+    ]);
     return new Map(keys);
 }
 
@@ -95,43 +90,4 @@ export function requireTrustedSession(
         ...certificates,
     };
     new ApiAccessPolicy(`${name}-policy`, policyArgs, { ...childOpts, dependsOn: [...dependsOn, audit] });
-}
-
-export function validateKeyExpires(keyName: string, { lifetime, expirationDate }: AccessKeyArgs): void {
-    if (lifetime !== undefined || expirationDate !== undefined) return;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property: `accessKeys.${keyName}`,
-        problem: `The access key "${keyName}" would never expire, but in a trusted session every key must.`,
-        remedy: "Set its `lifetime` or `expirationDate`.",
-    });
-}
-
-/** Throws if the key's lifetime reaches the session's maximum, since the key could not be created. */
-export function validateKeyLifetime(keyName: string, lifetime: unknown, maximum: unknown): void {
-    if (typeof lifetime !== "string" || typeof maximum !== "string") return;
-    const [lifetimeMs, maximumMs] = [tryParseDuration(lifetime), tryParseDuration(maximum)];
-    if (lifetimeMs === undefined || maximumMs === undefined || lifetimeMs < maximumMs) return;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property: `accessKeys.${keyName}.lifetime`,
-        problem: `The access key "${keyName}" would last ${lifetime}, but every key must expire within the maximum of ${maximum}.`,
-        remedy: "Shorten `lifetime`, or lengthen `trustedSession.maxAccessKeyExpiration`.",
-    });
-}
-
-/**
- * Throws if an argument needs an access rule that checks only the caller's IP address. A trusted session does not allow
- * such a rule.
- */
-export function validateNoAddressRules(args: AccountMfaArgs): void {
-    const keepArgument = (["keepDefaultRule", "keepCockpitRule"] as const).find((key) => args[key] === true);
-    const property = args.backupIpRanges === undefined ? keepArgument : "backupIpRanges";
-    if (property === undefined) return;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property,
-        problem: `\`${property}\` requires a rule that only checks the address, but in a trusted session every rule must name an authority.`,
-        remedy: `Remove \`${property}\` and deploy, then add \`trustedSession\` in the next deployment.`,
-    });
 }

@@ -1,16 +1,16 @@
 /** Declares the CAs and client certificates of AccountMfa, the component that protects an OUTSCALE account. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { AccountMfaArgs } from "./args";
 import { createAuthorities, type Authorities } from "./authority";
 import { createClients, type Client } from "./clients";
 import type { HintArgs } from "./hints";
 import type { RawSavedOutputs } from "./saved-outputs";
 import { chooseOperator, type Operator } from "./operator";
+import type { AccountSettings } from "./schema";
 
 /** The component's name and arguments, and the certificates that were derived from them. */
 export interface Setup {
     readonly name: string;
-    readonly args: AccountMfaArgs;
+    readonly args: AccountSettings;
     readonly parent: pulumi.Resource;
     readonly authorities: Authorities;
     readonly clients: readonly Client[];
@@ -24,7 +24,7 @@ export function createCertificates(
     savedOutputs: Promise<RawSavedOutputs | undefined>,
     hints: HintArgs,
 ): Setup {
-    const authorities = createAuthorities(name, args.authority ?? {}, parent, hints);
+    const authorities = createAuthorities(name, args.authority, parent, hints);
     const clients = createClients(name, args.clients, authorities.issuer, parent);
     return {
         name,

@@ -9,9 +9,13 @@ import { listResolvedSecrets } from "../../shared/arguments/secret-values";
 import { warn } from "../../shared/warn";
 import type { AccountMfaArgs } from "./args";
 import type { RawSavedOutputs } from "./saved-outputs";
+import type { AccountSettings } from "./schema";
 
 /** Warns in previews about problems that can be found without credentials or API calls. */
-export function warnAboutSettings({ backupIpRanges = [] }: AccountMfaArgs, component: pulumi.Resource): void {
+export function warnAboutSettings(
+    { backupIpRanges = [] }: AccountSettings,
+    component: pulumi.Resource,
+): void {
     if (!pulumi.runtime.isDryRun()) return;
     // The stack's settings apply neither to an explicit provider nor to the mocks' account.
     const hasOwnSettings =
@@ -24,22 +28,24 @@ export function warnAboutSettings({ backupIpRanges = [] }: AccountMfaArgs, compo
     });
 }
 
-/** Warns about API access rules that the program does not manage, except those in `knownIds` (`knownRules`). */
+/** Warns about API access rules that the program does not manage, except those in `knownRules`. */
 export function warnAboutOtherRules(
     otherRules: pulumi.Output<unknown>,
-    knownIds: readonly string[],
+    knownRules: NonNullable<AccountMfaArgs["knownRules"]>,
     component: pulumi.Resource,
 ): void {
-    otherRules.apply((rules) => {
-        // In unit tests with Pulumi's mocks, the output may not be a list.
-        const descriptions = Array.isArray(rules) ? rules.map(String) : [];
-        const unexpected = filterUnknownRules(descriptions, knownIds);
-        if (unexpected.length === 0) return;
-        const message =
-            `The account has rules that this program does not manage, and they let callers in too: ${unexpected.join("; ")}. ` +
-            "Delete those you do not want, and list the others in `knownRules`.";
-        warn(message, component);
-    });
+    pulumi
+        .all([otherRules, pulumi.output(knownRules)])
+        .apply(([rules, knownIds]: readonly [unknown, string[]]) => {
+            // In unit tests with Pulumi's mocks, the output may not be a list.
+            const descriptions = Array.isArray(rules) ? rules.map(String) : [];
+            const unexpected = filterUnknownRules(descriptions, knownIds);
+            if (unexpected.length === 0) return;
+            const message =
+                `The account has rules that this program does not manage, and they let callers in too: ${unexpected.join("; ")}. ` +
+                "Delete those you do not want, and list the others in `knownRules`.";
+            warn(message, component);
+        });
 }
 
 /**
@@ -47,7 +53,7 @@ export function warnAboutOtherRules(
  * @returns the names of the active keys, to save for the next run
  */
 export function trackActiveKeys(
-    { accessKeys = {} }: AccountMfaArgs,
+    { accessKeys }: AccountSettings,
     savedOutputs: Promise<RawSavedOutputs | undefined>,
     component: pulumi.Resource,
 ): pulumi.Output<string[]> {

@@ -31,7 +31,7 @@ export interface IntermediateArgs {
      * `server.ipAddresses`. Default: only loopback, 127.0.0.1/32 and ::1/128. Requires `permittedDnsDomains`. Not
      * allowed in development mode, or with `request`, which has its own constraints.
      */
-    permittedIpRanges?: string[];
+    permittedIpRanges?: pulumi.Input<pulumi.Input<string>[]>;
     /** The key's algorithm. Default: "EC-P384". Not allowed with `request`, or in development mode. */
     keyAlgorithm?: KeyAlgorithm;
     /**
@@ -47,9 +47,9 @@ export interface ServerArgs {
      *
      * @remedy Give the DNS names of Vault, for example ["vault.priv.example.org"].
      */
-    dnsNames: string[];
+    dnsNames: pulumi.Input<pulumi.Input<string>[]>;
     /** The server's IP addresses. Default: none. */
-    ipAddresses?: string[];
+    ipAddresses?: pulumi.Input<pulumi.Input<string>[]>;
     /** Common name of the subject: 1 to 64 characters. Default: the first DNS name. */
     commonName?: string;
     /** The key's algorithm. Default: "EC-P256". Not allowed in development mode. */
@@ -108,7 +108,7 @@ export interface RevocationArgs {
      * Serves the bucket only through these VPC endpoints, for an account that blocks public buckets. Requires
      * `bucketName`. Default: no limit.
      */
-    vpcEndpointIds?: pulumi.Input<string>[];
+    vpcEndpointIds?: pulumi.Input<pulumi.Input<string>[]>;
     /** Whether to import the existing bucket, after a lost state. Its policy is overwritten. Default: false. */
     adopt?: boolean;
 }

@@ -1,12 +1,11 @@
 /** Implements OfflineAuthority's development mode: @pulumi/tls creates the entire PKI, including the root's key. */
 import * as pulumi from "@pulumi/pulumi";
 import type * as Tls from "@pulumi/tls";
-import { PortcullisError } from "../../../provider/shared/errors";
 import { SignedCertificates } from "../../../provider/pki/classes/signed-certificates";
 import { loadOptionalPeer } from "../../shared/optional-peer";
 import { withMockFallback } from "../../shared/mock-fallback";
 import type { OfflineAuthorityArgs } from "./args";
-import { pickSubjectFields, type Hierarchy } from "./hierarchy";
+import { deriveServerName, pickSubjectFields, type Hierarchy } from "./hierarchy";
 
 /** In hours: the validity of each certificate, and (`renewal`) how long before expiry a certificate is renewed. */
 const HOURS = { root: 87_600, intermediate: 43_800, issuer: 17_520, server: 8_760, renewal: 720 } as const;
@@ -38,33 +37,6 @@ export function loadTls(kind: string): typeof Tls {
     return loadOptionalPeer("@pulumi/tls", kind) as typeof Tls;
 }
 
-/** Throws if an argument is set that only applies to offline mode. */
-export function rejectOfflineArgs(args: OfflineAuthorityArgs): void {
-    const { intermediate, server, signed, keepSigned, revocation, trustedRoots, allowOutage } = args;
-    const offlineArgs = Object.entries({
-        signed,
-        revocation,
-        trustedRoots,
-        allowOutage,
-        keepSigned: keepSigned === true || undefined,
-        "intermediate.request": intermediate.request,
-        "intermediate.privateKeyFile": intermediate.privateKeyFile,
-        "intermediate.permittedIpRanges": intermediate.permittedIpRanges,
-        "intermediate.keyAlgorithm": intermediate.keyAlgorithm,
-        "intermediate.generation": intermediate.generation,
-        "server.keyAlgorithm": server.keyAlgorithm,
-        "server.generation": server.generation,
-    }).flatMap(([property, value]) => (value === undefined ? [] : [property]));
-    const [firstProperty] = offlineArgs;
-    if (firstProperty === undefined) return;
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property: firstProperty,
-        problem: `Development mode creates all keys and certificates itself, and would ignore ${offlineArgs.join(", ")}.`,
-        remedy: 'Remove these arguments, or set mode: "offline".',
-    });
-}
-
 /** Creates all three certificates. They get offline mode's validation, except for the check of name constraints. */
 export function createDevelopmentHierarchy(
     name: string,
@@ -74,7 +46,7 @@ export function createDevelopmentHierarchy(
     const tls = loadTls(kind);
     const childOptions = { parent };
     const { intermediate, server } = args;
-    const buildSubject = (commonName: string) => ({ commonName, ...pickSubjectFields(args) });
+    const buildSubject = (commonName: pulumi.Input<string>) => ({ commonName, ...pickSubjectFields(args) });
     const createKey = (tier: string, ecdsaCurve: string): Tls.PrivateKey =>
         new tls.PrivateKey(`${name}-${tier}-key`, { algorithm: "ECDSA", ecdsaCurve }, childOptions);
 
@@ -123,7 +95,7 @@ export function createDevelopmentHierarchy(
         `${name}-server-request`,
         {
             privateKeyPem: serverKey.privateKeyPem,
-            subject: buildSubject(server.commonName ?? server.dnsNames[0] ?? ""),
+            subject: buildSubject(deriveServerName(server)),
             dnsNames: server.dnsNames,
             ...(server.ipAddresses === undefined ? {} : { ipAddresses: server.ipAddresses }),
         },

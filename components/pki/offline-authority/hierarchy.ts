@@ -114,11 +114,11 @@ function declareIntermediateRequest(
     return { current: resource.requestPem, all: pulumi.unsecret(all) };
 }
 
-export function buildIntermediateInputs(name: string, args: OfflineAuthorityArgs): CertificateRequestArgs {
+function buildIntermediateInputs(name: string, args: OfflineAuthorityArgs): CertificateRequestArgs {
     const { request: _request, privateKeyFile, commonName, permittedDnsDomains, ...rest } = args.intermediate;
     return {
         tier: "intermediate",
-        commonName: commonName ?? `${pulumi.getProject()} ${pulumi.getStack()} ${name} intermediate`,
+        commonName: commonName ?? deriveIntermediateName(name),
         ...pickSubjectFields(args),
         ...(permittedDnsDomains === undefined ? {} : { permittedDnsDomains }),
         keyAlgorithm: DEFAULT_OFFLINE_KEY_ALGORITHM,
@@ -127,16 +127,29 @@ export function buildIntermediateInputs(name: string, args: OfflineAuthorityArgs
     };
 }
 
-export function buildServerInputs(args: OfflineAuthorityArgs): CertificateRequestArgs {
-    const { commonName, dnsNames, ...otherArgs } = args.server;
+function buildServerInputs(args: OfflineAuthorityArgs): CertificateRequestArgs {
+    const commonName = deriveServerName(args.server);
     return {
         tier: "server",
-        commonName: commonName ?? dnsNames[0] ?? "",
+        commonName,
         ...pickSubjectFields(args),
-        dnsNames,
         keyAlgorithm: "EC-P256",
-        ...otherArgs,
+        ...args.server,
     };
+}
+
+export function deriveIntermediateName(name: string): string {
+    return `${pulumi.getProject()} ${pulumi.getStack()} ${name} intermediate`;
+}
+
+export function deriveServerName({
+    commonName,
+    dnsNames,
+}: OfflineAuthorityArgs["server"]): pulumi.Input<string> {
+    if (commonName !== undefined) return commonName;
+    return Array.isArray(dnsNames)
+        ? (dnsNames[0] ?? "")
+        : pulumi.output(dnsNames).apply(([first = ""]) => first);
 }
 
 export function pickSubjectFields({ organization, country }: OfflineAuthorityArgs) {

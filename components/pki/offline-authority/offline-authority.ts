@@ -1,7 +1,7 @@
 /** Defines the OfflineAuthority component: a three-tier PKI whose root key stays offline. */
 import * as pulumi from "@pulumi/pulumi";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
-import { checkArgs, checkSignedArgs } from "./check-args";
+import { createAuthoritySchema, checkSignedArgs } from "./schema";
 import { createDevelopmentHierarchy } from "./development";
 import {
     predictCertificates,
@@ -20,7 +20,6 @@ import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issua
 import { registerTrust } from "../stack-trust";
 import { checkStillSigned } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { Component } from "../../shared/component";
@@ -54,9 +53,7 @@ export class OfflineAuthority extends Component {
 
     constructor(name: string, args: OfflineAuthorityArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:OfflineAuthority" }, name, opts);
-        args = validateArgs(this, "OfflineAuthority", name, withoutUnsignedLists(args), (parsedArgs) => {
-            checkArgs(name, parsedArgs);
-        });
+        args = this.parseArgs(withoutUnsignedLists(args), createAuthoritySchema(name));
         const isDevelopment = args.mode === "development";
         const certificates = isDevelopment ? {} : this.normaliseSigned(args.signed ?? {});
         this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";

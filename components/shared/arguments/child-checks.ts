@@ -1,8 +1,9 @@
-/** Runs the checks of a component's child resources on the component's arguments, before any child is declared. */
+/** Runs the checks of a component's child resources in its schema, before any child is declared. */
 import type { z } from "zod";
 import { checkInputs } from "../../../provider/engine/inputs";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
-import { isDeferred, isObject } from "./type-guards";
+import { ifKnown, refuseAll, rule } from "./rules";
+import { isObject } from "./type-guards";
 
 interface Checkable {
     check(inputs: unknown, now: Date, lastInputs: unknown): { readonly failures: readonly CheckFailure[] };
@@ -12,35 +13,34 @@ interface Checkable {
 const EPOCH = new Date(0);
 
 /**
- * Returns the failures that a child's check would report. Pass `UNKNOWN` for required inputs that are not arguments.
- * @param prefix the path of the argument that contains the inputs, such as "clients.ada."
+ * Returns the failures that a child's check would report for a rule's value.
+ * @param changes the inputs that differ from the value: `UNKNOWN` for one that is no argument, undefined to drop one
  */
 export function findChildFailures(
-    resourceType: Checkable,
-    prefix: string,
-    inputs: object,
+    child: Checkable | z.ZodObject,
+    value: object,
+    changes: object = {},
 ): readonly CheckFailure[] {
-    return addPrefix(prefix, resourceType.check(toPreviewValue(inputs), EPOCH, {}).failures);
+    const entries = Object.entries({ ...toPreviewInputs(value), ...changes });
+    const inputs = Object.fromEntries(entries.filter(([, part]) => part !== undefined));
+    return ("shape" in child ? checkInputs(child.partial(), inputs) : child.check(inputs, EPOCH, {}))
+        .failures;
 }
 
-/** Validates only the given inputs against a child's schema, without checks that involve several inputs. */
-export function findFieldFailures(
-    { schema }: { readonly schema: z.ZodObject },
-    prefix: string,
-    inputs: object,
-): readonly CheckFailure[] {
-    return addPrefix(prefix, checkInputs(schema.partial(), toPreviewValue(inputs)).failures);
+/** A rule for an object that becomes a child's inputs. With only the child's schema, each input is checked alone. */
+export function childRule(child: Checkable | z.ZodObject, changes?: object): z.core.$ZodCheck<object> {
+    return rule((value, refuse) => {
+        refuseAll(refuse, findChildFailures(child, value, changes));
+    });
 }
 
-function addPrefix(prefix: string, failures: readonly CheckFailure[]): readonly CheckFailure[] {
-    return failures.map(({ property, reason }) => ({ property: `${prefix}${property}`, reason }));
-}
-
-/** Replaces outputs and promises with `UNKNOWN` and drops nulls, which is how a provider sees a value in a preview. */
-function toPreviewValue(value: unknown): unknown {
-    if (isDeferred(value)) return UNKNOWN;
-    if (Array.isArray(value)) return value.map(toPreviewValue);
-    if (!isObject(value)) return value;
-    const entries = Object.entries(value).filter(([, part]) => part !== undefined && part !== null);
-    return Object.fromEntries(entries.map(([name, part]) => [name, toPreviewValue(part)]));
+/** Puts `UNKNOWN` where a rule would stop, which is how a provider sees a value in a preview. */
+function toPreviewInputs(value: object): Record<string, unknown> {
+    const entries = Object.keys(value).map((key) => {
+        // The cast is safe: the key is the value's own.
+        const part = ifKnown(value as Record<string, unknown>, key);
+        if (Array.isArray(part)) return [key, Object.values(toPreviewInputs(part))] as const;
+        return [key, isObject(part) ? toPreviewInputs(part) : part === undefined ? UNKNOWN : part] as const;
+    });
+    return Object.fromEntries(entries.filter(([, part]) => part !== null || Array.isArray(value)));
 }

@@ -50,3 +50,10 @@ export function durationBetween(min: string, max: string, reason?: string): z.Zo
 
 /** An address or a CIDR range, IPv4 or IPv6. */
 export const rangeField = parsedText(parseRange);
+
+/** A counter that the user raises to get a new key or secret. */
+export const generationField = integerField(
+    1,
+    Infinity,
+    "It is not a positive whole number. Start with 1 and raise it by one each time.",
+);

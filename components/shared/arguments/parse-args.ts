@@ -10,12 +10,15 @@ import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { Guard } from "../guard";
 import { normalizeValue } from "./normalize-args";
 import { enterPosition, joinPath, mapParts, type Position } from "./positions";
-import type { WithDefaults } from "./schema";
+import { isLimitList, type WithDefaults } from "./schema";
 import { isDeferred, isObject } from "./type-guards";
 import { describeArgs, inspectArgs } from "./validate-args";
 
 export const NO_VALUE =
     "The output has no value. If it comes from another stack, check its name, and deploy that stack first.";
+
+const NO_LIMIT =
+    "The output is an empty list, which would remove the limit. Give it an item, or leave the argument out.";
 
 interface Owner {
     /** The component's class, such as "VaultCluster". */
@@ -87,6 +90,8 @@ export function findArgFailures(
             failures.push({ property: position.path, reason: NO_VALUE });
             return value;
         }
+        if (isInOutput && isLimitList(position.schema) && Array.isArray(value) && value.length === 0)
+            failures.push({ property: position.path, reason: NO_LIMIT });
         if (isResolved) return substitute(result, position, true);
         return mapParts(value, position, (part, below) => substitute(part, below, isInOutput));
     };

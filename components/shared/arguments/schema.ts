@@ -76,3 +76,16 @@ export function allowNoValue<Value>(field: z.ZodType<Value>): z.ZodType<Value> {
     // The cast is safe: `parseArgs` takes the wrapper as a mark, and drops the nulls of arguments.
     return field.nullable() as z.ZodType<Value>;
 }
+
+const limitLists = new WeakSet<object>();
+
+/** A list that limits access, and that a program may leave empty for "any". An output must not resolve to that. */
+export function limitList<Item extends z.ZodType>(item: Item): z.ZodArray<Item> {
+    const list = z.array(item);
+    limitLists.add(list);
+    return list;
+}
+
+export function isLimitList(schema: object | undefined): boolean {
+    return schema !== undefined && limitLists.has(schema);
+}

@@ -9,7 +9,7 @@ import { CANARY_MOUNT } from "../../../provider/vault/snapshot/canary-path";
 import { namespaceField, objectNameField } from "../../kubernetes/api/fields";
 import { isDnsLabel } from "../../kubernetes/api/names";
 import { countryField } from "../../pki/country";
-import { durationBetween, integerField, parsedText, textField } from "../../shared/arguments/fields";
+import { generationField, durationBetween, parsedText, textField } from "../../shared/arguments/fields";
 import {
     ifKnown,
     isGiven,
@@ -49,11 +49,6 @@ const appRoleNameField = nameField.refine(
 const subjectField = textField(
     (text) => text.trim() === text && /^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]{1,64}$/u.test(text),
     "Invalid text for a certificate's subject. Use 1 to 64 characters, without control characters and without spaces at either end.",
-);
-const generationField = integerField(
-    1,
-    Infinity,
-    "It is not a positive whole number. Start with 1 and raise it by one each time.",
 );
 const domainField = textField(
     (name) => isDnsName(name) && /^[^*.]+\./.test(name),

@@ -6,11 +6,9 @@ import { decodeCertificates } from "../../../../provider/pki/x509/file-formats";
 import { isSelfSigned, parseBundle } from "../../../../provider/pki/x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { parseRevocationList, type RevocationList } from "../../../../provider/pki/x509/revocation-list";
-import type { CheckFailure } from "../../../../provider/engine/resource";
 import { invalidInput } from "../../../../provider/shared/errors";
-import { collectFailures } from "../../../../provider/shared/invalid-args";
 import { isObject } from "../../../shared/arguments/type-guards";
-import type { OfflineAuthorityArgs, RevocationArgs, SignedArgs } from "../args";
+import type { OfflineAuthorityArgs, SignedArgs } from "../args";
 
 export interface LabelledList extends RevocationList {
     readonly label: string;
@@ -38,17 +36,6 @@ export function withoutUnsignedLists(args: OfflineAuthorityArgs): OfflineAuthori
     return { ...args, revocation: { ...revocation, lists: Object.fromEntries(lists) } };
 }
 
-export function findTrustFailures({
-    trustedRoots = [],
-    revocation,
-}: OfflineAuthorityArgs): readonly CheckFailure[] {
-    return collectFailures(
-        ...trustedRoots.map((content, index) => () => parseRoots(content, index)),
-        ...Object.entries(revocation?.lists ?? {}).map((entry) => () => parseList(entry)),
-        () => revocation && parseFolder(revocation),
-    );
-}
-
 /** @param certificates the argument `signed`, as normalised PEM */
 export function parseDeclaredTrust(
     { trustedRoots = [], revocation }: OfflineAuthorityArgs,
@@ -61,7 +48,7 @@ export function parseDeclaredTrust(
         root: parseBundle(root)[0],
         otherRoots,
         roots: parseBundle(root + otherRoots),
-        folder: revocation && parseFolder(revocation),
+        folder: revocation && normaliseListFolder(revocation.url),
         // A map loses its order on the way to the plugin.
         lists: Object.entries(revocation?.lists ?? {})
             .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -78,8 +65,8 @@ function parseList([label, content = ""]: readonly [string, string | undefined])
     return { label, ...parseRevocationList(content, formatListProperty({ label })) };
 }
 
-function parseRoots(content: string, index: number): readonly string[] {
-    const property = `trustedRoots[${index}]`;
+export function parseRoots(content: string): readonly string[] {
+    const property = "trustedRoots";
     const roots = decodeCertificates(content, property).filter((pem) => isSelfSigned(parseCertificate(pem)));
     if (roots.length === 0)
         throw invalidInput(
@@ -93,29 +80,4 @@ function parseRoots(content: string, index: number): readonly string[] {
             checkSignedCertificates([{ tier: "root", property, pem }], parseCertificate(pem).notBefore),
         );
     return roots;
-}
-
-function parseFolder({ url, bucketName, vpcEndpointIds }: RevocationArgs): string {
-    const folder = normaliseListFolder(url, "revocation.url");
-    if (vpcEndpointIds !== undefined && (bucketName === undefined || vpcEndpointIds.length === 0))
-        throw invalidInput(
-            "revocation.vpcEndpointIds",
-            "It needs `bucketName`, and at least one endpoint.",
-            "Add those, or leave it out.",
-        );
-    if (bucketName === undefined) return folder;
-    if (!/^(?!.*\.\.)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(bucketName))
-        throw invalidInput(
-            "revocation.bucketName",
-            "Invalid name.",
-            "Use 3 to 63 lower-case letters, digits, dots and hyphens.",
-        );
-    const { hostname } = new URL(folder);
-    if (/(?:^|\.)s3[.-].*amazonaws\./.test(hostname) && !hostname.startsWith(`${bucketName}.s3.`))
-        throw invalidInput(
-            "revocation.url",
-            "It is not the address of `bucketName`.",
-            `Use "http://${bucketName}.s3.<region>.amazonaws.com".`,
-        );
-    return folder;
 }

@@ -44,7 +44,7 @@ export function declareListBucket(
         },
         { parent },
     );
-    const policy = pulumi.all([arn, pulumi.all(vpcEndpointIds ?? [])]).apply(([bucketArn, endpoints]) =>
+    const policy = pulumi.all([arn, pulumi.output(vpcEndpointIds ?? [])]).apply(([bucketArn, endpoints]) =>
         JSON.stringify(
             policyDocument([
                 {

@@ -17,6 +17,7 @@ export interface Subject {
 
 /** Arguments for which an output without a value counts as omitted: by a pattern of their keys, why. */
 export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
+    "^AccountMfa\\.rules\\.\\*\\.description$": "It admits nobody.",
     "\\.tags\\b": "Pulumi leaves out a tag without a value.",
     "\\.jwt\\.discoveryUrl$": "VaultAccess gives none for a cluster with `publicKeys`.",
     "^VaultMonitoring\\.(revocationLists|secretIds)\\.":

@@ -150,7 +150,7 @@ describe("refused at construction", () => {
             { clients, authority: { generation: 0 } },
             {
                 property: "authority.generation",
-                problem: "authority.generation is 0, which is not a positive whole number.",
+                problem: "It is not a positive whole number.",
                 remedy: "Start with 1 and raise it by one for each rotation.",
             },
         ],
@@ -187,7 +187,7 @@ describe("refused at construction", () => {
             "a client to issue for without a key",
             { clients, authority: { certificates: { a: "PEM" } } },
             {
-                property: "clients.alice",
+                property: 'clients["alice"]',
                 problem:
                     'Cannot issue a certificate for the client "alice": the authority has no private key.',
                 remedy: "Set `authority.privateKeyPem` or `authority.privateKeyFile`, or the client's own `certificatePem`.",

@@ -102,7 +102,7 @@ describe("a trusted session", () => {
         await expect(graph({ ...whole, accessKeys: { ci: {} } })).rejects.toMatchObject({
             code: "InvalidInput",
             problem: expect.stringContaining(
-                'accessKeys.ci: The access key "ci" would never expire, but in a trusted session every key must.',
+                'accessKeys["ci"]: The access key "ci" would never expire, but in a trusted session every key must.',
             ),
         });
     });
@@ -119,7 +119,7 @@ describe("a trusted session", () => {
         await expect(refused).rejects.toMatchObject({
             code: "InvalidInput",
             problem: expect.stringContaining(
-                `accessKeys.ci.lifetime: The access key "ci" would last ${lifetime}, but every key must expire within the maximum of 90d.`,
+                `accessKeys["ci"].lifetime: The access key "ci" would last ${lifetime}, but every key must expire within the maximum of 90d.`,
             ),
         });
     });
@@ -173,17 +173,17 @@ describe("profiles", () => {
         [
             "a key that is not made here",
             { client: "sdk", holder: "operator", accessKey: "nobody" },
-            '`profiles.p` names the access key "nobody", which is not in `accessKeys`. Use one of: ci; or set `accessKeyId` and `secretKey`.',
+            '`profiles["p"]` names the access key "nobody", which is not in `accessKeys`. Use one of: ci; or set `accessKeyId` and `secretKey`.',
         ],
         [
             "a holder who is no client",
             { client: "sdk", holder: "nobody", accessKey: "ci" },
-            '`profiles.p` names the client "nobody", which is not in `clients`. Use one of: operator, card.',
+            '`profiles["p"]` names the client "nobody", which is not in `clients`. Use one of: operator, card.',
         ],
         [
             "a holder whose key is on a card",
             { client: "sdk", holder: "card", accessKey: "ci" },
-            '`profiles.p` needs the private key of the client "card", which is not available. Use a client whose private key is available. For a key on a card or in an HSM, configure that tool by hand.',
+            '`profiles["p"]` needs the private key of the client "card", which is not available. Use a client whose private key is available. For a key on a card or in an HSM, configure that tool by hand.',
         ],
     ])("refuse %s", async (_what, profile, message) => {
         await expect(graph({ ...whole, profiles: { p: profile } })).rejects.toThrow(message);

@@ -13,11 +13,7 @@ const component = Object.create(pulumi.Resource.prototype) as pulumi.Resource;
 const warned = async (rules: readonly string[], known: string[] = []) => {
     const output = pulumi.output(rules);
     warnAboutOtherRules(output, known, component);
-    await new Promise<void>((resolve) => {
-        output.apply(() => {
-            resolve();
-        });
-    });
+    await new Promise(setImmediate);
     return log.mock.calls.map(([message]) => message);
 };
 

@@ -50,7 +50,7 @@ it.each([
     [
         "a malformed certificate",
         () => declareGiven(authority.certificatePem, GARBAGE),
-        /clients\.visitor\.certificatePem: .*certificate.*\. [A-Z]/,
+        /clients\["visitor"\]\.certificatePem: .*certificate.*\. [A-Z]/,
     ],
     [
         "generation 0",

@@ -1,0 +1,113 @@
+/** Outputs go through a component's schema, and one without a value never widens access. */
+import * as pulumi from "@pulumi/pulumi";
+import { describe, expect, test } from "@jest/globals";
+import { z } from "zod";
+import { findArgFailures } from "../../../../../components/shared/arguments/parse-args";
+import { integerField } from "../../../../../components/shared/arguments/fields";
+import { ifKnown, isGiven, rule } from "../../../../../components/shared/arguments/rules";
+import { AccountMfa } from "../../../../../sdk";
+import { deploy } from "../../../../../sdk/testing";
+import { children } from "../../../../support/shared/components/children";
+import { LEAST } from "../../vault/vault-pki/fixture";
+
+const account = (args: object, opts = {}) =>
+    new AccountMfa("account", { clients: { ada: {} }, ...args }, opts);
+const withOffice = (office: object) => ({ rules: { all: {}, office } });
+const readRefusal = (args: () => object) => deploy(() => void account(args())).then(() => "accepted", String);
+
+test.each<[string, () => unknown, string]>([
+    ["an output without a value", () => pulumi.output(undefined), ": The output has no value"],
+    ["an output of null", () => pulumi.output(null), ": The output has no value"],
+    ["a secret without a value", () => pulumi.secret(undefined), ": The output has no value"],
+    ["a promise of nothing", () => Promise.resolve(), ": The output has no value"],
+    [
+        "a promise of such an output",
+        () => Promise.resolve([pulumi.output(undefined)]),
+        "[0]: The output has no value",
+    ],
+    [
+        "`pulumi.all` of such an output",
+        () => pulumi.all([pulumi.output(undefined)]),
+        "[0]: The output has no value",
+    ],
+    ["an output of an empty list", () => pulumi.output([]), ": The output is an empty list"],
+    ["an output of one range, not a list", () => pulumi.output("192.0.2.0/24"), ": Give a list"],
+    [
+        "text that is built from one",
+        () => [pulumi.interpolate`${pulumi.output(undefined)}/32`],
+        "[0]: Not an IP address",
+    ],
+])("a rule's address limit is refused as %s", async (_what, ipRanges, reason) => {
+    expect(await readRefusal(() => withOffice({ ipRanges: ipRanges() }))).toContain(
+        `rules["office"].ipRanges${reason}`,
+    );
+});
+
+test("a plain empty list still means any address", async () => {
+    expect(await readRefusal(() => ({ rules: { all: { ipRanges: [] } } }))).toBe("accepted");
+});
+
+test("the faults of one stack's outputs are named at once", async () => {
+    const refusal = await readRefusal(() => {
+        const outputs = pulumi.output<Record<string, string[]>>({ office: ["home"] });
+        return { ...withOffice({ ipRanges: outputs.office }), backupIpRanges: outputs.typo };
+    });
+    expect(refusal).toMatch(
+        /for 2 reasons:\n.*backupIpRanges: The output has no.*\n.*ipRanges\[0\]: Not an IP/,
+    );
+});
+
+test("a rule across two outputs runs once the later one has resolved", async () => {
+    const refusal = await readRefusal(() => ({
+        accessKeys: { ci: { lifetime: pulumi.output("90d") } },
+        trustedSession: {
+            maxAccessKeyExpiration: new Promise((resolve) => void setTimeout(resolve, 20, "60d")),
+        },
+    }));
+    expect(refusal).toContain('accessKeys["ci"].lifetime: The access key "ci" would last 90d');
+});
+
+test("the program's own objects get no defaults", async () => {
+    const args = { clients: { ada: {} }, authority: {} };
+    await children((opts) => new AccountMfa("account", args, opts));
+    expect(args).toEqual({ clients: { ada: {} }, authority: {} });
+});
+
+test("under Pulumi's usual mocks, what they make up for a resource is not checked", async () => {
+    class Address extends pulumi.CustomResource {}
+    const declared = await children((opts) =>
+        account({ backupIpRanges: [new Address("test:index:Address", "office").id] }, opts),
+    );
+    expect(declared.map(({ name }) => name)).toContain("account-backup-rule");
+});
+
+describe("a rule", () => {
+    const fields = z.looseObject({ address: z.string(), generation: integerField(1) });
+    const listRefused = (check: Parameters<typeof rule<z.output<typeof fields>>>[0]) => {
+        const args = { ...LEAST, address: Promise.resolve("later"), generation: 1.5 };
+        return findArgFailures("VaultPki", args, fields.check(rule(check))).map(({ property }) => property);
+    };
+
+    test.each(["address", "generation"] as const)("stops at %s, and keeps what it has found", (key) => {
+        const refused = listRefused((args, refuse) => {
+            if (isGiven(args, key) && ifKnown(args, key) === undefined) refuse("before", "No.");
+            refuse("after", String(args[key]));
+        });
+        expect(refused).toEqual(["generation", "before"]);
+    });
+
+    test("does not take an unknown value for a malformed one", () => {
+        const refused = listRefused((args, refuse) => {
+            try {
+                new URL(args.address);
+            } catch {
+                refuse("address", "Invalid.");
+            }
+        });
+        expect(refused).toEqual(["generation"]);
+    });
+
+    test("that crashes does not pass", () => {
+        expect(() => listRefused(() => JSON.parse(""))).toThrow(SyntaxError);
+    });
+});
