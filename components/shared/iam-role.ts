@@ -1,11 +1,11 @@
 /** Creates the IAM roles of all components. */
 import type { Role, RoleArgs } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
+import { valueIfKnown } from "./arguments/plain-values";
 import { isDeferred } from "./arguments/type-guards";
 import type { createAwsLoader } from "./aws";
 import type { ComponentContext } from "./component-context";
 import type { PolicyDocument } from "./iam-policies";
-import { findDependencies, withoutDependencies } from "./output-dependencies";
 
 type Tags = ComponentContext["tags"];
 
@@ -30,8 +30,6 @@ export function createRole(
     { trustPolicy, permissionsBoundary, extraTag, ...settings }: RoleSpec,
     opts: Pick<pulumi.CustomResourceOptions, "import" | "ignoreChanges"> = {},
 ): Role {
-    // The cast is safe: Pulumi's SDK flattens nested lists. The outer one stays plain, so transformations can extend it.
-    const dependsOn = [findDependencies(extraTag?.value)] as unknown as Promise<pulumi.Resource>[];
     return new (aws("iam/role").Role)(
         `${name}-${suffix}`,
         {
@@ -42,17 +40,16 @@ export function createRole(
             ...(permissionsBoundary !== undefined && { permissionsBoundary }),
             tags: extraTag === undefined ? tags : addTag(tags, extraTag),
         },
-        { ...opts, parent, ...(extraTag && { dependsOn }) },
+        { ...opts, parent },
     );
 }
 
-/**
- * Keeps plain tags a plain object, which a program's transforms can spread. If one value had dependencies, the engine
- * would pass all tags to a transform as one output. The role has those dependencies in `dependsOn` instead.
- */
+/** Keeps plain tags a plain object, which a program's transformations can spread. */
 function addTag(tags: Tags, { key, value }: RoleTag): Tags {
+    // Pulumi would send a secret without a value as null.
+    const sent = valueIfKnown(value).then((known) => (known === undefined ? pulumi.unsecret(value) : value));
     // The cast is safe: Pulumi omits a property whose value is undefined.
-    const extra = { [key]: withoutDependencies(value) as pulumi.Output<string> };
+    const extra = { [key]: pulumi.output(sent) as pulumi.Output<string> };
     const merge = (common: object): Record<string, pulumi.Input<string>> => ({ ...common, ...extra });
     return isDeferred(tags) ? pulumi.output(tags).apply(merge) : merge(tags);
 }

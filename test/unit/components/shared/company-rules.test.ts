@@ -63,8 +63,6 @@ async function deployTagged(kind: string, createArgs: () => Bag) {
     const { resources } = await deploy(() => {
         new (classOf(kind))("example", { ...base[kind], ...createArgs() }, { transformations: [addOwner] });
     });
-    // The engine passes tags that have dependencies to a transform as one output, which cannot be spread.
-    expect(await findDependencies(seen.map(({ props }): unknown => props.tags))).toHaveLength(0);
     const tagged = resources.filter(({ type, name }) =>
         seen.some((child) => child.type === type && child.name === name),
     );
@@ -104,12 +102,8 @@ test.each<[string, string, (seal: Bag) => Bag]>([
             owner: "platform",
             "portcullis:seal-key": KEY_ID,
         });
-        const dependsOn = await Promise.all(
-            [seen.findLast(({ name }) => name === role)?.opts.dependsOn]
-                .flat()
-                .map((one) => Promise.resolve<unknown>(one)),
-        );
-        expect(dependsOn.flat().includes(key)).toBe(true);
+        const dependencies = await findDependencies(seen.findLast(({ name }) => name === role)?.props.tags);
+        expect(dependencies.some((resource) => resource === key)).toBe(true);
     },
     60_000,
 );
