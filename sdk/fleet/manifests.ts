@@ -18,6 +18,12 @@ export interface Manifest {
 const LABELS = { "app.kubernetes.io/managed-by": "portcullis" };
 
 /**
+ * The seconds between two updates of a stack. The operator polls a branch at the same interval, and a commit that
+ * removes somebody's access should not wait for a day.
+ */
+const RESYNC_SECONDS = { commit: 86_400, branch: 3_600 };
+
+/**
  * Returns the fleet's Kubernetes objects, in the order in which to apply them. The first `rollout.canary` accounts are
  * canaries: the other Stacks list them as prerequisites, and so wait until they have been updated successfully.
  * @throws PortcullisError (InvalidInput) if the fleet has settings that the operator cannot use.
@@ -84,6 +90,9 @@ function buildStack(
             ...(secretConfig.length > 0 && { secretsRef: toResourceRefs(secretConfig) }),
             ...(environment.length > 0 && { envRefs: toResourceRefs(environment) }),
             ...(prerequisites.length > 0 && { prerequisites }),
+            // Only an update renews certificates and keys, and by default the operator runs each commit once.
+            continueResyncOnCommitMatch: true,
+            resyncFrequencySeconds: git.branch === undefined ? RESYNC_SECONDS.commit : RESYNC_SECONDS.branch,
             serviceAccountName: operator.serviceAccount,
             // Otherwise every account's pod would keep running after its stack is done.
             workspaceReclaimPolicy: "Delete",

@@ -23,6 +23,8 @@ const labels = { "app.kubernetes.io/managed-by": "portcullis" };
 const common = {
     projectRepo: git.repo,
     commit: COMMIT,
+    continueResyncOnCommitMatch: true,
+    resyncFrequencySeconds: 24 * 60 * 60,
     serviceAccountName: "portcullis-fleet",
     workspaceReclaimPolicy: "Delete",
 };
@@ -109,6 +111,8 @@ test("says everything that the fleet says; secrets by reference alone", () => {
             AWS_REGION: { type: "Literal", literal: { value: "eu-west-1" } },
             PASS: secret("pulumi", "pass"),
         },
+        continueResyncOnCommitMatch: true,
+        resyncFrequencySeconds: 60 * 60,
         serviceAccountName: "runner",
         workspaceReclaimPolicy: "Delete",
         workspaceTemplate: { spec: { image: "pulumi/pulumi:3.248.0-nonroot" } },
