@@ -14,15 +14,16 @@ import {
     writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import {
-    bundleProgram,
-    bundledPackages,
-    formatLicenses,
-    dropZodLocales,
-    treeShakeZod,
-} from "./bundle-common.mjs";
+import { bundleProgram, dropZodLocales, treeShakeZod } from "./bundle-common.mjs";
 import { bundleFunction } from "./bundle-function.mjs";
-import { bundleVendor, useVendorFiles, redirectToVendor, requireVendorFiles } from "./bundle-vendor.mjs";
+import { formatLicenses, recordLibraries, writeNotices } from "./bundle-licenses.mjs";
+import {
+    DEPENDENCIES,
+    bundleVendor,
+    useVendorFiles,
+    redirectToVendor,
+    requireLibraries,
+} from "./bundle-vendor.mjs";
 import { pruneDist } from "./prune-dist.mjs";
 
 const quiet = process.argv.includes("--quiet");
@@ -84,7 +85,7 @@ const { outputFiles } = await build({
 });
 for (const { path, text } of outputFiles) {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, shareHelpers(path, requireVendorFiles(text)));
+    writeFileSync(path, shareHelpers(path, requireLibraries(text)));
 }
 // Pulumi's provider process loads sdk/serving.ts in every run, so that module and its imports, including zod, are
 // bundled into one file. Resolving 150 small files takes three times as long as reading the bundle.
@@ -93,16 +94,16 @@ const servingBuild = await build({
     outfile: servingBundle,
     allowOverwrite: true,
     bundle: true,
+    external: DEPENDENCIES,
     plugins: [
         dropZodLocales,
         treeShakeZod,
-        // These stay out of the bundle: they are small, or are loaded only to sign, encrypt or deliver a secret.
+        // These stay out of the bundle: they are small, or are loaded only to sign or to deliver a secret.
         useVendorFiles(servingBundle, [
             "@peculiar/x509",
             "reflect-metadata",
             "ipaddr.js",
             "jsonc-parser",
-            "openpgp",
             "@aws-sdk/client-s3",
             "@aws-sdk/client-secrets-manager",
             "@aws-sdk/credential-provider-ini",
@@ -116,7 +117,7 @@ const servingBuild = await build({
     lineLimit: 500,
 });
 const servingLicenses = formatLicenses(Object.keys(servingBuild.metafile.inputs));
-writeFileSync(servingBundle, requireVendorFiles(readFileSync(servingBundle, "utf8")) + servingLicenses);
+writeFileSync(servingBundle, requireLibraries(readFileSync(servingBundle, "utf8")) + servingLicenses);
 // These two programs run with nothing but Node. The snapshot job is loaded from a Kubernetes ConfigMap, which holds at
 // most 1 MiB. The signing program is copied to an offline machine.
 await bundleProgram("cli/vault/snapshot/standalone.ts", "dist/sdk/cli/snapshot/program.js");
@@ -142,6 +143,7 @@ await build({
     entryPoints: ["cli/main.ts"],
     outfile: cliEntry,
     bundle: true,
+    packages: "external",
     plugins: [cliFolderPlugin],
     minify: true,
     ...cliOptions,
@@ -155,13 +157,9 @@ for (const name of ["main", "sign-in"]) {
         bundle: true,
         metafile: true,
         minify: true,
-        external: ["./sign-in.js", "./help.js", "./actions.js", "@napi-rs/keyring"],
+        external: ["./sign-in.js", "./help.js", "./actions.js", ...DEPENDENCIES],
         mainFields: ["module", "main"],
-        plugins: [
-            dropZodLocales,
-            treeShakeZod,
-            useVendorFiles(outfile, ["@xmldom/xmldom", "node-html-parser", "openid-client", "tough-cookie"]),
-        ],
+        plugins: [dropZodLocales, treeShakeZod, useVendorFiles(outfile, ["@xmldom/xmldom", "openid-client"])],
         legalComments: "none",
         ...cliOptions,
     });
@@ -179,8 +177,6 @@ writeFileSync(
     "dist/generated/schema.json",
     JSON.stringify(JSON.parse(readFileSync("generated/schema.json", "utf8"))),
 );
-// List the bundled libraries for users, because `npm audit` in their projects cannot see them.
-writeFileSync("dist/vendor/versions.txt", `${[...bundledPackages].sort().join("\n")}\n`);
 // Emulated CloudHSM clusters that were created by version 0.1.0 still run `cloudhsm-cli` from this path.
 mkdirSync("dist/emulators/cloudhsm-cli", { recursive: true });
 writeFileSync("dist/emulators/cloudhsm-cli/main.js", 'require("../cloudhsm/main.js");\n');
@@ -194,4 +190,7 @@ if (existsSync("node_modules/.bin") && !existsSync(commandLink)) {
 }
 // `--quiet` skips the type declarations, which take longer than the rest and which quickstarts do not need.
 if (!quiet) await (await import("./bundle-types.mjs")).bundleTypes();
+// esbuild writes its own helper functions into the files that it builds.
+recordLibraries(["node_modules/esbuild/package.json"]);
+writeNotices();
 if (!quiet) console.log(`built dist in ${((performance.now() - startTime) / 1000).toFixed(1)} s`);

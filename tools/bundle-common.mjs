@@ -1,38 +1,8 @@
-// Provides helpers for the build's esbuild bundles: licence notices, plugins that shrink zod, and `bundleProgram`.
+// Provides helpers for the build's esbuild bundles: plugins that shrink zod, and `bundleProgram`.
 import { build } from "esbuild";
-import { appendFileSync, readFileSync, readdirSync } from "node:fs";
-import { dirname, join } from "node:path";
-
-/** Every npm package in a bundle so far, as `name@version`. */
-export const bundledPackages = new Set();
-
-/**
- * Returns one comment with the licences of the npm packages that contain `files`, and adds those packages to
- * `bundledPackages`. Identical texts appear once.
- */
-export function formatLicenses(files) {
-    const licenseByPackage = new Map();
-    const seenFolders = new Set();
-    for (const file of files) {
-        const [folder, name] = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file) ?? [];
-        if (folder === undefined || seenFolders.has(folder)) continue;
-        seenFolders.add(folder);
-        const licenseFile = readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
-        const { license, version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-        bundledPackages.add(`${name}@${version}`);
-        // For the long Apache licence, or if there is no licence file, give only the licence's name.
-        const isApache = license === "Apache-2.0";
-        licenseByPackage.set(
-            name,
-            isApache || licenseFile === undefined ? license : readFileSync(join(folder, licenseFile), "utf8"),
-        );
-    }
-    const notices = [...new Set(licenseByPackage.values())].map((text) => {
-        const names = [...licenseByPackage].filter(([, license]) => license === text).map(([name]) => name);
-        return `${names.sort().join(", ")}:\n\n${text.trim().replaceAll("*/", "* /")}\n`;
-    });
-    return notices.length === 0 ? "" : `/*!\n${notices.join("\n")}*/\n`;
-}
+import { appendFileSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { formatLicenses } from "./bundle-licenses.mjs";
 
 /** An esbuild plugin that drops all of zod's fifty locales except English. */
 export const dropZodLocales = {

@@ -4,6 +4,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { rollup } from "rollup";
 import { dts } from "rollup-plugin-dts";
+import { recordLibraries } from "./bundle-licenses.mjs";
 
 /** Modules that `sdk/index.ts` exports as namespaces. A namespace cannot be inlined, so each gets a separate file. */
 const NAMESPACES = ["./outscale", "./pki"];
@@ -37,6 +38,7 @@ export async function bundleTypes() {
             if (!log.message.includes("private shared type")) handle(level, log);
         },
     });
+    recordLibraries(bundle.watchFiles.map((file) => relative(".", file)));
     await bundle.write({
         dir: "dist",
         entryFileNames: "[name].d.ts",

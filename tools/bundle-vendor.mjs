@@ -4,9 +4,12 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { builtinModules } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { rollup } from "rollup";
-import { formatLicenses, dropZodLocales } from "./bundle-common.mjs";
+import { dropZodLocales } from "./bundle-common.mjs";
+import { formatLicenses } from "./bundle-licenses.mjs";
 
 const { dependencies, peerDependencies } = JSON.parse(readFileSync("package.json", "utf8"));
+/** The packages that are installed beside this one. No bundle contains them. */
+export const DEPENDENCIES = Object.keys(dependencies);
 /** Packages that only the Lambda functions load. Lambda's runtime provides them. */
 const PROVIDED_BY_LAMBDA = ["@aws-sdk/client-kms", "@aws-sdk/client-ssm"];
 /** Libraries that are too large to ship in full. Each maps to the exports that Portcullis uses. */
@@ -58,12 +61,17 @@ export function useVendorFiles(outfile, libraries) {
     };
 }
 
-/** Rewrites `import()` of vendor files to `require`: `import()` is slower, and misses their named exports. */
-export function requireVendorFiles(text) {
-    return text.replace(
-        /\bimport\(("(?:\.\.?\/)+vendor\/[^"]+")\)/g,
-        "Promise.resolve().then(() => require($1))",
-    );
+/**
+ * Rewrites `import()` of vendor files and dependencies to `require`. `import()` is slower, misses the named exports of
+ * vendor files, and fails in users' Jest tests.
+ */
+export function requireLibraries(text) {
+    return text.replace(/\bimport\(\s*"([^"]+)"\)/g, (call, literal) => {
+        // esbuild's `lineLimit` can break a line within a string.
+        const path = literal.replaceAll("\\\n", "");
+        const isLibrary = /^(\.\.?\/)+vendor\//.test(path) || DEPENDENCIES.includes(path);
+        return isLibrary ? `Promise.resolve().then(() => require("${path}"))` : call;
+    });
 }
 
 function buildEntrySource(library) {

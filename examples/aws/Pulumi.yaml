@@ -1,10 +1,6 @@
 name: federation
 description: People sign in at their identity provider for AWS, and no key lasts
-runtime:
-  name: nodejs
-  options:
-    typescript: false
-    nodeargs: "--import tsx"
+runtime: nodejs
 main: index.ts
 config:
   metadata:

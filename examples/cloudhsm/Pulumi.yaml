@@ -1,10 +1,6 @@
 name: hsm-quorum
 description: Users of a CloudHSM cluster change once enough administrators have approved it in Git
-runtime:
-  name: nodejs
-  options:
-    typescript: false
-    nodeargs: "--import tsx"
+runtime: nodejs
 main: index.ts
 config:
   cluster:

@@ -1,10 +1,6 @@
 name: accounts
 description: OUTSCALE accounts that only open to client certificates, one stack each
-runtime:
-  name: nodejs
-  options:
-    typescript: false
-    nodeargs: "--import tsx"
+runtime: nodejs
 main: index.ts
 config:
   backupIpRange:

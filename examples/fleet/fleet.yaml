@@ -1,11 +1,11 @@
 # Deploys the program in this folder as one stack for each account:
-#   npx portcullis fleet preview examples/fleet/fleet.yaml      from this machine, a few accounts at a time
-#   npx portcullis fleet manifests examples/fleet/fleet.yaml    for the Pulumi Kubernetes Operator
+#   npx portcullis fleet preview fleet.yaml      from this machine, a few accounts at a time
+#   npx portcullis fleet manifests fleet.yaml    for the Pulumi Kubernetes Operator
 source:
   workDir: . # for this machine
   git: # for the operator
     repo: https://git.example.org/platform/accounts.git
-    directory: examples/fleet
+    directory: examples/fleet # the folder of Pulumi.yaml in that repository
     commit: 0123456789abcdef0123456789abcdef01234567
 
 backend: s3://example-pulumi-state?region=eu-west-2

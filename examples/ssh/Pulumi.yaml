@@ -1,10 +1,6 @@
 name: ssh-keys
 description: A cluster's master logs in on its workers by a key that changes every month
-runtime:
-  name: nodejs
-  options:
-    typescript: false
-    nodeargs: "--import tsx"
+runtime: nodejs
 main: index.ts
 config:
   user:

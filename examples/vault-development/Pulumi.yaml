@@ -1,10 +1,6 @@
 name: example-vault-development
 description: A Vault that issues certificates, to try things out
-runtime:
-  name: nodejs
-  options:
-    typescript: false
-    nodeargs: "--import tsx"
+runtime: nodejs
 main: index.ts
 config:
   aws:region:

@@ -1,10 +1,6 @@
 name: example-vault
 description: A Vault cluster on spot instances, below a root that stays offline
-runtime:
-  name: nodejs
-  options:
-    typescript: false
-    nodeargs: "--import tsx"
+runtime: nodejs
 main: index.ts
 config:
   folder:

@@ -16,7 +16,7 @@ const engineAddress = process.argv.at(-1) ?? "";
 function runProgram(request: RunRequest): Promise<number | null> {
     const info = request.getInfo();
     const folder = info?.getProgramDirectory() ?? request.getPwd();
-    const { nodeargs } = info?.getOptions()?.toJavaScript() ?? {};
+    const { nodeargs, typescript } = info?.getOptions()?.toJavaScript() ?? {};
     const flags = {
         monitor: request.getMonitorAddress(),
         engine: engineAddress,
@@ -36,6 +36,7 @@ function runProgram(request: RunRequest): Promise<number | null> {
     ];
     const env = {
         ...process.env,
+        PULUMI_NODEJS_TYPESCRIPT: String(typescript !== false),
         PULUMI_CONFIG: JSON.stringify(Object.fromEntries(request.getConfigMap().toArray())),
         PULUMI_CONFIG_SECRET_KEYS: JSON.stringify(request.getConfigsecretkeysList()),
     };

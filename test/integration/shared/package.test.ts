@@ -16,8 +16,12 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { after, before, describe, it } from "mocha";
+import { parse } from "yaml";
 import { z } from "zod";
+import { HOLDER_A } from "../../support/pki/pgp-keys";
 import { CLUSTER_ARGS, GATEWAY_ARGS, PKI_ARGS } from "../../support/shared/components/component-arguments";
+import { TEMPLATE } from "../../support/shared/installed-project";
+import { checkExamplesIn, EXAMPLES } from "../../support/shared/sdk/examples";
 
 const pack = z.object({ filename: z.string(), files: z.array(z.object({ path: z.string() })) });
 /** What `npm pack --json` prints: a list in npm 10 and 11, and an object by package names from 12 on. */
@@ -30,6 +34,9 @@ const packed = z.union([
 const PAGES = readdirSync("docs")
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name}`);
+
+/** Libraries that their licences, or what they contain, keep out of the bundles. */
+const UNBUNDLED = ["node-html-parser", "openpgp", "tough-cookie"];
 
 /** Stands for the engine in a script. */
 const MOCKS =
@@ -51,8 +58,8 @@ describe("the package", function () {
         const installed = join(folder, "node_modules/pulumi-portcullis");
         mkdirSync(installed, { recursive: true });
         execFileSync("tar", ["-xzf", join(folder, found.filename), "-C", installed, "--strip-components=1"]);
-        // What a package manager puts beside it of what is used here; libraries are in its dist/vendor/.
-        for (const name of ["@pulumi", "@types"]) {
+        // What a package manager puts beside it of what is used here; other libraries are in its dist/vendor/.
+        for (const name of ["@pulumi", "@types", ...UNBUNDLED]) {
             symlinkSync(resolve("node_modules", name), join(folder, "node_modules", name));
         }
     });
@@ -74,7 +81,7 @@ describe("the package", function () {
                 "README.md",
                 "SECURITY.md",
             ],
-            ...["bench/README.md", "package.json"],
+            ...["bench/README.md", "dist/THIRD-PARTY-NOTICES.txt", "package.json"],
             ...["pulumi-resource-portcullis", "pulumi-resource-portcullis.cmd", "tools/prepare.mjs"],
         ]);
         assert.deepEqual(
@@ -88,6 +95,7 @@ describe("the package", function () {
                 ...["change-authorities.sh", "change-keys.sh", "edit-file.sh", "sshd.sh"].map(
                     (name) => `dist/workloads/ssh/scripts/${name}`,
                 ),
+                "dist/THIRD-PARTY-NOTICES.txt",
                 "dist/generated/schema.json",
                 "dist/vendor/versions.txt",
             ].sort(),
@@ -105,6 +113,42 @@ describe("the package", function () {
             const { version } = JSON.parse(manifest) as { version: string };
             assert.ok(list.split("\n").includes(`${name}@${version}`), name);
         }
+    });
+
+    it("has the full licence of every library that it lists or that a bundle names", () => {
+        const read = (path: string) =>
+            readFileSync(join(folder, "node_modules/pulumi-portcullis", path), "utf8");
+        const sections = read("dist/THIRD-PARTY-NOTICES.txt").split(/^={120}$/m);
+        const listed = read("dist/vendor/versions.txt").trim().split("\n");
+        for (const id of listed)
+            assert.match(sections.find((each) => each.includes(`\n${id} (`)) ?? "", /warrant/i, id);
+        const names = new Set(listed.map((id) => id.replace(/@[^@]+$/, "")));
+        const scripts = files.filter((path) => path.endsWith(".js")).map(read);
+        const comments = scripts.flatMap((text) => text.split("/*!\n").slice(1)).join("\n");
+        const named = comments
+            .match(/(?<=^|\n\n)[@a-z][\w./-]*(, [@\w./-]+)*(?=:\n\n)/g)
+            ?.flatMap((line) => line.split(", "));
+        assert.deepEqual(new Set([...(named ?? []), "esbuild"]), names);
+        for (const name of UNBUNDLED) {
+            assert.ok(!names.has(name), name);
+            // Jest refuses `import()` without a flag.
+            assert.ok(!scripts.some((text) => text.includes(`import("${name}")`)), name);
+        }
+    });
+
+    it("loads its dependencies only when they are needed", () => {
+        const script = `
+            const list = () => ${JSON.stringify(UNBUNDLED)}.filter((name) => require.resolve(name) in require.cache);
+            for (const path of ["", "/vault", "/aws", "/testing"]) require("pulumi-portcullis" + path);
+            const load = (path) => require("./node_modules/pulumi-portcullis/dist/" + path);
+            load("sdk/serving.js");
+            load("cli/aws/credentials/main.js");
+            const before = list();
+            load("provider/vault/initialization/pgp.js")
+                .assertKeysCanEncrypt([${JSON.stringify(HOLDER_A.armored)}], "openbao", new Date())
+                .then(() => console.log(JSON.stringify([before, list()])));`;
+        const printed = execFileSync("node", ["-e", script], { cwd: folder, encoding: "utf8" });
+        assert.deepEqual(JSON.parse(printed), [[], ["openpgp"]]);
     });
 
     it("lets npm prepare it where it is unpacked, as `pulumi package add` of that folder does", () => {
@@ -318,7 +362,7 @@ describe("the package", function () {
         }
     });
 
-    it("has types for every subpath in a project made by Pulumi's template, which resolves modules the old way", () => {
+    it("has types for every subpath in a project made by Pulumi's former template, which resolves modules the old way", () => {
         const project = join(folder, "template");
         mkdirSync(project);
         const compilerOptions = {
@@ -338,6 +382,17 @@ describe("the package", function () {
         );
         const { stdout } = spawnSync(resolve("node_modules/.bin/tsc"), ["-p", project], { encoding: "utf8" });
         assert.equal(stdout, "");
+    });
+
+    it("has examples that need no loader, and that the SDK's ts-node accepts in Pulumi's template", async () => {
+        for (const path of EXAMPLES.map((name) => `examples/${name}/Pulumi.yaml`).filter(existsSync)) {
+            const { runtime } = z.object({ runtime: z.unknown() }).parse(parse(readFileSync(path, "utf8")));
+            assert.equal(runtime, "nodejs", path);
+        }
+        const project = mkdtempSync(join(folder, "examples-"));
+        writeFileSync(join(project, "tsconfig.json"), JSON.stringify(TEMPLATE));
+        const shipped = files.flatMap((path) => /^examples\/(.*\.ts)$/.exec(path)?.[1] ?? []);
+        assert.deepEqual((await checkExamplesIn(project)).sort(), shipped.sort());
     });
 
     describe("runs the examples of docs/unit-tests.md", () => {

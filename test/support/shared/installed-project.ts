@@ -15,13 +15,13 @@ import { buildNpmEnvironment } from "../../../tools/services/shared/npm-environm
 const REGISTRY_DATE = "2026-12-27";
 
 /** The settings that `pulumi new typescript` writes. */
-const TEMPLATE = {
+export const TEMPLATE = {
     compilerOptions: {
         strict: true,
         outDir: "bin",
         target: "es2020",
-        module: "commonjs",
-        moduleResolution: "node",
+        module: "nodenext",
+        moduleResolution: "nodenext",
         sourceMap: true,
         experimentalDecorators: true,
         pretty: true,

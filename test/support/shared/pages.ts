@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 export const PAGES: readonly string[] = [
     "README.md",
     ...readdirSync("docs").flatMap((name) => (name.endsWith(".md") ? [`docs/${name}`] : [])),
+    "examples/README.md",
     ...readdirSync("examples")
         .map((name) => `examples/${name}/README.md`)
         .filter((path) => existsSync(path)),

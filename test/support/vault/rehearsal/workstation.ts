@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import type { PulumiCli } from "../../../../tools/pulumi/cli";
-import { quoteForShell, writeLauncher, writeExecutable } from "../../../../tools/pulumi/launchers";
+import { quoteForShell, writeExecutable } from "../../../../tools/pulumi/launchers";
 import { buildAwsIsolationEnvironment } from "../../../../tools/pulumi/aws-isolation";
 import type { Plugins } from "../../../../tools/pulumi/plugins";
 import { runProgram, type ProgramResult } from "../../../../tools/pulumi/processes";
 import { buildEngineEnvironment, createEngineFolders } from "../../../../tools/pulumi/workspace";
 import { REGION } from "../../../../tools/services/aws/moto-calls";
+import { ensureLanguageHost } from "../../shared/sdk/language-host";
 import { onTerminal, type OnTerminal } from "../../shared/terminal";
 import type { Namespace } from "./namespace";
 
@@ -49,23 +50,14 @@ export class Workstation {
         symlinkSync(join(ROOT, "node_modules"), join(this.project, "node_modules"));
         this.write("package.json", "{}\n");
         const path = createEngineFolders(directory, ROOT, plugins);
-        if (!cli.hasLanguageHost) {
-            const host = [
-                process.execPath,
-                "--require",
-                require.resolve("tsx/cjs"),
-                join(ROOT, "tools/pulumi/language-host.ts"),
-            ];
-            writeLauncher(
-                join(directory, "bin", "pulumi-language-nodejs"),
-                host.map(quoteForShell).join(" "),
-            );
-        }
+        ensureLanguageHost(directory, cli);
         // The rehearsal opens the tunnel itself, when the session starts.
         writeExecutable(join(directory, "bin", "session-manager-plugin"), "#!/bin/sh\n");
         const environment = {
             ...buildEngineEnvironment(directory),
             ...buildAwsIsolationEnvironment(plugins, {}),
+            // examples.test.ts checks the types once. Here that would slow down every command.
+            PULUMI_NODEJS_TRANSPILE_ONLY: "true",
             AWS_DEFAULT_REGION: REGION,
             HOME: directory,
             KUBECONFIG: join(directory, "kubeconfig"),

@@ -1,0 +1,64 @@
+/** The TypeScript examples, the files that they read, and their compilation by the ts-node of Pulumi's SDK. */
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { metadataOf } from "../../aws/sign-in/saml-metadata";
+import { alternativeNames } from "../../pki/certificates";
+import { tlsFiles } from "../../vault/cluster/cluster-arguments";
+
+/** The folders of examples/ that have a program or a policy pack. */
+export const EXAMPLES = readdirSync("examples").filter((name) => existsSync(`examples/${name}/index.ts`));
+
+/** Returns made-up contents for the files that examples read, by name. */
+export async function makeExampleFiles(): Promise<Readonly<Record<string, string>>> {
+    const tls = await tlsFiles({ extra: [alternativeNames("vault.example.org")] });
+    return {
+        "root-ca.pem": tls.authorities,
+        "vault.pem": tls.certificate,
+        "vault-key.pem": tls.privateKey,
+        "client-secret.txt": "purple-monkey\n",
+        "bao.sha256": "a1".repeat(32),
+        "metadata.xml": metadataOf([{ certificatePem: tls.certificate }]),
+    };
+}
+
+/** Registers ts-node with the settings of the SDK's runner, which can only run one program in a process. */
+const SCRIPT = `
+const { existsSync, readFileSync, readdirSync } = require("node:fs"), { resolve } = require("node:path");
+const { typeScriptRequireStrings, loadTypeScriptCompilerOptions } = require("@pulumi/pulumi/tsutils");
+const { tsnodeRequire, typescriptRequire } = typeScriptRequireStrings();
+const defaults = { target: "ES2020", module: "nodenext", moduleResolution: "nodenext" };
+const { compile } = require(tsnodeRequire).register({
+    compiler: typescriptRequire,
+    cache: false,
+    skipProject: !existsSync("tsconfig.json"),
+    compilerOptions: { ...defaults, ...loadTypeScriptCompilerOptions("tsconfig.json") },
+});
+const { deploy } = require("pulumi-portcullis/testing");
+(async () => {
+    for (const name of readdirSync("examples", { recursive: true }).filter((each) => each.endsWith(".ts"))) {
+        const file = resolve("examples", name);
+        if (name.startsWith("reference/")) await deploy(() => require(file));
+        else compile(readFileSync(file, "utf8"), file);
+        console.log("passed " + name);
+    }
+})();`;
+
+/**
+ * Copies the examples into a project, and checks their types there. Also deploys the reference's programs, under the
+ * package's mocks, because their addresses are made up. Throws at the first error, and returns the files that passed.
+ */
+export async function checkExamplesIn(project: string): Promise<string[]> {
+    cpSync("examples", join(project, "examples"), { recursive: true });
+    for (const [name, text] of Object.entries(await makeExampleFiles()))
+        writeFileSync(join(project, name), text);
+    const env = { INTERMEDIATE_PASSPHRASE: "purple-monkey-dishwasher", AWS_EC2_METADATA_DISABLED: "true" };
+    const printed = execFileSync(process.execPath, [], {
+        cwd: project,
+        env,
+        input: SCRIPT,
+        encoding: "utf8",
+        stdio: "pipe",
+    });
+    return printed.match(/(?<=^passed ).*/gm) ?? [];
+}
