@@ -520,8 +520,8 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             remedy: "Give the machine image: { ubuntu, serial } for Canonical's, { owner, name } to search for it, or { id }.",
             kind: "object",
             of: {
-                owner: { plain: true, kind: "text" },
-                name: { plain: true, kind: "text" },
+                owner: { kind: "text" },
+                name: { kind: "text" },
                 architecture: { plain: true, kind: "text", values: ["x86_64", "arm64"] },
                 id: { kind: "text" },
                 ubuntu: { plain: true, kind: "text" },
@@ -543,7 +543,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             remedy: 'Give the networks or security groups that may call the API: { cidrs: ["10.0.0.0/16"] } or { securityGroups }.',
             kind: "object",
             of: {
-                cidrs: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                cidrs: { kind: "list", each: { kind: "text" } },
                 securityGroups: { plain: true, kind: "table", each: { kind: "text" } },
             },
         },
@@ -1788,7 +1788,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             remedy: 'Give the networks or security groups that may call the API: { cidrs: ["10.0.0.0/16"] } or { securityGroups }.',
             kind: "object",
             of: {
-                cidrs: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                cidrs: { kind: "list", each: { kind: "text" } },
                 securityGroups: { plain: true, kind: "table", each: { kind: "text" } },
             },
         },
@@ -1797,12 +1797,12 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             plain: true,
             kind: "object",
             of: {
-                cidrs: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                cidrs: { kind: "list", each: { kind: "text" } },
                 securityGroups: { plain: true, kind: "table", each: { kind: "text" } },
             },
         },
         ui: { plain: true, kind: "boolean" },
-        egressCidrs: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+        egressCidrs: { kind: "list", each: { kind: "text" } },
         instanceTypes: {
             plain: true,
             remedy: 'Give a list of instance types, for example ["m6i.large", "m6a.large", "m5.large"].',
@@ -1815,8 +1815,8 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             remedy: "Give the machine image: { ubuntu, serial } for Canonical's, { owner, name } to search for it, or { id }.",
             kind: "object",
             of: {
-                owner: { plain: true, kind: "text" },
-                name: { plain: true, kind: "text" },
+                owner: { kind: "text" },
+                name: { kind: "text" },
                 architecture: { plain: true, kind: "text", values: ["x86_64", "arm64"] },
                 id: { kind: "text" },
                 ubuntu: { plain: true, kind: "text" },
@@ -1858,10 +1858,10 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             of: {
                 kmsKeyArn: { kind: "text" },
                 replicaRegions: { plain: true, kind: "list", each: { kind: "text", plain: true } },
-                recoveryAccounts: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                recoveryAccounts: { kind: "list", each: { kind: "text" } },
             },
         },
-        sealUsers: { plain: true, kind: "list", each: { kind: "text" } },
+        sealUsers: { kind: "list", each: { kind: "text" } },
         audit: {
             plain: true,
             kind: "object",

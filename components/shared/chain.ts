@@ -33,6 +33,14 @@ export class ResourceChain {
 
 type Dependencies = pulumi.ResourceOptions["dependsOn"];
 
+/** Children of a component. A promise stands for those that are declared once an output has resolved. */
+export type Children = readonly (pulumi.Resource | Promise<pulumi.Resource | readonly pulumi.Resource[]>)[];
+
+export function listDependencies(children: Children): NonNullable<Dependencies> {
+    // The cast is safe: Pulumi's SDK flattens lists at any depth.
+    return [...children] as NonNullable<Dependencies>;
+}
+
 /** Returns the dependencies, delayed until the check has passed. A resource with them waits for the check. */
 export function waitForCheck(passed: Promise<unknown>, dependsOn: Dependencies): NonNullable<Dependencies> {
     // The cast is safe: Pulumi's SDK flattens lists at any depth. The result is a list, which transformations can extend.

@@ -17,6 +17,7 @@ import {
 } from "../../../provider/shared/access/review";
 import { reviewSettings } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { listDependencies, type Children } from "../chain";
 import type { Context } from "../component";
 import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
 import { inform, warn } from "../warn";
@@ -73,7 +74,7 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
 
 export interface Completion {
     /** The children that must have succeeded before the deployment counts as finished. */
-    readonly after: readonly pulumi.Resource[];
+    readonly after: Children;
     /** The expiries that only the children reveal. They must not be secret. Default: none. */
     readonly expiries?: pulumi.Input<Expiry[]>;
 }
@@ -101,14 +102,14 @@ interface Decision {
     readonly isConfirmed: boolean;
 }
 
-/** @param grants complete once the constructor has returned */
+/** @param listGrants only called once the constructor has returned */
 export function checkAccess<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
-    grants: DeclaredGrants,
+    listGrants: () => Promise<DeclaredGrants>,
 ): AccessCheck {
     const attempt = canRunProviders() ? new AccessAttempt(context) : undefined;
-    const decided = decideChange(context, declaration, grants, attempt);
+    const decided = decideChange(context, declaration, listGrants, attempt);
     const result = decided.then((decision) =>
         context.guard(() => reportChange(context, declaration, decision)),
     );
@@ -125,7 +126,7 @@ export function checkAccess<Inputs extends object, Rights extends object>(
 async function decideChange<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
-    grants: DeclaredGrants,
+    listGrants: () => Promise<DeclaredGrants>,
     attemptResource: AccessAttempt | undefined,
 ): Promise<Decision> {
     const { args, inputs, rights = {}, readDeployed, completeDeployed, reviseDeployed } = declaration;
@@ -184,7 +185,7 @@ async function decideChange<Inputs extends object, Rights extends object>(
         if (!isConfirmed) declaration.checkUnconfirmed?.(children);
         if (hasUnknown(items.all)) warn(UNKNOWN_ITEM_WARNING, context.parent);
         const isKnown = !hasUnknown(values.all);
-        const attempt = planAttempt(stored, planned, grants);
+        const attempt = planAttempt(stored, planned, await listGrants());
         attemptResource?.store(attempt, isKnown || !pulumi.runtime.isDryRun());
         return { change, stored, describe, attempt: attempt.number, isConfirmed };
     });
@@ -283,7 +284,10 @@ function declareRecord(
         {
             parent,
             ...protection,
-            dependsOn: [...after, ...(attempt ? [resolveUrn(attempt.urn).then(toDependency)] : [])],
+            dependsOn: listDependencies([
+                ...after,
+                ...(attempt ? [resolveUrn(attempt.urn).then(toDependency)] : []),
+            ]),
             hideDiffs: ["access", "secretAccess", "secretRevision", "attempt", "history"],
         },
     );

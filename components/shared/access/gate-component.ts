@@ -9,8 +9,15 @@ import { withTransformation } from "../transformations";
 interface GateInternals {
     check?: AccessCheck;
     readonly grants: Map<string, boolean>;
+    readonly lateGrants: Promise<unknown>[];
+    isDeclaringLate?: boolean;
     isRecorded?: true;
 }
+
+export type DeclareLater = <Plan>(
+    planned: Promise<Plan>,
+    declare: (plan: Plan) => readonly pulumi.Resource[],
+) => Promise<readonly pulumi.Resource[]>;
 
 /**
  * A constructor calls `startAccessCheck` before it declares a child that grants access, and `recordAccess` after the
@@ -21,10 +28,13 @@ export abstract class GateComponent extends Component {
     private readonly __gate: GateInternals;
 
     protected constructor(kind: ComponentKind, name: string, opts?: pulumi.ComponentResourceOptions) {
-        const gate: GateInternals = { grants: new Map() };
+        const gate: GateInternals = { grants: new Map(), lateGrants: [] };
         const holdGrant: pulumi.ResourceTransformation = (child) => {
             if (!isGrant(child.type) || !child.name.startsWith(`${name}-`)) return undefined;
-            gate.grants.set(child.name.slice(name.length + 1), gate.isRecorded !== true);
+            gate.grants.set(
+                child.name.slice(name.length + 1),
+                gate.isRecorded !== true || gate.isDeclaringLate === true,
+            );
             const dependsOn = waitForCheck(requireCheck(gate).passed, child.opts.dependsOn);
             return { props: child.props, opts: { ...child.opts, dependsOn } };
         };
@@ -40,8 +50,32 @@ export abstract class GateComponent extends Component {
         context: Omit<Context, "tags">,
         declaration: AccessDeclaration<Inputs, Rights>,
     ): AccessCheck["passed"] {
-        this.__gate.check = checkAccess(context, declaration, this.__gate.grants);
+        const { grants, lateGrants } = this.__gate;
+        this.__gate.check = checkAccess(context, declaration, () =>
+            Promise.all(lateGrants).then(() => grants),
+        );
         return this.__gate.check.passed;
+    }
+
+    /**
+     * Declares grants whose names or number depend on outputs. The check waits for `planned`, which therefore must not
+     * depend on a grant. Call this in the constructor, and pass the result to `recordAccess`.
+     * @internal
+     */
+    protected declareLater<Plan>(
+        planned: Promise<Plan>,
+        declare: (plan: Plan) => readonly pulumi.Resource[],
+    ): Promise<readonly pulumi.Resource[]> {
+        const declared = planned.then((plan) => {
+            this.__gate.isDeclaringLate = true;
+            const children = declare(plan);
+            this.__gate.isDeclaringLate = false;
+            return children;
+        });
+        // Avoid an unhandled rejection: the check reports the failure.
+        declared.catch(() => undefined);
+        this.__gate.lateGrants.push(declared);
+        return declared;
     }
 
     /**

@@ -4,14 +4,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { VaultInitialization } from "../../../provider/vault/classes/initialization";
 import { createDevelopmentHierarchy } from "../../pki/offline-authority/development";
 import { buildAuthorityFiles, buildAuthorityTls } from "../../pki/offline-authority/files";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
 import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { loadVault } from "../vault-pki/vault";
 import { VaultPki } from "../vault-pki/vault-pki";
 import { ADMINISTRATOR, createAdministrator, formatEnvironment, writeSignInFiles } from "./administrator";
 import type { DevelopmentVaultArgs } from "./args";
-import { buildClusterArgs, buildPkiArgs, listChecks } from "./parts";
+import { buildClusterArgs, buildPkiArgs } from "./parts";
+import { createDevelopmentSchema } from "./schema";
 import { Component } from "../../shared/component";
 
 /**
@@ -39,8 +39,8 @@ export class DevelopmentVault extends Component {
 
     constructor(name: string, args: DevelopmentVaultArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:DevelopmentVault" }, name, opts);
-        args = validateArgs(this, "DevelopmentVault", name, args, ...listChecks(name));
-        const { serverName, folder = ".vault" } = args;
+        const parsed = this.parseArgs(args, createDevelopmentSchema(name));
+        const { serverName, folder } = parsed;
         const { Provider } = loadVault("DevelopmentVault");
 
         const hierarchy = createDevelopmentHierarchy(
@@ -52,8 +52,8 @@ export class DevelopmentVault extends Component {
             hierarchy.signed,
             buildAuthorityFiles(hierarchy.signed, hierarchy.privateKey),
         );
-        const cluster = new VaultCluster(name, buildClusterArgs(args, tls), { parent: this });
-        const address = pulumi.output(args.address ?? cluster.url);
+        const cluster = new VaultCluster(name, buildClusterArgs(parsed, tls), { parent: this });
+        const address = pulumi.output(parsed.address ?? cluster.url);
         const administrator = createAdministrator(name, this);
         const initialization = new VaultInitialization(
             `${name}-initialization`,
@@ -89,7 +89,7 @@ export class DevelopmentVault extends Component {
         );
         const pki = new VaultPki(
             `${name}-pki`,
-            buildPkiArgs(args, cluster.url),
+            buildPkiArgs(parsed, cluster.url),
             // What is inside Vault goes with its node, so a destroy works even if the node is gone.
             { parent: this, provider, dependsOn: initialization, deletedWith: this },
             hierarchy.signIssuer,

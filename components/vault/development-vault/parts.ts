@@ -1,13 +1,8 @@
-/** Derives the arguments of DevelopmentVault's cluster and issuer, and validates them before anything is declared. */
-import * as pulumi from "@pulumi/pulumi";
+/** Derives the arguments of DevelopmentVault's cluster and issuer. */
+import type * as pulumi from "@pulumi/pulumi";
 import type { TlsArgs, VaultClusterArgs } from "../vault-cluster/args";
-import { planCluster } from "../vault-cluster/validate-args";
 import type { VaultPkiArgs } from "../vault-pki/args";
-import { assertNotIssuable } from "../vault-pki/authority/reserved-names";
 import { CLUSTER_ARGS, type ClusterArgs, type DevelopmentVaultArgs } from "./args";
-import { listDomains, pkiSchema } from "../vault-pki/schema";
-import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { findArgFailures } from "../../shared/arguments/parse-args";
 
 /** Passes on only `CLUSTER_ARGS`, so that an untyped program cannot set VaultCluster's other arguments. */
 export function buildClusterArgs(args: DevelopmentVaultArgs, tls: TlsArgs): VaultClusterArgs {
@@ -24,22 +19,4 @@ export function buildPkiArgs(
     // VaultPki requires an organization and a country, which mean nothing here.
     const subject = { commonName: "Development Issuer", organization: "Development", country: "US" };
     return { ...subject, address, domains, workloads: {} };
-}
-
-/** Lists the checks of both components, so that one error names all faults. */
-export function listChecks(name: string): readonly ((args: DevelopmentVaultArgs) => unknown)[] {
-    // The checks skip outputs.
-    const later = pulumi.output("");
-    const tls = { certificate: later, privateKey: later, authorities: later };
-    return [
-        (args) => planCluster(name, buildClusterArgs(args, tls), new Date()),
-        (args) => {
-            throwIfFailures(
-                "VaultPki",
-                name,
-                findArgFailures("VaultPki", buildPkiArgs(args, later), pkiSchema),
-            );
-            assertNotIssuable(args.serverName, { domains: listDomains(args), allowBareDomains: false });
-        },
-    ];
 }

@@ -21,7 +21,7 @@ export interface AccessInputs {
     readonly authorities: string;
 }
 
-/** The name suffixes of the clients' rules begin with this. The range or the security group's label follows. */
+/** The name suffixes of the clients' rules begin with this. A range, a number or a security group's label follows. */
 export const CLIENT_RULE_PREFIX = "balancer-from-";
 const TUNNEL_RULES = ["node-tunnel-to-balancer", "balancer-tunnel-from-node"];
 /** The children that carry a connection from the load balancer to a node. Without one of them, nobody gets in. */
@@ -62,8 +62,8 @@ function describeNetwork(
     name: string,
     inputs: PlannedInputs<Pick<AccessInputs, "cidrs" | "securityGroups" | "enableSsm">>,
 ): Gate {
-    // Validation has ensured that only the groups' ids can be outputs.
-    const cidrs = inputs.cidrs === UNKNOWN ? [] : inputs.cidrs.filter((cidr) => cidr !== UNKNOWN);
+    const ranges: readonly unknown[] = Array.isArray(inputs.cidrs) ? inputs.cidrs : [UNKNOWN];
+    const cidrs = ranges.filter((cidr) => typeof cidr === "string");
     const groups = inputs.securityGroups === UNKNOWN ? [] : Object.entries(inputs.securityGroups);
     groups.sort(([a], [b]) => (a < b ? -1 : 1));
     return {
@@ -75,9 +75,10 @@ function describeNetwork(
             ...(inputs.enableSsm === true ? [TUNNELS] : []),
         ],
         protectBy: ["address", "securityGroup"],
-        unknown: groups.flatMap(([label, id]) =>
-            id === UNKNOWN ? `\`clients.securityGroups.${label}\`` : [],
-        ),
+        unknown: [
+            ...(cidrs.length < ranges.length ? ["`clients.cidrs`"] : []),
+            ...groups.flatMap(([label, id]) => (id === UNKNOWN ? `\`clients.securityGroups.${label}\`` : [])),
+        ],
         unchecked: [
             ...(groups.length === 0 ? [] : ["which addresses the security groups' members have"]),
             "whether the clients' own routes and rules let them reach the load balancer",
@@ -132,10 +133,7 @@ export const CLUSTER_UNCHECKED: UncheckedArguments = {
     privateZoneId: [readList(), "in which zone clients look the name up"],
     "tls.certificate": [readServerNames, "which of the certificate's names clients use"],
     "tls.authorities": [readAuthorities, "which roots clients trust"],
-    egressCidrs: [
-        readList("0.0.0.0/0"),
-        "whether the nodes still reach KMS, and the issuers of those who sign in",
-    ],
+    egressCidrs: [readList(), "whether the nodes still reach KMS, and the issuers of those who sign in"],
     permissionsBoundary: [readText(), "whether the nodes may still use the seal key"],
     telemetry: [readList(), "from where the metrics are read"],
     ui: [readFlag, "who signs in with a browser"],

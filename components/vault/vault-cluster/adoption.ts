@@ -3,8 +3,10 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import type { GetSecurityGroupRuleResult } from "@pulumi/aws/vpc/getSecurityGroupRule";
 import { parseKmsKeyId, ignoreNotFound, type FindId } from "../../shared/adoption";
+import { resolvePlanned } from "../../shared/access/planned-values";
+import { isObject } from "../../shared/arguments/type-guards";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import type { VaultClusterArgs } from "./args";
+import type { ClusterSettings } from "./schema";
 import { aws } from "./aws";
 import { readBalancer, type DeployedGroup } from "./aws-lookups";
 import type { ExistingCluster } from "./existing-cluster";
@@ -27,7 +29,7 @@ interface DeployedResources {
  */
 export function createIdFinder(
     context: ClusterContext,
-    { adopt = false, adoptKeyArn }: VaultClusterArgs,
+    { adopt, adoptKeyArn }: ClusterSettings,
     existing: Promise<ExistingCluster>,
     role: Role,
 ): FindId {
@@ -55,8 +57,12 @@ export function createIdFinder(
         );
         const resources = await lookup;
         if (resources === undefined) return undefined;
-        if (child.type.startsWith("aws:vpc/"))
-            return resources.rules.find((rule) => isSameRule(rule, child))?.id;
+        if (child.type.startsWith("aws:vpc/")) {
+            // A secret range or id arrives as an output.
+            const props = (await resolvePlanned<object>(child.props)).all;
+            return resources.rules.find((rule) => isObject(props) && isSameRule(rule, { ...child, props }))
+                ?.id;
+        }
         if (child.type === "aws:iam/rolePolicy:RolePolicy" && resources.ids.role !== undefined)
             return findRolePolicy(role, suffix);
         return resources.ids[suffix];

@@ -22,7 +22,7 @@ export interface SubnetArgs {
 /** The networks and security groups that may reach a port. */
 export interface SourcesArgs {
     /** IPv4 networks, for example "10.0.0.0/16", each within private space (RFC 1918, RFC 6598). Default: none. */
-    cidrs?: string[];
+    cidrs?: pulumi.Input<pulumi.Input<string>[]>;
     /** Ids of security groups. Each key is a label of your choice that names the group's rule. Default: none. */
     securityGroups?: Record<string, pulumi.Input<string>>;
 }
@@ -30,9 +30,9 @@ export interface SourcesArgs {
 /** A search for the newest machine image that has this owner and a matching name. */
 export interface ImageSearchArgs {
     /** The owner's account id of 12 digits, "self", or "amazon". */
-    owner: string;
+    owner: pulumi.Input<string>;
     /** The image's name; `*` stands for any text. */
-    name: string;
+    name: pulumi.Input<string>;
     /** The image's architecture, which must match the instance types. Default: "x86_64". */
     architecture?: "x86_64" | "arm64";
 }
@@ -185,7 +185,7 @@ export interface VaultClusterArgs extends LockoutArgs {
      * Scaling, and with `audit` CloudWatch Logs) and the host of `binary.url`. If the VPC has interface endpoints, give the VPC's range. Queries to the
      * VPC's DNS are never filtered. Default: every address, because AWS's public endpoints have no fixed addresses.
      */
-    egressCidrs?: string[];
+    egressCidrs?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Instance types for the nodes: in mode "ha" at least three, preferably ten, since each type is a separate spot
      * pool in each zone. Default: those that the cluster has. A new cluster gets up to ten small types that all of its
@@ -239,7 +239,7 @@ export interface VaultClusterArgs extends LockoutArgs {
      * need not exist yet. Their own policies must also allow the key's use. Anyone who has a snapshot and can assume
      * one of these roles can read everything in Vault. Default: none.
      */
-    sealUsers?: pulumi.Input<string>[];
+    sealUsers?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Keeps the audit log in CloudWatch Logs. Adding or removing it replaces the nodes. With `egressCidrs`, the nodes
      * must reach that service's endpoint. Default: each node's log is deleted with its instance, and the preview of a

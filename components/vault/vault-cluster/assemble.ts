@@ -1,9 +1,9 @@
 /** Declares the parts of a VaultCluster, in the three steps that its constructor takes. */
 import * as pulumi from "@pulumi/pulumi";
-import type { VaultClusterArgs } from "./args";
+import type { ClusterSettings } from "./schema";
 import { createEvidence } from "./audit/evidence";
 import { createLoadBalancer } from "./resources/balancer";
-import type { ClusterPlan } from "./validate-args";
+import type { ClusterPlan } from "./plan";
 import { inspectCluster, verifySealKey } from "./existing-cluster";
 import { createGroup, createLifecycleHooks } from "./resources/group";
 import type { ClusterContext } from "./context";
@@ -34,7 +34,7 @@ export type Site = ReturnType<typeof surveySite>;
 export type NodeSupport = ReturnType<typeof createNodeSupport>;
 
 /** Inspects the running cluster, if there is one, and looks up what the arguments leave open. */
-export function surveySite(context: ClusterContext, args: VaultClusterArgs, { settings }: ClusterPlan) {
+export function surveySite(context: ClusterContext, args: ClusterSettings, { settings }: ClusterPlan) {
     const { name, parent, guard } = context;
     // Keeps `rollout` in the state: how the nodes are configured, and whether to replace them.
     const upgradeRecord = new ClusterRecord(context);
@@ -43,7 +43,7 @@ export function surveySite(context: ClusterContext, args: VaultClusterArgs, { se
         const existing = await inspectCluster(
             { name, cluster: parent, record: upgradeRecord },
             settings,
-            args.adopt ?? false,
+            args.adopt,
         );
         return { ...existing, sealKeyArn: (await inspectSeal(context, args, existing))?.arn };
     });
@@ -75,7 +75,7 @@ export function surveySite(context: ClusterContext, args: VaultClusterArgs, { se
 
 export function createNodeSupport(
     context: ClusterContext,
-    args: VaultClusterArgs,
+    args: ClusterSettings,
     { settings }: ClusterPlan,
     { existingCluster, arnScope }: Site,
 ) {
@@ -94,7 +94,7 @@ export function createNodeSupport(
         kmsKeyArn,
         tlsSecretArn,
         autoScalingGroupName: settings.clusterName,
-        enableSsm: args.enableSsm ?? false,
+        enableSsm: args.enableSsm,
     });
     const nodeFiles = provideNodeFiles(context, {
         tlsSecret: tlsSecret.secret,
@@ -110,7 +110,7 @@ export function createNodeSupport(
 /** Declares the load balancer, its DNS record and the group of nodes, and decides whether the nodes are replaced. */
 export function createNodes(
     context: ClusterContext,
-    args: VaultClusterArgs,
+    args: ClusterSettings,
     plan: ClusterPlan,
     parts: Site & NodeSupport & { readonly securityGroups: ReturnType<typeof createNetwork> },
 ) {

@@ -1,7 +1,8 @@
 /** Checks that a Vault cluster has enough zones and instance types to survive the loss of one zone or one type. */
 import { REGION_PATTERN } from "../../../provider/shared/region";
 import type { CheckFailure } from "../../../provider/engine/resource";
-import { findIncompatibleTypes } from "../../../provider/vault/nodes/instance-types";
+import { ifKnown } from "../../shared/arguments/rules";
+import type { SubnetArgs, VaultClusterArgs } from "./args";
 
 export type Mode = "ha" | "development";
 
@@ -14,7 +15,16 @@ const MIN_INSTANCE_TYPES = 3;
 
 /** Matches a standard availability zone and captures its region. Local zones and zone ids ("euw3-az1") do not match. */
 const ZONE_PATTERN = new RegExp(`^(${REGION_PATTERN})[a-z]$`);
-const INSTANCE_TYPE_PATTERN = /^[a-z][a-z0-9-]*\.[a-z0-9-]+$/;
+
+/** An invalid mode counts as "ha", so that the other arguments are still checked. */
+export function getMode(args: Partial<Pick<VaultClusterArgs, "mode">>): Mode {
+    return (ifKnown(args, "mode") ?? "ha") === "ha" ? "ha" : "development";
+}
+
+/** Returns the region of the zones that the program states, or undefined if it states none. */
+export function getDeclaredRegion(subnets: readonly SubnetArgs[] | undefined): string | undefined {
+    return getZoneRegion(subnets?.[0]?.availabilityZone ?? "");
+}
 
 /** Returns a zone's region, or undefined if the text is not the name of a standard availability zone. */
 export function getZoneRegion(zone: string): string | undefined {
@@ -24,19 +34,10 @@ export function getZoneRegion(zone: string): string | undefined {
 /** Validates the subnets' availability zones, which are listed in the order of the subnets. */
 export function validateZones(
     mode: Mode,
-    zones: readonly unknown[],
+    zones: readonly string[],
     property: SubnetProperty = "subnets",
 ): readonly CheckFailure[] {
-    const formatFailures = zones.flatMap((zone, index) => {
-        if (typeof zone === "string" && getZoneRegion(zone) !== undefined) return [];
-        const reason =
-            typeof zone === "string"
-                ? `Invalid availability zone "${zone}". Use the form "eu-west-3a". Local zones and zone ids are not supported.`
-                : 'Must be a plain string, so that a preview can count the zones. Write it in the program, for example "eu-west-3a".';
-        return [{ property: `subnets[${index}].availabilityZone`, reason }];
-    });
-    if (formatFailures.length > 0) return formatFailures;
-    const distinctZones = new Set(zones.map(String));
+    const distinctZones = new Set(zones);
     const failures: CheckFailure[] = [];
     const addFailure = (reason: string) => failures.push({ property, reason });
     const minimum = mode === "development" ? 1 : MIN_ZONES;
@@ -48,7 +49,7 @@ export function validateZones(
         );
     }
     if (distinctZones.size < zones.length) {
-        const duplicates = zones.map(String).filter((zone, index, all) => all.indexOf(zone) < index);
+        const duplicates = zones.filter((zone, index, all) => all.indexOf(zone) < index);
         addFailure(
             `Several are in ${joinWithAnd(new Set(duplicates))}, but a network load balancer allows only one per zone. Give one for each zone.`,
         );
@@ -67,13 +68,7 @@ export function validateSubnetCount(mode: Mode, count: number): readonly CheckFa
     return [{ property: "subnetIds", reason }];
 }
 
-export function validateInstanceTypes(mode: Mode, types: readonly unknown[]): readonly CheckFailure[] {
-    const formatFailures = types.flatMap((type, index) => {
-        if (typeof type === "string" && INSTANCE_TYPE_PATTERN.test(type)) return [];
-        const reason = 'Invalid instance type. Use a plain string of the form "m6i.large".';
-        return [{ property: `instanceTypes[${index}]`, reason }];
-    });
-    if (formatFailures.length > 0) return formatFailures;
+export function validateInstanceTypes(mode: Mode, types: readonly string[]): readonly CheckFailure[] {
     const distinctTypes = new Set(types);
     const failures: CheckFailure[] = [];
     const addFailure = (reason: string) => failures.push({ property: "instanceTypes", reason });
@@ -87,14 +82,6 @@ export function validateInstanceTypes(mode: Mode, types: readonly unknown[]): re
     }
     if (distinctTypes.size < types.length) addFailure("Contains a duplicate. List each only once.");
     return failures;
-}
-
-/** Refuses types of two architectures, from which the architecture of the image cannot be derived. */
-export function validateOneArchitecture(types: readonly string[]): readonly CheckFailure[] {
-    const armTypes = findIncompatibleTypes("x86_64", types);
-    if (armTypes.length === 0 || armTypes.length === types.length) return [];
-    const reason = `Some are for arm64 (${armTypes.join(", ")}) and the others for x86_64, but all nodes start from one image. Give types of one architecture.`;
-    return [{ property: "instanceTypes", reason }];
 }
 
 function joinWithAnd(texts: ReadonlySet<string>): string {

@@ -6,8 +6,8 @@ import type { VaultClusterArgs } from "./args";
 import { aws } from "./aws";
 import { orUnknown } from "./aws-lookups";
 import type { ClusterContext } from "./context";
-import { validateKeyArns } from "./resources/keys";
-import { getDeclaredRegion } from "./subnets";
+import { getDeclaredRegion } from "./placement";
+import { checkKeyRegion } from "./seal/rules";
 
 /**
  * Returns the region of the zones that the program states, or else the AWS provider's. It does not wait for the
@@ -15,13 +15,13 @@ import { getDeclaredRegion } from "./subnets";
  */
 export function findRegion(
     { name, parent, guard }: ClusterContext,
-    args: VaultClusterArgs,
+    { subnets, volumeKeyArn, adoptKeyArn }: VaultClusterArgs,
 ): pulumi.Output<string> {
-    const declared = getDeclaredRegion(args.subnets);
+    const declared = getDeclaredRegion(subnets);
     if (declared !== undefined) return pulumi.output(declared);
     return orUnknown(aws("getRegion").getRegionOutput({}, { parent }).region).apply((region) =>
         guard(() => {
-            throwIfFailures("VaultCluster", name, validateKeyArns(args, region));
+            throwIfFailures("VaultCluster", name, checkKeyRegion({ volumeKeyArn, adoptKeyArn }, region));
             return region;
         }),
     );

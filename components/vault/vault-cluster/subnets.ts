@@ -1,22 +1,15 @@
-/** Validates VaultCluster's subnets, and looks up the zones and the VPC that the program leaves out. */
+/** Looks up the zones and the VPC of VaultCluster's subnets, and validates what it finds. */
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
 import { ignoreNotFound } from "../../shared/adoption";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { isDeferred } from "../../shared/arguments/type-guards";
 import type { SubnetArgs, VaultClusterArgs } from "./args";
 import { aws } from "./aws";
 import { orUnknown, withPermissionHint } from "./aws-lookups";
 import type { ClusterContext } from "./context";
 import type { ExistingCluster } from "./existing-cluster";
-import {
-    getZoneRegion,
-    validateSubnetCount,
-    validateZones,
-    type Mode,
-    type SubnetProperty,
-} from "./placement";
+import { getMode, getZoneRegion, validateZones, type Mode, type SubnetProperty } from "./placement";
 
 export type Subnet = pulumi.Unwrap<SubnetArgs>;
 
@@ -35,42 +28,6 @@ export function getSubnetProperty({ subnets }: SubnetChoice): SubnetProperty {
     return subnets === undefined ? "subnetIds" : "subnets";
 }
 
-/** Returns the region of the zones that the program states, or undefined if it states none. */
-export function getDeclaredRegion(subnets: readonly SubnetArgs[] | undefined): string | undefined {
-    const zone = subnets?.[0]?.availabilityZone;
-    return typeof zone === "string" ? getZoneRegion(zone) : undefined;
-}
-
-export function validateSubnetChoice({ subnets, subnetIds }: SubnetChoice): readonly CheckFailure[] {
-    if ((subnets === undefined) !== (subnetIds === undefined)) return [];
-    const reason =
-        subnets === undefined
-            ? "It is missing. Give a list of subnet ids, one for each zone."
-            : "`subnets` is set too. Remove one of the two.";
-    return [{ property: "subnetIds", reason }];
-}
-
-/** Checks what needs no lookup. Outputs are checked once they are known. */
-export function validateSubnets(mode: Mode, { subnets, subnetIds }: SubnetChoice): readonly CheckFailure[] {
-    if (subnets === undefined) return subnetIds === undefined ? [] : validateSubnetIds(mode, subnetIds);
-    const zones = subnets.map(({ availabilityZone }) => availabilityZone);
-    return validateZones(mode, zones);
-}
-
-function validateSubnetIds(mode: Mode, ids: unknown): readonly CheckFailure[] {
-    if (isDeferred(ids)) return [];
-    if (!Array.isArray(ids)) return [{ property: "subnetIds", reason: "Give a list of subnet ids." }];
-    const failures = ids.flatMap((id, index) => {
-        if (isDeferred(id) || (typeof id === "string" && id !== "")) return [];
-        const reason = 'Give the id of a subnet, for example "subnet-0a1b2c3d4e5f60711".';
-        return [{ property: `subnetIds[${index}]`, reason }];
-    });
-    if (failures.length > 0) return failures;
-    if (new Set(ids).size < ids.length)
-        return [{ property: "subnetIds", reason: "Contains a duplicate. List each only once." }];
-    return validateSubnetCount(mode, ids.length);
-}
-
 /** Returns the subnets with their zones, and their VPC. A program that states all of these makes no lookup. */
 export function resolvePlacement(
     context: ClusterContext,
@@ -78,15 +35,12 @@ export function resolvePlacement(
     existing: pulumi.Output<ExistingCluster>,
 ): Placement {
     const { name, guard } = context;
-    const { mode, subnets, subnetIds, vpcId } = args;
+    const { subnets, subnetIds, vpcId } = args;
     const property = getSubnetProperty(args);
-    const checkedMode = mode === "ha" ? mode : "development";
     const listed: pulumi.Output<(string | Subnet)[]> =
-        subnets === undefined ? pulumi.output(subnetIds ?? []) : pulumi.output(subnets);
+        subnets === undefined ? pulumi.output(subnetIds).apply((ids) => ids ?? []) : pulumi.output(subnets);
     const found = pulumi.all([listed, existing]).apply(([declared]) =>
         guard(async () => {
-            if (property === "subnetIds")
-                throwIfFailures("VaultCluster", name, validateSubnetIds(checkedMode, declared));
             const declaredVpcId = await valueIfKnown(pulumi.output(vpcId));
             const results = await Promise.all(
                 declared.map(async (subnet) =>
@@ -96,7 +50,7 @@ export function resolvePlacement(
                 ),
             );
             if (!results.every((subnet) => subnet !== undefined)) return undefined;
-            throwIfFailures("VaultCluster", name, validateFoundSubnets(checkedMode, property, results));
+            throwIfFailures("VaultCluster", name, validateFoundSubnets(getMode(args), property, results));
             return results;
         }),
     );

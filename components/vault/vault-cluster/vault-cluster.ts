@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { CLUSTER_UNCHECKED, describeClusterAccess, readDeployedNetwork } from "./access";
 import { createIdFinder } from "./adoption";
 import type { VaultClusterArgs } from "./args";
-import { type ClusterPlan, planCluster } from "./validate-args";
+import { type ClusterPlan, planCluster } from "./plan";
 import type { ClusterInitialization } from "./initialization";
 import { createNetwork } from "./resources/network";
 import { PORTS } from "./node/settings";
@@ -12,7 +12,8 @@ import { listVersionWarnings } from "./upgrade/server-versions";
 import type { AccessDeclaration } from "../../shared/access/check-access";
 import { withImports, type FindId } from "../../shared/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
-import { normalizeArgs } from "../../shared/arguments/validate-args";
+import { isPlain } from "../../shared/arguments/plain-values";
+import { createClusterSchema, type ClusterSettings } from "./schema";
 import { warn } from "../../shared/warn";
 import { GateComponent } from "../../shared/access/gate-component";
 import { createNodes, createNodeSupport, surveySite } from "./assemble";
@@ -63,18 +64,25 @@ export class VaultCluster extends GateComponent {
         const isAdopting = isObject(args) && (args.adopt === true || args.adoptKeyArn !== undefined);
         const options = isAdopting ? withImports(opts, async (child) => findId?.(child)) : opts;
         super({ type: "portcullis:index:VaultCluster" }, name, options);
-        args = normalizeArgs(this, "VaultCluster", args);
-        const plan = planCluster(name, args, new Date());
-        for (const warning of listWarnings(args, plan)) warn(`VaultCluster: ${warning}`, this);
-        const context = this.createChildContext(args);
+        // TLS files that are outputs are left to `TlsFilesCheck`, so that users' tests with mocks need no real ones.
+        const tlsDate = isObject(args) && isPlain(args.tls) ? new Date() : undefined;
+        const parsed = this.parseArgs(args, createClusterSchema(name, tlsDate));
+        const plan = planCluster(name, parsed);
+        for (const warning of listWarnings(parsed, plan)) warn(`VaultCluster: ${warning}`, this);
+        const context = this.createChildContext(parsed);
 
-        const site = surveySite(context, args, plan);
-        void this.startAccessCheck(context, declareClients(name, args));
-        const securityGroups = createNetwork(context, { ...args, vpcId: site.vpcId }, plan);
-        const support = createNodeSupport(context, args, plan, site);
+        const site = surveySite(context, parsed, plan);
+        void this.startAccessCheck(context, declareClients(name, parsed));
+        const securityGroups = createNetwork(
+            context,
+            { ...parsed, vpcId: site.vpcId },
+            plan,
+            this.declareLater.bind(this),
+        );
+        const support = createNodeSupport(context, parsed, plan, site);
         const { role, sealKey, tlsSecret, tlsSecretArn, evidence } = support;
-        findId = createIdFinder(context, args, site.inspection, role);
-        const { balancer, dnsRecords, group, release } = createNodes(context, args, plan, {
+        findId = createIdFinder(context, parsed, site.inspection, role);
+        const { balancer, dnsRecords, group, release } = createNodes(context, parsed, plan, {
             ...site,
             ...support,
             securityGroups,
@@ -124,13 +132,13 @@ function listWarnings({ mode }: VaultClusterArgs, { settings }: ClusterPlan): re
 type ClientInputs = Required<VaultClusterArgs["clients"]> &
     Record<"certificate" | "authorities", pulumi.Output<string>> & { enableSsm: boolean };
 
-function declareClients(name: string, args: VaultClusterArgs): AccessDeclaration<ClientInputs> {
-    const { clients, tls, enableSsm = false } = args;
+function declareClients(name: string, args: ClusterSettings): AccessDeclaration<ClientInputs> {
+    const { clients, tls, enableSsm } = args;
     return {
         args,
         inputs: {
-            cidrs: clients.cidrs ?? [],
-            securityGroups: clients.securityGroups ?? {},
+            cidrs: clients.cidrs,
+            securityGroups: clients.securityGroups,
             enableSsm,
             // Certificates are public, and `portcullis status` must read their dates without the stack's secrets.
             certificate: pulumi.unsecret(pulumi.output(tls.certificate)),

@@ -175,6 +175,18 @@ describe("VaultCluster on the real engine", function () {
             assert.match(printedBy(preview), /\+ 10\.1\.0\.0\/16/);
         });
 
+        it("keeps the rule of a network that becomes a secret output, and refuses a lock-out by one", async () => {
+            const fromSecret = (cidr: string) => () =>
+                program({ clients: { cidrs: pulumi.secret([cidr]) } })();
+            const { changes } = await stack.preview({ program: fromSecret("10.0.0.0/16") });
+            assert.deepEqual(Object.keys(changes).sort(), ["same", "update"]);
+            const before = record().length;
+            const { message } = await failureOf(stack.up({ program: fromSecret("10.1.0.0/16") }));
+            assert.match(message, /lock out everybody/);
+            assert.doesNotMatch(message, /10\.1\.0\.0/);
+            assert.equal(record().length, before);
+        });
+
         it("shows a narrower network, and refuses to drop a protected address", async () => {
             const clients = { cidrs: ["10.0.0.0/17"] };
             const narrower = await stack.preview({ program: program({ clients, protect: ["10.0.4.7"] }) });

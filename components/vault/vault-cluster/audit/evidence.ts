@@ -6,14 +6,14 @@ import type { ArnScope } from "../../../shared/iam-policies";
 import { checkWhenKnown, createInputGate } from "../../../shared/guard";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
-import { createKeyAlarms } from "../../key-alarms";
+import { checkTopicRegion, createKeyAlarms } from "../../key-alarms";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { getNodePaths, type NodeSettings, type PlannedSettings } from "../node/settings";
 import { createAuditAlarms, createUpgradeAlarms, GROUP_METRICS, type GroupMetric } from "./alarms";
 import { createAuditLog } from "./log-group";
-import { validateAuditArgs } from "./validate";
+import { checkKeyRegion } from "../seal/rules";
 
 export interface Evidence {
     readonly logGroupName: pulumi.Output<string | undefined>;
@@ -82,9 +82,10 @@ function verifyArgs(
     { audit, alarms }: VaultClusterArgs,
     scope: pulumi.Output<ArnScope>,
 ): pulumi.Output<ArnScope> {
-    const given = { ...(audit && { audit }), ...(alarms && { alarms }) };
-    const checked = checkWhenKnown(guard, { given, region: scope.region }, (known) => {
-        throwIfFailures("VaultCluster", name, validateAuditArgs(known.given, known.region));
+    const given = { key: audit?.kmsKeyArn, topic: alarms?.topicArn, region: scope.region };
+    const checked = checkWhenKnown(guard, given, ({ key, topic, region }) => {
+        const failures = checkKeyRegion({ "audit.kmsKeyArn": key }, region);
+        throwIfFailures("VaultCluster", name, [...failures, ...checkTopicRegion(topic, region)]);
     });
     return createInputGate(checked)(scope);
 }

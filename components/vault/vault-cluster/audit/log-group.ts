@@ -8,7 +8,7 @@ import { warn } from "../../../shared/warn";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import type { AuditLogArgs } from "./args";
-import { parseRetentionDays } from "./validate";
+import { parseRetentionDays } from "./schema";
 
 export interface AuditLog {
     readonly groupName: pulumi.Output<string>;

@@ -12,6 +12,7 @@ import { orUnknown, partitionInstances, withPermissionHint, type DeployedGroup }
 import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
 import { validateDownloadArchitecture } from "../node/download-names";
+import { DEFAULT_ARCHITECTURE } from "./image-schema";
 import {
     buildNameFilter,
     CANONICAL_ACCOUNTS,
@@ -39,7 +40,7 @@ export function resolveImage(
     return pulumi.all([existing, orUnknown(arnScope.partition)]).apply(([{ group }, partition]) =>
         context.guard(() => {
             const [type] = instanceTypes ?? group?.instanceTypes ?? [];
-            const architecture = type === undefined ? "x86_64" : getArchitecture(type);
+            const architecture = type === undefined ? DEFAULT_ARCHITECTURE : getArchitecture(type);
             throwIfFailures("VaultCluster", context.name, validateDownloadArchitecture(binary, architecture));
             return chooseStockImage({ context, partition, architecture }, image, group);
         }),
@@ -57,11 +58,11 @@ function findOwnImage(
         const filters = [{ name: "image-id", values: [image.id] }];
         return getAmiOutput({ filters, includeDeprecated: true }, { parent });
     }
-    const filters = buildFilters(image.name, image.architecture ?? "x86_64");
+    const filters = buildFilters(image.name, image.architecture ?? DEFAULT_ARCHITECTURE);
     return getAmiOutput({ owners: [image.owner], filters, mostRecent: true }, { parent });
 }
 
-function buildFilters(name: string, architecture: string) {
+function buildFilters<Name>(name: Name, architecture: string) {
     const criteria = { name, architecture, "root-device-type": "ebs", "virtualization-type": "hvm" };
     return Object.entries(criteria).map(([key, value]) => ({ name: key, values: [value] }));
 }

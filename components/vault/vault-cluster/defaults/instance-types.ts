@@ -9,7 +9,7 @@ import { aws } from "../aws";
 import { orUnknown, withPermissionHint } from "../aws-lookups";
 import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
-import { validateInstanceTypes, type Mode } from "../placement";
+import { getMode, validateInstanceTypes, type Mode } from "../placement";
 import type { Subnet } from "../subnets";
 
 /**
@@ -48,7 +48,7 @@ export function resolveInstanceTypes(
     { existing, image, subnets }: TypeSources,
 ): pulumi.Output<string[]> {
     if (args.instanceTypes !== undefined) return pulumi.output(args.instanceTypes);
-    const mode = args.mode === "ha" ? "ha" : "development";
+    const mode = getMode(args);
     const types = pulumi.all([existing, orUnknown(image.architecture)]).apply(([{ group }, architecture]) => {
         const deployed = [...(group?.instanceTypes ?? [])];
         if (findIncompatibleTypes(architecture, deployed).length < deployed.length) {

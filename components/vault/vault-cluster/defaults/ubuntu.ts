@@ -2,7 +2,6 @@
  * Knows the owners and names of Canonical's Ubuntu images, from "Find Ubuntu images on AWS" in Canonical's
  * documentation.
  */
-import type { CheckFailure } from "../../../../provider/engine/resource";
 import type { UbuntuImageArgs, VaultClusterArgs } from "../args";
 
 /** Canonical's account in each partition. Its documentation names none for the others. */
@@ -45,34 +44,4 @@ export function formatImageArgument({ ubuntu, serial }: UbuntuBuild): string {
 
 export function isStockImage(image: VaultClusterArgs["image"]): image is UbuntuImageArgs | undefined {
     return image === undefined || "ubuntu" in image;
-}
-
-/** Validates the choice of a stock image, and refuses paths of files that such an image does not have. */
-export function validateStockImage(
-    image: UbuntuImageArgs | undefined,
-    binary: VaultClusterArgs["binary"] | undefined,
-): readonly CheckFailure[] {
-    const failures: CheckFailure[] = [];
-    if (image !== undefined && !/^(?:2[468]|[3-9][02468])\.04$/.test(image.ubuntu)) {
-        const reason = `Give an LTS release from 24.04 on, as a string, for example "${LTS_RELEASES[0]}".`;
-        failures.push({ property: "image.ubuntu", reason });
-    }
-    if (image?.serial !== undefined && !/^\d{8}(?:\.\d+)?$/.test(image.serial)) {
-        const reason = 'Give the date at the end of the image\'s name, for example "20250804".';
-        failures.push({ property: "image.serial", reason });
-    }
-    if (image !== undefined && ["id", "owner", "name", "architecture"].some((key) => key in image)) {
-        const reason = "Give only one of { ubuntu, serial }, { owner, name, architecture } and { id }.";
-        failures.push({ property: "image", reason });
-    }
-    for (const [property, file] of [
-        ["binary.path", binary],
-        ["binary.sealPlugin.path", binary?.sealPlugin],
-    ] as const) {
-        if (file === undefined || !("path" in file)) continue;
-        const reason =
-            "Canonical's Ubuntu image does not have this file. Give { url, sha256 } for a download at boot, or set `image` to an image of your own that has it.";
-        failures.push({ property, reason });
-    }
-    return failures;
 }

@@ -5,14 +5,8 @@ import { PortcullisError } from "../../../../provider/shared/errors";
 import { buildDistributionFiles } from "./distribution";
 import { toServerConfiguration, getRecoverySocketPath, renderServerConfig } from "./server-config";
 import { compressToBase64, readBootstrapSources } from "./service";
-import {
-    assertValidSettings,
-    LIBRARY_FOLDER,
-    getNodePaths,
-    getProductNames,
-    SETTINGS_FILE,
-    type NodeSettings,
-} from "./settings";
+import { assertValidSettings } from "./schema";
+import { LIBRARY_FOLDER, getNodePaths, getProductNames, SETTINGS_FILE, type NodeSettings } from "./settings";
 import { BOOT_UNIT, PYTHON, buildSystemdFiles, type NodeFile } from "./units";
 
 /** EC2's limit in bytes, before base64 encoding. */

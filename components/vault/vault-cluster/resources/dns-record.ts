@@ -1,10 +1,10 @@
 /** Creates the alias record that points VaultCluster's `serverName` at its load balancer, in a private hosted zone. */
 import * as pulumi from "@pulumi/pulumi";
 import type { GetZoneResult } from "@pulumi/aws/route53/getZone";
-import type { CheckFailure } from "../../../../provider/engine/resource";
-import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { invalidArgsError } from "../../../../provider/shared/invalid-args";
 import { ignoreNotFound } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
+import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
@@ -27,13 +27,6 @@ interface RecordName {
     readonly serverName: string;
 }
 
-/** Validates the zone's id if it is a plain string. AWS's API writes it with the prefix "/hostedzone/". */
-export function validateZoneId(id: VaultClusterArgs["privateZoneId"]): readonly CheckFailure[] {
-    if (typeof id !== "string" || /^(?:\/hostedzone\/)?[\w-]+$/.test(id)) return [];
-    const reason = 'Give the id of a hosted zone, for example "Z0123456789ABCDEFGHIJ", not its name.';
-    return [{ property: "privateZoneId", reason }];
-}
-
 /** Returns the record, or nothing without `privateZoneId`, as a list of dependencies. */
 export function createDnsRecords(
     context: ClusterContext,
@@ -43,11 +36,9 @@ export function createDnsRecords(
     void context.guard(() => warnIfRecordIsDropped(context, { privateZoneId, serverName }));
     if (privateZoneId === undefined) return [];
     const checkedZoneId = pulumi
-        .all([privateZoneId, existing])
-        .apply(([id, cluster]: [unknown, ExistingCluster]) =>
+        .all([withMockFallback(pulumi.output(privateZoneId), ""), existing])
+        .apply(([id, cluster]) =>
             context.guard(async () => {
-                if (typeof id !== "string")
-                    refuse(context, "The output has no zone's id. Correct it, or leave this out.");
                 const record = { zoneId: normalizeZoneId(id), serverName };
                 const zoneName = await verifyZone(context, record);
                 if (zoneName === undefined) return record.zoneId;
@@ -104,7 +95,6 @@ async function verifyZone(
     context: ClusterContext,
     { zoneId, serverName }: RecordName,
 ): Promise<string | undefined> {
-    throwIfFailures("VaultCluster", context.name, validateZoneId(zoneId));
     const lookup = ignoreNotFound(aws("route53/getZone").getZone({ zoneId }, { parent: context.parent }));
     const zone: Partial<GetZoneResult> | undefined = await withPermissionHint(ZONE_PERMISSIONS, lookup);
     if (zone === undefined) {

@@ -5,7 +5,8 @@ import type { LaunchTemplate } from "@pulumi/aws/ec2/launchTemplate";
 import type { GroupMetric } from "../audit/alarms";
 import { aws } from "../aws";
 import type { PlannedSettings } from "../node/settings";
-import type { ClusterPlan } from "../validate-args";
+import { listDependencies, type Children } from "../../../shared/chain";
+import type { ClusterPlan } from "../plan";
 import type { Rollout } from "../upgrade/rollout";
 import type { TaggedContext } from "../../../shared/component-context";
 
@@ -21,7 +22,7 @@ export interface GroupArgs {
     /** The group's metrics to publish in CloudWatch. */
     readonly metrics: readonly GroupMetric[];
     /** Resources that must exist before the first instance launches, and until the last one has terminated. */
-    readonly dependsOn: readonly pulumi.Resource[];
+    readonly dependsOn: Children;
 }
 
 /** Time for a new node to install, join and catch up before health checks apply. */
@@ -82,7 +83,7 @@ export function createGroup(context: TaggedContext, args: GroupArgs): Group {
                 Object.entries(tags).map(([key, value]) => ({ key, value, propagateAtLaunch: true })),
             ),
         },
-        { parent: context.parent, dependsOn: [...args.dependsOn], ...context.protection },
+        { parent: context.parent, dependsOn: listDependencies(args.dependsOn), ...context.protection },
     );
 }
 

@@ -1,8 +1,7 @@
-/** Creates the KMS key that unseals VaultCluster's nodes and encrypts their TLS secret, and validates key ARNs. */
+/** Creates the KMS key that unseals VaultCluster's nodes and encrypts their TLS secret, and checks given keys. */
 import * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
-import type { CheckFailure } from "../../../../provider/engine/resource";
-import type { VaultClusterArgs } from "../args";
+import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import type { ArnScope } from "../../../shared/iam-policies";
@@ -10,9 +9,8 @@ import { verifyGivenKey } from "../seal/given-key";
 import { allowReplication } from "../seal/policies";
 import { createReplicas, DELETION_WINDOW_DAYS } from "../seal/replicas";
 import { isMultiRegionKey } from "../../seal-key-tag";
-import { validateKeyArn, validateReplicaRegions } from "../seal/rules";
+import { checkKeyRegion, checkSealUsers, validateReplicaRegions } from "../seal/rules";
 import { buildSealKeyPolicy } from "./policies";
-import { requireValidSealUsers } from "./seal-users";
 
 /** The key's description. It must never change, because `verifyAdoptedKey` recognises seal keys by it. */
 const SEAL_KEY_DESCRIPTION =
@@ -38,7 +36,7 @@ export interface SealKeyInputs {
  */
 export function createSealKey(
     context: ClusterContext,
-    args: VaultClusterArgs,
+    args: ClusterSettings,
     { arnScope, roleArn, deployedArn }: SealKeyInputs,
 ): SealKey {
     const { kmsKeyArn, replicaRegions } = args.seal ?? {};
@@ -48,19 +46,14 @@ export function createSealKey(
             replicaArns: pulumi.output<Record<string, string>>({}),
         };
     const policy = pulumi
-        .all([arnScope, roleArn, pulumi.all([...(args.sealUsers ?? [])])])
+        .all([arnScope, roleArn, pulumi.output(args.sealUsers)])
         .apply(([scope, role, extras]) =>
             context.guard(() => {
-                throwIfFailures(
-                    "VaultCluster",
-                    context.name,
-                    validateReplicaRegions(replicaRegions ?? [], scope.region),
-                );
-                const document = buildSealKeyPolicy(
-                    scope,
-                    role,
-                    requireValidSealUsers(context.name, extras, scope),
-                );
+                throwIfFailures("VaultCluster", context.name, [
+                    ...validateReplicaRegions(replicaRegions ?? [], scope.region),
+                    ...checkSealUsers(extras, scope.account),
+                ]);
+                const document = buildSealKeyPolicy(scope, role, extras);
                 return JSON.stringify(
                     replicaRegions === undefined ? document : allowReplication(document, scope),
                 );
@@ -98,27 +91,16 @@ export async function verifyAdoptedKey(
     throw invalidArgsError("VaultCluster", name, [{ property, reason }]);
 }
 
-/** Validates the format and region of the key ARNs that are plain strings. Pulumi outputs are skipped. */
-export function validateKeyArns(
-    args: Pick<VaultClusterArgs, "volumeKeyArn" | "adoptKeyArn">,
-    region: string | undefined,
-): readonly CheckFailure[] {
-    return (["volumeKeyArn", "adoptKeyArn"] as const).flatMap((property) => {
-        const arn = args[property];
-        return typeof arn === "string" ? validateKeyArn(property, arn, region) : [];
-    });
-}
-
-/** Returns the ARN of the key that encrypts the nodes' disks, and validates the ARN once it is known. */
+/** Returns the ARN of the key that encrypts the nodes' disks, and checks its region once it is known. */
 export function verifyVolumeKey(
     { name, guard }: ClusterContext,
-    arn: VaultClusterArgs["volumeKeyArn"],
+    arn: ClusterSettings["volumeKeyArn"],
     region: pulumi.Output<string>,
 ): pulumi.Output<string> | undefined {
     if (arn === undefined) return undefined;
     return pulumi.all([arn, region]).apply(([volumeKeyArn, clusterRegion]) =>
         guard(() => {
-            throwIfFailures("VaultCluster", name, validateKeyArns({ volumeKeyArn }, clusterRegion));
+            throwIfFailures("VaultCluster", name, checkKeyRegion({ volumeKeyArn }, clusterRegion));
             return volumeKeyArn;
         }),
     );

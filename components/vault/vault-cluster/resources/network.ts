@@ -2,12 +2,16 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { SecurityGroup } from "@pulumi/aws/ec2/securityGroup";
 import { CLIENT_RULE_PREFIX } from "../access";
-import type { SourcesArgs, VaultClusterArgs } from "../args";
+import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
-import type { ClusterPlan } from "../validate-args";
+import type { ClusterPlan } from "../plan";
 import { PORTS } from "../node/settings";
 import type { ClusterContext } from "../context";
+import type { DeclareLater } from "../../../shared/access/gate-component";
+import type { Children } from "../../../shared/chain";
+import { isPlain } from "../../../shared/arguments/plain-values";
 import { createLabelAliases } from "../../../shared/labels";
+import { nameOutputRanges, namePlainRanges, type RangeList, type RangeRule } from "./range-rules";
 
 const HTTPS_PORT = 443;
 
@@ -15,11 +19,11 @@ export interface Network {
     readonly balancer: SecurityGroup;
     readonly node: SecurityGroup;
     /** The rules, which must exist for as long as any node runs. */
-    readonly rules: readonly pulumi.Resource[];
+    readonly rules: Children;
 }
 
 /** The source of an ingress rule, or the destination of an egress rule. */
-type Peer = { readonly group: pulumi.Input<string> } | { readonly cidr: string };
+type Peer = { readonly group: pulumi.Input<string> } | { readonly cidr: pulumi.Input<string> };
 
 interface Rule {
     /** The rule's resource name, without the component's prefix. */
@@ -30,13 +34,43 @@ interface Rule {
     readonly port: number;
     readonly peer: Peer;
     readonly description: string;
+    readonly aliases?: RangeRule["aliases"];
 }
+
+/** What the rules for the peers in one argument have in common. */
+type Opening = Omit<Rule, "suffix" | "peer"> & Pick<RangeList, "property" | "prefix">;
+
+const CLIENTS: Opening = {
+    property: "clients",
+    prefix: CLIENT_RULE_PREFIX,
+    owner: "balancer",
+    direction: "in",
+    port: PORTS.api,
+    description: "Clients",
+};
+const SCRAPERS: Opening = {
+    property: "telemetry",
+    prefix: "node-metrics-from-",
+    owner: "node",
+    direction: "in",
+    port: PORTS.telemetry,
+    description: "Metrics",
+};
+const EGRESS: Opening = {
+    property: "egressCidrs",
+    prefix: "node-https-to-",
+    owner: "node",
+    direction: "out",
+    port: HTTPS_PORT,
+    description: "AWS, and the server program",
+};
 
 /** Creates both security groups and all their rules. Any traffic that no rule allows is blocked. */
 export function createNetwork(
     context: ClusterContext,
-    args: VaultClusterArgs & Required<Pick<VaultClusterArgs, "vpcId">>,
+    args: ClusterSettings & { readonly vpcId: pulumi.Input<string> },
     plan: ClusterPlan,
+    declareLater: DeclareLater,
 ): Network {
     const { SecurityGroup } = aws("ec2/securityGroup");
     const createSecurityGroup = (suffix: string, description: string): SecurityGroup =>
@@ -52,37 +86,45 @@ export function createNetwork(
     const balancer = createSecurityGroup("balancer-access", "The balancer of the Vault cluster");
     const node = createSecurityGroup("node-access", "The nodes of the Vault cluster");
     const groups = { balancer, node };
-    const ruleSpecs = listRules(args, plan, { balancer: balancer.id, node: node.id });
-    const getClientAliases = createRuleAliases(context, "clients", CLIENT_RULE_PREFIX, args.clients);
-    const getScraperAliases = createRuleAliases(context, "telemetry", "node-metrics-from-", args.telemetry);
-    const rules = ruleSpecs.map((rule) => {
-        const aliases = [...getClientAliases(rule.suffix), ...getScraperAliases(rule.suffix)];
-        return createRule(context, rule, groups[rule.owner].id, aliases);
-    });
+    const declare = (rule: Rule): pulumi.Resource => createRule(context, rule, groups[rule.owner].id);
+    const open = (opening: Opening, { cidrs, securityGroups }: ClusterSettings["clients"]): Children => {
+        const list = { ...opening, cidrs };
+        const declareRanges = (ranges: readonly RangeRule[]): pulumi.Resource[] =>
+            ranges.map(({ cidr, ...names }) => declare({ ...opening, ...names, peer: { cidr } }));
+        return [
+            ...declareRanges(namePlainRanges(context, list)),
+            ...(isPlain(cidrs) ? [] : [declareLater(nameOutputRanges(context, list), declareRanges)]),
+            ...listGroupRules(context, opening, securityGroups).map(declare),
+        ];
+    };
+    const rules = [
+        ...open(CLIENTS, args.clients),
+        ...listInnerRules(args, { balancer: balancer.id, node: node.id }).map(declare),
+        ...(args.telemetry ? open(SCRAPERS, args.telemetry) : []),
+        ...open(EGRESS, { cidrs: args.egressCidrs, securityGroups: {} }),
+    ];
     return { ...groups, rules };
 }
 
-/** Returns a function that gives a rule's Pulumi aliases, so that renaming a key of `securityGroups` keeps its rule. */
-function createRuleAliases(
+/** The rules have aliases, so that renaming a key of `securityGroups` keeps its rule. */
+function listGroupRules(
     context: ClusterContext,
-    property: string,
-    prefix: string,
-    { securityGroups = {} }: SourcesArgs = {},
-): ReturnType<typeof createLabelAliases> {
-    return createLabelAliases(context, {
+    { property, prefix, ...rule }: Opening,
+    securityGroups: Readonly<Record<string, pulumi.Input<string>>>,
+): readonly Rule[] {
+    const ids = Object.entries(securityGroups).map(([label, id]) => [`${prefix}${label}`, id] as const);
+    const getAliases = createLabelAliases(context, {
         property: `${property}.securityGroups`,
-        values: Object.fromEntries(
-            Object.entries(securityGroups).map(([label, id]) => [`${prefix}${label}`, id]),
-        ),
+        values: Object.fromEntries(ids),
         readValue: ({ suffix, outputs }) =>
             suffix.startsWith(prefix) ? outputs.referencedSecurityGroupId : undefined,
     });
+    return ids.map(([suffix, group]) => ({ ...rule, suffix, peer: { group }, aliases: getAliases(suffix) }));
 }
 
-/** Lists all rules. No rule opens the nodes' health port, because only programs on the same node use that port. */
-function listRules(
-    { clients, telemetry, enableSsm = false }: VaultClusterArgs,
-    { egressCidrs }: ClusterPlan,
+/** Lists the rules within the cluster. None opens the nodes' health port, which only programs on the same node use. */
+function listInnerRules(
+    { enableSsm }: ClusterSettings,
     groups: Readonly<Record<"balancer" | "node", pulumi.Output<string>>>,
 ): readonly Rule[] {
     const buildRule = (
@@ -102,37 +144,20 @@ function listRules(
         buildRule("balancer", "in", "tunnel-from-node", PORTS.api, node, "Session Manager tunnels"),
     ];
     return [
-        ...listPeers(clients).map(({ label, peer }) =>
-            buildRule("balancer", "in", `from-${label}`, PORTS.api, peer, "Clients"),
-        ),
         buildRule("balancer", "out", "to-node", PORTS.api, node, "Nodes, and their health"),
         buildRule("node", "in", "api-from-balancer", PORTS.api, balancer, "Clients through the balancer"),
         buildRule("node", "in", "api-from-node", PORTS.api, node, "Peers that join or leave"),
         buildRule("node", "in", "cluster-from-node", PORTS.cluster, node, "Raft and forwarded requests"),
-        ...listPeers(telemetry ?? {}).map(({ label, peer }) =>
-            buildRule("node", "in", `metrics-from-${label}`, PORTS.telemetry, peer, "Metrics"),
-        ),
         buildRule("node", "out", "api-to-node", PORTS.api, node, "Peers that join or leave"),
         buildRule("node", "out", "cluster-to-node", PORTS.cluster, node, "Raft and forwarded requests"),
         ...(enableSsm ? tunnelRules : []),
-        ...egressCidrs.map((cidr) =>
-            buildRule("node", "out", `https-to-${cidr}`, HTTPS_PORT, { cidr }, "AWS, and the server program"),
-        ),
-    ];
-}
-
-function listPeers({ cidrs = [], securityGroups = {} }: SourcesArgs): { label: string; peer: Peer }[] {
-    return [
-        ...cidrs.map((cidr) => ({ label: cidr, peer: { cidr } })),
-        ...Object.entries(securityGroups).map(([label, group]) => ({ label, peer: { group } })),
     ];
 }
 
 function createRule(
     context: ClusterContext,
-    { suffix, direction, port, peer, description }: Rule,
+    { suffix, direction, port, peer, description, aliases = [] }: Rule,
     securityGroupId: pulumi.Output<string>,
-    aliases: NonNullable<pulumi.ResourceOptions["aliases"]>,
 ): pulumi.Resource {
     const args = {
         securityGroupId,

@@ -2,8 +2,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { InstanceProfile } from "@pulumi/aws/iam/instanceProfile";
 import type { Role } from "@pulumi/aws/iam/role";
-import { throwIfFailures } from "../../../../provider/shared/invalid-args";
-import { validateBoundary } from "../../permissions-boundary";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import type { ArnScope } from "../../../shared/iam-policies";
@@ -15,19 +13,13 @@ import { createRole, type RoleTag } from "../../../shared/iam-role";
 export function createNodeRole(
     context: ClusterContext,
     arnScope: pulumi.Output<ArnScope>,
-    boundary: pulumi.Input<string> | undefined,
+    permissionsBoundary: pulumi.Input<string> | undefined,
     extraTag: RoleTag | undefined,
 ): Role {
-    const verifyBoundary = (arn: string): Promise<string> =>
-        context.guard(() => {
-            throwIfFailures("VaultCluster", context.name, validateBoundary(arn));
-            return arn;
-        });
     return createRole(aws, context, "role", {
         description: "The nodes of the Vault cluster",
         trustPolicy: arnScope.apply(buildNodeTrustPolicy),
-        permissionsBoundary:
-            boundary === undefined ? undefined : pulumi.output(boundary).apply(verifyBoundary),
+        permissionsBoundary,
         extraTag,
     });
 }

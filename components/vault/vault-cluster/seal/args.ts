@@ -15,5 +15,5 @@ export interface SealArgs {
      */
     replicaRegions?: string[];
     /** Ids of other AWS accounts in which a cluster may be sealed by a replica. Default: none. */
-    recoveryAccounts?: string[];
+    recoveryAccounts?: pulumi.Input<pulumi.Input<string>[]>;
 }

@@ -7,7 +7,7 @@ import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
-import { validateKeyArn, validateKeyMetadata } from "./rules";
+import { checkKeyRegion, validateKeyMetadata } from "./rules";
 import type { RoleTag } from "../../../shared/iam-role";
 
 const PROPERTY = "seal.kmsKeyArn";
@@ -20,7 +20,7 @@ export function verifyGivenKey(
 ): pulumi.Output<string> {
     return pulumi.all([arnScope, kmsKeyArn]).apply(([{ region }, arn]) =>
         guard(async () => {
-            throwIfFailures("VaultCluster", name, validateKeyArn(PROPERTY, arn, region));
+            throwIfFailures("VaultCluster", name, checkKeyRegion({ [PROPERTY]: arn }, region));
             const failures = await aws("kms/getKey")
                 .getKey({ keyId: arn }, { parent })
                 .then(validateKeyMetadata, (error: unknown) => {

@@ -4,7 +4,7 @@ import type { Key } from "@pulumi/aws/kms/key";
 import { ignoreNotFound, parseKmsKeyId } from "../../../shared/adoption";
 import type { ArnScope } from "../../../shared/iam-policies";
 import { withMockFallback } from "../../../shared/mock-fallback";
-import type { VaultClusterArgs } from "../args";
+import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { buildReplicaPolicy } from "./policies";
@@ -15,16 +15,21 @@ export const DELETION_WINDOW_DAYS = 30;
 /** Returns the replicas' ARNs by region. */
 export function createReplicas(
     { name, parent, tags, protection }: ClusterContext,
-    { seal = {}, sealUsers = [] }: VaultClusterArgs,
+    { seal, sealUsers }: ClusterSettings,
     arnScope: pulumi.Output<ArnScope>,
     primary: Key,
 ): pulumi.Output<Record<string, string>> {
-    const { replicaRegions = [], recoveryAccounts = [] } = seal;
+    if (seal?.replicaRegions === undefined) return pulumi.output<Record<string, string>>({});
+    const { replicaRegions, recoveryAccounts } = seal;
     const createReplica = (region: string): pulumi.Output<string> => {
         const policy = pulumi
-            .all([arnScope, withMockFallback(primary.arn, ""), pulumi.all([...sealUsers])])
-            .apply(([scope, arn, roles]) => {
-                const users = { keyId: parseKmsKeyId(arn), sealUsers: roles, recoveryAccounts };
+            .all([
+                arnScope,
+                withMockFallback(primary.arn, ""),
+                pulumi.output({ sealUsers, recoveryAccounts }),
+            ])
+            .apply(([scope, arn, others]) => {
+                const users = { keyId: parseKmsKeyId(arn), ...others };
                 return JSON.stringify(buildReplicaPolicy({ ...scope, region }, users));
             });
         return new (aws("kms/replicaKey").ReplicaKey)(

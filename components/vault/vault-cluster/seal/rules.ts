@@ -1,65 +1,28 @@
-/** Validates VaultCluster's `seal` argument, and decides which changes of it a deployed cluster allows. */
+/** Compares VaultCluster's keys with its account, its region and the key that it is deployed with. */
 import type { GetKeyResult } from "@pulumi/aws/kms/getKey";
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import { isRegion, isSamePartition } from "../../../../provider/shared/region";
+import { isSamePartition } from "../../../../provider/shared/region";
 import { shellQuote } from "../../../../provider/shared/text/shell-quote";
 import { isMultiRegionKey } from "../../seal-key-tag";
-import type { VaultClusterArgs } from "../args";
 
-const KEY_ARN_PATTERN = /^arn:aws[a-z-]*:kms:([a-z0-9-]+):\d{12}:key\/[A-Za-z0-9-]+$/;
-
-/** Validates a key's ARN, and its region if the cluster's is known. */
-export function validateKeyArn(property: string, arn: unknown, region?: string): readonly CheckFailure[] {
-    const keyRegion = KEY_ARN_PATTERN.exec(String(arn))?.[1];
-    if (keyRegion !== undefined && (region === undefined || keyRegion === region)) return [];
-    const reason =
-        keyRegion === undefined
-            ? 'Not the ARN of a KMS key. Use the form "arn:aws:kms:eu-west-3:123456789012:key/…", not an id or an alias.'
-            : `The key is in ${keyRegion}, and the cluster in ${region ?? ""}. Give a key of the cluster's region.`;
-    return [{ property, reason }];
+/** @param arns by the argument's name. Those that are omitted or outputs pass. */
+export function checkKeyRegion(
+    arns: Readonly<Record<string, unknown>>,
+    region: string,
+): readonly CheckFailure[] {
+    return Object.entries(arns).flatMap(([property, arn]) => {
+        const keyRegion = (typeof arn === "string" ? arn.split(":")[3] : undefined) ?? region;
+        const reason = `The key is in ${keyRegion}, and the cluster in ${region}. Give a key of the cluster's region.`;
+        return keyRegion === region ? [] : [{ property, reason }];
+    });
 }
 
-/** Validates all that needs neither the cluster's region nor a Pulumi output. */
-export function validateSeal({
-    seal,
-    sealUsers = [],
-    adoptKeyArn,
-}: Partial<VaultClusterArgs>): readonly CheckFailure[] {
-    if (seal === undefined) return [];
-    const { kmsKeyArn, replicaRegions, recoveryAccounts = [] } = seal;
-    const failures: CheckFailure[] = [];
-    const fail = (property: string, reason: string): void => void failures.push({ property, reason });
-    if (kmsKeyArn !== undefined) {
-        if (typeof kmsKeyArn === "string") failures.push(...validateKeyArn("seal.kmsKeyArn", kmsKeyArn));
-        if (replicaRegions !== undefined)
-            fail(
-                "seal",
-                "Give either kmsKeyArn or replicaRegions: the component replicates only a key that it creates.",
-            );
-        if (sealUsers.length > 0)
-            fail(
-                "sealUsers",
-                "The component does not change the policy of seal.kmsKeyArn. Allow these roles in that policy, and remove this.",
-            );
-        if (adoptKeyArn !== undefined)
-            fail("adoptKeyArn", "It names a seal key, and so does seal.kmsKeyArn. Remove one of the two.");
-    }
-    if (replicaRegions === undefined && recoveryAccounts.length > 0)
-        fail(
-            "seal.recoveryAccounts",
-            "These accounts may use replicas only. Set seal.replicaRegions, or remove this.",
-        );
-    for (const [index, region] of (replicaRegions ?? []).entries()) {
-        const property = `seal.replicaRegions[${index}]`;
-        if (!isRegion(region)) fail(property, 'Invalid region. Use the form "eu-central-1".');
-        else if (replicaRegions?.indexOf(region) !== index)
-            fail(property, "A duplicate. List each only once.");
-    }
-    for (const [index, account] of recoveryAccounts.entries()) {
-        if (!/^\d{12}$/.test(account))
-            fail(`seal.recoveryAccounts[${index}]`, "Give an account id of 12 digits.");
-    }
-    return failures;
+export function checkSealUsers(roleArns: readonly unknown[], account: string): readonly CheckFailure[] {
+    return roleArns.flatMap((arn, index) => {
+        const roleAccount = String(arn).split(":")[4] ?? account;
+        const reason = `This role is in account ${roleAccount}, but the key only allows roles in its own account, ${account}. Use one of those.`;
+        return roleAccount === account ? [] : [{ property: `sealUsers[${index}]`, reason }];
+    });
 }
 
 export function validateReplicaRegions(regions: readonly string[], home: string): readonly CheckFailure[] {

@@ -5,9 +5,9 @@ import type { GetAmiResult } from "@pulumi/aws/ec2/getAmi";
 import { canonicalJson } from "../../../../provider/shared/canonical-json";
 import { NodeRelease } from "../../../../provider/vault/classes/node-release";
 import { normaliseNodeCertificates } from "../../../../provider/vault/nodes/tls-pem";
-import type { VaultClusterArgs } from "../args";
+import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
-import type { ClusterPlan } from "../validate-args";
+import type { ClusterPlan } from "../plan";
 import { PORTS, type PlannedSettings } from "../node/settings";
 import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import type { Rollout } from "./rollout";
@@ -42,7 +42,7 @@ export function digestNodeInputs({ plan, userData, volumeKeyArn }: NodeInputs): 
 /** Creates the NodeRelease. It is deployed before the launch template, to snapshot Vault before any upgrade. */
 export function createNodeRelease(
     { name, parent }: TaggedContext,
-    { upgrades = {}, tls, audit }: VaultClusterArgs,
+    { upgrades, tls, audit }: ClusterSettings,
     inputs: NodeInputs,
     { region, subnetIds, instanceTypes }: NodePlacement,
     rollout: pulumi.Output<Rollout>,

@@ -54,7 +54,7 @@ export function validateServerRelease(
 
 function validateVersion(product: Product, binary: NodeSettings["binary"]): readonly CheckFailure[] {
     const version = getServerVersion(binary);
-    // `validateNodeSettings` reports a malformed version.
+    // The schema reports a malformed version.
     if (version === undefined || !/^\d+\.\d+/.test(version)) return [];
     const line = parseReleaseLine(version);
     const { name, oldest, since, source } = SUPPORT_POLICIES[product];

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import type { Group } from "@pulumi/aws/autoscaling/group";
 import { warn } from "../../../shared/warn";
-import type { ClusterPlan } from "../validate-args";
+import type { ClusterPlan } from "../plan";
 import { partitionInstances } from "../aws-lookups";
 import type { ExistingCluster } from "../existing-cluster";
 import { getCapacityTimeout } from "../resources/group";

@@ -90,7 +90,7 @@ export const DECIDED: Readonly<Record<string, string>> = {
         "They decide whose tokens are accepted, so another value is refused as a lock-out.",
     "^VaultAccess\\.(address|.*\\.caBundle): example-access":
         "The record is only written once all settings are validated.",
-    "^VaultCluster\\.image\\.id: .*(architecture|blockDeviceMappings) is unknown":
+    "^VaultCluster\\.image\\.(id|owner|name): .*(architecture|blockDeviceMappings) is unknown":
         "They are properties of the image.",
     "^VaultCluster\\.(subnets|subnetIds|image|volumeKeyArn|tags)\\b.*(rolling|refreshes|description|instanceRefresh|waitForCapacityTimeout) is unknown":
         "Whether an upgrade is started, or started again, depends on what running nodes have (docs/adr/0028).",

@@ -1,7 +1,6 @@
 /** What a cluster tells of itself fits into VaultInitialization whole, whatever the cluster is. */
 import { beforeAll, expect, test } from "@jest/globals";
 import type { VaultClusterArgs } from "../../../../../components/vault/vault-cluster/args";
-import { planCluster } from "../../../../../components/vault/vault-cluster/validate-args";
 import { resolveAutopilot, type ClusterSize } from "../../../../../provider/vault/initialization/autopilot";
 import { vaultInitialization } from "../../../../../provider/vault/initialization/initialization";
 import { makeHolders, NOW, type Holders } from "../../../../support/shared/holders";
@@ -13,6 +12,7 @@ import {
     tlsFiles,
     type TlsFixture,
 } from "../../../../support/vault/cluster/cluster-arguments";
+import { parseAndPlan } from "./parse";
 
 let tls: TlsFixture;
 let holders: Holders;
@@ -22,7 +22,7 @@ beforeAll(async () => {
 });
 
 const initializationOf = (changes: Partial<VaultClusterArgs>) =>
-    planCluster(CLUSTER, { ...clusterArgs(tls), ...changes }, new Date()).initialization;
+    parseAndPlan(CLUSTER, { ...clusterArgs(tls), ...changes }, new Date()).initialization;
 
 /** What the resource makes of it, among the inputs that are of no cluster. */
 const checked = (initialization: object) =>

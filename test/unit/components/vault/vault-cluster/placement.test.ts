@@ -1,10 +1,7 @@
 /** Zones and instance types: which are enough, and what is said of the others. */
 import { describe, expect, test } from "@jest/globals";
-import {
-    getZoneRegion,
-    validateInstanceTypes,
-    validateZones,
-} from "../../../../../components/vault/vault-cluster/placement";
+import { getZoneRegion } from "../../../../../components/vault/vault-cluster/placement";
+import { findFaults } from "./parse";
 
 test.each([
     ["eu-west-3a", "eu-west-3"],
@@ -19,6 +16,14 @@ test.each([
     expect(getZoneRegion(zone)).toBe(region);
 });
 
+const findZoneFaults = (mode: string, zones: readonly unknown[]) =>
+    findFaults({
+        mode,
+        subnets: zones.map((availabilityZone, index) => ({ id: `subnet-${index}`, availabilityZone })),
+    });
+const findTypeFaults = (mode: string, instanceTypes: readonly unknown[]) =>
+    findFaults({ mode, instanceTypes });
+
 const three = ["eu-west-3a", "eu-west-3b", "eu-west-3c"];
 
 test.each<["ha" | "development", string[]]>([
@@ -27,7 +32,7 @@ test.each<["ha" | "development", string[]]>([
     ["development", ["eu-west-3a"]],
     ["development", three],
 ])("in mode %s, %j are enough", (mode, zones) => {
-    expect(validateZones(mode, zones)).toEqual([]);
+    expect(findZoneFaults(mode, zones)).toEqual([]);
 });
 
 describe("zones refused", () => {
@@ -65,16 +70,16 @@ describe("zones refused", () => {
             ["They are in several regions: eu-west-3, eu-west-1. Give subnets in one region."],
         ],
     ])("%s", (_title, mode, zones, reasons) => {
-        expect(validateZones(mode, zones)).toEqual(
+        expect(findZoneFaults(mode, zones)).toEqual(
             reasons.map((reason) => ({ property: "subnets", reason })),
         );
     });
 
     test("those that are no plain names of zones, each by its place", () => {
-        expect(validateZones("ha", ["eu-west-3a", Promise.resolve("eu-west-3b"), "euw3-az3"])).toEqual([
+        expect(findZoneFaults("ha", ["eu-west-3a", Promise.resolve("eu-west-3b"), "euw3-az3"])).toEqual([
             {
                 property: "subnets[1].availabilityZone",
-                reason: 'Must be a plain string, so that a preview can count the zones. Write it in the program, for example "eu-west-3a".',
+                reason: 'It is an output, which may be unknown during a preview. Give its zone as a plain string, for example "eu-west-3a".',
             },
             {
                 property: "subnets[2].availabilityZone",
@@ -85,8 +90,8 @@ describe("zones refused", () => {
 });
 
 test("three types are enough, and one for one node", () => {
-    expect(validateInstanceTypes("ha", ["m6i.large", "m5.large", "c6i.large"])).toEqual([]);
-    expect(validateInstanceTypes("development", ["t3.small"])).toEqual([]);
+    expect(findTypeFaults("ha", ["m6i.large", "m5.large", "c6i.large"])).toEqual([]);
+    expect(findTypeFaults("development", ["t3.small"])).toEqual([]);
 });
 
 test.each<[string, "ha" | "development", unknown[], string[]]>([
@@ -117,7 +122,7 @@ test.each<[string, "ha" | "development", unknown[], string[]]>([
     ],
     ["no type for one node", "development", [], ["Must not be empty. Give an instance type."]],
 ])("%s refused", (_title, mode, types, reasons) => {
-    expect(validateInstanceTypes(mode, types)).toEqual(
+    expect(findTypeFaults(mode, types)).toEqual(
         reasons.map((reason) => ({ property: "instanceTypes", reason })),
     );
 });
@@ -125,10 +130,13 @@ test.each<[string, "ha" | "development", unknown[], string[]]>([
 test.each(["large", "m6i.large,m5.large", "", Promise.resolve("m5.large")])(
     "%s is no instance type",
     (type) => {
-        expect(validateInstanceTypes("ha", ["m6i.large", "m5.large", "c5.large", type])).toEqual([
+        expect(findTypeFaults("ha", ["m6i.large", "m5.large", "c5.large", type])).toEqual([
             {
                 property: "instanceTypes[3]",
-                reason: 'Invalid instance type. Use a plain string of the form "m6i.large".',
+                reason:
+                    type instanceof Promise
+                        ? "It is an output, which may be unknown during a preview. Give it as a plain value."
+                        : 'Invalid instance type. Use a plain string of the form "m6i.large".',
             },
         ]);
     },

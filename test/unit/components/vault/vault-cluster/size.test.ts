@@ -1,11 +1,21 @@
 /** How many nodes: tables of what is asked, and what holds for every size. */
 import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
-import { decideSize, getQuorum, type SizeArgs } from "../../../../../components/vault/vault-cluster/size";
+import { decideSize, getQuorum } from "../../../../../components/vault/vault-cluster/size";
+import type { VaultClusterArgs } from "../../../../../components/vault/vault-cluster/args";
+import { CLUSTER, clusterArgs } from "../../../../support/vault/cluster/cluster-arguments";
+import { findFaults, parseAndPlan, UNCHECKED_TLS } from "./parse";
+
+type SizeArgs = Pick<VaultClusterArgs, "mode" | "nodes" | "onDemandBase">;
 
 const decided = (choice: SizeArgs): unknown => {
-    const decision = decideSize(choice);
-    return decision.accepted ? decision.size : decision.failures;
+    const faults = findFaults(choice);
+    if (faults.length > 0) return faults;
+    const { nodes, onDemandBase, maxInstances } = parseAndPlan(CLUSTER, {
+        ...clusterArgs(UNCHECKED_TLS),
+        ...choice,
+    });
+    return { nodes, onDemandBase, maxInstances };
 };
 
 test.each([
@@ -88,9 +98,10 @@ describe("refused", () => {
 test("what is accepted outlives a loss, and has room for each replacement to start before the old node ends", () => {
     fc.assert(
         fc.property(fc.integer({ min: -2, max: 12 }), fc.integer({ min: -1, max: 8 }), (nodes, base) => {
-            const decision = decideSize({ mode: "ha", nodes, onDemandBase: base });
-            if (!decision.accepted) return;
-            const { size } = decision;
+            const choice = { mode: "ha", nodes, onDemandBase: base } as const;
+            if (findFaults(choice).length > 0) return;
+            const size = decideSize(choice);
+            expect(size.nodes).toBe(nodes);
             expect(size.nodes % 2).toBe(1);
             expect(size.nodes - getQuorum(size.nodes)).toBeGreaterThanOrEqual(1);
             expect(size.maxInstances).toBeGreaterThan(size.nodes);

@@ -182,18 +182,18 @@ test.each<[string, () => Partial<VaultClusterArgs>, RegExp]>([
     [
         "a topic without a value",
         () => ({ alarms: { topicArn: noValue() } }),
-        /alarms\.topicArn.*standard SNS topic/,
+        /alarms\.topicArn: The output has no value/,
     ],
     ["a zone without a value", () => ({ privateZoneId: noValue() }), /privateZoneId: The output has no/],
     [
         "a seal key without a value",
         () => ({ seal: { kmsKeyArn: noValue() } }),
-        /seal\.kmsKeyArn: Not the ARN/,
+        /seal\.kmsKeyArn: The output has no value/,
     ],
     [
         "subnets without a value",
         () => ({ subnets: undefined, subnetIds: noValue() }),
-        /subnetIds: Give a list/,
+        /subnetIds: The output has no value/,
     ],
 ])("refuses %s", async (_name, changes, message) => {
     await expect(deployCluster(changes)).rejects.toThrow(message);

@@ -1,12 +1,10 @@
 /** What a node cannot be told: each value goes into a configuration file or a unit, as it is. */
 import { expect, test } from "@jest/globals";
 import fc from "fast-check";
-import {
-    assertValidSettings,
-    validateNodeSettings,
-    type NodeSettings,
-} from "../../../../../../components/vault/vault-cluster/node/settings";
+import { assertValidSettings } from "../../../../../../components/vault/vault-cluster/node/schema";
+import type { NodeSettings } from "../../../../../../components/vault/vault-cluster/node/settings";
 import { settings } from "../../../../../support/vault/cluster/node-settings";
+import { findFaults } from "../parse";
 
 test.each<Partial<NodeSettings>>([
     {},
@@ -94,21 +92,18 @@ test("lets nothing through that ends a text, a line or a word, wherever it is", 
 });
 
 test("names every value at fault, and quotes none: an address may hold a password", () => {
-    const failures = validateNodeSettings({
+    const failures = findFaults({
         clusterName: "-",
-        region: "Paris",
         serverName: "vault",
         binary: { url: "https://user:word@example.org/bao", sha256: "" },
     });
     expect(failures.map(({ property }) => property)).toEqual([
         "clusterName",
-        "region",
         "serverName",
         "binary.url",
         "binary.sha256",
     ]);
     expect(JSON.stringify(failures)).not.toContain("word@");
     for (const { reason } of failures) expect(reason).toMatch(/ Use .+\.$/);
-    expect(validateNodeSettings({})).toEqual([]);
-    expect(validateNodeSettings(settings())).toEqual([]);
+    expect(findFaults({})).toEqual([]);
 });

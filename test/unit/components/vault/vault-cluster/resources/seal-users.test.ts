@@ -2,11 +2,7 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import type { VaultClusterArgs } from "../../../../../../components/vault/vault-cluster/args";
-import { planCluster } from "../../../../../../components/vault/vault-cluster/validate-args";
-import {
-    requireValidSealUsers,
-    validateSealUsers,
-} from "../../../../../../components/vault/vault-cluster/resources/seal-users";
+import { checkSealUsers } from "../../../../../../components/vault/vault-cluster/seal/rules";
 import { VaultBackup } from "../../../../../../components/vault/vault-backup/vault-backup";
 import {
     CLUSTER,
@@ -15,15 +11,12 @@ import {
     type TlsFixture,
 } from "../../../../../support/vault/cluster/cluster-arguments";
 import { ACCOUNT, declare } from "../declare";
+import { findFaults, parseAndPlan } from "../parse";
 
 const DRILL = `arn:aws:iam::${ACCOUNT}:role/backup-drill`;
 const FORM =
     'Use the full form "arn:aws:iam::123456789012:role/vault-backup-drill" for each: no wildcards, users or sessions.';
-const PLACE = {
-    partition: "aws",
-    account: ACCOUNT,
-    region: "eu-west-3",
-};
+const findUserFaults = (sealUsers: unknown) => findFaults({ sealUsers });
 
 describe("the seal's other users", () => {
     test.each<readonly [string, unknown]>([
@@ -40,14 +33,20 @@ describe("the seal's other users", () => {
         ["no text", 7],
         ["a gap", undefined],
     ])("are no %s", (_, user) => {
-        expect(validateSealUsers([DRILL, user])).toEqual([
-            { property: "sealUsers[1]", reason: `Not a role ARN. ${FORM}` },
+        expect(findUserFaults([DRILL, user])).toEqual([
+            {
+                property: "sealUsers[1]",
+                reason:
+                    typeof user === "string"
+                        ? `Not a role ARN. ${FORM}`
+                        : expect.stringContaining("It is not text."),
+            },
         ]);
     });
 
     test("are a list, each of them once", () => {
-        expect(validateSealUsers(DRILL)).toEqual([{ property: "sealUsers", reason: `Not a list. ${FORM}` }]);
-        expect(validateSealUsers([DRILL, DRILL])).toEqual([
+        expect(findUserFaults(DRILL)).toEqual([{ property: "sealUsers", reason: "Give a list." }]);
+        expect(findUserFaults([DRILL, DRILL])).toEqual([
             { property: "sealUsers", reason: "Contains a duplicate. List each only once." },
         ]);
     });
@@ -58,17 +57,17 @@ describe("the seal's other users", () => {
             `arn:aws-us-gov:iam::${ACCOUNT}:role/a+b=c,d.e@f-g_h`,
             pulumi.output("later"),
         ];
-        expect(validateSealUsers(users)).toEqual([]);
-        expect(validateSealUsers([])).toEqual([]);
+        expect(findUserFaults(users)).toEqual([]);
+        expect(findUserFaults([])).toEqual([]);
     });
 
     test("are of the key's own account: its policy would pass over all others in silence", () => {
-        expect(() =>
-            requireValidSealUsers("vault", ["arn:aws:iam::999999999999:role/backup-drill"], PLACE),
-        ).toThrow(
-            `sealUsers[0]: This role is in account 999999999999, but the key only allows roles in its own account, ${ACCOUNT}. Use one of those.`,
-        );
-        expect(requireValidSealUsers("vault", [DRILL], PLACE)).toEqual([DRILL]);
+        expect(checkSealUsers([DRILL, "arn:aws:iam::999999999999:role/backup-drill"], ACCOUNT)).toEqual([
+            {
+                property: "sealUsers[1]",
+                reason: `This role is in account 999999999999, but the key only allows roles in its own account, ${ACCOUNT}. Use one of those.`,
+            },
+        ]);
     });
 
     test("have the name that VaultBackup says before there is a bucket", () => {
@@ -86,7 +85,7 @@ describe("VaultCluster with them", () => {
 
     test("refuses them among all other faults at once", () => {
         expect(() =>
-            planCluster(CLUSTER, { ...args, volumeSize: 1, sealUsers: ["drill"] }, new Date()),
+            parseAndPlan(CLUSTER, { ...args, volumeSize: 1, sealUsers: ["drill"] }, new Date()),
         ).toThrow(/- volumeSize: .*\n {2}- sealUsers\[0\]: Not a role ARN/);
     });
 

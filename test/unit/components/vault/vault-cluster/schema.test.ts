@@ -2,7 +2,6 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import type { VaultClusterArgs } from "../../../../../components/vault/vault-cluster/args";
-import { planCluster } from "../../../../../components/vault/vault-cluster/validate-args";
 import { PortcullisError } from "../../../../../provider/shared/errors";
 import { alternativeNames } from "../../../../support/pki/certificates";
 import {
@@ -12,6 +11,7 @@ import {
     tlsFiles,
     type TlsFixture,
 } from "../../../../support/vault/cluster/cluster-arguments";
+import { parseAndPlan } from "./parse";
 
 let tls: TlsFixture;
 let args: VaultClusterArgs;
@@ -21,7 +21,7 @@ beforeAll(async () => {
 });
 
 const plan = (changes: Partial<VaultClusterArgs> = {}, name = CLUSTER) =>
-    planCluster(name, { ...args, ...changes }, new Date());
+    parseAndPlan(name, { ...args, ...changes }, new Date());
 
 /** What is said of the one fault. */
 function refusal(changes: Partial<VaultClusterArgs>, name = CLUSTER): PortcullisError {
@@ -89,11 +89,11 @@ test("all faults are said at once", () => {
     const lines = error.problem.split("\n").filter((line) => line !== "");
     expect(lines.map((line) => line.slice(0, 36))).toEqual([
         'VaultCluster "example-vault" is refu',
-        "  - subnets: They are in eu-west-3a ",
-        "  - instanceTypes: There are only 2.",
         "  - clients.cidrs[0]: This is every ",
+        "  - subnets: They are in eu-west-3a ",
         "  - nodes: Invalid value 4. An even ",
         "  - autopilot.deadServerLastContactT",
+        "  - instanceTypes: There are only 2.",
     ]);
     expect(lines[0]).toBe('VaultCluster "example-vault" is refused for 5 reasons:');
 });

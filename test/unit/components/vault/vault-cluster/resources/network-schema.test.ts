@@ -1,13 +1,12 @@
 /** Which networks may be let in: what is refused, with its remedy, and that nothing public ever passes. */
 import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
-import {
-    validateCidrs,
-    validatePrivateCidrs,
-} from "../../../../../../components/vault/vault-cluster/resources/cidrs";
+import { sourcesSchema } from "../../../../../../components/vault/vault-cluster/resources/network-schema";
+import { findFaults } from "../parse";
 
+const findClientFaults = (cidrs: readonly unknown[]) => findFaults({ clients: { cidrs } });
 const refusal = (cidr: unknown): string | undefined =>
-    validatePrivateCidrs("clients.cidrs", [cidr])[0]?.reason;
+    sourcesSchema.safeParse({ cidrs: [cidr] }).error?.issues[0]?.message;
 
 test.each(["10.0.0.0/8", "10.20.0.0/16", "172.16.0.0/12", "192.168.7.9/32", "100.64.0.0/10"])(
     "%s may be let in",
@@ -53,28 +52,23 @@ describe("refused", () => {
         ],
         [
             "10.0.0.7/16",
-            '"10.0.0.7/16" does not begin with the first address of its network. Use "10.0.0.0/16".',
+            '"10.0.0.7/16" does not begin with the first address of its network. Set the host bits to zero, as in "10.0.0.0/16", or use /32 for a single address.',
         ],
-        [
-            Promise.resolve("10.0.0.0/8"),
-            'Must be a plain string, so that a preview can check it. Write it in the program, for example "10.0.0.0/16".',
-        ],
+        [10, "It is not text. Put it in quotes."],
     ])("%s", (cidr, reason) => {
-        expect(validatePrivateCidrs("clients.cidrs", ["10.1.0.0/16", cidr])).toEqual([
-            { property: "clients.cidrs[1]", reason },
-        ]);
+        expect(findClientFaults(["10.1.0.0/16", cidr])).toEqual([{ property: "clients.cidrs[1]", reason }]);
     });
 
     test("one that stands there twice", () => {
-        expect(validatePrivateCidrs("clients.cidrs", ["10.1.0.0/16", "10.1.0.0/16"])).toEqual([
+        expect(findClientFaults(["10.1.0.0/16", "10.1.0.0/16"])).toEqual([
             { property: "clients.cidrs", reason: "Contains a duplicate. List each only once." },
         ]);
     });
 });
 
 test("what nodes may call is any IPv4 network, well written", () => {
-    expect(validateCidrs("egressCidrs", ["0.0.0.0/0", "203.0.113.0/24"])).toEqual([]);
-    expect(validateCidrs("egressCidrs", ["everywhere"])).toHaveLength(1);
+    expect(findFaults({ egressCidrs: ["0.0.0.0/0", "203.0.113.0/24"] })).toEqual([]);
+    expect(findFaults({ egressCidrs: ["everywhere"] })).toHaveLength(1);
 });
 
 /** Decided here with no help of the code under test. */

@@ -1,0 +1,22 @@
+/** Defines the limits of VaultCluster's `audit`. */
+import { tryParseDuration } from "../../../../provider/shared/duration";
+import { RETENTION_DAYS } from "../../../shared/cloudwatch";
+import { kmsKeyArnField } from "../../../shared/arguments/aws-fields";
+import { textField } from "../../../shared/arguments/fields";
+import { schemaFor } from "../../../shared/arguments/schema";
+import type { AuditLogArgs } from "./args";
+
+const DAY_MS = 86_400_000;
+
+/** Returns a retention in days, or 0 if it is no duration. */
+export function parseRetentionDays(retention: string): number {
+    return (tryParseDuration(retention) ?? 0) / DAY_MS;
+}
+
+export const auditSchema = schemaFor<AuditLogArgs>().fields({
+    retention: textField(
+        (text) => RETENTION_DAYS.includes(parseRetentionDays(text)),
+        `CloudWatch Logs only offers certain periods. Use one of ${RETENTION_DAYS.join("d, ")}d.`,
+    ),
+    kmsKeyArn: kmsKeyArnField,
+});

@@ -1,0 +1,54 @@
+/** Defines the limits of VaultCluster's `seal` and `sealUsers`. */
+import type * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { kmsKeyArnField, regionField } from "../../../shared/arguments/aws-fields";
+import { textField } from "../../../shared/arguments/fields";
+import { isGiven, refuseIf } from "../../../shared/arguments/rules";
+import { schemaFor } from "../../../shared/arguments/schema";
+import type { VaultClusterArgs } from "../args";
+import { noDuplicates } from "../schema-rules";
+import type { SealArgs } from "./args";
+
+type Values = pulumi.Unwrap<Pick<VaultClusterArgs, "seal" | "sealUsers" | "adoptKeyArn">>;
+
+/** Excludes the characters that an ARN condition treats as wildcards. */
+const exactRoleField = textField(
+    /^arn:aws[a-z-]*:iam::\d{12}:role\/(?:[\w+=,.@-]+\/)*[\w+=,.@-]{1,64}$/,
+    'Not a role ARN. Use the full form "arn:aws:iam::123456789012:role/vault-backup-drill" for each: no wildcards, users or sessions.',
+);
+
+export const sealUsersField = z.array(exactRoleField).check(noDuplicates);
+
+export const sealSchema = schemaFor<SealArgs>()
+    .fields({
+        kmsKeyArn: kmsKeyArnField,
+        replicaRegions: z.array(regionField).check(noDuplicates),
+        recoveryAccounts: z.array(textField(/^\d{12}$/, "Give an account id of 12 digits.")).default([]),
+    })
+    .check(
+        refuseIf(
+            (seal) => isGiven(seal, "kmsKeyArn") && isGiven(seal, "replicaRegions"),
+            "",
+            "Give either kmsKeyArn or replicaRegions: the component replicates only a key that it creates.",
+        ),
+        refuseIf(
+            (seal) => !isGiven(seal, "replicaRegions") && seal.recoveryAccounts.length > 0,
+            "recoveryAccounts",
+            "These accounts may use replicas only. Set seal.replicaRegions, or remove this.",
+        ),
+    );
+
+const hasGivenKey = ({ seal = {} }: Values): boolean => isGiven(seal, "kmsKeyArn");
+
+export const sealRules = [
+    refuseIf<Values>(
+        (args) => hasGivenKey(args) && args.sealUsers?.length !== 0,
+        "sealUsers",
+        "The component does not change the policy of seal.kmsKeyArn. Allow these roles in that policy, and remove this.",
+    ),
+    refuseIf<Values>(
+        (args) => hasGivenKey(args) && isGiven(args, "adoptKeyArn"),
+        "adoptKeyArn",
+        "It names a seal key, and so does seal.kmsKeyArn. Remove one of the two.",
+    ),
+];
