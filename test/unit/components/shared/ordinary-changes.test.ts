@@ -69,14 +69,19 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
     function run(
         state: State,
         args: Args,
-        { name = NAME, isPreview = false, unknown = [] as Path } = {},
+        {
+            name = NAME,
+            isPreview = false,
+            unknown = [] as Path,
+            isMocked = subject().options.isMocked ?? false,
+        } = {},
     ): Promise<Run> {
         const program = (): void => {
             const known = withOutputs(args) as Args;
             const given = unknown.length > 0 ? withValue(known, unknown, new Source().result) : known;
             new (classOf(kind))(name, given, name === NAME ? {} : { aliases: [{ name: NAME }] });
         };
-        return simulate(state, program, { ...subject().options, isPreview });
+        return simulate(state, program, { ...subject().options, isPreview, isMocked });
     }
 
     const deployments = new Map<string, Promise<Run>>();
@@ -150,16 +155,15 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
 
     const listInputs = (): Position[] =>
         [...positions.values()].filter(({ described }) => described.plain !== true);
-    /** Deploys the program with the argument as an output of this value. */
-    const runWithOutput = (state: State, { program, path }: Position, value: unknown): Promise<Run> =>
-        run(state, withValue(program, path, new Known(value)));
+    const withOutput = ({ program, path }: Position, value: unknown): Args =>
+        withValue(program, path, new Known(value));
 
     test(
         "takes each input as an output, which changes nothing",
         () =>
             expectNoFaults(listInputs(), async (position, state) => {
                 const value = valueAt(position.program, position.path);
-                const { refusal, steps } = await runWithOutput(state, position, value);
+                const { refusal, steps } = await run(state, withOutput(position, value));
                 return refusal === undefined ? describeSteps(steps) : [refusal];
             }),
         TIMEOUT_MS,
@@ -169,13 +173,15 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         "refuses an output without a value, by the argument's name",
         () =>
             expectNoFaults(listInputs(), async (position, state) => {
-                const { refusal = "accepted" } = await runWithOutput(state, position, undefined);
+                const args = withOutput(position, undefined);
+                if (matches(NO_VALUE_ALLOWED, position.key))
+                    return [(await run(state, args)).refusal ?? []].flat();
+                // Under Pulumi's usual mocks, a late refusal would only reject outputs.
+                const { refusal = "accepted" } = await run(EMPTY, args, { isMocked: false });
                 const isNamed = refusal
                     .replaceAll(/\["?(.*?)"?\]/g, ".$1")
                     .includes(`- ${position.path.join(".")}: The output has no value`);
-                return (matches(NO_VALUE_ALLOWED, position.key) ? refusal === "accepted" : isNamed)
-                    ? []
-                    : [refusal];
+                return isNamed ? [] : [refusal];
             }),
         TIMEOUT_MS,
     );
@@ -210,13 +216,15 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
                     if (unknown.refusal !== undefined)
                         return /plain/.test(unknown.refusal) ? [] : [unknown.refusal];
                     const known: Run[] = [];
+                    const listSpread = () =>
+                        findSpread(unknown, SOURCE, known).filter(
+                            (fault) => !matches(DECIDED, `${position.key}: ${fault}`),
+                        );
                     for (const other of await listNeighbours(position)) {
-                        if (findSpread(unknown, SOURCE, known).length === 0) break;
+                        if (listSpread().length === 0) break;
                         known.push(await run(state, other, { isPreview: true }));
                     }
-                    return findSpread(unknown, SOURCE, known).filter(
-                        (fault) => !matches(DECIDED, `${position.key}: ${fault}`),
-                    );
+                    return listSpread();
                 },
             ),
         TIMEOUT_MS,

@@ -151,7 +151,7 @@ describe("refused at construction", () => {
             {
                 property: "authority.generation",
                 problem: "It is not a positive whole number.",
-                remedy: "Start with 1 and raise it by one for each rotation.",
+                remedy: "Start with 1 and raise it by one each time.",
             },
         ],
         [

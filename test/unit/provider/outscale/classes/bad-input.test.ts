@@ -45,7 +45,7 @@ it.each([
     [
         "a path in place of PEM",
         () => declareGiven("gate.pem", authority.certificatePem),
-        /authority\.certificates\.old: The text is not a PEM certificate: it looks/,
+        /authority\.certificates\["old"\]: The text is not a PEM certificate: it looks/,
     ],
     [
         "a malformed certificate",
