@@ -202,7 +202,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             of: {
                 version: { plain: true, kind: "text" },
                 namespace: { plain: true, kind: "text" },
-                repository: { plain: true, kind: "text" },
+                repository: { kind: "text" },
                 values: { kind: "table", each: {} },
                 retainRelease: { plain: true, kind: "boolean" },
                 existingVersion: { plain: true, kind: "text" },
@@ -235,8 +235,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 },
                 region: {
                     required: true,
-                    plain: true,
-                    remedy: 'Set it to the region as a plain string, such as "eu-west-3".',
+                    remedy: 'Set it to the region, such as "eu-west-3".',
                     kind: "text",
                 },
                 identity: {
@@ -1353,7 +1352,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             kind: "object",
             of: {
                 clusterName: { required: true, remedy: "Give the name of the EKS cluster.", kind: "text" },
-                region: { plain: true, kind: "text" },
+                region: { kind: "text" },
             },
         },
         vault: {
@@ -1373,8 +1372,8 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     kind: "text",
                 },
                 serverName: { kind: "text" },
-                canaryMount: { plain: true, kind: "text" },
-                namespace: { plain: true, kind: "text" },
+                canaryMount: { kind: "text" },
+                namespace: { kind: "text" },
             },
         },
         auth: {
@@ -1403,7 +1402,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     plain: true,
                     kind: "object",
                     of: {
-                        mount: { plain: true, kind: "text" },
+                        mount: { kind: "text" },
                         secretStore: {
                             plain: true,
                             remedy: 'Give the store that External Secrets reads: { name: "vault-secrets" }.',
@@ -1437,14 +1436,13 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     plain: true,
                     kind: "object",
                     of: {
-                        mount: { plain: true, kind: "text" },
+                        mount: { kind: "text" },
                         role: {
                             required: true,
-                            plain: true,
-                            remedy: 'Give the Vault role as a plain string, for example "snapshot".',
+                            remedy: 'Give the Vault role, for example "snapshot".',
                             kind: "text",
                         },
-                        audience: { plain: true, kind: "text" },
+                        audience: { kind: "text" },
                     },
                 },
             },
@@ -1458,7 +1456,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             kind: "object",
             of: { keepLast: { plain: true }, schedule: { plain: true, kind: "text" } },
         },
-        image: { plain: true, kind: "text" },
+        image: { kind: "text" },
         pod: {
             plain: true,
             kind: "object",
@@ -1552,7 +1550,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     remedy: 'Give the region of the copy as a plain string, for example "eu-central-1".',
                     kind: "text",
                 },
-                bucketName: { plain: true, kind: "text" },
+                bucketName: { kind: "text" },
                 kmsKeyArn: { kind: "text" },
                 keepLast: { plain: true },
                 schedule: { plain: true, kind: "text" },
@@ -1579,7 +1577,6 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             of: {
                 image: {
                     required: true,
-                    plain: true,
                     remedy: 'Give the image of the cluster\'s server, for example "docker.io/openbao/openbao:2.6.2".',
                     kind: "text",
                 },
@@ -1603,10 +1600,9 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     kind: "object",
                     of: {
                         path: { plain: true, kind: "text" },
-                        url: { plain: true, kind: "text" },
+                        url: { kind: "text" },
                         sha256: {
                             required: true,
-                            plain: true,
                             remedy: "Give the SHA-256 of the plugin's program, as in `binary.sealPlugin` of VaultCluster.",
                             kind: "text",
                         },
@@ -1638,7 +1634,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                             plain: true,
                             kind: "object",
                             of: {
-                                mount: { plain: true, kind: "text" },
+                                mount: { kind: "text" },
                                 secretStore: {
                                     plain: true,
                                     remedy: 'Give the store that External Secrets reads: { name: "vault-secrets" }.',
@@ -1675,11 +1671,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 timeout: { plain: true, kind: "text" },
                 memory: { plain: true, kind: "text" },
                 storage: { plain: true, kind: "text" },
-                egressCidrs: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                egressCidrs: { kind: "list", each: { kind: "text" } },
                 isolated: { plain: true, kind: "boolean" },
             },
         },
-        pushMetrics: { plain: true, kind: "text" },
+        pushMetrics: { kind: "text" },
         alerts: {
             plain: true,
             kind: "object",

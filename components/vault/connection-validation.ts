@@ -6,10 +6,13 @@ import { findCertificateBlocks } from "../../provider/pki/x509/pem";
 import { looksLikePrivateKey } from "../../provider/pki/x509/private-key-text";
 import { isMountPath } from "../../provider/vault/client/mount-path";
 import { checkedText, textField } from "../shared/arguments/fields";
+import { allowNoValue } from "../shared/arguments/schema";
 
 export const addressField = checkedText(findAddressProblem);
 
-export const caBundleField = checkedText((text) => findCaBundleProblem(text, new Date()));
+export function createCaBundleField(now: Date): z.ZodString {
+    return checkedText((text) => findCaBundleProblem(text, now));
+}
 
 export const serverNameField = textField(
     isServerName,
@@ -21,13 +24,14 @@ export const vaultRoleField = textField(
     "Invalid Vault role. Use letters, digits, hyphens, dots and underscores.",
 );
 
-export function authMountField(defaultMount: string): z.ZodDefault<z.ZodString> {
+/** The mount only says where a client signs in, so an output without a value gets the default. */
+export function authMountField(defaultMount: string): z.ZodDefault<z.ZodType<string>> {
     const reason = `Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "${defaultMount}".`;
-    return textField(isAuthMount, reason).default(defaultMount);
+    return allowNoValue(textField(isAuthMount, reason)).default(defaultMount);
 }
 
 /** Returns an error message if `text` is not an https:// address with only a host and an optional port. */
-export function findAddressProblem(text: string): string | undefined {
+function findAddressProblem(text: string): string | undefined {
     const url = URL.canParse(text) ? new URL(text) : undefined;
     if (url?.protocol === "http:") {
         return "Over http://, anyone on the network path could read the token or impersonate Vault. Use an https:// address.";
@@ -66,15 +70,15 @@ export function findCaBundleProblem(text: string, now: Date): string | undefined
 }
 
 /** Checks for a DNS name as used in a server certificate: at most 253 letters, digits, hyphens and dots. */
-export function isServerName(text: string): boolean {
+function isServerName(text: string): boolean {
     return /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/.test(text);
 }
 
 /** Checks for the mount path of an auth method, without the "auth/" prefix or surrounding slashes. */
-export function isAuthMount(text: string): boolean {
+function isAuthMount(text: string): boolean {
     return isMountPath(text) && !/^(auth|v1)(\/|$)/.test(text);
 }
 
-export function isRoleName(text: string): boolean {
+function isRoleName(text: string): boolean {
     return /^[A-Za-z0-9][A-Za-z0-9_.-]{0,127}$/.test(text);
 }

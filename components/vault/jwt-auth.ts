@@ -1,9 +1,8 @@
 /** Declares and validates a workload's sign-in to Vault's JWT auth method, with the token of its service account. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { CheckFailure } from "../../provider/engine/resource";
 import { textField } from "../shared/arguments/fields";
 import { allowNoValue } from "../shared/arguments/schema";
-import { authMountField, isAuthMount, isRoleName, vaultRoleField } from "./connection-validation";
+import { authMountField, vaultRoleField } from "./connection-validation";
 
 /** A role of Vault's JWT auth method. Give one of VaultAccess's `workloads.<label>.roles`, as it is. */
 export interface JwtAuthArgs {
@@ -24,19 +23,17 @@ export interface JwtAuthArgs {
     discoveryUrl?: pulumi.Input<string | undefined>;
 }
 
-export const DEFAULT_JWT_MOUNT = "jwt";
-export const DEFAULT_JWT_AUDIENCE = "vault";
 /** The service account whose tokens cert-manager signs in with. */
 export const DEFAULT_ISSUER_ACCOUNT = "vault-issuer";
 
 /** The fields of `JwtAuthArgs`. */
 export const jwtAuthFields = {
-    mount: authMountField(DEFAULT_JWT_MOUNT),
+    mount: authMountField("jwt"),
     role: vaultRoleField,
     audience: textField(
         /./s,
         'Must not be empty: the token would be valid for the API server. Use an audience such as "vault".',
-    ).default(DEFAULT_JWT_AUDIENCE),
+    ).default("vault"),
     discoveryUrl: allowNoValue(
         textField(
             (text) => URL.canParse(text) && new URL(text).protocol === "https:",
@@ -44,29 +41,3 @@ export const jwtAuthFields = {
         ),
     ),
 };
-
-/** Validates the values that are plain strings. `path` is the argument's name in error messages. */
-export function validateJwtAuth(args: JwtAuthArgs, path: string): readonly CheckFailure[] {
-    const rules = [
-        [
-            "mount",
-            isAuthMount,
-            'Invalid path of an auth method. Leave out "auth/" and slashes at either end, for example "jwt".',
-        ],
-        ["role", isRoleName, "Invalid Vault role. Use letters, digits, hyphens, dots and underscores."],
-        [
-            "audience",
-            (text: string) => text !== "",
-            'Must not be empty: the token would be valid for the API server. Use an audience such as "vault".',
-        ],
-        [
-            "discoveryUrl",
-            (text: string) => URL.canParse(text) && new URL(text).protocol === "https:",
-            "Give the https:// URL of the cluster's token issuer, or leave it out.",
-        ],
-    ] as const;
-    return rules.flatMap(([field, isValid, reason]) => {
-        const value = args[field];
-        return typeof value !== "string" || isValid(value) ? [] : [{ property: `${path}.${field}`, reason }];
-    });
-}

@@ -11,7 +11,7 @@ export interface CertManagerChartArgs {
     /** The namespace to create and install cert-manager in. Default: "cert-manager". */
     namespace?: string;
     /** The chart's repository or a mirror, such as "oci://registry.example.org/charts". Default: "https://charts.jetstack.io". */
-    repository?: string;
+    repository?: pulumi.Input<string>;
     /**
      * More values for the chart, except those that the component sets itself.
      *
@@ -72,9 +72,9 @@ export interface LetsEncryptArgs {
     /**
      * The AWS region for cert-manager's calls to Route 53, such as "eu-west-3".
      *
-     * @remedy Set it to the region as a plain string, such as "eu-west-3".
+     * @remedy Set it to the region, such as "eu-west-3".
      */
-    region: string;
+    region: pulumi.Input<string>;
     /**
      * Where the permissions come from.
      *

@@ -1,15 +1,13 @@
 /** Defines the CertIssuers component, which installs cert-manager and creates Let's Encrypt and Vault issuers. */
 import * as pulumi from "@pulumi/pulumi";
-import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { CertificateDefaults } from "../api/issuer";
+import { resolvePlanned } from "../../shared/access/planned-values";
 import { createInputGate } from "../../shared/guard";
-import { checkIfPlain, isPlain } from "../../shared/arguments/plain-values";
 import { isRenderingYaml } from "../../shared/rendering";
-import { validateArgs } from "../../shared/arguments/validate-args";
-import { validateAlertRuleArgs, buildPrometheusRule, type AlertRuleArgs } from "../alerts";
-import { buildAcmeIssuer, ENVIRONMENTS, type Environment } from "./acme";
+import { buildPrometheusRule, type AlertRuleArgs } from "../alerts";
+import { buildAcmeIssuer, type Environment } from "./acme";
 import { buildIssuerAlerts, type MonitoredIssuer } from "./alerts";
-import type { CertIssuersArgs, LetsEncryptArgs, VaultIssuerArgs } from "./args";
+import type { CertIssuersArgs } from "./args";
 import { dependOnInstallation, type BaseContext, type Installation, type IssuersContext } from "./context";
 import {
     DNS_ACCOUNT_SUFFIX,
@@ -21,10 +19,11 @@ import { installCertManager, rejectReleaseRemoval } from "./installation";
 import { declareIssuer, type IssuerHandle, type IssuerDefinition } from "./issuer";
 import { kubernetes } from "./kubernetes";
 import { resolveCertManager } from "./cert-manager-settings";
-import { validateCertIssuersArgs, validateWhenResolved } from "./validation";
+import { createIssuersSchema, type IssuersArgs, type ParsedIssuersArgs } from "./schema";
 import { getAcmeCertificateDefaults, getAcmeLimits } from "./profiles";
 import { declareTokenAccounts } from "./token-accounts";
 import { getVaultServiceAccount, buildVaultIssuer } from "./vault";
+import type { VaultIssuerSettings } from "./vault-schema";
 import { Component } from "../../shared/component";
 
 export type { IssuerHandle };
@@ -65,19 +64,12 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
     /** @throws PortcullisError InvalidInput listing every invalid argument, each with its remedy */
     constructor(name: string, args: CertIssuersArgs<VaultIssuer>, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:CertIssuers", retainWarning: RETAINED_ISSUER_WARNING }, name, opts);
-        const validatePlainArgs = checkIfPlain<CertIssuersArgs>((plainArgs) =>
-            validateCertIssuersArgs(name, plainArgs, new Date()),
-        );
-        const validateAlertLabels = ({ alerts }: CertIssuersArgs): void => {
-            throwIfFailures("CertIssuers", name, validateAlertRuleArgs({ labels: alerts?.labels ?? {} }));
-        };
-        args = validateArgs(this, "CertIssuers", name, args, validatePlainArgs, validateAlertLabels);
-        const { letsEncrypt } = args;
-        const deployedContext = this.createChildContext(args);
-        const validation = isPlain(args)
-            ? Promise.resolve()
-            : validateWhenResolved(deployedContext.guard, name, args);
-        const { manager } = resolveCertManager(args);
+        const given: IssuersArgs = args;
+        const parsed = this.parseArgs(given, createIssuersSchema(name, new Date()));
+        const { letsEncrypt } = parsed;
+        const deployedContext = this.createChildContext(parsed);
+        const validation = resolvePlanned({ ...parsed, tags: undefined });
+        const manager = resolveCertManager(parsed.certManager);
         const rejectUnsafeChanges = async (): Promise<void> => {
             await rejectServiceAccountRename(deployedContext, letsEncrypt);
             await rejectReleaseRemoval(deployedContext, manager);
@@ -88,7 +80,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
             // `gate(input)` holds an input back until these checks have passed.
             gate: createInputGate(validation.then(rejectUnsafeChanges)),
             isRendering: isRenderingYaml(this),
-            permissionsBoundary: args.permissionsBoundary,
+            permissionsBoundary: parsed.permissionsBoundary,
         };
         const identity = letsEncrypt && createDnsIdentity(baseContext, letsEncrypt);
         // With Pod Identity, EKS gives the role only to pods that start after the Pod Identity association exists.
@@ -96,18 +88,18 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
             letsEncrypt?.identity.type === "podIdentity" ? identity?.dependencies : undefined;
         const context = {
             ...baseContext,
-            installation: installCertManager(baseContext, args, podDependencies ?? []),
+            installation: installCertManager(baseContext, parsed, podDependencies ?? []),
         };
         this.installation = context.installation;
-        const issuers = defineIssuers(context, args, identity).map(
+        const issuers = defineIssuers(context, parsed, identity).map(
             (definition) =>
-                [definition.object.metadata.name, declareIssuer(context, args, definition)] as const,
+                [definition.object.metadata.name, declareIssuer(context, parsed, definition)] as const,
         );
         // The cast is safe: the keys are the names in `vault` and those from `getAcmeIssuerName`.
         this.issuers = Object.fromEntries(issuers) as unknown as IssuerHandles<VaultIssuer>;
-        if (args.alerts !== undefined) {
+        if (parsed.alerts !== undefined) {
             const monitoredIssuers = issuers.map(([issuer, { namespace }]) => ({ name: issuer, namespace }));
-            declareAlerts(context, monitoredIssuers, args.alerts);
+            declareAlerts(context, monitoredIssuers, parsed.alerts);
         }
         // Deriving `namespace` from these URNs makes every resource that uses it wait for the installation.
         const installedUrns = pulumi.output(
@@ -138,7 +130,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
 /** Declares the issuers' service accounts, and returns a definition of each issuer. */
 function defineIssuers(
     context: IssuersContext,
-    { letsEncrypt, vault = {} }: CertIssuersArgs,
+    { letsEncrypt, vault }: ParsedIssuersArgs,
     identity: DnsIdentity | undefined,
 ): readonly IssuerDefinition[] {
     const accountsBySuffix = new Map(identity?.account && [[DNS_ACCOUNT_SUFFIX, identity.account]]);
@@ -152,23 +144,21 @@ function defineIssuers(
             ? defineAcmeIssuers(context, letsEncrypt, identity, getAccountResources(DNS_ACCOUNT_SUFFIX))
             : []),
         ...Object.entries(vault).map(([issuer, args]) =>
-            defineVaultIssuer(context, issuer, args, getAccountResources(`${issuer}-vault`)),
+            defineVaultIssuer(issuer, args, getAccountResources(`${issuer}-vault`)),
         ),
     ];
 }
 
 function defineAcmeIssuers(
-    { gate, manager }: IssuersContext,
-    args: LetsEncryptArgs,
+    { manager }: IssuersContext,
+    args: NonNullable<ParsedIssuersArgs["letsEncrypt"]>,
     { token, dependencies }: DnsIdentity,
     accountResources: readonly pulumi.Resource[],
 ): readonly IssuerDefinition[] {
-    // Building the manifest parses the CA bundle, so delay the bundle until it is validated.
-    const gatedArgs = { ...args, caBundle: args.caBundle && gate(args.caBundle) };
-    return (args.environments ?? ENVIRONMENTS).map((environment) => {
-        const limits = getAcmeLimits(args, args.servers?.[environment]);
+    return args.environments.map((environment) => {
+        const limits = getAcmeLimits(args, args.servers[environment]);
         return {
-            object: buildAcmeIssuer(gatedArgs, { environment, token }),
+            object: buildAcmeIssuer(args, { environment, token }),
             dependencies: [...accountResources, ...dependencies],
             limits,
             certificateDefaults: getAcmeCertificateDefaults(limits, manager),
@@ -180,19 +170,13 @@ function defineAcmeIssuers(
 }
 
 function defineVaultIssuer(
-    { gate }: IssuersContext,
     name: string,
-    args: VaultIssuerArgs,
+    args: VaultIssuerSettings,
     dependencies: readonly pulumi.Resource[],
 ): IssuerDefinition {
-    const { address = "", caBundle, caBundleSecretRef, auth, limits, certificateDefaults } = args;
+    const { caBundleSecretRef, auth, limits, certificateDefaults } = args;
     return {
-        // Building the manifest parses the address and the CA bundle, so delay both until they are validated.
-        object: buildVaultIssuer(name, {
-            ...args,
-            address: gate(address),
-            caBundle: caBundle && gate(caBundle),
-        }),
+        object: buildVaultIssuer(name, args),
         dependencies,
         limits,
         certificateDefaults: certificateDefaults ?? (limits === undefined ? VAULT_ROLE_DEFAULTS : undefined),

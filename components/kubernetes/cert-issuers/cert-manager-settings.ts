@@ -1,10 +1,20 @@
-/** Resolves and validates the cert-manager settings of CertIssuers: version, namespace and Helm chart values. */
-import { isDnsLabel, isSubdomain } from "../api/names";
-import type { CheckFailure } from "../../../provider/engine/resource";
-import type { CertIssuersArgs } from "./args";
+/** Defines the defaults and limits of CertIssuers' `certManager`, and builds the values of its Helm chart. */
+import type * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { checkedText, textField } from "../../shared/arguments/fields";
+import { ifKnown, isGiven, knownEntries, rule } from "../../shared/arguments/rules";
+import { allowNoValue, schemaFor, type Settings } from "../../shared/arguments/schema";
+import { namespaceField, serviceAccountField } from "../api/fields";
+import type { CertManagerChartArgs, ExistingCertManagerArgs } from "./args";
+import { checkVariant } from "./variant-fields";
 
 export const DEFAULT_VERSION = "v1.21.3";
-const DEFAULT_REPOSITORY = "https://charts.jetstack.io";
+const CHART_ACCOUNT = "cert-manager";
+
+/** Both forms of `certManager` in one type. With `existingVersion`, the chart's properties are ignored. */
+export type CertManagerArgs = CertManagerChartArgs & Partial<ExistingCertManagerArgs>;
+type ParsedManager = Settings<CertManagerArgs, typeof certManagerSchema>;
+type ChartValues = Readonly<Record<string, unknown>>;
 
 export interface CertManagerSettings {
     /** The minor version: 21 for "v1.21.3". */
@@ -13,65 +23,66 @@ export interface CertManagerSettings {
     readonly namespace: string;
     readonly serviceAccount: string;
     /** Undefined if cert-manager is already installed. */
-    readonly chart:
-        | { readonly repository: string; readonly values: Readonly<Record<string, unknown>> }
-        | undefined;
+    readonly chart: { readonly repository: pulumi.Input<string> } | undefined;
 }
 
-type ChartValues = Readonly<Record<string, unknown>>;
+const versionField = checkedText((version) =>
+    parseMinor(version) >= 12
+        ? undefined
+        : `Unsupported cert-manager version ${JSON.stringify(version.slice(0, 40))}. Use 1.12 or later, with all three numbers, such as "${DEFAULT_VERSION}".`,
+);
 
-/** Applies defaults to the arguments and validates them. `manager` is only usable if `failures` is empty. */
-export function resolveCertManager(
-    args: Pick<CertIssuersArgs, "certManager" | "enableGatewayApi" | "enableListenerSets">,
-): { readonly manager: CertManagerSettings; readonly failures: readonly CheckFailure[] } {
-    const certManager = args.certManager ?? {};
-    const isExisting = "existingVersion" in certManager;
-    const version = isExisting ? certManager.existingVersion : (certManager.version ?? DEFAULT_VERSION);
-    const minor = Number(/^v?1\.(\d{1,3})\.\d{1,3}$/.exec(version)?.[1] ?? Number.NaN);
-    const { namespace = "cert-manager" } = certManager;
-    const { enableGatewayApi = true, enableListenerSets = false } = args;
-    const componentValues = buildChartValues(minor, enableGatewayApi, enableListenerSets);
-    const userValues = isExisting ? {} : (certManager.values ?? {});
-    const repository = (isExisting ? undefined : certManager.repository) ?? DEFAULT_REPOSITORY;
-    const manager: CertManagerSettings = {
-        minor,
-        version,
+const chartFields = {
+    version: versionField,
+    repository: textField(/^(https|oci):\/\/[^\s@]+$/, "Use a URL that begins with https:// or oci://."),
+};
+const existingFields = { existingVersion: versionField, serviceAccount: serviceAccountField };
+
+export const certManagerSchema = schemaFor<CertManagerArgs>()
+    .fields({
+        version: z.string().default(DEFAULT_VERSION),
+        namespace: namespaceField.default("cert-manager"),
+        serviceAccount: z.string().default(CHART_ACCOUNT),
+        repository: z.string().default("https://charts.jetstack.io"),
+        values: allowNoValue(z.record(z.string(), z.unknown())).default({}),
+    })
+    .check(
+        rule((manager, refuse) => {
+            checkVariant(manager, isGiven(manager, "existingVersion") ? existingFields : chartFields, refuse);
+        }),
+        rule(({ existingVersion, values: { extraArgs } }, refuse) => {
+            if (existingVersion !== undefined || !Array.isArray(extraArgs)) return;
+            const reason = `With ${RESOURCE_NAMESPACE_FLAG}, ClusterIssuers do not find the secrets in the component's namespace. Remove it.`;
+            if (
+                knownEntries<unknown>(extraArgs).some(([, flag]) =>
+                    String(flag).includes(RESOURCE_NAMESPACE_FLAG),
+                )
+            )
+                refuse("values.extraArgs", reason);
+        }),
+    );
+
+function parseMinor(version: string): number {
+    return Number(/^v?1\.(\d{1,3})\.\d{1,3}$/.exec(version)?.[1]);
+}
+
+export function getMinor({ version, existingVersion = version }: ParsedManager): number {
+    return parseMinor(existingVersion);
+}
+
+export function getControllerAccount(manager: ParsedManager): string {
+    return isGiven(manager, "existingVersion") ? manager.serviceAccount : CHART_ACCOUNT;
+}
+
+export function resolveCertManager(manager: ParsedManager): CertManagerSettings {
+    const { existingVersion, version, namespace, repository } = manager;
+    return {
+        minor: getMinor(manager),
+        version: existingVersion ?? version,
         namespace,
-        serviceAccount: (isExisting ? certManager.serviceAccount : undefined) ?? "cert-manager",
-        chart: isExisting ? undefined : { repository, values: mergeValues(userValues, componentValues) },
+        serviceAccount: getControllerAccount(manager),
+        chart: existingVersion === undefined ? { repository } : undefined,
     };
-    const failures: CheckFailure[] = [];
-    const addFailure = (property: string, reason: string) =>
-        failures.push({ property: `certManager.${property}`, reason });
-    if (Number.isNaN(minor) || minor < 12) {
-        const reason = `Unsupported cert-manager version ${JSON.stringify(version.slice(0, 40))}. Use 1.12 or later, with all three numbers, such as "${DEFAULT_VERSION}".`;
-        addFailure(isExisting ? "existingVersion" : "version", reason);
-    }
-    if (enableListenerSets && (isExisting || !enableGatewayApi || minor < 20)) {
-        const reason = isExisting
-            ? "An existing cert-manager has its own settings. Remove enableListenerSets, and set gatewayAPI.enableListenerSet and the feature gate ListenerSets in cert-manager's configuration."
-            : "ListenerSets need both enableGatewayApi and cert-manager 1.20 or later.";
-        failures.push({ property: "enableListenerSets", reason });
-    }
-    if (!isDnsLabel(namespace))
-        addFailure("namespace", "Invalid namespace name. Use lower-case letters, digits and hyphens.");
-    if (!isSubdomain(manager.serviceAccount)) {
-        const reason = "Invalid service account name. Use lower-case letters, digits and hyphens.";
-        addFailure("serviceAccount", reason);
-    }
-    if (!/^(https|oci):\/\/[^\s@]+$/.test(repository))
-        addFailure("repository", "Use a URL that begins with https:// or oci://.");
-    for (const path of findConflicts(userValues, { ...FORBIDDEN_VALUES, ...componentValues })) {
-        const reason =
-            "The component sets this itself, from the chart's version and its other arguments. Remove it.";
-        addFailure(`values.${path}`, reason);
-    }
-    const extraArgs: unknown[] = Array.isArray(userValues.extraArgs) ? userValues.extraArgs : [];
-    if (extraArgs.some((flag) => String(flag).includes(RESOURCE_NAMESPACE_FLAG))) {
-        const reason = `With ${RESOURCE_NAMESPACE_FLAG}, ClusterIssuers do not find the secrets in the component's namespace. Remove it.`;
-        addFailure("values.extraArgs", reason);
-    }
-    return { manager, failures };
 }
 
 /** A Helm chart's location. For an OCI registry, `chart` is the full URL and `repo` is absent. */
@@ -92,7 +103,7 @@ const RESOURCE_NAMESPACE_FLAG = "--cluster-resource-namespace";
 const FORBIDDEN = Symbol("forbidden");
 
 /** Chart values that users must not set: the component installs the CRDs and relies on the default names. */
-const FORBIDDEN_VALUES: ChartValues = {
+export const FORBIDDEN_VALUES: ChartValues = {
     installCRDs: FORBIDDEN,
     namespace: FORBIDDEN,
     clusterResourceNamespace: FORBIDDEN,
@@ -134,7 +145,7 @@ function isMap(value: unknown): value is ChartValues {
 }
 
 /** Merges chart values recursively. On a conflict, `componentValues` wins. */
-function mergeValues(userValues: ChartValues, componentValues: ChartValues): ChartValues {
+export function mergeValues(userValues: ChartValues, componentValues: ChartValues): ChartValues {
     const entries = Object.entries(componentValues).map(([key, value]): [string, unknown] => {
         const userValue = userValues[key];
         return [key, isMap(value) && isMap(userValue) ? mergeValues(userValue, value) : value];
@@ -143,10 +154,10 @@ function mergeValues(userValues: ChartValues, componentValues: ChartValues): Cha
 }
 
 /** Returns the paths at which the user's values conflict with the component's. */
-function findConflicts(userValues: ChartValues, componentValues: ChartValues): readonly string[] {
+export function findConflicts(userValues: ChartValues, componentValues: ChartValues): readonly string[] {
     return Object.entries(componentValues).flatMap(([key, value]) => {
-        if (!Object.hasOwn(userValues, key)) return [];
-        const userValue = userValues[key];
+        const userValue = ifKnown(userValues, key);
+        if (userValue === undefined) return [];
         if (isMap(value) && isMap(userValue))
             return findConflicts(userValue, value).map((path) => `${key}.${path}`);
         return userValue === value ? [] : [key];

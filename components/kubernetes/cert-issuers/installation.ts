@@ -1,15 +1,20 @@
 /** Installs cert-manager as a Helm release, or renders its chart if the provider only writes files (docs/adr/0036). */
 import type { Release } from "@pulumi/kubernetes/helm/v3/release";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { DeployedContext } from "../../shared/labels";
-import type { CertIssuersArgs } from "./args";
 import type { BaseContext, Installation } from "./context";
 import { kubernetes } from "./kubernetes";
-import { locateChart, resolveCertManager, type CertManagerSettings } from "./cert-manager-settings";
+import {
+    buildChartValues,
+    locateChart,
+    mergeValues,
+    type CertManagerSettings,
+} from "./cert-manager-settings";
 import { renderChart } from "./rendered-chart";
+import type { ParsedIssuersArgs } from "./schema";
 
 const RELEASE_SUFFIX = "cert-manager";
 /** A program cannot read `retainOnDelete` from the state, so a release with that option has its own name suffix. */
@@ -18,19 +23,15 @@ const RETAINED_RELEASE_SUFFIX = "cert-manager-retained";
 /** Installs or renders the chart. `dependsOn` lists resources that must exist before cert-manager's pods start. */
 export function installCertManager(
     context: BaseContext,
-    args: CertIssuersArgs,
+    { certManager, enableGatewayApi, enableListenerSets }: ParsedIssuersArgs,
     dependsOn: readonly pulumi.Resource[],
 ): Installation {
     const { gate, manager, isRendering } = context;
-    const { certManager = {} } = args;
-    const chartArgs = "existingVersion" in certManager ? {} : certManager;
+    const ownValues = buildChartValues(manager.minor, enableGatewayApi, enableListenerSets);
     // `gate` delays the values until the component's arguments have been validated.
-    const values = gate(chartArgs.values).apply((userValues) => {
-        const settings = { ...args, certManager: { ...chartArgs, values: userValues } };
-        return { ...resolveCertManager(settings).manager.chart?.values };
-    });
-    const chart = manager.chart && { ...locateChart(manager.chart.repository), values };
-    const isRetained = chartArgs.retainRelease === true;
+    const values = gate(certManager.values).apply((userValues) => mergeValues(userValues, ownValues));
+    const chart = manager.chart && pulumi.output(manager.chart.repository).apply(locateChart);
+    const isRetained = chart !== undefined && certManager.retainRelease === true;
     const install = (): readonly Release[] => {
         if (chart === undefined) return [];
         const [suffix, otherSuffix] = isRetained
@@ -42,7 +43,10 @@ export function installCertManager(
                 // With any other release name, the chart would add that name as a prefix to its objects' names.
                 name: "cert-manager",
                 chart: chart.chart,
-                ...(chart.repo !== undefined && { repositoryOpts: { repo: chart.repo } }),
+                // The cast is safe: Pulumi leaves out an input without a value.
+                repositoryOpts: chart.apply(({ repo }) =>
+                    repo === undefined ? undefined : { repo },
+                ) as pulumi.Output<object>,
                 version: manager.version,
                 namespace: manager.namespace,
                 createNamespace: true,
@@ -60,7 +64,7 @@ export function installCertManager(
     };
     const render = async (): Promise<readonly pulumi.Resource[]> => {
         await rejectSwitchToRendering(context);
-        return chart === undefined ? [] : renderChart(context, chart);
+        return chart === undefined ? [] : renderChart(context, chart, values);
     };
     // A retained release is always installed. `isRendering` is a boolean, or a promise of one.
     if (isRetained || isRendering === false) return install();

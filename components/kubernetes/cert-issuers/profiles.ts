@@ -50,17 +50,9 @@ export function getAcmeCertificateDefaults(
     return { renewBeforePercentage: toMilliseconds(leafLifetime ?? "90d") < TEN_DAYS_MS ? 50 : 33 };
 }
 
-/** Returns an error message if the profile cannot be used. `servers` holds each issuer's directory URL. */
-export function findProfileProblem(
-    { profile, leafLifetime }: ProfileArgs,
-    servers: readonly (string | undefined)[],
-    { minor }: Pick<CertManagerSettings, "minor">,
-): string | undefined {
-    if (profile === undefined) return undefined;
-    if (minor < 18)
-        return `cert-manager 1.${minor} has no profiles. Use version 1.18 or later, or remove it.`;
-    if (!/^\S+$/.test(profile)) return 'Invalid profile name. Use a name such as "tlsserver".';
-    if (PROFILE_LIFETIMES.has(profile) || !servers.some(isLetsEncrypt)) return undefined;
+/** Returns an error message if the profile cannot be used at Let's Encrypt. */
+export function findProfileProblem({ profile, leafLifetime }: ProfileArgs): string | undefined {
+    if (profile === undefined || PROFILE_LIFETIMES.has(profile)) return undefined;
     if (profile === "tlsclient")
         return "Let's Encrypt discontinued this profile on 8 July 2026. Remove it, and use a Vault issuer for client certificates.";
     if (leafLifetime !== undefined) return undefined;

@@ -27,12 +27,14 @@ class ChartResource extends pulumi.CustomResource {}
 
 export async function renderChart(
     { name, parent, manager: certManager, guard }: BaseContext,
-    { chart, repo, values }: ChartLocation & { readonly values: pulumi.Output<object> },
+    location: pulumi.Output<ChartLocation>,
+    values: pulumi.Output<object>,
 ): Promise<readonly pulumi.Resource[]> {
     const knownValues = await valueIfKnown(values);
-    if (knownValues === undefined) {
+    const { chart, repo } = (await valueIfKnown(location)) ?? {};
+    if (knownValues === undefined || chart === undefined) {
         warn(
-            "certManager.values is not known yet, so this preview leaves out cert-manager's files, or shows them as deleted. The update writes them.",
+            `certManager.${chart === undefined ? "repository" : "values"} is not known yet, so this preview leaves out cert-manager's files, or shows them as deleted. The update writes them.`,
             parent,
         );
         return [];

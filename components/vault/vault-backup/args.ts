@@ -25,12 +25,12 @@ export interface BackupVaultArgs {
      * The KV version 1 mount for the canary: a random value that is written before each save, and read back to verify a
      * restore. Default: "portcullis-canary".
      */
-    canaryMount?: string;
+    canaryMount?: pulumi.Input<string>;
     /**
      * A Vault namespace, such as "team". The jobs look for their roles and the canary there first, then in the root
      * namespace. Snapshots always cover the whole server, and need a role in the root namespace. Default: none.
      */
-    namespace?: string;
+    namespace?: pulumi.Input<string>;
 }
 
 /**
@@ -39,7 +39,7 @@ export interface BackupVaultArgs {
  */
 export interface BackupAppRoleArgs {
     /** The auth method's path. Default: "approle". */
-    mount?: string;
+    mount?: pulumi.Input<string>;
     /**
      * The store that External Secrets reads. Default for `kind`: "SecretStore", in the same namespace.
      *
@@ -79,21 +79,21 @@ export interface BackupPodIdentityArgs {
      */
     clusterName: pulumi.Input<string>;
     /** The region of the EKS cluster. Default: the AWS provider's region. */
-    region?: string;
+    region?: pulumi.Input<string>;
 }
 
 /** Vault's Kubernetes auth method, with a token of the job's service account. */
 export interface BackupKubernetesAuthArgs {
     /** The auth method's path. Default: "kubernetes". */
-    mount?: string;
+    mount?: pulumi.Input<string>;
     /**
      * The Vault role, bound to the service account `<objectName>-save`.
      *
-     * @remedy Give the Vault role as a plain string, for example "snapshot".
+     * @remedy Give the Vault role, for example "snapshot".
      */
-    role: string;
+    role: pulumi.Input<string>;
     /** The audience that the role requires. Default: "vault". */
-    audience?: string;
+    audience?: pulumi.Input<string>;
 }
 
 /** The job's login to Vault. Set exactly one method. */
@@ -135,7 +135,7 @@ export interface BackupCopyArgs {
      */
     region: string;
     /** The second bucket's name. Default: `<bucketName>-copy`. */
-    bucketName?: string;
+    bucketName?: pulumi.Input<string>;
     /**
      * For a bucket that already exists, as in another account: ARN of its default KMS key. docs/vault-region.md shows
      * what their policies must allow. Default: the component creates the bucket and a key.
@@ -183,13 +183,13 @@ export interface DrillSealPluginArgs {
      * From where each drill downloads the plugin, or its `.tar.gz` archive: `s3://<bucket>/<key>` in the region of the
      * snapshots that it restores, or an https:// URL on port 443 that `drill.egressCidrs` allows.
      */
-    url?: string;
+    url?: pulumi.Input<string>;
     /**
      * The SHA-256 of the plugin itself, not of its archive, in hexadecimal. A file with another digest is never run.
      *
      * @remedy Give the SHA-256 of the plugin's program, as in `binary.sealPlugin` of VaultCluster.
      */
-    sha256: string;
+    sha256: pulumi.Input<string>;
 }
 
 /**
@@ -205,9 +205,9 @@ export interface DrillArgs {
      * @required
      * @remedy Give the image of the cluster's server, for example "docker.io/openbao/openbao:2.6.2".
      */
-    image?: string;
+    image?: pulumi.Input<string>;
     /** @deprecated It is called `image` now. */
-    server?: string;
+    server?: pulumi.Input<string>;
     /** @remedy Give the seal of a restored server: { kmsKeyArn }, from VaultCluster. */
     seal: DrillSealArgs;
     /**
@@ -240,7 +240,7 @@ export interface DrillArgs {
      * endpoints for S3, STS and KMS, list their subnets. A NetworkPolicy allows only this traffic and DNS out, and
      * nothing in. The cluster's network must enforce such policies from the moment a pod starts.
      */
-    egressCidrs?: string[];
+    egressCidrs?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Confirms that the drill's pods can reach only S3, STS, KMS and a Pushgateway. A restored server revokes expired
      * leases at databases and cloud providers, even if production has renewed them. So unless this is true, the drill
@@ -299,7 +299,7 @@ export interface VaultBackupArgs {
     timeout?: string;
     retention?: BackupRetentionArgs;
     /** The jobs' image: the official Node image (or a mirror), 20.19 or later. Default: a tag of Node 22. */
-    image?: string;
+    image?: pulumi.Input<string>;
     /** Settings for the pods of all jobs. Default: none. */
     pod?: BackupPodArgs;
     /** How many days S3 keeps deleted and overwritten objects. Default: 30. */
@@ -318,7 +318,7 @@ export interface VaultBackupArgs {
      * example "http://pushgateway.monitoring:9091". The drill's NetworkPolicy allows that namespace and port, which
      * must also be the port of the gateway's pods. Default: none.
      */
-    pushMetrics?: string;
+    pushMetrics?: pulumi.Input<string>;
     /** Alerts when a job has not succeeded for too long. Default: none. */
     alerts?: BackupAlertsArgs;
     /**

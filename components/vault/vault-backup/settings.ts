@@ -1,41 +1,73 @@
-/** Declares the settings from which VaultBackup's resources are built. */
-import type { DrillSettings } from "./jobs/drill-rules";
+/** Derives the settings from which VaultBackup's resources are built from its checked arguments. */
+import * as pulumi from "@pulumi/pulumi";
+import { parseDuration } from "../../../provider/shared/duration";
+import { getSnapshotFolder } from "../../../provider/vault/snapshot/names";
+import { deriveCopyName } from "./copy/schema";
+import { PRUNE_TIMEOUT_MS, resolveAlertAgeSeconds } from "./schedules";
+import type { ParsedBackupArgs } from "./schema";
 
-/** VaultBackup's plain arguments (never Pulumi outputs), with their defaults applied. */
-export interface BackupSettings {
-    /** Prefix of the names of the Kubernetes objects. */
-    readonly name: string;
-    readonly usesPodIdentity: boolean;
-    readonly namespace: string;
-    readonly clusterName: string;
-    readonly prefix: string;
-    /** The snapshots' folder in the bucket: `<prefix><clusterName>/`. */
-    readonly folder: string;
-    readonly bucketName: string;
-    readonly region: string;
-    readonly image: string;
-    readonly schedule: string;
-    readonly timeoutSeconds: number;
-    readonly keepLast: number;
-    readonly pruneSchedule: string;
-    /** The KV mount of the canary: a random value that is read back to verify a restore. */
-    readonly canaryMount: string;
-    readonly vaultNamespace: string | undefined;
-    /** How many days S3 keeps deleted and overwritten objects. */
-    readonly noncurrentDays: number;
-    /** An alert fires if the last successful save (or, below, prune) is older than this. */
-    readonly maxAgeSeconds: number;
-    readonly maxPruneAgeSeconds: number;
-    /** The settings of scheduled test restores. */
-    readonly drill: DrillSettings | undefined;
-    /** The settings of the second bucket. */
-    readonly copy: CopySettings | undefined;
-    /** The address of the Prometheus Pushgateway. */
-    readonly pushMetrics: string | undefined;
+export type BackupSettings = ReturnType<typeof resolveBackupSettings>;
+export type DrillSettings = NonNullable<BackupSettings["drill"]>;
+export type CopySettings = NonNullable<BackupSettings["copy"]>;
+
+const COMMON_KEYS = ["name", "image", "bucketName", "region", "prefix", "clusterName"] as const;
+
+/** The resolved settings that every job uses, and those named by `Key`. */
+export type JobSettings<Key extends keyof BackupSettings = never> = Pick<
+    pulumi.Unwrap<BackupSettings>,
+    (typeof COMMON_KEYS)[number] | Key
+>;
+
+/** Resolves only what a job uses, so that another setting that is unknown leaves the job known. */
+export function pickJobSettings<Key extends keyof BackupSettings>(
+    settings: BackupSettings,
+    ...keys: readonly Key[]
+): pulumi.Output<JobSettings<Key>> {
+    const picked: unknown = Object.fromEntries([...COMMON_KEYS, ...keys].map((key) => [key, settings[key]]));
+    // The cast is safe: the object has exactly these keys.
+    return pulumi.output(picked) as pulumi.Output<JobSettings<Key>>;
 }
 
-/** The plain arguments in `copyTo`, with their defaults applied. */
-export type CopySettings = Pick<
-    BackupSettings,
-    "bucketName" | "region" | "keepLast" | "noncurrentDays" | "schedule"
->;
+export function resolveBackupSettings(name: string, args: ParsedBackupArgs) {
+    const { clusterName = name, prefix, schedule, retention, alerts, drill, copyTo } = args;
+    const timeoutMs = parseDuration(args.timeout);
+    return {
+        /** Prefix of the names of the Kubernetes objects. */
+        name: args.objectName ?? name,
+        usesPodIdentity: args.podIdentity !== undefined,
+        namespace: args.namespace,
+        clusterName,
+        prefix,
+        folder: getSnapshotFolder({ prefix, cluster: clusterName }),
+        bucketName: args.bucketName,
+        region: args.region,
+        image: args.image,
+        schedule,
+        timeoutSeconds: timeoutMs / 1_000,
+        keepLast: retention.keepLast,
+        pruneSchedule: retention.schedule,
+        canaryMount: args.vault.canaryMount,
+        vaultNamespace: args.vault.namespace,
+        noncurrentDays: args.noncurrentDays,
+        maxAgeSeconds: resolveAlertAgeSeconds(alerts?.maxAge, schedule, timeoutMs),
+        maxPruneAgeSeconds: resolveAlertAgeSeconds(alerts?.maxPruneAge, retention.schedule, PRUNE_TIMEOUT_MS),
+        drill: drill && {
+            ...drill,
+            image: drill.image ?? "",
+            timeoutSeconds: parseDuration(drill.timeout) / 1_000,
+            maxAgeSeconds: resolveAlertAgeSeconds(
+                alerts?.maxDrillAge,
+                drill.schedule,
+                parseDuration(drill.timeout),
+            ),
+        },
+        copy: copyTo && {
+            bucketName: copyTo.bucketName ?? deriveCopyName(args.bucketName),
+            region: copyTo.region,
+            keepLast: copyTo.keepLast ?? retention.keepLast,
+            noncurrentDays: copyTo.noncurrentDays ?? args.noncurrentDays,
+            schedule: copyTo.schedule,
+        },
+        pushMetrics: args.pushMetrics,
+    };
+}

@@ -10,13 +10,17 @@ import {
     type NameDerivedDefault,
 } from "../../shared/labels";
 import { isObject } from "../../shared/arguments/type-guards";
-import type { VaultBackupArgs } from "./args";
-import { resolveCopySettings } from "./copy/rules";
+import type { ParsedBackupArgs } from "./schema";
+import type { CopySettings } from "./settings";
 import { findSecretName } from "./jobs/auth";
 
-export async function checkAgainstDeployed(deployed: DeployedContext, args: VaultBackupArgs): Promise<void> {
+export async function checkAgainstDeployed(
+    deployed: DeployedContext,
+    args: ParsedBackupArgs,
+    copy: CopySettings | undefined,
+): Promise<void> {
     await refuseRename(deployed, args);
-    await refuseMovedCopy(deployed, args);
+    await refuseMovedCopy(deployed, copy);
     await refuseOwnedSecrets(deployed, args);
 }
 
@@ -26,7 +30,7 @@ const CLUSTER_NAME_VARIABLE = /"name":"PORTCULLIS_SNAPSHOT_CLUSTER","value":"([^
  * Refuses to rename the component if `clusterName` or `objectName` defaults to its name, and so would change too.
  * Below, `child` names the child resource that has the deployed value, and `read` extracts it from the child's outputs.
  */
-function refuseRename(deployed: DeployedContext, args: VaultBackupArgs): Promise<void> {
+function refuseRename(deployed: DeployedContext, args: ParsedBackupArgs): Promise<void> {
     const defaults: readonly (NameDerivedDefault & { readonly property: "clusterName" | "objectName" })[] = [
         {
             property: "clusterName",
@@ -47,13 +51,14 @@ function refuseRename(deployed: DeployedContext, args: VaultBackupArgs): Promise
 }
 
 /** Refuses another region for the deployed copy. Its replacement would fail halfway, since bucket names are global. */
-async function refuseMovedCopy(deployed: DeployedContext, args: VaultBackupArgs): Promise<void> {
-    const copy = resolveCopySettings(args);
+async function refuseMovedCopy(deployed: DeployedContext, copy: CopySettings | undefined): Promise<void> {
     if (copy === undefined) return;
     const { bucket, region } =
         (await deployed.readChildren()).find(({ suffix }) => suffix === "copy-bucket")?.outputs ?? {};
-    if (bucket !== copy.bucketName || typeof region !== "string" || region === copy.region) return;
-    const reason = `The bucket ${copy.bucketName} is in ${region}, and S3 cannot move it. Remove copyTo as "Copy the snapshots" in docs/vault-region.md describes, and then add it again with the new region and another bucketName.`;
+    const planned = await valueIfKnown(pulumi.output(copy.bucketName));
+    if (planned === undefined || bucket !== planned || typeof region !== "string" || region === copy.region)
+        return;
+    const reason = `The bucket ${planned} is in ${region}, and S3 cannot move it. Remove copyTo as "Copy the snapshots" in docs/vault-region.md describes, and then add it again with the new region and another bucketName.`;
     await deployed.guard(() => {
         throw invalidArgsError(deployed.kind, deployed.name, [{ property: "copyTo.region", reason }]);
     });
@@ -63,7 +68,7 @@ async function refuseMovedCopy(deployed: DeployedContext, args: VaultBackupArgs)
  * Refuses a `secretName` that names the Secret of a deployed ExternalSecret. Setting `secretName` removes the
  * ExternalSecret, and Kubernetes would delete the Secret with its owner. (`drill` is the test-restore job.)
  */
-async function refuseOwnedSecrets(deployed: DeployedContext, args: VaultBackupArgs): Promise<void> {
+async function refuseOwnedSecrets(deployed: DeployedContext, args: ParsedBackupArgs): Promise<void> {
     const { auth, drill } = args;
     const logins = [
         { property: "auth", child: "approle", secretName: findSecretName(auth) },

@@ -1,10 +1,10 @@
 /** Defines VaultBackup: an S3 bucket for Vault snapshots, and the Kubernetes jobs that save and prune them. */
 import * as pulumi from "@pulumi/pulumi";
+import { resolvePlanned } from "../../shared/access/planned-values";
 import { withImports, type FindId } from "../../shared/adoption";
 import { ProtectionAnchor } from "../../shared/anchor";
-import { checkWhenKnown, createInputGate } from "../../shared/guard";
+import { createInputGate } from "../../shared/guard";
 import { isObject } from "../../shared/arguments/type-guards";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { createBackupAlarms } from "./alarms";
@@ -16,8 +16,8 @@ import { createCopyStorage } from "./copy/storage";
 import { checkAgainstDeployed } from "./update-checks";
 import { drillImageWarning } from "./jobs/drill-server";
 import { createIdentity, BASE_ROLE_PURPOSES, drillRoleName, type RolePurpose } from "./storage/identity";
-import { validateResolvedBackupArgs, validateBackupValues, resolveBackupSettings } from "./validate";
-import type { BackupSettings } from "./settings";
+import { createBackupSchema } from "./schema";
+import { resolveBackupSettings, type BackupSettings } from "./settings";
 import type { BackupLocation } from "./storage/policies";
 import { loadSnapshotProgram } from "./jobs/program";
 import { Workloads } from "./jobs/workloads";
@@ -79,38 +79,31 @@ export class VaultBackup extends Component {
         const shouldAdopt = isObject(args) && args.adopt === true;
         const options = shouldAdopt ? withImports(opts, async (child) => findId?.(child)) : opts;
         super({ type: "portcullis:index:VaultBackup" }, name, options);
-        args = validateArgs(this, "VaultBackup", name, args, (plainArgs) => {
-            validateBackupValues(name, plainArgs, new Date());
-        });
-        const context = this.createChildContext(args);
-        const validation = checkWhenKnown(context.guard, args, (resolvedArgs) => {
-            // An output without a value still names an existing bucket, and must not pass as a missing argument.
-            const { copyTo } = resolvedArgs;
-            const isKeyGiven = copyTo !== undefined && args.copyTo?.kmsKeyArn !== undefined;
-            const keyAsText = isKeyGiven && { copyTo: { ...copyTo, kmsKeyArn: copyTo.kmsKeyArn ?? "" } };
-            validateResolvedBackupArgs(name, { ...resolvedArgs, ...keyAsText }, new Date());
-        });
+        const parsed = this.parseArgs(args, createBackupSchema(name, new Date()));
+        const context = this.createChildContext(parsed);
+        const settings = resolveBackupSettings(name, parsed);
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
-        const gate = createInputGate(validation.then(() => checkAgainstDeployed(context, args)));
-        const settings = resolveBackupSettings(name, args);
+        const gate = createInputGate(
+            resolvePlanned(parsed).then(() => checkAgainstDeployed(context, parsed, settings.copy)),
+        );
         const lookUpId = createBackupIdFinder(this, name, settings);
         findId = (child) => context.guard(() => lookUpId(child));
         const snapshotProgram = loadSnapshotProgram();
-        const { objectLock } = args;
+        const { objectLock } = parsed;
         // The keys need the location, and the buckets their keys, so no storage changes before the checks have passed.
         const location = gate(lookUpLocation(settings, this));
 
         const { bucket, key, bucketConfig } = createBackupStorage(context, location, settings, objectLock);
         const copy =
-            args.copyTo &&
+            parsed.copyTo &&
             settings.copy &&
-            createCopyStorage(context, args.copyTo, settings.copy, location, gate);
-        const drillCopy = args.drill?.source === "copy" ? copy : undefined;
+            createCopyStorage(context, parsed.copyTo, settings.copy, location, gate);
+        const drillCopy = parsed.drill?.source === "copy" ? copy : undefined;
         const createRole = (purpose: RolePurpose) => {
             const source = (purpose === "drill" ? drillCopy : undefined) ?? { location, kmsKeyArn: key.arn };
             const usesBoth = copy !== undefined && (purpose === "restore" || purpose === "copy");
             return createIdentity(context, purpose, {
-                args,
+                args: parsed,
                 settings,
                 gate,
                 location: source.location,
@@ -128,7 +121,7 @@ export class VaultBackup extends Component {
         // The IAM resources that must exist before pods can use these three roles.
         const grants = BASE_ROLE_PURPOSES.flatMap((purpose) => roles[purpose].grants);
 
-        const workloads = new Workloads(context, args, settings, gate, snapshotProgram);
+        const workloads = new Workloads(context, parsed, settings, gate, snapshotProgram);
         const prerequisites = workloads.createPrerequisites();
         workloads.createSaveJob(roles.save, withMockFallback(key.arn, ""), [
             ...bucketConfig,
@@ -142,11 +135,13 @@ export class VaultBackup extends Component {
         this.copyKmsKeyArn = pulumi.output(copy?.kmsKeyArn);
         this.copyRoleArn = pulumi.output(copyRole?.role.arn);
         this.drillRoleArn = pulumi.output(undefined);
-        if (args.drill !== undefined && settings.drill !== undefined) {
-            const warning = drillImageWarning(settings.drill.image);
-            if (warning !== undefined) warn(warning, this);
+        if (settings.drill !== undefined) {
+            pulumi.output(settings.drill.image).apply((image) => {
+                const warning = drillImageWarning(image);
+                if (warning !== undefined) warn(warning, this);
+            });
             const drillRole = createRole("drill");
-            workloads.createDrill(args.drill, settings.drill, drillRole, [
+            workloads.createDrill(settings.drill, drillRole, [
                 ...(drillCopy?.bucketConfig ?? bucketConfig),
                 ...prerequisites,
             ]);
@@ -158,9 +153,9 @@ export class VaultBackup extends Component {
             location,
             keyArn: key.arn,
             copy,
-            permissionsBoundary: args.permissionsBoundary,
+            permissionsBoundary: parsed.permissionsBoundary,
         };
-        const alarms = args.alarms ? createBackupAlarms(context, gate(args.alarms.topicArn), keys) : [];
+        const alarms = parsed.alarms ? createBackupAlarms(context, gate(parsed.alarms.topicArn), keys) : [];
         // An Anchor is an empty resource that depends on the jobs. With deletion protection, it is protected, which
         // keeps `destroy` from deleting the jobs and their dependencies.
         new ProtectionAnchor(context, [...workloads.finalResources, ...alarms]);

@@ -2,11 +2,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { addRoutingLabels, buildRuleMetadata, NO_SUBSTITUTION } from "../../kubernetes/alerts";
 import { createKubernetesLoader } from "../../shared/kubernetes";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { buildClusterAlerts, type MonitoredCluster } from "./alerts";
 import type { VaultMonitoringArgs } from "./args";
 import { buildDashboard } from "./dashboard";
-import { checkPlainArgs, readExpiries } from "./validate-args";
+import { listExpiries, parseTime, readNextUpdate, readNotAfter } from "./expiries";
+import { createMonitoringSchema } from "./schema";
 import { Component } from "../../shared/component";
 
 const kubernetes = createKubernetesLoader("VaultMonitoring");
@@ -27,20 +27,18 @@ export class VaultMonitoring extends Component {
     /** @throws PortcullisError `InvalidInput` that lists every invalid argument with its remedy */
     constructor(name: string, args: VaultMonitoringArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:VaultMonitoring", readsChildren: false }, name, opts);
-        args = validateArgs(this, "VaultMonitoring", name, args, (normalized) => {
-            checkPlainArgs(name, normalized);
-        });
-        const { namespace, clusterName = name, selector, nodes, alerts = {} } = args;
-        const { certificates = {}, revocationLists = {}, secretIds = {} } = args;
-        const { dashboardLabels = { grafana_dashboard: "1" } } = args;
+        const parsed = this.parseArgs(args, createMonitoringSchema(name));
+        const { namespace, clusterName, selector, nodes, alerts, dashboardLabels } = parsed;
+        const { certificates, revocationLists, secretIds } = parsed;
         const cluster: MonitoredCluster = { name: clusterName, nodes, selector };
-        const failRunOnError = this.createChildContext().guard;
-        const ruleGroups = pulumi.output({ certificates, revocationLists, secretIds }).apply((resolved) =>
-            failRunOnError(() => {
-                const expiries = readExpiries(name, resolved);
-                return addRoutingLabels(buildClusterAlerts(cluster, expiries, alerts), namespace, alerts);
-            }),
-        );
+        const ruleGroups = pulumi.output({ certificates, revocationLists, secretIds }).apply((resolved) => {
+            const expiries = {
+                certificates: listExpiries(resolved.certificates, readNotAfter),
+                revocationLists: listExpiries(resolved.revocationLists, readNextUpdate),
+                secretIds: listExpiries(resolved.secretIds, parseTime),
+            };
+            return addRoutingLabels(buildClusterAlerts(cluster, expiries, alerts), namespace, alerts);
+        });
         const fluxScanInput = [
             selector,
             alerts,

@@ -5,20 +5,27 @@ import { before, describe, it } from "mocha";
 import { buildPrometheusRule } from "../../../components/kubernetes/alerts";
 import { buildIssuerAlerts } from "../../../components/kubernetes/cert-issuers/alerts";
 import { buildAcmeIssuer, type AcmeIssuerOptions } from "../../../components/kubernetes/cert-issuers/acme";
-import type { KnownArgs } from "../../../components/kubernetes/cert-issuers/validation";
-import { validateCertIssuersArgs } from "../../../components/kubernetes/cert-issuers/validation";
 import { buildVaultIssuer } from "../../../components/kubernetes/cert-issuers/vault";
 import type { KubernetesObject } from "../../../components/kubernetes/api/object";
 import { certificateValidator, type Validate } from "../../support/kubernetes/crds";
 import { tlsFiles } from "../../support/vault/cluster/cluster-arguments";
-import { acme, appRole, aws, IRSA, kubernetes, vault } from "../../support/kubernetes/issuer-arguments";
+import {
+    acme,
+    appRole,
+    aws,
+    IRSA,
+    kubernetes,
+    vault,
+    parseIssuers,
+    type KnownArgs,
+} from "../../support/kubernetes/issuer-arguments";
 import { foundOrSkip } from "../../support/shared/skip";
 
 const TOKEN = { serviceAccount: "certs-route53", roleArn: IRSA.roleArn };
 
 /** The issuers of arguments that are accepted. */
 function objectsOf(args: KnownArgs, token?: AcmeIssuerOptions["token"]): readonly KubernetesObject[] {
-    const { letsEncrypt, vault: issuers = {} } = validateCertIssuersArgs("certs", args, new Date());
+    const { letsEncrypt, vault: issuers } = parseIssuers("certs", args, new Date());
     return [
         ...Object.entries(issuers).map(([name, one]) => buildVaultIssuer(name, one)),
         ...(letsEncrypt === undefined

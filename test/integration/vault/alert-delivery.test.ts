@@ -13,14 +13,13 @@ import { buildIssuerAlerts } from "../../../components/kubernetes/cert-issuers/a
 import { buildCertificateAlerts } from "../../../components/kubernetes/gateway-tls/alerts";
 import { buildBackupAlertGroups } from "../../../components/vault/vault-backup/alerts";
 import { buildObjectNames } from "../../../components/vault/vault-backup/jobs/names";
-import { resolveBackupSettings } from "../../../components/vault/vault-backup/validate";
 import { buildClusterAlerts } from "../../../components/vault/vault-monitoring/alerts";
 import { findAlertmanager } from "../../../tools/services/kubernetes/alertmanager";
 import { findDebianProgram } from "../../../tools/services/shared/debian-program";
 import { findFreePorts, startServer, type RunningServer } from "../../../tools/services/shared/server";
 import { pollUntil } from "../../../tools/services/shared/poll";
 import { foundOrSkip } from "../../support/shared/skip";
-import { backup } from "../../support/vault/snapshot/backup-arguments";
+import { resolveSettings } from "../../support/vault/snapshot/backup-arguments";
 
 const TEXT = 'on call {{ $value }} {{{ "a" }} ${team}';
 const ALERTS = { labels: { team: TEXT } };
@@ -49,7 +48,7 @@ function buildGroups(): readonly (readonly [string, readonly AlertGroup[]])[] {
             "monitoring",
             buildClusterAlerts({ name: "main", nodes: 3, selector: { job: "vault" } }, endings, ALERTS),
         ],
-        ["vault", buildBackupAlertGroups(resolveBackupSettings("backup", backup("", {})), names, ALERTS)],
+        ["vault", buildBackupAlertGroups(resolveSettings({}), names, ALERTS)],
         [
             "edge",
             [buildCertificateAlerts(gateway, { secretName: "shop-tls", hostNames: ["a.example"] }, ALERTS)],

@@ -3,10 +3,9 @@ import assert from "node:assert/strict";
 import { before, describe, it } from "mocha";
 import { buildBackupAlertGroups } from "../../../components/vault/vault-backup/alerts";
 import { buildObjectNames } from "../../../components/vault/vault-backup/jobs/names";
-import { resolveBackupSettings } from "../../../components/vault/vault-backup/validate";
 import { alertChecker, type AlertChecker, type Scene } from "../../support/vault/alert-scenes";
 import { foundOrSkip } from "../../support/shared/skip";
-import { backup, DRILL } from "../../support/vault/snapshot/backup-arguments";
+import { DRILL, resolveSettings } from "../../support/vault/snapshot/backup-arguments";
 
 const SUCCESS = "kube_cronjob_status_last_successful_time";
 /** Succeeded ten minutes after the beginning, and never again. */
@@ -35,11 +34,7 @@ describe("the alerts of VaultBackup", function () {
     this.timeout(120_000);
     let checker: AlertChecker;
     const names = buildObjectNames({ name: "backup" }, "0123456789");
-    const groups = buildBackupAlertGroups(
-        resolveBackupSettings("backup", backup("", { drill: DRILL })),
-        names,
-        {},
-    );
+    const groups = buildBackupAlertGroups(resolveSettings({ drill: DRILL }), names, {});
 
     before(async function () {
         checker = foundOrSkip(this, await alertChecker());

@@ -1,9 +1,27 @@
 /** Arguments of CertIssuers that tests change, and what is said of them. */
+import type * as pulumi from "@pulumi/pulumi";
+import type { CertIssuersArgs } from "../../../components/kubernetes/cert-issuers/args";
 import {
-    validateCertIssuersArgs,
-    type KnownArgs,
-} from "../../../components/kubernetes/cert-issuers/validation";
+    createIssuersSchema,
+    type IssuersArgs,
+    type ParsedIssuersArgs,
+} from "../../../components/kubernetes/cert-issuers/schema";
+import { buildVaultIssuer } from "../../../components/kubernetes/cert-issuers/vault";
+import { parseAs } from "../shared/components/parsed";
 import { refusalsOf } from "../shared/refusals";
+
+export type KnownArgs = pulumi.Unwrap<CertIssuersArgs>;
+
+export function parseIssuers(name: string, args: IssuersArgs, now = new Date()): ParsedIssuersArgs {
+    return parseAs("CertIssuers", name, args, createIssuersSchema(name, now));
+}
+
+/** The manifest of `VAULT` with these changes. */
+export function buildVaultManifest(changes: object) {
+    const issuer = parseIssuers("certs", vault(changes)).vault.vault;
+    if (issuer === undefined) throw new Error("no issuer");
+    return buildVaultIssuer("vault", issuer);
+}
 
 /** An issuer for Vault, with the least that is accepted. */
 export const VAULT = {
@@ -46,5 +64,5 @@ export const accountOf = (serviceAccount: string): object => ({
 
 /** What is said of each fault. Programs without types may give anything, so the arguments are of no type. */
 export function refusals(args: object, now = new Date("2026-11-22T12:00:00Z")): readonly string[] {
-    return refusalsOf(() => validateCertIssuersArgs("certs", args, now));
+    return refusalsOf(() => parseIssuers("certs", args, now));
 }

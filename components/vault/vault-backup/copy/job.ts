@@ -1,12 +1,13 @@
 /** Builds the spec of the CronJob that copies snapshots to the second bucket, and prunes them there. */
+import type * as pulumi from "@pulumi/pulumi";
 import { buildCronJobSpec, metricsEnvironment, type JobInputs } from "../jobs/cron-job";
 import type { ObjectNames } from "../jobs/names";
-import type { BackupSettings, CopySettings } from "../settings";
+import type { CopySettings, JobSettings } from "../settings";
 
 /** The job has no access to Vault or to its seal key, so it cannot open what it copies. */
 export function buildCopyJobSpec(
-    settings: BackupSettings,
-    copy: CopySettings,
+    settings: JobSettings<"timeoutSeconds" | "pushMetrics">,
+    copy: pulumi.Unwrap<CopySettings>,
     names: ObjectNames,
     { roleArn, pod, kmsKeyArn }: JobInputs & { readonly kmsKeyArn: string },
 ) {

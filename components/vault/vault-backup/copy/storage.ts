@@ -1,5 +1,5 @@
 /** Creates the second bucket of a VaultBackup with `copyTo`, or refers to the existing one. */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { ComponentContext } from "../../../shared/component-context";
 import type { InputGate } from "../../../shared/guard";
 import type { BackupCopyArgs } from "../args";
@@ -23,8 +23,10 @@ export function createCopyStorage(
     original: pulumi.Output<BackupLocation>,
     gate: InputGate,
 ): CopyStorage {
-    const { bucketName, region } = settings;
-    const location = original.apply((first) => ({ ...first, bucketName, region }));
+    const { region } = settings;
+    const location = pulumi
+        .all([original, settings.bucketName])
+        .apply(([first, bucketName]) => ({ ...first, bucketName, region }));
     if (kmsKeyArn !== undefined) return { settings, location, kmsKeyArn: gate(kmsKeyArn), bucketConfig: [] };
     const copyContext = { ...context, name: `${context.name}-copy` };
     const { key, bucketConfig } = createBackupStorage(copyContext, location, settings, objectLock);

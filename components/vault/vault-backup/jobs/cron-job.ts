@@ -1,7 +1,13 @@
 /** Builds the CronJob spec for VaultBackup's save, prune and drill (test restore) jobs, which run on Node.js. */
 import { buildBackupLabels, type ObjectNames } from "./names";
-import type { BackupSettings } from "../settings";
-import { toLiteralEnvVars, normalizeStringMap, buildPlacementFields, type ResolvedPodArgs } from "./pod";
+import type { JobSettings } from "../settings";
+import {
+    toLiteralEnvVars,
+    normalizeStringMap,
+    buildPlacementFields,
+    SKIP_CONTAINERS_ANNOTATION,
+    type ResolvedPodArgs,
+} from "./pod";
 import { PROGRAM_FILE } from "./program";
 import { buildDefaultResources, type Resources } from "./resources";
 
@@ -11,8 +17,6 @@ const AWS_TOKEN_FOLDER = "/var/run/secrets/aws-token";
 const NODE_USER_ID = 1_000;
 /** File mode that lets the owner (root) and the pod's group read. */
 export const READ_ONLY_MODE = 0o440;
-/** The annotation that lists the containers into which EKS's webhook injects no credentials. */
-export const SKIP_CONTAINERS_ANNOTATION = "eks.amazonaws.com/skip-containers";
 
 export interface Mount {
     readonly name: string;
@@ -46,7 +50,7 @@ export interface JobOptions extends JobInputs {
     readonly initContainer?: InitContainer;
 }
 
-export function jobLabels(settings: Pick<BackupSettings, "name">, command: JobOptions["command"]) {
+export function jobLabels(settings: Pick<JobSettings, "name">, command: JobOptions["command"]) {
     return { ...buildBackupLabels(settings), "app.kubernetes.io/component": command };
 }
 
@@ -56,7 +60,7 @@ const RESTRICTED_SECURITY_CONTEXT = {
     capabilities: { drop: ["ALL"] },
 };
 
-export function buildCronJobSpec(settings: BackupSettings, names: ObjectNames, job: JobOptions) {
+export function buildCronJobSpec(settings: JobSettings, names: ObjectNames, job: JobOptions) {
     const labels = jobLabels(settings, job.command);
     return {
         schedule: job.schedule,
@@ -95,7 +99,7 @@ function credentialEnvironment(roleArn: string | undefined): Readonly<Record<str
     return { AWS_ROLE_ARN: roleArn, AWS_WEB_IDENTITY_TOKEN_FILE: `${AWS_TOKEN_FOLDER}/token` };
 }
 
-function podSpec(settings: BackupSettings, names: ObjectNames, job: JobOptions) {
+function podSpec(settings: JobSettings, names: ObjectNames, job: JobOptions) {
     const { roleArn, pod = {} } = job;
     const mounts = [programMount(names), ...(roleArn === undefined ? [] : [TOKEN_MOUNT]), ...job.mounts];
     const defaultResources = buildDefaultResources(pod.resources);
@@ -163,11 +167,13 @@ const TOKEN_MOUNT: Mount = {
 };
 
 /** Returns the variable that makes a job report its success to the Pushgateway, if one is configured. */
-export function metricsEnvironment({ pushMetrics }: BackupSettings): Readonly<Record<string, string>> {
+export function metricsEnvironment({
+    pushMetrics,
+}: JobSettings<"pushMetrics">): Readonly<Record<string, string>> {
     return pushMetrics === undefined ? {} : { PORTCULLIS_SNAPSHOT_PUSH_METRICS: pushMetrics };
 }
 
-function bucketEnvironment(settings: BackupSettings): Readonly<Record<string, string>> {
+function bucketEnvironment(settings: JobSettings): Readonly<Record<string, string>> {
     return {
         PORTCULLIS_SNAPSHOT_BUCKET: settings.bucketName,
         PORTCULLIS_SNAPSHOT_CLUSTER: settings.clusterName,

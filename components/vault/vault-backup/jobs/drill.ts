@@ -1,11 +1,14 @@
 /** Builds the CronJob, seal configuration and NetworkPolicy of VaultBackup's drill (test restore). */
+import type * as pulumi from "@pulumi/pulumi";
 import { buildLoginMount, type ResolvedAuth } from "./auth";
 import { buildCronJobSpec, jobLabels, metricsEnvironment, READ_ONLY_MODE, type JobInputs } from "./cron-job";
-import { parseKmsKeyRegion, type DrillSettings } from "./drill-rules";
+import { parseKmsKeyRegion } from "./drill-schema";
 import type { ObjectNames } from "./names";
-import type { BackupSettings } from "../settings";
+import type { BackupSettings, DrillSettings, JobSettings } from "../settings";
 import { buildPushgatewayEgress } from "./push-metrics";
 import { buildDrillResources, parseMebibytes } from "./resources";
+
+type ResolvedDrill = pulumi.Unwrap<DrillSettings>;
 
 const SERVER_FOLDER = "/opt/vault";
 const SERVER_PATH = `${SERVER_FOLDER}/server`;
@@ -39,8 +42,8 @@ export function buildCopyCommand(
 
 /** Builds the CronJob that restores the newest snapshot to a temporary server, and checks the restored data. */
 export function buildDrillJobSpec(
-    settings: BackupSettings,
-    drill: DrillSettings,
+    settings: JobSettings<"vaultNamespace" | "pushMetrics">,
+    drill: Omit<ResolvedDrill, "auth" | "seal">,
     names: ObjectNames,
     { roleArn, pod, auth }: JobInputs & { readonly auth: ResolvedAuth },
 ) {
@@ -120,8 +123,8 @@ const POD_IDENTITY_EGRESS = {
  * @param discoveryUrl the token issuer whose keys the restored server fetches, possibly on another port than 443
  */
 export function buildDrillNetworkPolicy(
-    settings: BackupSettings,
-    { egressCidrs }: DrillSettings,
+    settings: Pick<pulumi.Unwrap<BackupSettings>, "name" | "pushMetrics" | "usesPodIdentity">,
+    { egressCidrs }: Pick<ResolvedDrill, "egressCidrs">,
     discoveryUrl?: string,
 ) {
     const issuerPort = discoveryUrl === undefined ? "" : new URL(discoveryUrl).port;
@@ -142,4 +145,14 @@ export function buildDrillNetworkPolicy(
             ...(settings.usesPodIdentity ? [POD_IDENTITY_EGRESS] : []),
         ],
     };
+}
+
+/** Returns a warning if the drill's NetworkPolicy may keep the restored server from the issuer's keys. */
+export function getIssuerEgressWarning(
+    { egressCidrs }: Pick<ResolvedDrill, "egressCidrs">,
+    discoveryUrl: string | undefined,
+): string | undefined {
+    if (discoveryUrl === undefined || egressCidrs === undefined) return undefined;
+    if (egressCidrs.some((cidr) => cidr.endsWith("/0"))) return undefined;
+    return "drill.egressCidrs must include the addresses of the cluster's token issuer, because the restored server fetches its keys to verify the drill's token. If it cannot, see \"The drill\" in docs/vault-workloads.md.";
 }

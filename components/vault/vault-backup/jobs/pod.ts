@@ -1,17 +1,21 @@
 /** Converts VaultBackup's `pod` argument into pod fields. Empty values are omitted, as the API server drops them. */
 import type * as pulumi from "@pulumi/pulumi";
 import type { BackupPodArgs } from "./pod-args";
-import { toPlainString } from "../rules";
 
 export type ResolvedPodArgs = pulumi.Unwrap<BackupPodArgs>;
 type StringMap = Readonly<Record<string, string>>;
 
+/** The annotation that lists the containers into which EKS's webhook injects no credentials. */
+export const SKIP_CONTAINERS_ANNOTATION = "eks.amazonaws.com/skip-containers";
+
 /** Converts the values to strings and sorts the keys, so that reordering them in the program causes no diff. */
-export function normalizeStringMap(map: StringMap = {}): StringMap {
+export function normalizeStringMap(
+    map: Readonly<Record<string, string | number | boolean | null>> = {},
+): StringMap {
     const entries = Object.keys(map)
         .sort()
         .flatMap((name) => {
-            const text = toPlainString(map[name]);
+            const text = map[name]?.toString();
             return text === undefined ? [] : [[name, text] as const];
         });
     return Object.fromEntries(entries);

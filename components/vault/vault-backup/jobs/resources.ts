@@ -1,18 +1,13 @@
-/** Computes and validates the CPU, memory and storage requests and limits of VaultBackup's containers. */
-import type { CheckFailure } from "../../../../provider/engine/resource";
+/** Computes the CPU, memory and storage requests and limits of VaultBackup's containers. */
 import type { BackupResourceAmounts, BackupResourcesArgs } from "./pod-args";
-import { listUnmetRules, type Rule } from "../rules";
 
 export interface Resources {
     readonly requests: Readonly<Record<string, string>>;
     readonly limits: Readonly<Record<string, string>>;
 }
 
-const KINDS = ["cpu", "memory", "ephemeralStorage"] as const;
-type Kind = (typeof KINDS)[number];
-
 /** CPU in millicores; memory and storage in mebibytes. */
-type Amounts = Readonly<Record<Kind, number | undefined>>;
+type Amounts = Readonly<Record<keyof BackupResourceAmounts, number | undefined>>;
 
 /** Parses a whole number of Mi or Gi. Returns NaN for any other text. */
 export function parseMebibytes(size: string): number {
@@ -20,7 +15,7 @@ export function parseMebibytes(size: string): number {
     return count === "" ? Number.NaN : Number(count) * (unit === "Gi" ? 1_024 : 1);
 }
 
-function parseMillicores(text: string): number {
+export function parseMillicores(text: string): number {
     if (/^[1-9]\d{0,5}m$/.test(text)) return Number.parseInt(text, 10);
     return /^\d{1,3}(\.\d{1,3})?$/.test(text) ? Math.round(Number(text) * 1_000) : Number.NaN;
 }
@@ -80,24 +75,4 @@ export function buildDrillResources(
         requests: formatAmounts({ cpu: requests.cpu, memory, ephemeralStorage: request }),
         limits: formatAmounts({ cpu: limits.cpu, memory, ephemeralStorage: limit }),
     };
-}
-
-export function validatePodResources(args: BackupResourcesArgs = {}): readonly CheckFailure[] {
-    const amounts = { requests: parseAmounts(args.requests), limits: parseAmounts(args.limits) };
-    const rules = KINDS.flatMap((kind): readonly Rule[] => [
-        ...(["requests", "limits"] as const).map((side): Rule => [
-            (amounts[side][kind] ?? 1) > 0,
-            `${side}.${kind}`,
-            kind === "cpu"
-                ? 'Give more than 0 cores, such as "1", "0.5" or "500m".'
-                : 'Give a whole number of Mi or Gi, such as "512Mi".',
-        ]),
-        // Each rule starts with the condition to meet. `!(a > b)` lets NaN pass, which the rule above reports.
-        [
-            !((amounts.requests[kind] ?? 0) > (amounts.limits[kind] ?? Infinity)),
-            `requests.${kind}`,
-            `It is more than limits.${kind}. Lower it, or raise the limit.`,
-        ],
-    ]);
-    return listUnmetRules(rules, "pod.resources.");
 }

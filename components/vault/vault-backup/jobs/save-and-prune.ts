@@ -2,7 +2,7 @@
 import { buildLoginMount, type ResolvedAuth } from "./auth";
 import { buildCronJobSpec, metricsEnvironment, READ_ONLY_MODE, type JobInputs } from "./cron-job";
 import type { ObjectNames } from "./names";
-import type { BackupSettings } from "../settings";
+import type { JobSettings } from "../settings";
 import { PRUNE_TIMEOUT_MS } from "../schedules";
 
 export interface SaveJobInputs extends JobInputs {
@@ -14,7 +14,11 @@ export interface SaveJobInputs extends JobInputs {
 const CA_FOLDER = "/etc/vault-ca";
 export const CA_FILE = "ca.crt";
 
-export function buildSaveJobSpec(settings: BackupSettings, names: ObjectNames, inputs: SaveJobInputs) {
+export function buildSaveJobSpec(
+    settings: JobSettings<"schedule" | "timeoutSeconds" | "canaryMount" | "vaultNamespace" | "pushMetrics">,
+    names: ObjectNames,
+    inputs: SaveJobInputs,
+) {
     const { vault, auth } = inputs;
     const { environment, mountPath, volume } = buildLoginMount(auth, names.secret);
     return buildCronJobSpec(settings, names, {
@@ -46,7 +50,11 @@ export function buildSaveJobSpec(settings: BackupSettings, names: ObjectNames, i
 }
 
 /** Builds the job that deletes all but the newest `keepLast` snapshots. The job has no access to Vault. */
-export function buildPruneJobSpec(settings: BackupSettings, names: ObjectNames, { roleArn, pod }: JobInputs) {
+export function buildPruneJobSpec(
+    settings: JobSettings<"pruneSchedule" | "keepLast">,
+    names: ObjectNames,
+    { roleArn, pod }: JobInputs,
+) {
     return buildCronJobSpec(settings, names, {
         command: "prune",
         schedule: settings.pruneSchedule,

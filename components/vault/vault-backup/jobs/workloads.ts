@@ -7,19 +7,23 @@ import type { InputGate } from "../../../shared/guard";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
 import { buildBackupAlertGroups } from "../alerts";
-import type { BackupAuthArgs, DrillArgs, VaultBackupArgs } from "../args";
-import { buildExternalSecretSpec, findExternalAppRole, pickJobLogin } from "./auth";
+import { buildExternalSecretSpec, findExternalAppRole, pickJobLogin, type Login } from "./auth";
 import type { buildCronJobSpec, JobInputs } from "./cron-job";
-import { buildDrillJobSpec, buildDrillNetworkPolicy, SEAL_FILE, formatKmsSealBlock } from "./drill";
-import type { DrillSettings } from "./drill-rules";
+import {
+    buildDrillJobSpec,
+    buildDrillNetworkPolicy,
+    SEAL_FILE,
+    formatKmsSealBlock,
+    getIssuerEgressWarning,
+} from "./drill";
 import { BASE_ROLE_PURPOSES, type RolePurpose, type Identity } from "../storage/identity";
-import { getIssuerEgressWarning } from "./jwt-rules";
 import { buildCopyJobSpec } from "../copy/job";
 import type { CopyStorage } from "../copy/storage";
 import { kubernetes } from "./kubernetes";
 import { buildBackupLabels, buildObjectNames, type ObjectNames } from "./names";
 import { CA_FILE, buildPruneJobSpec, buildSaveJobSpec } from "./save-and-prune";
-import type { BackupSettings } from "../settings";
+import type { ParsedBackupArgs } from "../schema";
+import { pickJobSettings, type BackupSettings, type DrillSettings } from "../settings";
 import { PROGRAM_FILE, type SnapshotProgram } from "./program";
 
 /** The annotation that makes Argo CD use server-side apply. The snapshot program is too large for client-side apply. */
@@ -35,7 +39,7 @@ export class Workloads {
 
     constructor(
         private readonly context: ComponentContext,
-        private readonly args: VaultBackupArgs,
+        private readonly args: ParsedBackupArgs,
         private readonly settings: BackupSettings,
         /** Delays a value until validation has passed. Each object gates an input, even a constant, so it waits. */
         private readonly gate: InputGate,
@@ -73,62 +77,86 @@ export class Workloads {
     }
 
     createSaveJob(identity: Identity, kmsKeyArn: pulumi.Output<string>, dependsOn: Resources): void {
-        const { args, settings, names } = this;
+        const { args, names } = this;
+        const used = pickJobSettings(
+            this.settings,
+            "schedule",
+            "timeoutSeconds",
+            "canaryMount",
+            "vaultNamespace",
+            "pushMetrics",
+        );
         const vault = { address: args.vault.address, serverName: args.vault.serverName };
         const saveInputs = this.gate({ kmsKeyArn, vault, auth: pickJobLogin(args.auth) });
         const spec = pulumi
-            .all([this.jobInputs(identity), saveInputs])
-            .apply(([common, inputs]) => buildSaveJobSpec(settings, names, { ...common, ...inputs }));
+            .all([used, this.jobInputs(identity), saveInputs])
+            .apply(([settings, common, inputs]) =>
+                buildSaveJobSpec(settings, names, { ...common, ...inputs }),
+            );
         this.createJob("save", spec, dependsOn);
     }
 
     createPruneJob(identity: Identity, dependsOn: Resources): void {
-        const spec = this.jobInputs(identity).apply((inputs) =>
-            buildPruneJobSpec(this.settings, this.names, inputs),
-        );
+        const spec = pulumi
+            .all([pickJobSettings(this.settings, "pruneSchedule", "keepLast"), this.jobInputs(identity)])
+            .apply(([settings, inputs]) => buildPruneJobSpec(settings, this.names, inputs));
         this.createJob("prune", spec, dependsOn);
     }
 
     createCopyJob(identity: Identity, copy: CopyStorage, dependsOn: Resources): void {
+        const used = pickJobSettings(this.settings, "timeoutSeconds", "pushMetrics");
         const spec = pulumi
-            .all([this.jobInputs(identity), withMockFallback(copy.kmsKeyArn, "")])
-            .apply(([common, kmsKeyArn]) =>
-                buildCopyJobSpec(this.settings, copy.settings, this.names, { ...common, kmsKeyArn }),
+            .all([
+                used,
+                pulumi.output(copy.settings),
+                this.jobInputs(identity),
+                withMockFallback(copy.kmsKeyArn, ""),
+            ])
+            .apply(([settings, target, common, kmsKeyArn]) =>
+                buildCopyJobSpec(settings, target, this.names, { ...common, kmsKeyArn }),
             );
         const account = this.createServiceAccount("copy");
         this.createJob("copy", spec, [...dependsOn, ...copy.bucketConfig, ...identity.grants, account]);
     }
 
     /** Creates the drill (test restore) job. It depends on its NetworkPolicy, so it never runs without that policy. */
-    createDrill(args: DrillArgs, drill: DrillSettings, identity: Identity, dependsOn: Resources): void {
+    createDrill(
+        { auth, seal: { kmsKeyArn }, egressCidrs, ...drill }: DrillSettings,
+        identity: Identity,
+        dependsOn: Resources,
+    ): void {
         const { context, settings, names, gate, opts } = this;
         // The job also calls STS in the bucket's region, so a drill from the copy needs nothing of the first region.
-        const { bucketName, region } = (args.source === "copy" ? settings.copy : undefined) ?? settings;
-        const bucket = { bucketName, region };
+        const { bucketName, region } = (drill.source === "copy" ? settings.copy : undefined) ?? settings;
         const seal = new (kubernetes("core/v1/configMap").ConfigMap)(
             `${context.name}-drill-seal`,
             {
                 metadata: this.metadata(names.drillSeal),
-                data: { [SEAL_FILE]: gate(args.seal.kmsKeyArn).apply(formatKmsSealBlock) },
+                data: { [SEAL_FILE]: gate(kmsKeyArn).apply(formatKmsSealBlock) },
             },
             opts,
         );
-        const discoveryUrl = "jwt" in args.auth ? args.auth.jwt.discoveryUrl : undefined;
-        const policy = gate(discoveryUrl).apply((url) => {
-            const warning = getIssuerEgressWarning(drill, url);
+        const discoveryUrl = "jwt" in auth ? auth.jwt.discoveryUrl : undefined;
+        const { name, pushMetrics, usesPodIdentity } = settings;
+        const policy = gate({ discoveryUrl, egressCidrs, pushMetrics }).apply((egress) => {
+            const warning = getIssuerEgressWarning(egress, egress.discoveryUrl);
             if (warning !== undefined) warn(warning, context.parent);
-            return buildDrillNetworkPolicy(settings, drill, url);
+            return buildDrillNetworkPolicy({ ...egress, name, usesPodIdentity }, egress, egress.discoveryUrl);
         });
         const network = new (kubernetes("networking/v1/networkPolicy").NetworkPolicy)(
             `${context.name}-drill-network`,
             { metadata: this.metadata(names.drill), spec: policy },
             opts,
         );
-        const secrets = this.createExternalSecret("drill-approle", names.drillSecret, args.auth);
+        const secrets = this.createExternalSecret("drill-approle", names.drillSecret, auth);
+        const used = pickJobSettings(settings, "vaultNamespace", "pushMetrics");
         const spec = pulumi
-            .all([this.jobInputs(identity), gate(pickJobLogin(args.auth))])
-            .apply(([common, auth]) =>
-                buildDrillJobSpec({ ...settings, ...bucket }, drill, names, { ...common, auth }),
+            .all([used, this.jobInputs(identity), gate({ drill, bucketName, auth: pickJobLogin(auth) })])
+            .apply(([job, common, own]) =>
+                buildDrillJobSpec({ ...job, bucketName: own.bucketName, region }, own.drill, names, {
+                    ...common,
+                    auth: own.auth,
+                }),
             );
         const account = this.createServiceAccount("drill");
         this.createJob("drill", spec, [...dependsOn, ...identity.grants, account, seal, network, ...secrets]);
@@ -176,7 +204,7 @@ export class Workloads {
     }
 
     /** Creates the ExternalSecret for an AppRole login. Creates nothing for other logins or a user's own Secret. */
-    private createExternalSecret(suffix: string, secretName: string, auth: BackupAuthArgs): Resources {
+    private createExternalSecret(suffix: string, secretName: string, auth: Login): Resources {
         const appRole = findExternalAppRole(auth);
         if (appRole === undefined) return [];
         const secret = new (kubernetes("apiextensions/customResource").CustomResource)(

@@ -1,6 +1,7 @@
 /** Finds the ids with which VaultBackup's `adopt` option imports the existing buckets, KMS keys and test-restore role. */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/adoption";
+import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { readLastOutputs } from "../../../shared/state/read-state";
 import { aws } from "./aws";
 import { drillRoleName } from "./identity";
@@ -31,7 +32,9 @@ export function createBackupIdFinder(
             [`${prefix}-key`, `${prefix}-bucket`].includes(child.name),
         );
         if (bucket?.place === undefined) return undefined;
-        const { bucketName, region } = bucket.place;
+        const { region } = bucket.place;
+        const bucketName = await valueIfKnown(pulumi.output(bucket.place.bucketName));
+        if (bucketName === undefined) return undefined;
         // Skip the import if the stack already has the bucket and key. If the import id's format differed from the
         // stored id's, Pulumi would replace the resource, which deletes it.
         if ((await readLastOutputs(parent))[bucket.output] === bucketName) return undefined;

@@ -7,7 +7,7 @@ import type { ComponentContext } from "../../../shared/component-context";
 import type { ObjectLockArgs } from "../args";
 import { isAwsVersionAtLeast } from "../../../shared/aws";
 import { aws } from "./aws";
-import type { BackupSettings } from "../settings";
+import type { CopySettings } from "../settings";
 import { buildBucketPolicy, buildBackupKeyPolicy, type BackupLocation } from "./policies";
 
 /** The longest waiting period that KMS allows before it deletes a key. */
@@ -27,7 +27,7 @@ export interface Storage {
 export function createBackupStorage(
     context: ComponentContext,
     location: pulumi.Output<BackupLocation>,
-    settings: Pick<BackupSettings, "bucketName" | "region" | "noncurrentDays">,
+    settings: Pick<CopySettings, "bucketName" | "region" | "noncurrentDays">,
     objectLock: ObjectLockArgs | undefined,
 ): Storage {
     const { name, tags } = context;

@@ -91,12 +91,15 @@ export function createIdentity(
         extraTag:
             purpose === "drill" && drill !== undefined ? buildSealKeyTag(drill.seal.kmsKeyArn) : undefined,
     });
-    const downloads = purpose === "drill" ? listS3Objects([drill?.sealPlugin?.url]) : [];
-    const policy = pulumi.all([location, kmsKeyArn, sealKeyArn, copy]).apply((inputs) => {
-        const own = buildRolePolicy(purpose, ...inputs).Statement;
-        const plugin = downloads.length === 0 ? [] : buildDownloadPolicy(inputs[0], downloads).Statement;
-        return JSON.stringify(policyDocument([...own, ...plugin]));
-    });
+    const pluginUrl = purpose === "drill" ? drill?.sealPlugin?.url : undefined;
+    const policy = pulumi
+        .all([pluginUrl, location, kmsKeyArn, sealKeyArn, copy])
+        .apply(([url, ...inputs]) => {
+            const downloads = listS3Objects([url]);
+            const own = buildRolePolicy(purpose, ...inputs).Statement;
+            const plugin = downloads.length === 0 ? [] : buildDownloadPolicy(inputs[0], downloads).Statement;
+            return JSON.stringify(policyDocument([...own, ...plugin]));
+        });
     const rolePolicy = new (aws("iam/rolePolicy").RolePolicy)(
         `${name}-${purpose}-policy`,
         { role: role.name, policy },

@@ -5,9 +5,13 @@ import { buildExternalSecretSpec } from "../../../../components/vault/vault-back
 import { buildPrometheusRule } from "../../../../components/kubernetes/alerts";
 import { buildBackupAlertGroups } from "../../../../components/vault/vault-backup/alerts";
 import { buildObjectNames } from "../../../../components/vault/vault-backup/jobs/names";
-import { resolveBackupSettings } from "../../../../components/vault/vault-backup/validate";
 import { backupValidator, type Validate } from "../../../support/kubernetes/crds";
-import { APP_ROLE, backup, DRILL } from "../../../support/vault/snapshot/backup-arguments";
+import {
+    APP_ROLE,
+    DRILL,
+    parseExternalRole,
+    resolveSettings,
+} from "../../../support/vault/snapshot/backup-arguments";
 import { foundOrSkip } from "../../../support/shared/skip";
 
 describe("the objects of VaultBackup", function () {
@@ -18,12 +22,12 @@ describe("the objects of VaultBackup", function () {
         apiVersion: "external-secrets.io/v1",
         kind: "ExternalSecret",
         metadata: { name: names.secret, namespace: "vault" },
-        spec: buildExternalSecretSpec(APP_ROLE.appRole, names.secret),
+        spec: buildExternalSecretSpec(parseExternalRole(APP_ROLE), names.secret),
     };
     const alerts = buildPrometheusRule(
         { name: names.alerts, namespace: "vault" },
         { ruleLabels: { release: "prometheus" } },
-        buildBackupAlertGroups(resolveBackupSettings("backup", backup("", { drill: DRILL })), names, {}),
+        buildBackupAlertGroups(resolveSettings({ drill: DRILL }), names, {}),
     );
 
     before(async function () {

@@ -1,7 +1,14 @@
 /** Arguments of VaultBackup that tests change, and what is said of them. */
-import type { ResolvedBackupArgs } from "../../../../components/vault/vault-backup/validate";
-import { validateResolvedBackupArgs } from "../../../../components/vault/vault-backup/validate";
+import type * as pulumi from "@pulumi/pulumi";
+import type { VaultBackupArgs } from "../../../../components/vault/vault-backup/args";
+import { findExternalAppRole } from "../../../../components/vault/vault-backup/jobs/auth";
+import { createBackupSchema, type ParsedBackupArgs } from "../../../../components/vault/vault-backup/schema";
+import { resolveBackupSettings } from "../../../../components/vault/vault-backup/settings";
+import { ANY_CA } from "../../pki/any-authority";
+import { parseAs } from "../../shared/components/parsed";
 import { refusalsOf } from "../../shared/refusals";
+
+export type ResolvedBackupArgs = pulumi.Unwrap<VaultBackupArgs>;
 
 export const PROVIDER = "arn:aws:iam::123456789012:oidc-provider/oidc.example.org/id/ABC";
 
@@ -52,6 +59,25 @@ export const POD_IDENTITY = { oidcProviderArn: undefined, podIdentity: { cluster
 /** What is said of each fault. Programs without types may give anything, so the arguments are cast. */
 export function refusals(args: ResolvedBackupArgs, name = "backup", now = new Date()): readonly string[] {
     return refusalsOf(() => {
-        validateResolvedBackupArgs(name, args, now);
+        parseBackup(name, args, now);
     });
+}
+
+export function parseBackup(name: string, args: VaultBackupArgs, now: Date): ParsedBackupArgs {
+    return parseAs("VaultBackup", name, args, createBackupSchema(name, now));
+}
+
+const parseWith = (changes: object) => parseBackup("backup", backup(ANY_CA, changes), new Date());
+// The cast is safe: the tests that use this give no outputs.
+const unwrap = <Value>(value: Value) => value as pulumi.Unwrap<Value>;
+
+export const resolveSettings = (changes: object = {}) =>
+    unwrap(resolveBackupSettings("backup", parseWith(changes)));
+
+export const parseLogin = (auth: object) => unwrap(parseWith({ auth }).auth);
+
+export function parseExternalRole(auth: object) {
+    const role = findExternalAppRole(parseLogin(auth));
+    if (role === undefined) throw new Error("no store");
+    return unwrap(role);
 }

@@ -1,7 +1,6 @@
 /** Tests what CertIssuers and VaultBackup declare for `auth.jwt`, and which roles they refuse. */
 import { afterEach, beforeAll, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { buildVaultIssuer } from "../../../../components/kubernetes/cert-issuers/vault";
 import * as issuers from "../../../support/kubernetes/issuer-arguments";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { backup, DRILL, refusals } from "../../../support/vault/snapshot/backup-arguments";
@@ -18,7 +17,7 @@ describe("CertIssuers", () => {
         ],
     ])("requests a token for the role's audience: %j", (jwt, mountPath, name, audience) => {
         const args = { address: "https://vault.example.org", path: "pki/sign/server", auth: { jwt } };
-        expect(buildVaultIssuer("vault", args).spec).toMatchObject({
+        expect(issuers.buildVaultManifest(args).spec).toMatchObject({
             vault: {
                 auth: {
                     kubernetes: {

@@ -6,21 +6,25 @@ import {
 } from "../../../../../components/kubernetes/cert-issuers/acme";
 import {
     buildChartValues,
+    mergeValues,
     resolveCertManager,
 } from "../../../../../components/kubernetes/cert-issuers/cert-manager-settings";
 import { buildDnsPolicy } from "../../../../../components/kubernetes/cert-issuers/policies";
 import { irsaTrustPolicy, podIdentityTrustPolicy } from "../../../../../components/shared/iam-policies";
-import { buildVaultIssuer } from "../../../../../components/kubernetes/cert-issuers/vault";
-import type { KubernetesObject } from "../../../../../components/kubernetes/api/object";
-import { ACME, VAULT } from "../../../../support/kubernetes/issuer-arguments";
+import {
+    ACME,
+    parseIssuers,
+    buildVaultManifest,
+    refusals,
+} from "../../../../support/kubernetes/issuer-arguments";
+import { ANY_CA } from "../../../../support/pki/any-authority";
 
 const acmeOf = (
     changes: object,
     token?: AcmeIssuerOptions["token"],
     environment: AcmeIssuerOptions["environment"] = "staging",
 ) => buildAcmeIssuer({ ...ACME, zones: [...ACME.zones], ...changes }, { environment, token });
-const vaultOf = (changes: object): KubernetesObject => buildVaultIssuer("vault", { ...VAULT, ...changes });
-const authOf = (auth: object): unknown => (vaultOf({ auth }).spec.vault as { auth: unknown }).auth;
+const authOf = (auth: object): unknown => (buildVaultManifest({ auth }).spec.vault as { auth: unknown }).auth;
 
 describe("issuers by ACME", () => {
     test("by the controller's own rights", () => {
@@ -87,7 +91,7 @@ describe("issuers by ACME", () => {
 
 describe("issuers for Vault", () => {
     test("by AppRole", () => {
-        expect(vaultOf({ address: "https://vault.priv.example.org:8200/" })).toEqual({
+        expect(buildVaultManifest({ address: "https://vault.priv.example.org:8200/" })).toEqual({
             apiVersion: "cert-manager.io/v1",
             kind: "ClusterIssuer",
             metadata: { name: "vault" },
@@ -109,9 +113,9 @@ describe("issuers for Vault", () => {
     });
 
     test("in a namespace, with authorities, another name and Vault's namespace", () => {
-        const made = vaultOf({
+        const made = buildVaultManifest({
             namespace: "shop",
-            caBundle: "PEM",
+            caBundle: ANY_CA,
             caBundleSecretRef: undefined,
             serverName: "vault.internal",
             vaultNamespace: "team",
@@ -119,7 +123,7 @@ describe("issuers for Vault", () => {
         expect(made.kind).toBe("Issuer");
         expect(made.metadata).toEqual({ name: "vault", namespace: "shop" });
         expect(made.spec.vault).toMatchObject({
-            caBundle: "UEVN",
+            caBundle: Buffer.from(ANY_CA).toString("base64"),
             serverName: "vault.internal",
             namespace: "team",
         });
@@ -190,10 +194,8 @@ describe("the chart's values", () => {
             featureGates: { ListenerSets: true },
         });
         expect(buildChartValues(20, true, true).config).toMatchObject({ enableGatewayAPIListenerSet: true });
-        const faults = (args: Parameters<typeof resolveCertManager>[0]) =>
-            resolveCertManager({ enableListenerSets: true, ...args }).failures.map(
-                ({ property }) => property,
-            );
+        const faults = (args: object) =>
+            refusals({ enableListenerSets: true, ...args }).map((line) => line.split(":")[0]);
         expect(faults({})).toEqual([]);
         expect(faults({ certManager: { version: "v1.19.2" } })).toEqual(["enableListenerSets"]);
         expect(faults({ certManager: { existingVersion: "v1.21.3" } })).toEqual(["enableListenerSets"]);
@@ -202,24 +204,21 @@ describe("the chart's values", () => {
 
     test("are laid over those given, wherever these say nothing else", () => {
         const values = { replicaCount: 2, crds: { keep: true }, config: { logging: { format: "json" } } };
-        expect(resolveCertManager({ certManager: { values } })).toEqual({
-            failures: [],
-            manager: {
-                minor: 21,
-                version: "v1.21.3",
-                namespace: "cert-manager",
-                serviceAccount: "cert-manager",
-                chart: {
-                    repository: "https://charts.jetstack.io",
-                    values: {
-                        replicaCount: 2,
-                        crds,
-                        config: { logging: { format: "json" }, ...config, gatewayAPI: { enabled: true } },
-                    },
-                },
-            },
+        const resolve = (certManager: object) =>
+            resolveCertManager(parseIssuers("certs", { certManager }).certManager);
+        expect(resolve({ values })).toEqual({
+            minor: 21,
+            version: "v1.21.3",
+            namespace: "cert-manager",
+            serviceAccount: "cert-manager",
+            chart: { repository: "https://charts.jetstack.io" },
         });
-        expect(resolveCertManager({ certManager: { existingVersion: "1.19.2" } }).manager).toEqual({
+        expect(mergeValues(values, buildChartValues(21, true))).toEqual({
+            replicaCount: 2,
+            crds,
+            config: { logging: { format: "json" }, ...config, gatewayAPI: { enabled: true } },
+        });
+        expect(resolve({ existingVersion: "1.19.2" })).toEqual({
             minor: 19,
             version: "1.19.2",
             namespace: "cert-manager",

@@ -1,7 +1,7 @@
 /** What CertIssuers refuses when it is declared: of cert-manager and of issuers by ACME. */
 import { describe, expect, test } from "@jest/globals";
-import { validateCertIssuersArgs } from "../../../../../components/kubernetes/cert-issuers/validation";
-import { ACME, IRSA, acme, refusals } from "../../../../support/kubernetes/issuer-arguments";
+import { ACME, IRSA, acme, refusals, parseIssuers } from "../../../../support/kubernetes/issuer-arguments";
+import { ANY_CA } from "../../../../support/pki/any-authority";
 
 describe("refused, with what to do", () => {
     test.each<readonly [string, object, string]>([
@@ -33,7 +33,7 @@ describe("refused, with what to do", () => {
         [
             "no namespace's name",
             { certManager: { namespace: "Cert" } },
-            "certManager.namespace: Invalid namespace name. Use lower-case letters, digits and hyphens.",
+            "certManager.namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.",
         ],
         [
             "no service account's name",
@@ -128,7 +128,7 @@ describe("refused, with what to do", () => {
         [
             "a region by its name",
             acme({ region: "Paris" }),
-            'letsEncrypt.region: Invalid region. Use a region such as "eu-west-3".',
+            'letsEncrypt.region: Invalid region. Use the form "eu-west-3".',
         ],
         [
             "no environment",
@@ -143,7 +143,7 @@ describe("refused, with what to do", () => {
         [
             "another environment",
             acme({ environments: ["test"] }),
-            'letsEncrypt.environments: Use "staging", "production", or both, each once.',
+            'letsEncrypt.environments[0]: Give "staging" or "production".',
         ],
         [
             "a directory in clear",
@@ -152,13 +152,13 @@ describe("refused, with what to do", () => {
         ],
         [
             "authorities that verify no server",
-            acme({ caBundle: "PEM" }),
+            acme({ caBundle: ANY_CA }),
             "letsEncrypt.caBundle: It only applies to custom servers: public CAs verify Let's Encrypt. Set servers, or remove it.",
         ],
         [
             "authorities of a server that no issuer has",
             acme({
-                caBundle: "PEM",
+                caBundle: ANY_CA,
                 servers: { staging: "https://ca.example.org/dir" },
                 environments: ["production"],
             }),
@@ -187,27 +187,27 @@ describe("refused, with what to do", () => {
         [
             "no cluster's name",
             acme({ identity: { type: "podIdentity", clusterName: "a/b" } }),
-            "letsEncrypt.identity.clusterName: Invalid EKS cluster name. Use the name shown in EKS.",
+            "letsEncrypt.identity.clusterName: Invalid name of an EKS cluster. Give its name, not its ARN: at most 100 letters, digits, hyphens and underscores.",
         ],
         [
             "an Issuer of no namespace",
             acme({ namespace: "Shop", identity: IRSA }),
-            "letsEncrypt.namespace: Invalid namespace name. Use lower-case letters, digits and hyphens.",
+            "letsEncrypt.namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.",
         ],
         [
             "no role's ARN",
             acme({ identity: { type: "irsa", roleArn: "dns" } }),
-            'letsEncrypt.identity.roleArn: Not an IAM role ARN. Use the form "arn:aws:iam::123456789012:role/…".',
+            'letsEncrypt.identity.roleArn: Not the ARN of a role. Use the form "arn:aws:iam::123456789012:role/name".',
         ],
         [
             "a role as provider",
             acme({ identity: { type: "irsa", oidcProviderArn: IRSA.roleArn } }),
-            'letsEncrypt.identity.oidcProviderArn: Not an IAM oidc-provider ARN. Use the form "arn:aws:iam::123456789012:oidc-provider/…".',
+            'letsEncrypt.identity.oidcProviderArn: Not the ARN of an OpenID Connect provider. Use the form "arn:aws:iam::123456789012:oidc-provider/…".',
         ],
         [
             "tokens before cert-manager takes them",
             { ...acme({ identity: IRSA }), certManager: { existingVersion: "v1.14.7" } },
-            "letsEncrypt.identity: cert-manager 1.14 does not support service account tokens for Route 53. Use another identity, or version 1.15 or later.",
+            "letsEncrypt.identity: cert-manager 1.14 does not support service account tokens for Route 53. Use version 1.15 or later, or another identity.",
         ],
     ])("%s", (_what, args, expected) => {
         expect(refusals(args)).toEqual([expected]);
@@ -216,11 +216,7 @@ describe("refused, with what to do", () => {
 
 test("all faults are said at once, with the component's name", () => {
     const refused = (): unknown =>
-        validateCertIssuersArgs(
-            "certs",
-            { ...acme({ zones: [] }), certManager: { version: "1" } },
-            new Date(),
-        );
+        parseIssuers("certs", { ...acme({ zones: [] }), certManager: { version: "1" } }, new Date());
     expect(refused).toThrow('CertIssuers "certs" is refused for 2 reasons:\n  - certManager.version: ');
 });
 
@@ -232,14 +228,14 @@ test("the account of another authority than Let's Encrypt may be nobody's", () =
 });
 
 test("a service account is named after the component", () => {
-    expect(() => validateCertIssuersArgs("Certs", acme({ identity: IRSA }), new Date())).toThrow(
+    expect(() => parseIssuers("Certs", acme({ identity: IRSA }), new Date())).toThrow(
         "name: A service account is named after the component. Use lower-case letters, digits and hyphens.",
     );
-    expect(validateCertIssuersArgs("Certs", acme({}), new Date()).letsEncrypt?.email).toBe(ACME.email);
+    expect(parseIssuers("Certs", acme({}), new Date()).letsEncrypt?.email).toBe(ACME.email);
 });
 
 test("the alerts are named after the component", () => {
-    expect(() => validateCertIssuersArgs("Certs", { ...acme({}), alerts: {} }, new Date())).toThrow(
+    expect(() => parseIssuers("Certs", { ...acme({}), alerts: {} }, new Date())).toThrow(
         "name: The PrometheusRule is named after the component.",
     );
 });

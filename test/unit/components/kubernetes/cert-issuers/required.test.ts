@@ -2,19 +2,19 @@
 import { describe, expect, test } from "@jest/globals";
 import type { CertIssuersArgs } from "../../../../../components/kubernetes/cert-issuers/args";
 import { CertIssuers } from "../../../../../components/kubernetes/cert-issuers/cert-issuers";
-import {
-    validateCertIssuersArgs,
-    type KnownArgs,
-} from "../../../../../components/kubernetes/cert-issuers/validation";
-import { assertArgTypes } from "../../../../../components/shared/arguments/validate-args";
 import { refusedProperties, withoutEach } from "../../../../support/shared/components/left-out";
-import { ACME, IRSA, VAULT } from "../../../../support/kubernetes/issuer-arguments";
+import {
+    ACME,
+    IRSA,
+    VAULT,
+    parseIssuers,
+    type KnownArgs,
+} from "../../../../support/kubernetes/issuer-arguments";
 
 /** As a program without types might call. */
 const properties = (args: unknown): readonly string[] =>
     refusedProperties(() => {
-        assertArgTypes("CertIssuers", "certs", args);
-        validateCertIssuersArgs("certs", args as KnownArgs, new Date("2026-11-22T12:00:00Z"));
+        parseIssuers("certs", args as KnownArgs, new Date("2026-11-22T12:00:00Z"));
     });
 
 describe("CertIssuers without", () => {
@@ -27,6 +27,7 @@ describe("CertIssuers without", () => {
         expect(properties({ letsEncrypt: {}, vault: { main: {}, other: undefined } })).toEqual([
             ...["email", "zones", "hostedZoneId", "region", "identity"].map((one) => `letsEncrypt.${one}`),
             ...['vault["main"].address', 'vault["main"].path', 'vault["main"].auth', 'vault["other"]'],
+            'vault["main"].caBundle',
         ]);
         expect(() => new CertIssuers("certs", { vault: { main: {} } } as unknown as CertIssuersArgs)).toThrow(
             'vault["main"].auth: It is missing. Set how cert-manager signs in',

@@ -1,11 +1,7 @@
 /** The check of CertIssuers over several arguments, and over arguments that a preview does not know. */
 import * as pulumi from "@pulumi/pulumi";
 import { expect, test } from "@jest/globals";
-import {
-    validateCertIssuersArgs,
-    validateWhenResolved,
-} from "../../../../../components/kubernetes/cert-issuers/validation";
-import type { Guard } from "../../../../../components/shared/guard";
+import { resolvePlanned } from "../../../../../components/shared/access/planned-values";
 import {
     accountOf,
     acme,
@@ -13,24 +9,22 @@ import {
     IRSA,
     refusals,
     VAULT,
+    parseIssuers,
 } from "../../../../support/kubernetes/issuer-arguments";
-
-const guard: Guard = async (work) => work();
 
 test("an unknown argument is not refused, and hides no fault of the others", async () => {
     // Pulumi's marker for a value that a preview does not know, which its types leave out.
     const unknown = pulumi.output((pulumi as unknown as { unknown: string }).unknown);
-    const check = validateWhenResolved(guard, "certs", {
-        letsEncrypt: { ...ACME, zones: [], hostedZoneId: unknown },
-        vault: { "a.b": { ...VAULT, address: unknown, path: pulumi.output("pki/issue/server") } },
-        readyTimeout: "soon",
-    });
-    const message = await check.then(() => "", String);
-    expect(message.match(/(?<=^ {2}- )\S+(?=:)/gm)).toEqual([
+    const vault = { "a.b": { ...VAULT, address: unknown, path: pulumi.output("pki/issue/server") } };
+    const letsEncrypt = { ...ACME, zones: [], hostedZoneId: unknown };
+    expect(refusals({ letsEncrypt, vault, readyTimeout: "soon" }).map((line) => line.split(":")[0])).toEqual([
         "letsEncrypt.zones",
-        'vault["a.b"].path',
         "readyTimeout",
     ]);
+    const late = { "a.b": { ...vault["a.b"], path: Promise.resolve("pki/issue/server") } };
+    await expect(resolvePlanned(parseIssuers("certs", { vault: late }))).rejects.toThrow(
+        'is refused:\n  - vault["a.b"].path: With issue/',
+    );
 });
 
 test.each([
@@ -47,7 +41,7 @@ test.each([
 
 test("a name that is too long for the role is refused only if there is a role", () => {
     const withRole = acme({ identity: { type: "podIdentity", clusterName: "blue" } });
-    expect(() => validateCertIssuersArgs("a".repeat(48), withRole, new Date())).toThrow("at most 47");
-    expect(() => validateCertIssuersArgs("a".repeat(47), withRole, new Date())).not.toThrow();
-    expect(() => validateCertIssuersArgs("a".repeat(48), acme({ identity: IRSA }), new Date())).not.toThrow();
+    expect(() => parseIssuers("a".repeat(48), withRole, new Date())).toThrow("at most 47");
+    expect(() => parseIssuers("a".repeat(47), withRole, new Date())).not.toThrow();
+    expect(() => parseIssuers("a".repeat(48), acme({ identity: IRSA }), new Date())).not.toThrow();
 });

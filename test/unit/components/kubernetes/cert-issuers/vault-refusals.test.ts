@@ -12,6 +12,7 @@ import {
     refusals,
     vault,
 } from "../../../../support/kubernetes/issuer-arguments";
+import { ANY_CA } from "../../../../support/pki/any-authority";
 
 describe("refused, with what to do", () => {
     test.each<readonly [string, object, string]>([
@@ -23,7 +24,7 @@ describe("refused, with what to do", () => {
         [
             "a Vault issuer of no namespace",
             vault({ namespace: "Shop" }),
-            'vault["vault"].namespace: Invalid namespace name. Use lower-case letters, digits and hyphens.',
+            'vault["vault"].namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.',
         ],
         [
             "Vault in clear",
@@ -95,7 +96,7 @@ describe("refused, with what to do", () => {
         ],
         [
             "both forms of authority",
-            vault({ caBundle: "x" }),
+            vault({ caBundle: ANY_CA }),
             'vault["vault"].caBundle: Cannot be combined with caBundleSecretRef. Remove one of them.',
         ],
         [
@@ -116,7 +117,7 @@ describe("refused, with what to do", () => {
         [
             "no way to sign in",
             vault({ auth: {} }),
-            'vault["vault"].auth: Set exactly one of jwt, appRole, kubernetes and aws: cert-manager silently uses only the first.',
+            'vault["vault"].auth: It is incomplete. Set how cert-manager signs in to Vault: { jwt }, { appRole }, { kubernetes } or { aws }.',
         ],
         [
             "a token of no service account",
@@ -126,12 +127,12 @@ describe("refused, with what to do", () => {
         [
             "the API as mount",
             appRole({ mount: "v1/auth/approle" }),
-            'vault["vault"].auth.appRole.mount: Invalid auth method path. Use a path such as "approle", without "v1/auth/" and without slashes at either end.',
+            'vault["vault"].auth.appRole.mount: Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "approle".',
         ],
         [
             "a mount with slashes",
             kubernetes({ mount: "/kubernetes" }),
-            'vault["vault"].auth.kubernetes.mount: Invalid auth method path. Use a path such as "kubernetes", without "v1/auth/" and without slashes at either end.',
+            'vault["vault"].auth.kubernetes.mount: Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "kubernetes".',
         ],
         [
             "no role id",
@@ -156,7 +157,7 @@ describe("refused, with what to do", () => {
         [
             "AWS before cert-manager knows it",
             { ...aws({}), certManager: { existingVersion: "v1.20.3" } },
-            'vault["vault"].auth.aws: cert-manager 1.20 cannot sign in with aws. Use jwt, appRole or kubernetes, or version 1.21 or later.',
+            'vault["vault"].auth.aws: cert-manager 1.20 cannot sign in with aws. Use version 1.21 or later, or jwt, appRole or kubernetes.',
         ],
         [
             "the controller's AWS rights for an Issuer",
@@ -166,7 +167,7 @@ describe("refused, with what to do", () => {
         [
             "a role of AWS that is none",
             aws({ irsa: { serviceAccount: "vault-issuer", roleArn: "role" } }),
-            'vault["vault"].auth.aws.irsa.roleArn: Not a role ARN. Use the form "arn:aws:iam::123456789012:role/…".',
+            'vault["vault"].auth.aws.irsa.roleArn: Not the ARN of a role. Use the form "arn:aws:iam::123456789012:role/name".',
         ],
         [
             "two issuers of one name",

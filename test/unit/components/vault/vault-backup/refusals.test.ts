@@ -34,7 +34,7 @@ describe("VaultBackup", () => {
         [
             "no namespace",
             { namespace: "Vault" },
-            "namespace: Invalid namespace name. Use lower-case letters, digits and hyphens.",
+            "namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.",
         ],
         [
             "no provider",
@@ -88,12 +88,12 @@ describe("VaultBackup", () => {
         [
             "a mount with auth before it",
             { auth: { kubernetes: { role: "snapshot", mount: "auth/kubernetes" } } },
-            'auth.kubernetes.mount: Invalid path of an auth method. Leave out "auth/" and slashes at either end, for example "approle".',
+            'auth.kubernetes.mount: Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "kubernetes".',
         ],
         [
             "no role",
             { auth: { kubernetes: { role: "" } } },
-            "auth.kubernetes.role: Invalid name of a Vault role. Use letters, digits, hyphens, dots and underscores.",
+            "auth.kubernetes.role: Invalid Vault role. Use letters, digits, hyphens, dots and underscores.",
         ],
         [
             "no audience",
@@ -123,7 +123,7 @@ describe("VaultBackup", () => {
         [
             "words for an interval",
             { auth: { appRole: { ...APP_ROLE.appRole, refreshInterval: "hourly" } } },
-            'auth.appRole.refreshInterval: Invalid duration. Use the form "1h".',
+            'auth.appRole.refreshInterval: Invalid duration. Use a value such as "1h".',
         ],
         [
             "a Pushgateway without scheme",
@@ -133,7 +133,7 @@ describe("VaultBackup", () => {
         [
             "words for an age",
             { alerts: { maxAge: "a day" } },
-            'alerts.maxAge: Invalid duration. Use the form "26h".',
+            'alerts.maxAge: Invalid duration. Use a value such as "26h".',
         ],
         [
             "an age that is always reached",
@@ -173,7 +173,7 @@ describe("VaultBackup", () => {
         [
             "no name of a server",
             { serverName: "https://vault" },
-            'vault.serverName: Invalid server name. Use the form "vault.example.org".',
+            'vault.serverName: Invalid server name. Use a name such as "vault.example.org".',
         ],
         [
             "a mount with a slash",

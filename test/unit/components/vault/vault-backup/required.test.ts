@@ -1,14 +1,17 @@
 /** VaultBackup in programs without types: what is left out is named, and nothing fails somewhere within. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import type { VaultBackupArgs } from "../../../../../components/vault/vault-backup/args";
-import {
-    validateResolvedBackupArgs,
-    type ResolvedBackupArgs,
-} from "../../../../../components/vault/vault-backup/validate";
 import { VaultBackup } from "../../../../../components/vault/vault-backup/vault-backup";
 import { refusedProperties, withoutEach } from "../../../../support/shared/components/left-out";
 import { tlsFiles } from "../../../../support/vault/cluster/cluster-arguments";
-import { APP_ROLE, backup, DRILL, refusals } from "../../../../support/vault/snapshot/backup-arguments";
+import {
+    APP_ROLE,
+    backup,
+    DRILL,
+    refusals,
+    parseBackup,
+    type ResolvedBackupArgs,
+} from "../../../../support/vault/snapshot/backup-arguments";
 
 let whole: ResolvedBackupArgs;
 let caBundle: string;
@@ -25,7 +28,7 @@ beforeAll(async () => {
 /** As a program without types might call. */
 const properties = (args: unknown): readonly string[] =>
     refusedProperties(() => {
-        validateResolvedBackupArgs("backup", args as ResolvedBackupArgs, new Date());
+        parseBackup("backup", args as ResolvedBackupArgs, new Date());
     });
 
 describe("VaultBackup without", () => {
@@ -36,7 +39,7 @@ describe("VaultBackup without", () => {
         expect(() => new VaultBackup("backup", undefined as unknown as VaultBackupArgs)).toThrow(
             'VaultBackup "backup" is refused:\n  - args: They are missing.',
         );
-        const all = ["bucketName", "region", "namespace", "vault", "auth"];
+        const all = ["bucketName", "region", "namespace", "vault", "auth", "oidcProviderArn"];
         expect(properties({})).toEqual(all);
         expect(() => new VaultBackup("backup", {} as VaultBackupArgs)).toThrow(
             'VaultBackup "backup" is refused for 6 reasons:\n  - bucketName: It is missing. Give a name',
@@ -54,7 +57,12 @@ describe("VaultBackup without", () => {
                 auth: { kubernetes: {} },
                 drill: { image: "bao:1", seal: {}, auth: { appRole: { secretStore: {} } } },
             }),
-        ).toEqual(["auth.kubernetes.role", "drill.seal.kmsKeyArn", "drill.auth.appRole.secretStore.name"]);
+        ).toEqual([
+            "auth.kubernetes.role",
+            "drill.seal.kmsKeyArn",
+            "drill.auth.appRole.secretStore.name",
+            "drill.auth.appRole.remoteKey",
+        ]);
     });
 
     test.each<readonly [string, object, string]>([

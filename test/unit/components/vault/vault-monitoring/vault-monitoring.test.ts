@@ -119,7 +119,7 @@ test("names all faults in one refusal, also beside an output", async () => {
         "clusterName",
         "namespace",
         "nodes",
-        ...["a-b", "__x", "severity", "namespace", "team"].map((label) => `alerts.labels["${label}"]`),
+        ...["team", "a-b", "__x", "severity", "namespace"].map((label) => `alerts.labels["${label}"]`),
         'dashboardLabels["folder"]',
         'certificates["root"]',
         'secretIds["snapshot"]',

@@ -1,10 +1,15 @@
 /** What VaultBackup refuses of a drill when it is declared, among all other faults at once. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { validateBackupValues } from "../../../../../../components/vault/vault-backup/validate";
 import { PortcullisError } from "../../../../../../provider/shared/errors";
 import { tlsFiles, type TlsFixture } from "../../../../../support/vault/cluster/cluster-arguments";
-import { backup, DRILL, refusals, SEAL_KEY } from "../../../../../support/vault/snapshot/backup-arguments";
+import {
+    backup,
+    DRILL,
+    refusals,
+    SEAL_KEY,
+    parseBackup,
+} from "../../../../../support/vault/snapshot/backup-arguments";
 
 const SEAL =
     'drill.seal.kmsKeyArn: Not the ARN of a KMS key. Use the full form "arn:aws:kms:eu-west-3:123456789012:key/…", with the key that unseals the cluster, not the one that encrypts the snapshots.';
@@ -52,7 +57,7 @@ describe("a drill", () => {
         [
             "a mount with auth before it",
             { auth: { appRole: { ...DRILL.auth.appRole, mount: "auth/approle" } } },
-            'drill.auth.appRole.mount: Invalid path of an auth method. Leave out "auth/" and slashes at either end, for example "approle".',
+            'drill.auth.appRole.mount: Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "approle".',
         ],
         [
             "no schedule",
@@ -105,7 +110,7 @@ describe("a drill", () => {
             "alerts.maxDrillAge: Up to 170 h can pass between the ends of two successful runs, so this would alert without a problem. Use a longer time.",
         ]);
         expect(refusals(drilled({}, { alerts: { maxDrillAge: "a week" } }))).toEqual([
-            'alerts.maxDrillAge: Invalid duration. Use the form "26h".',
+            'alerts.maxDrillAge: Invalid duration. Use a value such as "9d".',
         ]);
         expect(refusals(backup(tls.authorities, { alerts: { maxDrillAge: "8d" } }))).toEqual([
             "alerts.maxDrillAge: Only used for drills, but drill is not set. Set it as well, or remove this.",
@@ -120,8 +125,8 @@ describe("a drill", () => {
             ),
         );
         expect(said.map((one) => one.slice(0, one.indexOf(":")))).toEqual([
-            ...["bucketName", "drill.schedule", "drill.memory", "drill.isolated", "drill.image"],
-            ...["drill.seal.kmsKeyArn", "alerts.severity"],
+            ...["bucketName", "drill.schedule", "drill.memory", "drill.image"],
+            ...["drill.seal.kmsKeyArn", "drill.isolated", "alerts.severity"],
         ]);
     });
 
@@ -152,12 +157,12 @@ test("what is always plain is refused at once, though the seal's key is not know
         drill: { ...DRILL, seal: { kmsKeyArn: key }, ...changes },
     });
     expect(() => {
-        validateBackupValues("backup", args({}), new Date());
+        parseBackup("backup", args({}), new Date());
     }).not.toThrow();
     expect(() => {
-        validateBackupValues("backup", { ...args({ timeout: "1s" }), bucketName: "V" }, new Date());
+        parseBackup("backup", { ...args({ timeout: "1s" }), bucketName: "V" }, new Date());
     }).toThrow(PortcullisError);
     expect(() => {
-        validateBackupValues("backup", { ...args({ timeout: "1s" }), bucketName: "V" }, new Date());
+        parseBackup("backup", { ...args({ timeout: "1s" }), bucketName: "V" }, new Date());
     }).toThrow(/- bucketName: [^]*- drill\.timeout: /);
 });

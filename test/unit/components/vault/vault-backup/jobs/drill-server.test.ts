@@ -2,14 +2,17 @@
 import { describe, expect, test } from "@jest/globals";
 import type { DrillArgs } from "../../../../../../components/vault/vault-backup/args";
 import { buildDrillJobSpec } from "../../../../../../components/vault/vault-backup/jobs/drill";
-import {
-    drillImageWarning,
-    validateDrillSealPlugin,
-} from "../../../../../../components/vault/vault-backup/jobs/drill-server";
+import { drillImageWarning } from "../../../../../../components/vault/vault-backup/jobs/drill-server";
 import { buildObjectNames } from "../../../../../../components/vault/vault-backup/jobs/names";
 import { buildSaveJobSpec } from "../../../../../../components/vault/vault-backup/jobs/save-and-prune";
-import { resolveBackupSettings } from "../../../../../../components/vault/vault-backup/validate";
-import { backup, DRILL } from "../../../../../support/vault/snapshot/backup-arguments";
+import {
+    backup,
+    DRILL,
+    parseLogin,
+    resolveSettings,
+    refusals,
+} from "../../../../../support/vault/snapshot/backup-arguments";
+import { ANY_CA } from "../../../../../support/pki/any-authority";
 
 const sha256 = "ab".repeat(32);
 const url = "https://mirror.example.org/kms-aws";
@@ -38,9 +41,8 @@ describe("the seal's plugin", () => {
             ["drill.sealPlugin.url"],
         ],
     ])("%j is refused at %j", (changes, properties) => {
-        expect(validateDrillSealPlugin({ ...DRILL, ...changes }).map(({ property }) => property)).toEqual(
-            properties,
-        );
+        const found = refusals(backup(ANY_CA, { drill: { ...DRILL, ...changes } }));
+        expect(found.map((line) => line.split(":")[0]).sort()).toEqual(properties);
     });
 });
 
@@ -52,15 +54,12 @@ test("an image newer than the tested releases gets a warning", () => {
 });
 
 test("the jobs get the plugin and the namespace", () => {
-    const vault = { address: "https://vault.example.org", caBundle: "", namespace: "team" };
+    const vault = { address: "https://vault.example.org", caBundle: ANY_CA, namespace: "team" };
     const podsWith = (sealPlugin: DrillArgs["sealPlugin"]) => {
-        const settings = resolveBackupSettings(
-            "backup",
-            backup("", { vault, drill: { ...DRILL, image, sealPlugin } }),
-        );
+        const settings = resolveSettings({ vault, drill: { ...DRILL, image, sealPlugin } });
         const [names, facts] = [
             buildObjectNames(settings, "0"),
-            { roleArn: "", kmsKeyArn: "", vault, auth: DRILL.auth },
+            { roleArn: "", kmsKeyArn: "", vault, auth: parseLogin(DRILL.auth) },
         ];
         const drill = settings.drill && buildDrillJobSpec(settings, settings.drill, names, facts);
         return [drill, buildSaveJobSpec(settings, names, facts)].map(

@@ -25,10 +25,13 @@ import {
     buildPruneJobSpec,
     buildSaveJobSpec,
 } from "../../../../../../components/vault/vault-backup/jobs/save-and-prune";
-import { resolveBackupSettings } from "../../../../../../components/vault/vault-backup/validate";
-import type { BackupSettings } from "../../../../../../components/vault/vault-backup/settings";
-import type { DrillSettings } from "../../../../../../components/vault/vault-backup/jobs/drill-rules";
-import { APP_ROLE, backup, DRILL, SEAL_KEY } from "../../../../../support/vault/snapshot/backup-arguments";
+import {
+    APP_ROLE,
+    DRILL,
+    SEAL_KEY,
+    parseLogin,
+    resolveSettings,
+} from "../../../../../support/vault/snapshot/backup-arguments";
 import { snapshotCommand } from "../../../../../../cli/vault/snapshot/command";
 
 const NAMES = buildObjectNames({ name: "backup" }, "0123456789");
@@ -37,20 +40,14 @@ const LABELS = {
     "app.kubernetes.io/instance": "backup",
     "app.kubernetes.io/component": "drill",
 };
-function settings(
-    changes: object = {},
-    more: object = {},
-): BackupSettings & { readonly drill: DrillSettings } {
-    const { drill, ...rest } = resolveBackupSettings(
-        "backup",
-        backup("", { drill: { ...DRILL, ...changes }, ...more }),
-    );
+function settings(changes: object = {}, more: object = {}) {
+    const { drill, ...rest } = resolveSettings({ drill: { ...DRILL, ...changes }, ...more });
     if (drill === undefined) throw new Error("no drill");
     return { ...rest, drill };
 }
 function jobOf(changes: object = {}, more: object = {}) {
     const all = settings(changes, more);
-    return buildDrillJobSpec(all, all.drill, NAMES, { roleArn: "arn:role", auth: DRILL.auth });
+    return buildDrillJobSpec(all, all.drill, NAMES, { roleArn: "arn:role", auth: parseLogin(DRILL.auth) });
 }
 const podOf = (...changes: readonly object[]) => jobOf(...changes).jobTemplate.spec.template.spec;
 const RESTRICTED = {
@@ -247,7 +244,12 @@ describe("the network", () => {
             Object.entries(matchLabels).every(([key, value]) => labels[key] === value);
         const all = settings();
         const vault = { address: "https://v" };
-        const save = buildSaveJobSpec(all, NAMES, { roleArn: "r", kmsKeyArn: "k", vault, auth: APP_ROLE });
+        const save = buildSaveJobSpec(all, NAMES, {
+            roleArn: "r",
+            kmsKeyArn: "k",
+            vault,
+            auth: parseLogin(APP_ROLE),
+        });
         const labelsOf = ({ jobTemplate }: typeof save) => jobTemplate.spec.template.metadata.labels;
         expect(selects(labelsOf(jobOf()))).toBe(true);
         expect(selects(labelsOf(save))).toBe(false);

@@ -164,8 +164,8 @@ describe("Pod Identity", () => {
 
     test("excludes an OIDC provider, and settings that skip the webhook", () => {
         expect(refused({ podIdentity: { clusterName: "arn:aws:eks" } })).toEqual([
-            "podIdentity",
             "podIdentity.clusterName",
+            "podIdentity",
         ]);
         const pod = { annotations: { "eks.amazonaws.com/skip-containers": "save" } };
         expect(refused({ ...POD_IDENTITY, pod })).toEqual([

@@ -11,17 +11,22 @@ import {
     buildSaveJobSpec,
     type SaveJobInputs,
 } from "../../../../../../components/vault/vault-backup/jobs/save-and-prune";
-import { resolveBackupSettings } from "../../../../../../components/vault/vault-backup/validate";
 import { snapshotCommand } from "../../../../../../cli/vault/snapshot/command";
-import { APP_ROLE, backup, DRILL } from "../../../../../support/vault/snapshot/backup-arguments";
+import {
+    APP_ROLE,
+    DRILL,
+    parseLogin,
+    parseExternalRole,
+    resolveSettings,
+} from "../../../../../support/vault/snapshot/backup-arguments";
 
 const FACTS: SaveJobInputs = {
     roleArn: "arn:role",
     kmsKeyArn: "arn:key",
     vault: { address: "https://vault.priv.example.org:8200/", serverName: "vault.internal" },
-    auth: APP_ROLE,
+    auth: parseLogin(APP_ROLE),
 };
-const settings = (changes: object = {}) => resolveBackupSettings("backup", backup("", changes));
+const settings = (changes: object = {}) => resolveSettings(changes);
 const NAMES = buildObjectNames({ name: "backup" }, "0123456789");
 const labels = (component: string): object => ({
     "app.kubernetes.io/name": "vault-backup",
@@ -183,7 +188,9 @@ describe("jobs", () => {
         const own = snapshotCommand()
             .commands.find((one) => one.name() === command)
             ?.options.flatMap(({ envVar }) => envVar ?? []);
-        const ways: readonly ResolvedAuth[] = [APP_ROLE, { kubernetes: { role: "snapshot" } }];
+        const ways: readonly ResolvedAuth[] = [APP_ROLE, { kubernetes: { role: "snapshot" } }].map(
+            parseLogin,
+        );
         for (const auth of ways) {
             const all = settings({ prefix: "vault/", pushMetrics: "http://pushgateway:9091" });
             const spec =
@@ -201,7 +208,7 @@ describe("jobs", () => {
 });
 
 test("the secret with the AppRole's credentials", () => {
-    expect(buildExternalSecretSpec(APP_ROLE.appRole, "backup-approle")).toEqual({
+    expect(buildExternalSecretSpec(parseExternalRole(APP_ROLE), "backup-approle")).toEqual({
         refreshInterval: "1h",
         secretStoreRef: { name: "vault-secrets", kind: "SecretStore" },
         target: { name: "backup-approle", creationPolicy: "Owner" },
@@ -219,7 +226,7 @@ test("the secret with the AppRole's credentials", () => {
             refreshInterval: "1d",
         },
     } as const;
-    expect(buildExternalSecretSpec(given.appRole, "s")).toMatchObject({
+    expect(buildExternalSecretSpec(parseExternalRole(given), "s")).toMatchObject({
         refreshInterval: "24h",
         secretStoreRef: { name: "aws", kind: "ClusterSecretStore" },
         data: [{ remoteRef: { property: "id" } }, { remoteRef: { property: "secret" } }],

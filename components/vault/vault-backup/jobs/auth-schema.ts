@@ -1,0 +1,100 @@
+/** Defines the defaults and limits of the Vault logins of VaultBackup's jobs. */
+import type * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { durationField, secretKeyField, secretNameField } from "../../../kubernetes/api/fields";
+import { isSubdomain } from "../../../kubernetes/api/names";
+import { textField } from "../../../shared/arguments/fields";
+import { isGiven, refuseIf, rule } from "../../../shared/arguments/rules";
+import { schemaFor } from "../../../shared/arguments/schema";
+import { authMountField, vaultRoleField } from "../../connection-validation";
+import { jwtAuthFields, type JwtAuthArgs } from "../../jwt-auth";
+import type { BackupAppRoleArgs, BackupAuthArgs, BackupKubernetesAuthArgs, VaultBackupArgs } from "../args";
+import { buildServiceAccountName } from "./names";
+
+/** The schema does not fill these in, since the fields of a Secret and those of a store exclude each other. */
+export const DEFAULT_KEYS = { roleId: "role_id", secretId: "secret_id" } as const;
+const SECRET_FIELDS = ["roleIdKey", "secretIdKey"] as const;
+const STORE_FIELDS = [
+    "secretStore",
+    "remoteKey",
+    "roleIdProperty",
+    "secretIdProperty",
+    "refreshInterval",
+] as const;
+
+const appRoleSchema = schemaFor<BackupAppRoleArgs>()
+    .fields({
+        mount: authMountField("approle"),
+        secretStore: schemaFor<NonNullable<BackupAppRoleArgs["secretStore"]>>().fields({
+            name: textField(
+                isSubdomain,
+                "Invalid store name. Use lower-case letters, digits, hyphens and dots.",
+            ),
+            kind: z.string().default("SecretStore"),
+        }),
+        remoteKey: textField(/./s, "Must not be empty. Give the name of the secret in the store."),
+        roleIdProperty: textField(/./s, 'Must not be empty. Leave it out to use "role_id".'),
+        secretIdProperty: textField(/./s, 'Must not be empty. Leave it out to use "secret_id".'),
+        refreshInterval: durationField("1h"),
+        secretName: secretNameField,
+        roleIdKey: secretKeyField,
+        secretIdKey: secretKeyField,
+    })
+    .check(
+        refuseIf(
+            (role) => !isGiven(role, "secretName") && !isGiven(role, "secretStore"),
+            "secretStore",
+            'It is missing. Give the store that External Secrets reads, { name: "vault-secrets" }, or secretName instead.',
+        ),
+        refuseIf(
+            (role) => !isGiven(role, "secretName") && !isGiven(role, "remoteKey"),
+            "remoteKey",
+            'It is missing. Give the name of the secret in the store, such as "platform/vault/snapshot", or secretName instead.',
+        ),
+        refuseIf(
+            ({ roleIdKey = DEFAULT_KEYS.roleId, secretIdKey = DEFAULT_KEYS.secretId }) =>
+                roleIdKey === secretIdKey,
+            "secretIdKey",
+            "It is the same as roleIdKey. Give the key that holds the AppRole's secret id.",
+        ),
+        rule((role, refuse) => {
+            const source = isGiven(role, "secretName") ? "secretName" : "secretStore";
+            for (const key of source === "secretName" ? STORE_FIELDS : SECRET_FIELDS)
+                if (isGiven(role, key))
+                    refuse(key, `It has no effect together with ${source}. Remove one of the two.`);
+        }),
+    );
+
+const methods = {
+    jwt: schemaFor<JwtAuthArgs>().fields(jwtAuthFields),
+    appRole: appRoleSchema,
+    kubernetes: schemaFor<BackupKubernetesAuthArgs>().fields({
+        mount: authMountField("kubernetes"),
+        role: vaultRoleField,
+        audience: jwtAuthFields.audience,
+    }),
+};
+
+function allowOneOf(names: readonly string[]) {
+    const reason = `Two ways to sign in to Vault. Give exactly one of ${new Intl.ListFormat("en-GB").format(names)}.`;
+    return refuseIf<object>((auth) => names.filter((name) => name in auth).length > 1, "", reason);
+}
+
+const loginSchema = schemaFor<BackupAuthArgs>().fields(methods);
+export const authSchema = loginSchema.check(allowOneOf(Object.keys(methods)));
+export const drillAuthSchema = loginSchema.check(allowOneOf(["jwt", "appRole"]));
+
+/** Refuses a JWT role that is bound to another service account than its job's. */
+export function createAccountRule(componentName: string, job: "save" | "drill") {
+    return rule<pulumi.Unwrap<VaultBackupArgs>>((args, refuse) => {
+        const login = job === "save" ? args.auth : args.drill?.auth;
+        if (login === undefined || !("jwt" in login)) return;
+        const { objectName: name = componentName, namespace } = args;
+        const account = buildServiceAccountName(name, job);
+        const admitted = `${login.jwt.namespace ?? namespace}/${login.jwt.serviceAccount ?? account}`;
+        if (admitted === `${namespace}/${account}`) return;
+        const [property, role] = job === "save" ? ["auth.jwt", "snapshot"] : ["drill.auth.jwt", "drill"];
+        const reason = `The role admits the service account ${admitted}, but the job runs as ${namespace}/${account}. Give the role \`${role}\`, and set VaultPki's workloads.backup to { name: "${name}", namespace: "${namespace}" }.`;
+        refuse(property, reason);
+    });
+}

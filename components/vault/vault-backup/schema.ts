@@ -1,0 +1,163 @@
+/** Defines the defaults and limits of VaultBackup's arguments. */
+import { parseDuration } from "../../../provider/shared/duration";
+import { PortcullisError } from "../../../provider/shared/errors";
+import { isMountPath, isNamespacePath } from "../../../provider/vault/client/mount-path";
+import { CANARY_MOUNT } from "../../../provider/vault/snapshot/canary-path";
+import { validateLocation } from "../../../provider/vault/snapshot/names";
+import { parsePushgatewayUrl } from "../../../workloads/vault/snapshot-jobs/pushgateway";
+import { alertRuleFields } from "../../kubernetes/alerts";
+import { durationField, eksClusterField, imageField, namespaceField } from "../../kubernetes/api/fields";
+import { isDnsLabel } from "../../kubernetes/api/names";
+import {
+    oidcProviderArnField,
+    policyArnField,
+    regionField,
+    tagsField,
+} from "../../shared/arguments/aws-fields";
+import { checkedText, textField } from "../../shared/arguments/fields";
+import { isGiven, refuseAll, refuseIf, rule } from "../../shared/arguments/rules";
+import { schemaFor, type Settings } from "../../shared/arguments/schema";
+import { addressField, createCaBundleField, serverNameField } from "../connection-validation";
+import { alarmsSchema, checkTopicRegion } from "../key-alarms";
+import type {
+    BackupAlertsArgs,
+    BackupPodIdentityArgs,
+    BackupRetentionArgs,
+    BackupVaultArgs,
+    VaultBackupArgs,
+} from "./args";
+import { copyRules, copySchema } from "./copy/schema";
+import { authSchema, createAccountRule } from "./jobs/auth-schema";
+import { drillSchema } from "./jobs/drill-schema";
+import { podIdentityRule, podSchema } from "./jobs/pod-schema";
+import { checkAlertAge, PRUNE_TIMEOUT_MS, scheduleField, timeoutField } from "./schedules";
+import { bucketNameField, daysField, keepLastField, objectLockSchema } from "./storage/bucket-fields";
+import { MAX_BUCKET_NAME_WITH_DRILL } from "./storage/identity";
+
+export type ParsedBackupArgs = Settings<VaultBackupArgs, typeof createBackupSchema>;
+
+/** The newest Node 22 release at the time of writing. */
+const DEFAULT_IMAGE = "docker.io/library/node:22.22.0-bookworm-slim";
+/** A CronJob's name has at most 52 characters. The rest is reserved for suffixes such as "-prune". */
+const MAX_NAME_LENGTH = 40;
+const NAME_REMEDY = `Use at most ${MAX_NAME_LENGTH} lower-case letters, digits and hyphens.`;
+
+function isObjectName(text: string): boolean {
+    return isDnsLabel(text) && text.length <= MAX_NAME_LENGTH;
+}
+
+/** A text that is passed to `portcullis snapshot`, with that command's check. Its errors are not `InvalidInput`. */
+function commandOption(check: (text: string) => unknown) {
+    return checkedText((text) => {
+        try {
+            check(text);
+            return undefined;
+        } catch (error) {
+            if (!(error instanceof PortcullisError)) throw error;
+            return `${error.problem} ${error.remedy}`;
+        }
+    });
+}
+
+/** `clusterName` and `objectName` get no default here: a rename of the component is refused if they are not given. */
+const fields = {
+    objectName: textField(isObjectName, `Invalid name. ${NAME_REMEDY}`),
+    namespace: namespaceField,
+    clusterName: commandOption((cluster) => {
+        validateLocation({ cluster, prefix: "" });
+    }),
+    prefix: commandOption((prefix) => {
+        validateLocation({ cluster: "any", prefix });
+    }).default(""),
+    pushMetrics: commandOption(parsePushgatewayUrl),
+    bucketName: bucketNameField,
+    region: regionField,
+    noncurrentDays: daysField.default(30),
+    objectLock: objectLockSchema,
+    copyTo: copySchema,
+    oidcProviderArn: oidcProviderArnField,
+    podIdentity: schemaFor<BackupPodIdentityArgs>().fields({
+        clusterName: eksClusterField,
+        region: regionField,
+    }),
+    auth: authSchema,
+    pod: podSchema,
+    schedule: scheduleField.default("17 1 * * *"),
+    timeout: timeoutField("1h"),
+    retention: schemaFor<BackupRetentionArgs>()
+        .fields({ schedule: scheduleField.default("47 4 * * *"), keepLast: keepLastField.default(30) })
+        .prefault({}),
+    image: imageField.default(DEFAULT_IMAGE),
+    drill: drillSchema,
+    alerts: schemaFor<BackupAlertsArgs>().fields({
+        maxAge: durationField("26h"),
+        maxPruneAge: durationField("26h"),
+        maxDrillAge: durationField("9d"),
+        ...alertRuleFields,
+    }),
+    alarms: alarmsSchema,
+    permissionsBoundary: policyArnField,
+    tags: tagsField,
+};
+
+export function createBackupSchema(name: string, now: Date) {
+    const vault = schemaFor<BackupVaultArgs>().fields({
+        address: addressField,
+        caBundle: createCaBundleField(now),
+        serverName: serverNameField,
+        canaryMount: textField(
+            isMountPath,
+            'Invalid mount path. Leave out slashes at either end, for example "portcullis-canary".',
+        ).default(CANARY_MOUNT),
+        namespace: textField(
+            isNamespacePath,
+            'Invalid namespace path. Leave out slashes at either end, for example "team" or "team/project".',
+        ),
+    });
+    return schemaFor<VaultBackupArgs>()
+        .fields({ ...fields, vault })
+        .check(
+            rule((args, refuse) => {
+                const named = isGiven(args, "objectName") ? "IAM roles" : "Kubernetes objects";
+                if (!isObjectName(name))
+                    refuse("name", `${named} are named after the component. ${NAME_REMEDY}`);
+            }),
+            refuseIf(
+                (args) => !isGiven(args, "oidcProviderArn") && !isGiven(args, "podIdentity"),
+                "oidcProviderArn",
+                "It is missing. Give the ARN of the cluster's OpenID Connect provider, or podIdentity: { clusterName } for EKS Pod Identity.",
+            ),
+            refuseIf(
+                (args) => isGiven(args, "oidcProviderArn") && isGiven(args, "podIdentity"),
+                "podIdentity",
+                "podIdentity and oidcProviderArn are alternative ways to give the jobs their AWS roles. Set only one.",
+            ),
+            refuseIf(
+                (args) => isGiven(args, "drill") && args.bucketName.length > MAX_BUCKET_NAME_WITH_DRILL,
+                "bucketName",
+                `Too long: the drill's role is named after the bucket, and IAM limits the length of names. Use at most ${MAX_BUCKET_NAME_WITH_DRILL} characters.`,
+            ),
+            ...copyRules,
+            createAccountRule(name, "save"),
+            createAccountRule(name, "drill"),
+            podIdentityRule,
+            rule(({ alerts, schedule, timeout }, refuse) => {
+                checkAlertAge(refuse, "alerts.maxAge", alerts?.maxAge, schedule, parseDuration(timeout));
+            }),
+            rule(({ alerts, retention: { schedule } }, refuse) => {
+                checkAlertAge(refuse, "alerts.maxPruneAge", alerts?.maxPruneAge, schedule, PRUNE_TIMEOUT_MS);
+            }),
+            rule(({ alerts, drill }, refuse) => {
+                const [property, age] = ["alerts.maxDrillAge", alerts?.maxDrillAge];
+                if (drill) checkAlertAge(refuse, property, age, drill.schedule, parseDuration(drill.timeout));
+                else if (age !== undefined)
+                    refuse(
+                        property,
+                        "Only used for drills, but drill is not set. Set it as well, or remove this.",
+                    );
+            }),
+            rule(({ alarms, region }, refuse) => {
+                refuseAll(refuse, checkTopicRegion(alarms?.topicArn, region));
+            }),
+        );
+}
