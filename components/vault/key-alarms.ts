@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../provider/engine/resource";
 import { topicArnField } from "../shared/arguments/aws-fields";
 import { schemaFor } from "../shared/arguments/schema";
-import { isDeferred } from "../shared/arguments/type-guards";
 import { forwardEventsToTopic, TOPIC_ARN, type AlarmContext } from "../shared/cloudwatch";
 import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam-policies";
 import type { VaultAlarmsArgs } from "./alarm-args";
@@ -15,22 +14,6 @@ export const alarmsSchema = schemaFor<VaultAlarmsArgs>().fields({ topicArn: topi
 export function checkTopicRegion(topicArn: string | undefined, region: string): readonly CheckFailure[] {
     if ((TOPIC_ARN.exec(topicArn ?? "")?.[1] ?? region) === region) return [];
     const reason = `The topic is in another region, where alarms cannot publish. Give a topic in ${region}.`;
-    return [{ property: "alarms.topicArn", reason }];
-}
-
-/** Validates a topic's ARN unless it is an output, and its region if the component's is known. */
-export function validateAlarms(
-    alarms: VaultAlarmsArgs | undefined,
-    region: string | undefined,
-): readonly CheckFailure[] {
-    if (alarms === undefined || isDeferred(alarms.topicArn)) return [];
-    const topicRegion =
-        typeof alarms.topicArn === "string" ? TOPIC_ARN.exec(alarms.topicArn)?.[1] : undefined;
-    if (topicRegion !== undefined && (region ?? topicRegion) === topicRegion) return [];
-    const reason =
-        topicRegion === undefined
-            ? "Not the ARN of a standard SNS topic. Use topic.arn."
-            : `The topic is in another region, where alarms cannot publish. Give a topic in ${region ?? ""}.`;
     return [{ property: "alarms.topicArn", reason }];
 }
 

@@ -29,6 +29,8 @@ export function createCopyStorage(
         .apply(([first, bucketName]) => ({ ...first, bucketName, region }));
     if (kmsKeyArn !== undefined) return { settings, location, kmsKeyArn: gate(kmsKeyArn), bucketConfig: [] };
     const copyContext = { ...context, name: `${context.name}-copy` };
-    const { key, bucketConfig } = createBackupStorage(copyContext, location, settings, objectLock);
+    // The key's policy stays known while the bucket's name is not.
+    const keyScope = original.apply((first) => ({ ...first, region }));
+    const { key, bucketConfig } = createBackupStorage(copyContext, location, settings, objectLock, keyScope);
     return { settings, location, kmsKeyArn: key.arn, bucketConfig };
 }

@@ -105,7 +105,10 @@ function buildTokenMount(audience: string, environment: LoginMount["environment"
 }
 
 /** Builds the spec of the ExternalSecret that copies the AppRole's credentials into a Secret. */
-export function buildExternalSecretSpec(appRole: pulumi.Unwrap<ExternalAppRole>, secretName: string): object {
+export function buildExternalSecretSpec(
+    appRole: Omit<pulumi.Unwrap<ExternalAppRole>, "mount">,
+    secretName: string,
+): object {
     const { secretStore, remoteKey: key, refreshInterval = "1h" } = appRole;
     const { roleIdProperty = DEFAULT_KEYS.roleId, secretIdProperty = DEFAULT_KEYS.secretId } = appRole;
     return {

@@ -207,13 +207,14 @@ export class Workloads {
     private createExternalSecret(suffix: string, secretName: string, auth: Login): Resources {
         const appRole = findExternalAppRole(auth);
         if (appRole === undefined) return [];
+        const { mount: _mount, ...source } = appRole;
         const secret = new (kubernetes("apiextensions/customResource").CustomResource)(
             `${this.context.name}-${suffix}`,
             {
                 apiVersion: "external-secrets.io/v1",
                 kind: "ExternalSecret",
                 metadata: this.metadata(secretName, NO_SUBSTITUTION),
-                spec: this.gate(appRole).apply((resolved) => buildExternalSecretSpec(resolved, secretName)),
+                spec: this.gate(source).apply((resolved) => buildExternalSecretSpec(resolved, secretName)),
             },
             this.opts,
         );

@@ -29,10 +29,11 @@ export function createBackupStorage(
     location: pulumi.Output<BackupLocation>,
     settings: Pick<CopySettings, "bucketName" | "region" | "noncurrentDays">,
     objectLock: ObjectLockArgs | undefined,
+    keyScope: pulumi.Output<ArnScope> = location,
 ): Storage {
     const { name, tags } = context;
     const protectedOpts = { parent: context.parent, ...context.protection };
-    const key = createBackupKey(context, location, settings.region);
+    const key = createBackupKey(context, keyScope, settings.region);
     const bucket = new (aws("s3/bucket").Bucket)(
         `${name}-bucket`,
         // Object Lock is a separate resource below. As an argument here, enabling it later would replace the bucket.

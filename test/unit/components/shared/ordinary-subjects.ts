@@ -83,6 +83,9 @@ export const DECIDED: Readonly<Record<string, string>> = {
     ": example-access\\.secretAccess is unknown":
         "It is the complete form of `access`, and is only set if an argument is secret.",
     ": example-access\\.(attempt|history) is unknown": "They count and remember the changes of `access`.",
+    "^CertIssuers\\.certManager\\.repository: .*\\.chart is":
+        "An oci:// repository is part of the chart's name.",
+    "^VaultBackup\\.drill\\.sealPlugin\\.url: .*drill-policy\\.policy": "The role may read an s3:// object.",
     ": example-access\\.secretRevision is unknown": "It counts the changes of `secretAccess`.",
     "^(FederatedCredentials\\.saml\\.metadata|VaultCluster\\.tls)\\b.*example-access\\.access is unknown":
         "The record has the keys and expiry dates of their certificates.",
