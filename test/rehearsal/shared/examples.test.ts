@@ -25,8 +25,9 @@ import { openStack } from "../../../tools/pulumi/engine";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { installIn } from "../../support/shared/installed-project";
+import { writeExampleFiles } from "../../support/shared/languages/example-files";
 import { requireProviders } from "../../support/shared/providers";
-import { checkExamplesIn, EXAMPLES, makeExampleFiles } from "../../support/shared/sdk/examples";
+import { checkExamplesIn, EXAMPLES } from "../../support/shared/sdk/examples";
 import { ensureLanguageHost } from "../../support/shared/sdk/language-host";
 
 const README = readFileSync("examples/README.md", "utf8");
@@ -87,7 +88,7 @@ describe("the examples in Pulumi's template", function () {
         const { origin } = new URL(emulator.endpoint);
         switch (example) {
             case "aws":
-                writeFileSync(join(folder, "metadata.xml"), (await makeExampleFiles())["metadata.xml"] ?? "");
+                await writeExampleFiles(folder);
                 return { signInUrl: `${origin}/realms/main/protocol/saml/clients/aws` };
             case "cloudhsm": {
                 const args = "emulate cloudhsm-cli --directory hsm --approvers alice,bob,carol,dave";

@@ -1,26 +1,11 @@
-/** The TypeScript examples, the files that they read, and their compilation by the ts-node of Pulumi's SDK. */
+/** The TypeScript examples, and their compilation by the ts-node of Pulumi's SDK. */
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { metadataOf } from "../../aws/sign-in/saml-metadata";
-import { alternativeNames } from "../../pki/certificates";
-import { tlsFiles } from "../../vault/cluster/cluster-arguments";
+import { writeExampleFiles } from "../languages/example-files";
 
 /** The folders of examples/ that have a program or a policy pack. */
 export const EXAMPLES = readdirSync("examples").filter((name) => existsSync(`examples/${name}/index.ts`));
-
-/** Returns made-up contents for the files that examples read, by name. */
-export async function makeExampleFiles(): Promise<Readonly<Record<string, string>>> {
-    const tls = await tlsFiles({ extra: [alternativeNames("vault.example.org")] });
-    return {
-        "root-ca.pem": tls.authorities,
-        "vault.pem": tls.certificate,
-        "vault-key.pem": tls.privateKey,
-        "client-secret.txt": "purple-monkey\n",
-        "bao.sha256": "a1".repeat(32),
-        "metadata.xml": metadataOf([{ certificatePem: tls.certificate }]),
-    };
-}
 
 /** Registers ts-node with the settings of the SDK's runner, which can only run one program in a process. */
 const SCRIPT = `
@@ -50,8 +35,7 @@ const { deploy } = require("pulumi-portcullis/testing");
  */
 export async function checkExamplesIn(project: string): Promise<string[]> {
     cpSync("examples", join(project, "examples"), { recursive: true });
-    for (const [name, text] of Object.entries(await makeExampleFiles()))
-        writeFileSync(join(project, name), text);
+    await writeExampleFiles(project);
     const env = { INTERMEDIATE_PASSPHRASE: "purple-monkey-dishwasher", AWS_EC2_METADATA_DISABLED: "true" };
     const printed = execFileSync(process.execPath, [], {
         cwd: project,

@@ -7,7 +7,9 @@ import * as aws from "../../../../sdk/aws";
 import * as cloudhsm from "../../../../sdk/cloudhsm";
 import * as kubernetes from "../../../../sdk/kubernetes";
 import * as vault from "../../../../sdk/vault";
-import { makeExampleFiles } from "../../../support/shared/sdk/examples";
+import { metadataOf } from "../../../support/aws/sign-in/saml-metadata";
+import { alternativeNames } from "../../../support/pki/certificates";
+import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 
 const FOLDER = "examples/reference";
 
@@ -15,7 +17,15 @@ export const REFERENCE_PROGRAMS = readdirSync(FOLDER).filter((name) => name.ends
 
 /** Returns a function that runs the program, and returns its exports. */
 export async function loadReferenceProgram(name: string): Promise<() => object> {
-    const files = await makeExampleFiles();
+    const tls = await tlsFiles({ extra: [alternativeNames("vault.example.org")] });
+    const files: Readonly<Record<string, string>> = {
+        "root-ca.pem": tls.authorities,
+        "vault.pem": tls.certificate,
+        "vault-key.pem": tls.privateKey,
+        "client-secret.txt": "purple-monkey\n",
+        "bao.sha256": "a1".repeat(32),
+        "metadata.xml": metadataOf([{ certificatePem: tls.certificate }]),
+    };
     const modules: Readonly<Record<string, object>> = {
         "node:fs": { readFileSync: (path: string) => files[path] },
         "pulumi-portcullis": root,
