@@ -1,5 +1,5 @@
 /** Checks a component's arguments against its schema: plain values at once, and outputs as they resolve (docs/adr/0054). */
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
@@ -20,6 +20,12 @@ export const NO_VALUE =
 const NO_LIMIT =
     "The output is an empty list, which would remove the limit. Give it an item, or leave the argument out.";
 
+/**
+ * Each validation reads all arguments. If hundreds of outputs resolve one by one, such as a policy for each role, all
+ * but the first validations wait for a multiple of the shortest one's duration, and so cover more outputs.
+ */
+const [PROMPT_VALIDATIONS, PAUSE_FACTOR] = [3, 5];
+
 interface Owner {
     /** The component's class, such as "VaultCluster". */
     readonly kind: string;
@@ -38,14 +44,21 @@ export function parseArgs<Args, Values>(
     schema: z.ZodType<Values>,
 ): WithDefaults<Args, Values> {
     const resolved = new Map<unknown, unknown>();
+    const durations: number[] = [];
     const validate = (): void => {
+        const start = performance.now();
         throwIfFailures(kind, name, findArgFailures(kind, args, schema, resolved));
+        durations.push(performance.now() - start);
     };
+    const pause = (): Promise<void> =>
+        durations.length < PROMPT_VALIDATIONS
+            ? setImmediate()
+            : setTimeout(PAUSE_FACTOR * Math.min(...durations));
     validate();
     let nextValidation: Promise<void> | undefined;
     // Outputs that resolve together, such as those of one stack, are checked together and named in one error.
     const validateSoon = (): Promise<void> =>
-        (nextValidation ??= setImmediate().then(() => {
+        (nextValidation ??= pause().then(() => {
             nextValidation = undefined;
             return guard(validate);
         }));

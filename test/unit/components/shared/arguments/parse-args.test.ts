@@ -1,8 +1,9 @@
 /** Outputs go through a component's schema, and one without a value never widens access. */
+import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "@jest/globals";
 import { z } from "zod";
-import { findArgFailures } from "../../../../../components/shared/arguments/parse-args";
+import { findArgFailures, parseArgs } from "../../../../../components/shared/arguments/parse-args";
 import { integerField } from "../../../../../components/shared/arguments/fields";
 import { ifKnown, isGiven, rule } from "../../../../../components/shared/arguments/rules";
 import { AccountMfa } from "../../../../../sdk";
@@ -110,4 +111,23 @@ describe("a rule", () => {
     test("that crashes does not pass", () => {
         expect(() => listRefused(() => JSON.parse(""))).toThrow(SyntaxError);
     });
+});
+
+test("outputs that resolve one by one do not each cost a validation of all arguments", async () => {
+    let count = 0;
+    let last = Promise.resolve("arn");
+    const roles = Object.fromEntries(
+        Array.from({ length: 200 }, (_, index) => {
+            last = last.then(() => setImmediate()).then(() => setImmediate("arn"));
+            return [`app-${index}`, { permissionsBoundary: last }];
+        }),
+    );
+    const schema = z.unknown().check(rule(() => (count += 1)));
+    const parsed = parseArgs(
+        { kind: "FederatedCredentials", name: "sso", guard: (work) => Promise.resolve(work()) },
+        { roles },
+        schema,
+    );
+    await Promise.all(Object.values(parsed.roles).map((role) => role.permissionsBoundary));
+    expect(count).toBeLessThan(50);
 });
