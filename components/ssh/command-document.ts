@@ -13,7 +13,7 @@ export function createCommandDocument(
     aws: Aws,
     { name, parent, tags }: Omit<ComponentContext, "protection">,
     ownerArn: pulumi.Output<string>,
-    buildContent: (marker: string) => string,
+    buildContent: (marker: string) => pulumi.Output<string>,
 ): Document {
     const hasReservedPrefix = RESERVED_PREFIX.test(name);
     // Pulumi's automatic name would keep the reserved prefix. This name avoids it, and the digest makes it unique.

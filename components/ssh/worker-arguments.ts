@@ -1,72 +1,94 @@
 /**
- * Validates the arguments that the components SshKeyRotation and SshCertificates have in common. Both manage SSH access
- * to workers, which are the EC2 instances with a given tag.
+ * Defines the fields and rules that the schemas of SshKeyRotation and SshCertificates have in common. Both manage SSH
+ * access to workers, which are the EC2 instances with a given tag.
  */
 import { createHash } from "node:crypto";
+import { z } from "zod";
 import { canonicalJson } from "../../provider/shared/canonical-json";
-import type { CheckFailure } from "../../provider/engine/resource";
+import { tryParseDuration } from "../../provider/shared/duration";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
-import { RETENTION_DAYS } from "../shared/cloudwatch";
+import {
+    logRetentionDaysField,
+    policyArnField,
+    roleNameField,
+    securityGroupIdField,
+    subnetIdField,
+    tagsField,
+} from "../shared/arguments/aws-fields";
+import { textField } from "../shared/arguments/fields";
+import { ifKnown, refuseIf, type Refuse } from "../shared/arguments/rules";
+import { mapOf, schemaFor } from "../shared/arguments/schema";
 
-/** The outcome of one check. `reason` is only reported if the argument is invalid. */
-export type ArgumentCheck = readonly [property: string, isValid: boolean, reason: string];
-
-export function collectFailures(checks: readonly ArgumentCheck[]): readonly CheckFailure[] {
-    return checks.flatMap(([property, isValid, reason]) => (isValid ? [] : [{ property, reason }]));
-}
+type Vpc = Record<"subnetIds" | "securityGroupIds", string[]>;
 
 /** Returns six hex digits that identify a worker tag, for the names of resources that are specific to that tag. */
 export function hashWorkerTag(tag: WorkerTag): string {
     return createHash("sha256").update(canonicalJson(tag)).digest("hex").slice(0, 6);
 }
 
-const MINUTE_SECONDS = 60;
+const tagSchema = schemaFor<WorkerTag>().fields({
+    key: textField(
+        /^(?!aws:)[\p{L}\p{N} _.:/=+@-]{1,128}$/iu,
+        "Invalid tag key. Use at most 128 letters, digits, spaces and _ . : / = + - @, without the prefix aws:",
+    ),
+    value: textField(
+        /^[\p{L}\p{N} _.:/=+@-]{1,256}$/u,
+        'Invalid tag value. It must not be empty, because an empty value could match machines by accident. Use 1 to 256 letters, digits, spaces and _ . : / = + - @, for example "True".',
+    ),
+});
 
-/** Checks the interval at which a scheduled Lambda function brings the workers up to date. */
-export function checkReconcileEvery(seconds: number): ArgumentCheck {
-    return [
-        "reconcileEvery",
-        seconds >= 5 * MINUTE_SECONDS &&
-            seconds <= 12 * 60 * MINUTE_SECONDS &&
-            seconds % MINUTE_SECONDS === 0,
-        'Use whole minutes from "5m" to "12h", for example "15m".',
-    ];
-}
+/** @param requirement completes "At least one worker must" */
+export const createWorkerFields = (defaultTagKey: string, requirement: string) => ({
+    workerTag: tagSchema.default({ key: defaultTagKey, value: "True" }),
+    reconcileEvery: textField((text) => {
+        const minutes = (tryParseDuration(text) ?? 0) / 60_000;
+        return Number.isInteger(minutes) && minutes >= 5 && minutes <= 12 * 60;
+    }, 'Use whole minutes from "5m" to "12h", for example "15m".').default("15m"),
+    maxAbsent: z
+        .custom<number | string>()
+        .refine(
+            (value) => /^(?:0|[1-9]\d{0,5}|[1-9]\d?%|0%)$/.test(String(value)),
+            `At least one worker must ${requirement}. Use a whole number, or a percentage from "0%" to "99%".`,
+        )
+        .default("10%"),
+    address: z.string().default("private"),
+    vpc: schemaFor<Vpc>().fields({
+        subnetIds: z.array(subnetIdField),
+        securityGroupIds: z.array(securityGroupIdField),
+    }),
+    logRetentionDays: logRetentionDaysField.default(365),
+    permissionsBoundary: policyArnField,
+    tags: tagsField,
+});
 
-/**
- * Checks `maxAbsent`: how many workers may be unreachable during a rotation, as a count or a percentage.
- * @param requirement the first sentence of the error message, such as "At least one worker must have the new key."
- */
-export function checkMaxAbsent(maxAbsent: string, requirement: string): ArgumentCheck {
-    return [
-        "maxAbsent",
-        /^(?:0|[1-9]\d{0,5}|[1-9]\d?%|0%)$/.test(maxAbsent),
-        `${requirement} Use a whole number, or a percentage from "0%" to "99%".`,
-    ];
-}
-
-/** @param canReachWorkers whether the component's Lambda function can reach the workers' configured addresses */
-export function checkWorkersReachable(canReachWorkers: boolean): ArgumentCheck {
-    return [
-        "vpc",
-        canReachWorkers,
-        'Private addresses of workers can only be reached from within their VPC. Set { subnetIds, securityGroupIds }, or address: "public" if sshd is reachable from the internet.',
-    ];
-}
-
-export function checkLogRetention(days: number): ArgumentCheck {
-    return [
-        "logRetentionDays",
-        days === 0 || RETENTION_DAYS.includes(days),
-        `CloudWatch only allows certain numbers of days. Use one of ${RETENTION_DAYS.join(", ")}, or 0 to keep logs forever.`,
-    ];
-}
-
-/** Checks the keys of an argument that maps user-chosen labels to IAM roles. */
-export function checkRoleLabels(property: string, roles: Readonly<Record<string, unknown>>): ArgumentCheck {
-    return [
-        property,
-        Object.keys(roles).every((label) => /^[\w-]{1,40}$/.test(label)),
+/** The names of IAM roles, by label. */
+export const rolesField = mapOf(
+    textField(
+        /^[\w-]{1,40}$/,
         "Policies are named after the keys of this map. Use at most 40 letters, digits, hyphens and underscores.",
-    ];
+    ),
+    roleNameField,
+).default({});
+
+export function createNameRule(name: string, maxLength: number): z.core.$ZodCheck<object> {
+    return refuseIf(
+        () => !/^[A-Za-z][\w-]*$/.test(name) || name.length > maxLength,
+        "name",
+        `AWS resources are named after the component. Use at most ${maxLength} letters, digits, hyphens and underscores, starting with a letter.`,
+    );
+}
+
+/** Unless the function needs a VPC, two empty lists are valid and mean none. */
+export function checkVpc(refuse: Refuse, vpc: Vpc | undefined, isRequired: boolean): void {
+    if (vpc === undefined && isRequired)
+        refuse(
+            "vpc",
+            'Private addresses of workers can only be reached from within their VPC. Set { subnetIds, securityGroupIds }, or address: "public" if sshd is reachable from the internet.',
+        );
+    const lengths = [ifKnown(vpc, "subnetIds")?.length, ifKnown(vpc, "securityGroupIds")?.length];
+    if (lengths.includes(0) && (isRequired || lengths.some(Boolean)))
+        refuse(
+            "vpc",
+            "In a VPC, the function needs both subnets and security groups. Set { subnetIds: […], securityGroupIds: […] }, each with at least one, or remove `vpc`.",
+        );
 }

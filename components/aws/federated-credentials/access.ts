@@ -1,8 +1,8 @@
 /** Describes who can sign in through FederatedCredentials, and what expires there (docs/adr/0043). */
 import { UNKNOWN, type Unknown } from "../../../provider/engine/resource";
 import type { Condition, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
-import type { FederatedRoleArgs, OidcTrustArgs, SamlTrustArgs } from "./args";
-import type { TrustConditions } from "./policies";
+import type { FederatedRoleArgs } from "./args";
+import type { SamlConditions, TrustConditions } from "./policies";
 import { summarizeMetadata } from "./saml-metadata";
 import { readDuration, readList, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
 import type { Setting } from "../../../provider/shared/access/unchecked";
@@ -10,7 +10,7 @@ import { isObject } from "../../shared/arguments/type-guards";
 
 /** The identity provider in IAM. */
 export type TrustedProvider =
-    | { readonly oidc: Pick<OidcTrustArgs, "issuer" | "clientIds"> }
+    | { readonly oidc: { readonly issuer: string; readonly clientIds: readonly string[] } }
     | {
           readonly samlName: string;
           /** The metadata documents, by the name of their argument. */
@@ -20,7 +20,7 @@ export type TrustedProvider =
 /** A role in IAM, with all that its trust policy depends on. Each former name is a role of its own. */
 export type TrustingRole = { readonly name: string } & TrustConditions &
     Pick<FederatedRoleArgs, "path" | "adopt"> &
-    Pick<SamlTrustArgs, "signInRegions" | "encryptedAssertions">;
+    SamlConditions;
 
 /** One alternative for a part of a sign-in, such as one of the client IDs. An entry combines one for each part. */
 interface Alternative {
@@ -34,10 +34,17 @@ const ANY: Alternative = { conditions: {} };
 const MAX_COMBINATIONS = 256;
 const SHORT_KEY_LENGTH = 8;
 
-export function describeGate(name: string, provider: TrustedProvider, roles: readonly TrustingRole[]): Gate {
+/** @param unknown the arguments of which only the known parts are given */
+export function describeGate(
+    name: string,
+    provider: TrustedProvider,
+    roles: readonly TrustingRole[],
+    unknown: readonly string[] = [],
+): Gate {
     const sortedRoles = [...roles].sort((a, b) => (a.name < b.name ? -1 : 1));
     const credentials = listCredentials(provider);
     const isOidc = "oidc" in provider;
+    const documents = isOidc ? {} : provider.documents;
     const hasOwnRole = roles.some(({ adopt = false }) => !adopt);
     return {
         id: "sign-in",
@@ -49,9 +56,10 @@ export function describeGate(name: string, provider: TrustedProvider, roles: rea
             ),
         ),
         protectBy: ["subject"],
-        unknown: isOidc
-            ? []
-            : Object.keys(provider.documents).filter((argument) => provider.documents[argument] === UNKNOWN),
+        unknown: [
+            ...Object.keys(documents).filter((argument) => documents[argument] === UNKNOWN),
+            ...unknown,
+        ],
         unchecked: [
             isOidc
                 ? "whether the issuer has these subjects and clients"

@@ -25,7 +25,7 @@ export interface SamlTrustArgs {
      * Regions whose sign-in pages are accepted in addition to the global one. Default: all, so that people can still
      * sign in when one region is down.
      */
-    signInRegions?: string[];
+    signInRegions?: pulumi.Input<pulumi.Input<string>[]>;
     /** Whether the provider encrypts its assertions, which AWS receives at separate URLs. Default: false. */
     encryptedAssertions?: boolean;
 }
@@ -33,17 +33,17 @@ export interface SamlTrustArgs {
 /** An OpenID Connect issuer. AWS must be able to reach it over the public internet, with https on port 443. */
 export interface OidcTrustArgs {
     /**
-     * An https:// URL without a port or a query.
+     * An https:// URL without a port or a query. It is part of the provider's ID, which Pulumi never encrypts.
      *
      * @remedy Set it to the URL of the identity provider, for example "https://login.example.org".
      */
-    issuer: string;
+    issuer: pulumi.Input<string>;
     /**
      * The client IDs whose tokens are accepted.
      *
      * @remedy Set it to a list of client IDs at the provider.
      */
-    clientIds: string[];
+    clientIds: pulumi.Input<pulumi.Input<string>[]>;
     /** The ARN of an existing provider to adopt. `clientIds` must match that provider. */
     adoptArn?: string;
     /** @deprecated It is called `adoptArn` now. */
@@ -72,20 +72,20 @@ export interface FederatedRoleArgs {
     /** The role's path in IAM, for example "/platform/". Default: "/". */
     path?: string;
     /** Patterns for session names, for example "*@example.org". Default: any. */
-    sessionNames?: string[];
+    sessionNames?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Patterns for the STS source identity, or `["*"]` for any. If set, every sign-in must have a source identity,
      * which persists when the session assumes further roles. Default: none, and a sign-in that has a source identity is
      * refused.
      */
-    sourceIdentities?: string[];
+    sourceIdentities?: pulumi.Input<pulumi.Input<string>[]>;
     /** Whether the provider may send session tags. Default: false, and a sign-in that has session tags is refused. */
     allowSessionTags?: boolean;
     /**
      * Patterns for the ID token's subject. Required with `oidc`, because otherwise every user of the OIDC client could
      * assume the role.
      */
-    subjects?: string[];
+    subjects?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Previous names of the role. Each remains a role with the same permissions. Remove a name once the identity
      * provider sends the new name for all users.
@@ -104,7 +104,7 @@ export interface LongLivedKeysGuardArgs {
      *
      * @remedy List who can still create keys if the provider fails: ["arn:aws:iam::*:role/…"].
      */
-    breakGlass: string[];
+    breakGlass: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * IDs of the accounts, organisational units or roots to attach the guard policy to, under keys that you choose:
      * `{ workloads: "ou-ab12-…" }`. Default: none. The policy in the `guardPolicy` output then has no effect until you

@@ -3,20 +3,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { cleanMetadata, findExpiredValidUntil, withFormerKeys } from "./saml-metadata";
 import { ProtectionAnchor } from "../../shared/anchor";
 import { createInputGate } from "../../shared/guard";
-import { checkIfPlain } from "../../shared/arguments/plain-values";
 import { createLabelAliases } from "../../shared/labels";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
-import type {
-    FederatedCredentialsArgs,
-    FederatedRoleArgs,
-    LongLivedKeysGuardArgs,
-    SamlTrustArgs,
-} from "./args";
+import type { FederatedCredentialsArgs, FederatedRoleArgs } from "./args";
 import { aws } from "./aws";
 import { declareSignIn } from "./changes";
 import type { FederationContext } from "./context";
-import { validateMetadata, validatePlainArgs, listQuotaWarnings } from "./validation";
+import { createFederationSchema, type FederationSettings } from "./schema";
+import { listKnownTexts } from "./trust";
 import { buildGuardPolicy } from "./policies";
 import { explainProtocolSwitch, buildProviderProtection } from "./provider-protection";
 import { declareRole } from "./role";
@@ -63,24 +57,14 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         opts?: pulumi.ComponentResourceOptions,
     ) {
         super({ type: "portcullis:index:FederatedCredentials", retainWarning: RETAIN_WARNING }, name, opts);
-        args = validateArgs(
-            this,
-            "FederatedCredentials",
-            name,
-            args,
-            (plainArgs) => {
-                validatePlainArgs(name, plainArgs);
-            },
-            ({ saml }) =>
-                saml &&
-                checkIfPlain<SamlTrustArgs>((resolved) => {
-                    validateMetadata(name, resolved);
-                })(saml),
+        const given: FederatedCredentialsArgs = args;
+        const settings = this.parseArgs(given, createFederationSchema(name, given));
+        const checkContext = this.createChildContext(settings);
+        const guard = explainProtocolSwitch(checkContext, settings.oidc === undefined ? "saml" : "oidc");
+        const passed = this.startAccessCheck(
+            { ...checkContext, guard },
+            declareSignIn(checkContext, settings),
         );
-        for (const warning of listQuotaWarnings(name, args)) warn(warning, this);
-        const checkContext = this.createChildContext(args);
-        const guard = explainProtocolSwitch(checkContext, args.oidc === undefined ? "saml" : "oidc");
-        const passed = this.startAccessCheck({ ...checkContext, guard }, declareSignIn(checkContext, args));
         const context: FederationContext = {
             ...checkContext,
             gate: createInputGate(passed),
@@ -88,36 +72,40 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         };
         const provider = createIamProvider(
             context,
-            args,
-            buildProviderProtection(context.protection, args.allowLockout, passed),
+            settings,
+            buildProviderProtection(context.protection, settings, passed),
         );
-        const providerArn = provider.arn;
+        // The ARN contains the issuer, and so is a secret if that is.
+        const providerArn = pulumi.all([provider.arn, settings.oidc?.issuer]).apply(([arn]) => arn);
         const children: pulumi.Resource[] = [];
-        const roles = Object.entries<FederatedRoleArgs>(args.roles).map(([roleName, roleArgs]) => {
+        const roles = Object.entries(settings.roles).map(([roleName, roleArgs]) => {
             // Each former name remains an IAM role of its own. The outputs describe only the current name.
-            const declaredRoles = [roleName, ...(roleArgs.formerNames ?? [])].map((iamName) =>
-                declareRole(context, iamName, roleArgs, { ...args, providerArn }),
+            const declaredRoles = [roleName, ...roleArgs.formerNames].map((iamName) =>
+                declareRole(context, iamName, roleArgs, { ...settings, providerArn }),
             );
             children.push(...declaredRoles.flatMap(({ role, policies }) => [role, ...policies]));
             const arn = declaredRoles[0]?.role.arn ?? pulumi.output("");
             return [roleName, { arn, samlAttribute: pulumi.interpolate`${arn},${providerArn}` }] as const;
         });
         this.recordAccess({ after: [provider, ...children] });
-        if (args.guard !== undefined) children.push(...attachLongLivedKeysGuard(context, args.guard));
+        const guardPolicy = pulumi
+            .output(settings.guard?.breakGlass)
+            .apply((arns) => JSON.stringify(buildGuardPolicy(listKnownTexts(arns))));
+        if (settings.guard)
+            children.push(...attachLongLivedKeysGuard(context, guardPolicy, settings.guard.targets));
         // The anchor protects the children against `destroy`, while an update can still remove them.
         new ProtectionAnchor(context, children);
         this.providerArn = providerArn;
         // The cast is safe: there is an entry for each name in `args.roles`.
         this.roles = Object.fromEntries(roles) as Record<RoleName, FederatedRole>;
-        const policy = args.guard && buildGuardPolicy(args.guard.breakGlass);
-        this.guardPolicy = pulumi.output(policy && JSON.stringify(policy));
+        this.guardPolicy = pulumi.output(settings.guard && guardPolicy);
         this.registerOutputs({ providerArn, roles: this.roles, guardPolicy: this.guardPolicy });
     }
 }
 
 function createIamProvider(
-    { name, parent, tags, guard: failRunOnError, gate }: FederationContext,
-    { saml, oidc }: FederatedCredentialsArgs,
+    { name, parent, tags, gate }: FederationContext,
+    { saml, oidc }: FederationSettings,
     protection: pulumi.CustomResourceOptions,
 ): pulumi.Resource & { readonly arn: pulumi.Output<string> } {
     const adoptArn = (saml ?? oidc)?.adoptArn;
@@ -130,21 +118,18 @@ function createIamProvider(
         );
     }
     const { metadata = "", formerMetadata } = saml ?? {};
-    const samlMetadataDocument = pulumi.output({ metadata, formerMetadata }).apply((resolved) =>
-        failRunOnError(() => {
-            validateMetadata(name, resolved);
-            const expiredAt = findExpiredValidUntil(resolved.metadata, new Date());
-            if (expiredAt !== undefined) {
-                warn(
-                    `saml.metadata says that it was valid until ${expiredAt}. If people can no longer sign in, fetch it again from the identity provider.`,
-                    parent,
-                );
-            }
-            return resolved.formerMetadata === undefined
-                ? cleanMetadata(resolved.metadata)
-                : withFormerKeys(resolved.metadata, resolved.formerMetadata);
-        }),
-    );
+    const samlMetadataDocument = pulumi.output({ metadata, formerMetadata }).apply((resolved) => {
+        const expiredAt = findExpiredValidUntil(resolved.metadata, new Date());
+        if (expiredAt !== undefined) {
+            warn(
+                `saml.metadata says that it was valid until ${expiredAt}. If people can no longer sign in, fetch it again from the identity provider.`,
+                parent,
+            );
+        }
+        return resolved.formerMetadata === undefined
+            ? cleanMetadata(resolved.metadata)
+            : withFormerKeys(resolved.metadata, resolved.formerMetadata);
+    });
     return new (aws("iam/samlProvider").SamlProvider)(
         `${name}-provider`,
         { name: gate(saml?.name ?? name), samlMetadataDocument, tags },
@@ -155,7 +140,8 @@ function createIamProvider(
 /** Creates the service control policy against long-lived keys if it has targets, and returns its attachments. */
 function attachLongLivedKeysGuard(
     context: FederationContext,
-    { breakGlass, targets = {} }: LongLivedKeysGuardArgs,
+    content: pulumi.Output<string>,
+    targets: Readonly<Record<string, pulumi.Input<string>>>,
 ): readonly pulumi.Resource[] {
     const { name, parent, tags, gate } = context;
     const targetsBySuffix = Object.entries(targets).map(([label, id]) => [`guard-${label}`, id] as const);
@@ -165,7 +151,7 @@ function attachLongLivedKeysGuard(
         {
             type: "SERVICE_CONTROL_POLICY",
             description: "No long-lived keys, but for break-glass",
-            content: gate(JSON.stringify(buildGuardPolicy(breakGlass))),
+            content: gate(content),
             tags,
         },
         { parent },

@@ -1,4 +1,5 @@
 /** Builds the roles' trust policies for FederatedCredentials, and its guard policy against long-lived keys. */
+import type * as pulumi from "@pulumi/pulumi";
 import {
     policyDocument,
     type NotActionStatement,
@@ -22,9 +23,10 @@ export const TRUST_STATEMENT_ID = "PeopleWhoSignedIn";
 
 /** The arguments of a role that affect its trust policy. */
 export type TrustConditions = Pick<
-    FederatedRoleArgs,
+    pulumi.Unwrap<FederatedRoleArgs>,
     "sessionNames" | "sourceIdentities" | "allowSessionTags" | "subjects"
 >;
+export type SamlConditions = Pick<pulumi.Unwrap<SamlTrustArgs>, "signInRegions" | "encryptedAssertions">;
 
 type ConditionValues = Readonly<Record<string, readonly string[]>>;
 
@@ -36,7 +38,7 @@ type ConditionValues = Readonly<Record<string, readonly string[]>>;
 export function buildSamlTrust(
     providerArn: string,
     conditions: TrustConditions,
-    saml: Pick<SamlTrustArgs, "signInRegions" | "encryptedAssertions">,
+    saml: SamlConditions,
 ): PolicyDocument {
     const { signInRegions = ["*"], encryptedAssertions = false } = saml;
     const [, partition = ""] = providerArn.split(":");

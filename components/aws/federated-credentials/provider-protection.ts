@@ -9,22 +9,26 @@ import type { ComponentContext } from "../../shared/component-context";
 import type { Guard } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
+import { hasUnknown } from "../../../provider/engine/inputs";
+import { resolvePlanned } from "../../shared/access/planned-values";
+import type { FederationSettings } from "./schema";
 
 /**
  * Returns the provider's options. `protect` would refuse a replacement, so it is lifted for the one deployment that
  * `allowLockout` confirms, or that undoes it. The protected access record depends on the provider, and blocks
- * `destroy` meanwhile.
+ * `destroy` meanwhile. A preview also lifts it for an unknown issuer, which it takes for a replacement.
  */
 export function buildProviderProtection(
     protection: ComponentContext["protection"],
-    allowLockout: string | undefined,
+    { allowLockout, oidc }: FederationSettings,
     passed: AccessCheck["passed"],
 ): pulumi.CustomResourceOptions {
     // Only a transform can make an option wait for the check, and mocks have no transforms.
     if (!canRunProviders() || hasTestingMocks()) return allowLockout === undefined ? protection : {};
     const liftIfConfirmed: pulumi.ResourceTransform = async (child) => {
         const { protect: _protect, ...opts } = child.opts;
-        return (await passed).isConfirmed ? replaceOptions(child, opts) : undefined;
+        const isUnknown = hasUnknown((await resolvePlanned(oidc?.issuer)).all);
+        return (await passed).isConfirmed || isUnknown ? replaceOptions(child, opts) : undefined;
     };
     return protection.protect === true ? { ...protection, transforms: [liftIfConfirmed] } : {};
 }

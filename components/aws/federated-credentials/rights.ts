@@ -7,13 +7,13 @@ import { mapEntries, readCondition, type Entry, type Gate } from "../../../provi
 import { tryParseJson } from "../../../provider/shared/json";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import type { FederatedRoleArgs } from "./args";
+import type { RoleSettings } from "./schema";
 
 type Rights = Pick<Entry, "rights" | "limits" | "hasAllRights" | "isSecret">;
 
 export interface PolicyInputs {
-    readonly managed: NonNullable<FederatedRoleArgs["managedPolicies"]>;
-    readonly inline: NonNullable<FederatedRoleArgs["inlinePolicies"]>;
+    readonly managed: RoleSettings["managedPolicies"];
+    readonly inline: RoleSettings["inlinePolicies"];
     readonly boundary: pulumi.Input<string> | undefined;
 }
 
@@ -39,7 +39,7 @@ const documentSchema = z.object({
     Statement: z.union([statementSchema.transform((one) => [one]), z.array(statementSchema)]),
 });
 
-type Bounded = Pick<FederatedRoleArgs, "permissionsBoundary">;
+type Bounded = Pick<RoleSettings, "permissionsBoundary">;
 
 /** IAM allows one boundary for a role, so the role's replaces the component's. */
 export function selectBoundary(role: Bounded, component: Bounded): pulumi.Input<string> | undefined {
@@ -47,8 +47,8 @@ export function selectBoundary(role: Bounded, component: Bounded): pulumi.Input<
 }
 
 /** An adopted role keeps its own boundary. */
-export function selectPolicies(role: FederatedRoleArgs, component: Bounded): PolicyInputs {
-    const { managedPolicies: managed = {}, inlinePolicies: inline = {}, adopt = false } = role;
+export function selectPolicies(role: RoleSettings, component: Bounded): PolicyInputs {
+    const { managedPolicies: managed, inlinePolicies: inline, adopt } = role;
     return { managed, inline, boundary: adopt ? undefined : selectBoundary(role, component) };
 }
 
@@ -60,7 +60,6 @@ export function describeRights(policies: unknown): Rights {
         describe: (value: unknown) => readonly Permission[],
     ): readonly Permission[] =>
         Object.entries(isObject(byLabel) ? byLabel : {})
-            // An output without a value, such as a misspelt output of another stack, allows nothing.
             .filter(([, value]) => (value ?? "") !== "")
             .flatMap(([label, value]) =>
                 hasUnknown(value)

@@ -1,12 +1,13 @@
 /** Creates an IAM role of FederatedCredentials and its policies. None has `protect`, so a program can remove them. */
 import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
+import { parseDuration } from "../../../provider/shared/duration";
 import { createLabelAliases } from "../../shared/labels";
 import { withMockFallback } from "../../shared/mock-fallback";
-import type { FederatedCredentialsArgs, FederatedRoleArgs } from "./args";
 import { aws } from "./aws";
 import type { FederationContext } from "./context";
-import { getMaxSessionSeconds } from "./validation";
+import type { FederationSettings, RoleSettings } from "./schema";
+import { selectConditions } from "./trust";
 import { buildOidcTrust, buildSamlTrust } from "./policies";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { createRole } from "../../shared/iam-role";
@@ -26,18 +27,26 @@ const IGNORED_WHILE_ADOPTING = [
 export function declareRole(
     context: FederationContext,
     roleName: string,
-    args: FederatedRoleArgs,
-    common: Pick<FederatedCredentialsArgs, "saml" | "oidc" | "permissionsBoundary"> & {
+    args: RoleSettings,
+    common: Pick<FederationSettings, "saml" | "oidc" | "permissionsBoundary"> & {
         providerArn: pulumi.Output<string>;
     },
 ): { readonly role: Role; readonly policies: readonly pulumi.Resource[] } {
     const { saml, oidc, providerArn } = common;
     const { gate } = context;
     const { description, path } = args;
-    const buildTrust = (arn: string) =>
-        oidc === undefined
-            ? buildSamlTrust(arn, args, saml ?? {})
-            : buildOidcTrust(arn, args, oidc.clientIds);
+    const { signInRegions, encryptedAssertions } = saml ?? {};
+    const trust = {
+        role: selectConditions(args),
+        clientIds: oidc?.clientIds,
+        signInRegions,
+        encryptedAssertions,
+    };
+    const trustPolicy = pulumi
+        .output({ ...trust, arn: withMockFallback(providerArn, "arn:aws:iam:::") })
+        .apply(({ arn, role, clientIds = [], ...pages }) =>
+            oidc === undefined ? buildSamlTrust(arn, role, pages) : buildOidcTrust(arn, role, clientIds),
+        );
     const role = createRole(
         aws,
         context,
@@ -45,13 +54,13 @@ export function declareRole(
         {
             // The identity provider sends this name, so it is fixed. `gate` delays it until lock-out checks pass.
             name: gate(roleName),
-            trustPolicy: withMockFallback(providerArn, "arn:aws:iam:::").apply(buildTrust),
-            maxSessionDuration: getMaxSessionSeconds(args),
+            trustPolicy,
+            maxSessionDuration: parseDuration(args.maxSessionDuration) / 1_000,
             ...(description !== undefined && { description }),
             ...(path !== undefined && { path }),
             permissionsBoundary: selectBoundary(args, common),
         },
-        args.adopt === true ? { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING } : {},
+        args.adopt ? { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING } : {},
     );
     // An output may turn out to be a denial, which leaves the role without rights.
     const hasOutputs = !isPlain([args.managedPolicies, args.inlinePolicies]);
@@ -73,7 +82,7 @@ interface PolicyOwner {
 function attachManagedPolicies(
     context: FederationContext,
     { role, roleName, nameInput }: PolicyOwner,
-    { managedPolicies = {} }: FederatedRoleArgs,
+    { managedPolicies }: RoleSettings,
 ): readonly pulumi.Resource[] {
     const arnsBySuffix = Object.entries(managedPolicies).map(
         ([label, arn]) => [`${roleName}-${label}`, arn] as const,
@@ -99,7 +108,7 @@ function attachManagedPolicies(
 function createInlinePolicies(
     { name }: FederationContext,
     { role, roleName, nameInput }: PolicyOwner,
-    { inlinePolicies = {} }: FederatedRoleArgs,
+    { inlinePolicies }: RoleSettings,
 ): readonly pulumi.Resource[] {
     return Object.entries(inlinePolicies).map(([policyName, document]) => {
         const policy = pulumi

@@ -1,5 +1,6 @@
 /** Describes who gets in with the certificates of SshCertificates, from its arguments or its deployed children. */
 import { z } from "zod";
+import type { PlannedInputs } from "../../../provider/engine/resource";
 import type { Access, Gate } from "../../../provider/shared/access/gate";
 import { SETTINGS_VARIABLE } from "../../../workloads/ssh/certificates/settings";
 import type { WorkerTag } from "../../../workloads/ssh/rotation/settings";
@@ -15,6 +16,7 @@ import {
     type Roles,
 } from "../access";
 import type { CertificatesConfig } from "./config";
+import { listNetworks } from "./networks";
 import {
     readDuration,
     readList,
@@ -28,14 +30,44 @@ interface Issuance {
     readonly authority: string;
     readonly principals: readonly string[];
     readonly sourceAddresses: readonly string[];
-    readonly command?: string | undefined;
+    /** Only whether there is one matters. */
+    readonly command?: unknown;
 }
 
+type PlannedLists = PlannedInputs<Pick<Issuance, "principals" | "sourceAddresses">>;
+
 /** Nothing expires: an authority has no end date, and clients get a new certificate for each login. */
-export function describeAccess(name: string, config: CertificatesConfig, callers: Roles): Access {
-    const issuances = config.authorities.map((authority) => ({ authority, ...config.rules }));
-    const usesVault = config.mounts !== undefined;
-    return { gates: describeGates(name, usesVault, callers, issuances, [config.tag]), expiries: [] };
+export function describeAccess(
+    name: string,
+    config: CertificatesConfig,
+    planned: Roles & PlannedLists,
+): Access {
+    const unknown: string[] = [];
+    const listKnown = (argument: keyof PlannedLists): string[] => {
+        const items = [planned[argument]].flat();
+        const known = items.filter((item) => typeof item === "string");
+        if (known.length < items.length) unknown.push(argument);
+        return known;
+    };
+    const [principals, sourceAddresses] = [
+        listKnown("principals"),
+        listNetworks(listKnown("sourceAddresses")),
+    ];
+    const { authorities, rules, mounts, tag } = config;
+    // An issuance without networks admits any, which unknown networks do not.
+    const issuances =
+        sourceAddresses.length === 0 && unknown.includes("sourceAddresses")
+            ? []
+            : authorities.map((authority) => ({
+                  authority,
+                  principals,
+                  sourceAddresses,
+                  command: rules.command,
+              }));
+    return {
+        gates: describeGates(name, mounts !== undefined, planned, issuances, [tag], unknown),
+        expiries: [],
+    };
 }
 
 export function readDeployedGates(name: string, children: readonly DeployedChild[]): readonly Gate[] {
@@ -57,6 +89,7 @@ function describeGates(
     callers: Roles,
     issuances: readonly Issuance[],
     tags: readonly WorkerTag[],
+    unknown: string[] = [],
 ): Gate[] {
     const entries = issuances.flatMap(({ authority, principals, sourceAddresses, command }) => {
         const addresses =
@@ -80,6 +113,7 @@ function describeGates(
             title: `SSH with a certificate of "${name}"`,
             entries,
             protectBy: ["address"],
+            ...(unknown.length > 0 && { unknown }),
             unchecked: [...UNCHECKED_ON_WORKERS, signing],
             fix: `keep the old value in \`authorities\`, \`principals\` or \`sourceAddresses\` beside the new one. Deploy, log in, and only then remove the old one. ${TAG_FIX}`,
             briefRecovery: "Correct the program, and run `pulumi up`, which needs no SSH.",

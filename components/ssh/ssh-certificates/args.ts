@@ -32,7 +32,7 @@ export interface SshCertificatesArgs extends LockoutArgs {
      *
      * @remedy List the users on the workers, for example ["ec2-user"].
      */
-    principals: string[];
+    principals: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * The tag that selects the workers, the machines that trust the authorities. Anyone who can tag a machine can make
      * it a worker. Default: `{ key: "TrustSSHCertificates", value: "True" }`.
@@ -49,9 +49,9 @@ export interface SshCertificatesArgs extends LockoutArgs {
      * line of at most 1,000 characters. The requested command is passed in `SSH_ORIGINAL_COMMAND`. "internal-sftp" only
      * allows copying files. Default: sessions may run any command.
      */
-    command?: string;
+    command?: pulumi.Input<string>;
     /** Networks from which certificates are accepted, for example `["10.0.0.0/8"]`. Default: any network. */
-    sourceAddresses?: string[];
+    sourceAddresses?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * The names of IAM roles that may get certificates, each under a label that you choose: `{ master: role.name }`.
      * Default: none; in that case, attach the component's `callPolicy` output to the callers' roles yourself. With

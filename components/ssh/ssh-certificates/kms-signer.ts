@@ -31,8 +31,8 @@ export function createKmsSigner(
             .apply(([keys]) => buildSignerPolicy(keys.map(({ keyArn }) => keyArn))),
     );
     const settings: pulumi.Output<SignerSettings> = pulumi
-        .all([authorities, hostsTable.name])
-        .apply(([keys, tableName]) => ({ ...config.rules, authorities: keys, table: tableName }));
+        .all([authorities, hostsTable.name, pulumi.output(config.rules)])
+        .apply(([keys, tableName, rules]) => ({ ...rules, authorities: keys, table: tableName }));
     return createPackagedFunction(aws, { name: `${name}-signer`, parent, tags }, prerequisites, {
         component: "SshCertificates",
         description: "Gives SSH certificates of minutes to whoever may call it",

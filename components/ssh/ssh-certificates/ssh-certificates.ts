@@ -3,7 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
 import { buildSignPath, formatVaultSigner } from "../../../workloads/ssh/certificates/vault-signer";
 import { ResourceChain } from "../../shared/chain";
-import { checkWhenKnown, createInputGate } from "../../shared/guard";
+import { resolvePlanned } from "../../shared/access/planned-values";
+import { createInputGate } from "../../shared/guard";
 import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
 import { getArnScope } from "../arn-scope";
@@ -14,11 +15,11 @@ import { findExtensionWarnings } from "./extension-warnings";
 import { createKmsAuthorities } from "./kms-authorities";
 import { createKmsSigner } from "./kms-signer";
 import { checkAuthoritiesNotMoved } from "./moved-authorities";
-import { checkInputs, resolveCertificatesConfig } from "./config";
+import { resolveCertificatesConfig } from "./config";
 import { buildCallerPolicy, buildVaultSigningPolicy } from "./policies";
+import { createCertificatesSchema } from "./schema";
 import { scheduleTrustReconciliation, createTrustResources, type TrustResources } from "./trust";
 import { createVaultAuthorities, createVaultRoles } from "./vault-authorities";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
 import { GateComponent } from "../../shared/access/gate-component";
 
@@ -62,27 +63,23 @@ export class SshCertificates extends GateComponent {
     /** @throws PortcullisError InvalidInput that lists all problems with the arguments, and their remedies */
     constructor(name: string, args: SshCertificatesArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:SshCertificates" }, name, opts);
-        args = validateArgs(this, "SshCertificates", name, args, (candidate) =>
-            resolveCertificatesConfig(name, candidate),
-        );
-        const config = resolveCertificatesConfig(name, args);
+        const parsed = this.parseArgs(args, createCertificatesSchema(name));
+        const config = resolveCertificatesConfig(name, parsed);
         for (const warning of findExtensionWarnings(config.rules.extensions)) warn(warning, this);
         const { mounts: vaultMountsPath, logRetentionDays } = config;
-        const { vpc, callers = {} } = args;
-        const context = this.createChildContext(args);
+        const { vpc, callers, command, principals, sourceAddresses } = parsed;
+        const context = this.createChildContext(parsed);
         const validated = Promise.all([
-            checkWhenKnown(context.guard, { vpc, callers }, (inputs) => {
-                checkInputs(name, config, inputs);
-            }),
-            checkAuthoritiesNotMoved(context, vaultMountsPath, args.vault?.mounts === undefined),
+            resolvePlanned({ vpc, command }),
+            checkAuthoritiesNotMoved(context, vaultMountsPath, parsed.vault?.mounts === undefined),
         ]);
         const scope = getArnScope(aws, this);
         const passed = this.startAccessCheck(context, {
-            args,
+            args: parsed,
             // An invalid argument is reported as such, and not as a lock-out.
-            inputs: { roles: validated.then(() => callers), scope },
+            inputs: { roles: validated.then(() => callers), scope, principals, sourceAddresses },
             unchecked: CERTIFICATES_UNCHECKED,
-            describe: (roles) => describeAccess(name, config, roles),
+            describe: (planned) => describeAccess(name, config, planned),
             readDeployed: (children) => readDeployedGates(name, children),
         });
         const afterChecks = createInputGate(passed);
@@ -91,7 +88,7 @@ export class SshCertificates extends GateComponent {
                 aws,
                 { ...context, name: `${name}-${suffix}` },
                 logRetentionDays,
-                args.permissionsBoundary,
+                parsed.permissionsBoundary,
             );
         // The "trust" function installs the authorities' public keys on the workers.
         const trustPrerequisites = createPrerequisites("trust");

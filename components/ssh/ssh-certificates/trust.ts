@@ -39,14 +39,14 @@ export function createTrustResources(
     { vpc, afterChecks }: { readonly vpc: SshCertificatesArgs["vpc"]; readonly afterChecks: InputGate },
 ): TrustResources {
     const { name, parent, tags } = context;
-    const { user, tag, maxAbsent, address, rules, nameSuffix } = config;
+    const { tag, maxAbsent, address, rules, nameSuffix } = config;
     const table = createWorkersTable(aws, context);
     const document = createCommandDocument(
         aws,
         { name: `${name}-document-${nameSuffix}`, parent, tags },
         // The document names the user as whom clients log in.
         afterChecks(table.arn),
-        (marker) => buildTrustedAuthoritiesDocument({ user, marker }),
+        (marker) => config.user.apply((user) => buildTrustedAuthoritiesDocument({ user, marker })),
     );
     const sendCommandPolicy = createRolePolicy(
         aws,
@@ -67,8 +67,8 @@ export function createTrustResources(
     );
     const policies = [sendCommandPolicy, functionPolicy];
     const settings = pulumi
-        .all([authorityList, table.name, table.arn, document.name])
-        .apply(([authorities, tableName, tableArn, documentName]) => ({
+        .all([authorityList, table.name, table.arn, document.name, config.user])
+        .apply(([authorities, tableName, tableArn, documentName, user]) => ({
             authorities,
             table: tableName,
             tableArn,
@@ -93,13 +93,15 @@ export function createTrustResources(
     });
     // The "release" action installs the CAs on create and update, and removes them on delete. The event includes the
     // CAs and the user, so that changing either invokes the function again.
-    const event = pulumi.all([document.name, authorityList]).apply(([documentName, authorities]) => ({
-        action: "release",
-        document: documentName,
-        tag,
-        authorities: authorities.map(({ publicKey }) => publicKey),
-        principal: user,
-    }));
+    const event = pulumi
+        .all([document.name, authorityList, config.user])
+        .apply(([documentName, authorities, user]) => ({
+            action: "release",
+            document: documentName,
+            tag,
+            authorities: authorities.map(({ publicKey }) => publicKey),
+            principal: user,
+        }));
     const { Invocation } = aws("lambda/invocation");
     const lifecycleInvocation = new Invocation(
         `${name}-settled-${nameSuffix}`,

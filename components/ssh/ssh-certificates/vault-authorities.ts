@@ -1,7 +1,7 @@
 /** Creates the certificate authorities (CAs) of SshCertificates in Vault or OpenBao: a mount, key and role for each. */
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
-import { buildCriticalOptions, type SigningRules } from "../../../workloads/ssh/certificates/grant";
+import { buildCriticalOptions } from "../../../workloads/ssh/certificates/grant";
 import type { TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
 import { VAULT_ROLE } from "../../../workloads/ssh/certificates/vault-signer";
 import { extractSshPublicKey } from "../../../provider/ssh/public-key";
@@ -77,23 +77,28 @@ export function createVaultRoles(
 }
 
 /** Converts the signing rules to a Vault role. A request without options gets everything that the rules allow. */
-function buildRoleArgs(rules: SigningRules): Omit<Vault.ssh.SecretBackendRoleArgs, "backend"> {
-    const { principals, validitySeconds, extensions } = rules;
-    const defaultCriticalOptions = buildCriticalOptions(rules);
+function buildRoleArgs(rules: CertificatesConfig["rules"]): Omit<Vault.ssh.SecretBackendRoleArgs, "backend"> {
+    const { principals, validitySeconds, extensions, command, sourceAddresses } = rules;
+    const users = principals.apply((names) => names.join());
+    const criticalOptions = pulumi.output({ command, sourceAddresses }).apply((limits) => {
+        const options = buildCriticalOptions({ ...limits, principals: [], validitySeconds, extensions });
+        return Object.keys(options).length > 0 ? options : undefined;
+    });
     const validity = String(validitySeconds);
     return {
         name: VAULT_ROLE,
         keyType: "ca",
         allowUserCertificates: true,
         allowHostCertificates: false,
-        allowedUsers: principals.join(),
-        defaultUser: principals.join(),
+        allowedUsers: users,
+        defaultUser: users,
         ttl: validity,
         maxTtl: validity,
         notBeforeDuration: String(CLOCK_SKEW_SECONDS),
         allowedExtensions: extensions.join(),
         defaultExtensions: Object.fromEntries(extensions.map((extension) => [extension, ""])),
-        ...(Object.keys(defaultCriticalOptions).length > 0 && { defaultCriticalOptions }),
+        // The cast is safe: Pulumi omits a property whose value is undefined.
+        defaultCriticalOptions: criticalOptions as pulumi.Output<Record<string, string>>,
         // Forbid critical options in requests: they would override the forced command and source addresses. Vault reads
         // an empty list as "allow all". So the list has one made-up option, "none", which sshd would reject.
         allowedCriticalOptions: "none",

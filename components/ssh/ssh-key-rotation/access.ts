@@ -1,20 +1,34 @@
 /** Describes who gets in with the key of SshKeyRotation. */
+import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { buildLoginEntry, describeRoleGate, TAG_FIX, UNCHECKED_ON_WORKERS, type Roles } from "../access";
 import type { RotationConfig } from "./config";
-import { DEFAULT_KEY_OPTIONS, listPermissions, parseKeyOptions } from "./key-options";
+import { listPermissions, parseKeyOptions } from "./key-options";
 import { readDuration, readText, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
 import type { Setting } from "../../../provider/shared/access/unchecked";
 
 /** Where the key is installed, and with which options of `authorized_keys`. */
-export type Installation = Pick<RotationConfig, "user" | "tag" | "keyOptions">;
+export interface Installation extends Pick<RotationConfig, "user" | "tag"> {
+    readonly keyOptions: string;
+    readonly isSecret?: boolean;
+}
 
 export const LOGINS_GATE = "logins";
 
 /** Only `expiry-time` ends the access: otherwise the key works until a newer one has replaced it. */
-export function describeAccess(name: string, installation: Installation, readers: Roles): Access {
-    const { expiresAt } = parseKeyOptions(installation.keyOptions);
+export function describeAccess(
+    name: string,
+    { user, tag }: RotationConfig,
+    { keyOptions, ...readers }: Roles & { readonly keyOptions: Planned<string> },
+): Access {
+    const readerGates = describeReaders(name, readers);
+    if (keyOptions === UNKNOWN)
+        return {
+            gates: [...readerGates, { ...describeLogins(name, []), unknown: ["keyOptions"] }],
+            expiries: [],
+        };
+    const { expiresAt } = parseKeyOptions(keyOptions);
     const toExpiry = (at: string): Expiry => ({
         what: `the \`expiry-time\` of the SSH key of "${name}"`,
         at,
@@ -22,7 +36,7 @@ export function describeAccess(name: string, installation: Installation, readers
             "Set a later `expiry-time` in `keyOptions`, or remove it, and run `pulumi up`. A rotation does not extend it.",
     });
     return {
-        gates: [...describeReaders(name, readers), describeLogins(name, [installation])],
+        gates: [...readerGates, describeLogins(name, [{ user, tag, keyOptions }])],
         expiries: expiresAt === undefined ? [] : [toExpiry(expiresAt)],
     };
 }
@@ -63,7 +77,7 @@ export function describeLogins(name: string, installations: readonly Installatio
     };
 }
 
-export function buildEntries({ user, tag, keyOptions }: Installation): Entry[] {
+export function buildEntries({ user, tag, keyOptions, isSecret = false }: Installation): Entry[] {
     const { origins, hasForcedCommand, expiresAt, unknownNames } = parseKeyOptions(keyOptions);
     return origins.map(({ address, exclusions, text }) => {
         const login = { principal: user, address, addressText: text, tag, hasForcedCommand };
@@ -81,6 +95,7 @@ export function buildEntries({ user, tag, keyOptions }: Installation): Entry[] {
                 ...toListCondition("unknownOptions", unknownNames),
             },
             ...(expiresAt !== undefined && { notAfter: expiresAt }),
+            ...(isSecret && { isSecret }),
         };
     });
 }
@@ -94,6 +109,6 @@ export const ROTATION_UNCHECKED: UncheckedArguments = {
 };
 
 /** The entries have the other options: where the key works from, until when, and whether it has a forced command. */
-function readPermissions(keyOptions: unknown = DEFAULT_KEY_OPTIONS): Setting {
+function readPermissions(keyOptions: unknown): Setting {
     return { value: listPermissions(String(keyOptions)) };
 }

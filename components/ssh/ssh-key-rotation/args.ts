@@ -67,7 +67,7 @@ export interface SshKeyRotationArgs extends LockoutArgs {
     /** Default: "ed25519". Use "rsa-4096" for servers that support nothing else. */
     keyType?: "ed25519" | "rsa-4096";
     /** Options for `authorized_keys`. A `from=` must also allow the Lambda function. Default: "restrict,pty". */
-    keyOptions?: string;
+    keyOptions?: pulumi.Input<string>;
     /**
      * Which IP address the Lambda function uses when it logs in to a worker to verify a key. Default: "private", which
      * requires `vpc`.

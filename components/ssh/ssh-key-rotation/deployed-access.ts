@@ -31,11 +31,11 @@ export function hasDeployedOptions(children: readonly DeployedChild[], keyOption
 export function reviseDeployedGates(
     gates: readonly Gate[],
     children: readonly DeployedChild[],
-    planned: Installation,
+    planned: readonly Gate[],
 ): readonly Gate[] {
     const installations = readInstallations(children);
     if (installations.length === 0) return gates;
-    const plannedEntries = buildEntries(planned);
+    const plannedEntries = planned.find(({ id }) => id === LOGINS_GATE)?.entries ?? [];
     const entries = installations.flatMap(buildEntries).map((entry) => alignEntry(entry, plannedEntries));
     return gates.map((gate) => (gate.id === LOGINS_GATE ? { ...gate, entries } : gate));
 }
@@ -75,8 +75,10 @@ function readList(condition: Condition | undefined): readonly string[] {
 
 function readInstallations(children: readonly DeployedChild[]): readonly Installation[] {
     return readDeployedRollouts(children).flatMap(({ user, tag, document }) => {
-        const keyOptions = readKeyOptions(children, document);
-        return user === undefined || keyOptions === undefined ? [] : [{ user, tag, keyOptions }];
+        const child = children.find(({ outputs }) => outputs.name === document);
+        const keyOptions = readKeyOptions(child);
+        const isSecret = child?.secretNames?.includes("content");
+        return user === undefined || keyOptions === undefined ? [] : [{ user, tag, keyOptions, isSecret }];
     });
 }
 
@@ -85,8 +87,7 @@ const documentSchema = z.object({
 });
 
 /** Reads `keyOptions` from the line `options='…'` in the script of the deployed SSM document. */
-function readKeyOptions(children: readonly DeployedChild[], documentName: string): string | undefined {
-    const document = children.find(({ outputs }) => outputs.name === documentName);
+function readKeyOptions(document: DeployedChild | undefined): string | undefined {
     const script = parseJsonOutput(documentSchema, document?.outputs.content)?.mainSteps[0]?.inputs
         .runCommand;
     return script

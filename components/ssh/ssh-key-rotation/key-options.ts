@@ -23,7 +23,8 @@ interface Option {
     readonly value: string | undefined;
 }
 
-export const DEFAULT_KEY_OPTIONS = "restrict,pty";
+/** Messages quote parts of the options, which masking a secret as a whole would miss. */
+const HIDDEN_DETAILS = "They are a secret. For details, preview them as plain text, with made-up values.";
 
 /** What a session may do, unless `restrict` or `no-…` forbids it. */
 const FEATURES = ["pty", "port-forwarding", "agent-forwarding", "x11-forwarding", "user-rc"];
@@ -57,21 +58,28 @@ const KNOWN_NAMES = [...FLAGS, ...CERTIFICATE_OPTIONS, ...VALUE_FORMATS.keys()];
 export function checkKeyOptions(
     name: string,
     keyOptions: string,
-    { isDeployed, now }: { readonly isDeployed: boolean; readonly now: Date },
+    {
+        isDeployed,
+        isSecret,
+        now,
+    }: { readonly isDeployed: boolean; readonly isSecret: boolean; readonly now: Date },
 ): readonly string[] {
     const { problems, warnings, expiresAt, unknownNames } = parseKeyOptions(keyOptions);
     const hasExpired = expiresAt !== undefined && Date.parse(expiresAt) <= now.getTime();
-    const reasons = [
+    const hide = (texts: readonly string[], summary = ""): readonly string[] =>
+        isSecret && texts.length > 0 ? [`${summary}${HIDDEN_DETAILS}`] : texts;
+    const reasons = hide([
         ...problems,
         ...(hasExpired ? [`expiry-time was reached at ${expiresAt}. Set a later time, or remove it.`] : []),
-    ].map((problem) => `Nobody can log in with these options: ${problem}`);
+    ]).map((problem) => `Nobody can log in with these options: ${problem}`);
     const failures = reasons.map((reason) => ({ property: "keyOptions", reason }));
     if (!isDeployed) throwIfFailures("SshKeyRotation", name, failures);
     const unknown = (isDeployed ? [] : unknownNames).map(
         (option) =>
             `"${option}" is not a known option. If the workers' sshd does not know it either, it rejects the key.`,
     );
-    return [...reasons, ...warnings, ...unknown].map((warning) => `keyOptions: ${warning}`);
+    const doubts = hide([...warnings, ...unknown], "sshd may reject or ignore some of the options. ");
+    return [...reasons, ...doubts].map((warning) => `keyOptions: ${warning}`);
 }
 
 export function parseKeyOptions(keyOptions: string): KeyOptions {

@@ -1,6 +1,8 @@
 /** Defines SshKeyRotation, which rotates an SSH key automatically without interrupting access to the machines. */
 import * as pulumi from "@pulumi/pulumi";
-import { checkWhenKnown, createInputGate } from "../../shared/guard";
+import { UNKNOWN } from "../../../provider/engine/resource";
+import { resolvePlanned } from "../../shared/access/planned-values";
+import { createInputGate } from "../../shared/guard";
 import { warn } from "../../shared/warn";
 import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
@@ -11,14 +13,14 @@ import type { SshKeyRotationArgs } from "./args";
 import { aws } from "./aws";
 import { hasDeployedOptions, readDeployedGates, reviseDeployedGates } from "./deployed-access";
 import { findDeployedKeys } from "./deployed-keys";
-import { checkInputs, validatePlainArgs, resolveRotationConfig } from "./config";
+import { resolveRotationConfig } from "./config";
 import { checkKeyOptions } from "./key-options";
 import { buildRotationFunctionPolicy, buildReaderPolicy } from "./policies";
 import { createRotationFunction } from "./rotation-function";
+import { createRotationSchema } from "./schema";
 import { createRotationStore } from "./store";
 import { createLifecycleInvocation, createWorkerAccess } from "./worker-access";
 import { scheduleKeyReconciliation, scheduleRotation } from "./triggers";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { GateComponent } from "../../shared/access/gate-component";
 
 /**
@@ -48,34 +50,32 @@ export class SshKeyRotation extends GateComponent {
     /** @throws PortcullisError InvalidInput that lists all problems with the arguments, and their remedies */
     constructor(name: string, args: SshKeyRotationArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:SshKeyRotation" }, name, opts);
-        args = validateArgs(this, "SshKeyRotation", name, args, (candidate) => {
-            validatePlainArgs(name, candidate);
-        });
-        const { vpc, readers = {}, kmsKeyArn } = args;
-        const config = resolveRotationConfig(args);
-        const context = this.createChildContext(args);
-        const inputs = { vpc, readers, kmsKeyArn, alarms: args.alarms, address: config.address };
-        const validated = checkWhenKnown(context.guard, inputs, (knownInputs) => {
-            checkInputs(name, knownInputs);
-        });
+        const parsed = this.parseArgs(args, createRotationSchema(name, args));
+        const { vpc, readers, kmsKeyArn, alarms, keyOptions } = parsed;
+        const config = resolveRotationConfig(parsed);
+        const context = this.createChildContext(parsed);
+        const validated = resolvePlanned({ vpc, kmsKeyArn, alarms });
         const optionsChecked = context.guard(async () => {
-            const isDeployed = hasDeployedOptions(await context.readChildren(true), config.keyOptions);
-            for (const warning of checkKeyOptions(name, config.keyOptions, { isDeployed, now: new Date() }))
+            const { all: text, hasSecrets: isSecret } = await resolvePlanned(keyOptions);
+            if (text === UNKNOWN) return;
+            const isDeployed = hasDeployedOptions(await context.readChildren(true), text);
+            for (const warning of checkKeyOptions(name, text, { isDeployed, isSecret, now: new Date() }))
                 warn(warning, this);
         });
         const deployedKeys = context.readChildren().then(findDeployedKeys);
         const arnScope = getArnScope(aws, this);
         const passed = this.startAccessCheck(context, {
-            args,
+            args: parsed,
             // An invalid argument is reported as such, and not as a lock-out.
             inputs: {
                 roles: Promise.all([validated, optionsChecked]).then(() => readers),
                 scope: arnScope,
+                keyOptions,
             },
             unchecked: ROTATION_UNCHECKED,
-            describe: (roles) => describeAccess(name, config, roles),
+            describe: (planned) => describeAccess(name, config, planned),
             readDeployed: (children) => readDeployedGates(name, children),
-            reviseDeployed: (gates, children) => reviseDeployedGates(gates, children, config),
+            reviseDeployed: reviseDeployedGates,
         });
         const afterChecks = createInputGate(passed);
 
@@ -96,7 +96,7 @@ export class SshKeyRotation extends GateComponent {
             aws,
             context,
             config.logRetentionDays,
-            args.permissionsBoundary,
+            parsed.permissionsBoundary,
         );
         const roleName = prerequisites.role.name;
         const workerAccess = createWorkerAccess(context, config, {
@@ -132,9 +132,9 @@ export class SshKeyRotation extends GateComponent {
             return createRolePolicy(aws, child, afterChecks(role), readerPolicy);
         });
         const alarmResources =
-            args.alarms === undefined
+            alarms === undefined
                 ? []
-                : createRotationAlarms(context, args.alarms, {
+                : createRotationAlarms(context, alarms, {
                       secret,
                       lambda,
                       prerequisites,

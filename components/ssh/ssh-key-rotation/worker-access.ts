@@ -36,7 +36,10 @@ export function createWorkerAccess(
         aws,
         { name: `${name}-document-${nameSuffix}`, parent, tags },
         options.secretArn,
-        (marker) => buildAuthorizedKeysDocument({ user, keyOptions, marker }),
+        (marker) =>
+            pulumi
+                .output(keyOptions)
+                .apply((text) => buildAuthorizedKeysDocument({ user, keyOptions: text, marker })),
     );
     const policy = pulumi
         .all([options.scope, document.name])

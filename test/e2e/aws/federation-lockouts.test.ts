@@ -174,4 +174,17 @@ describe("lock-outs of FederatedCredentials", function () {
         assert.match(state, /oidc-provider\//);
         assert.doesNotMatch(state, /saml-provider\//);
     });
+
+    it("previews an issuer that is not known yet, although the provider is protected", async () => {
+        const roles = { admin: { subjects: ["ada"] }, reader: { subjects: ["bob"] } };
+        const withIssuer = (issuer: pulumi.Input<string>) =>
+            run({ oidc: { issuer, clientIds: ["aws"] }, roles });
+        await stack.up(withIssuer(pulumi.output(MAIN)));
+        assert.equal(await isProviderProtected(), true);
+        const program = () => {
+            const source = new Role("source", { assumeRolePolicy: "{}" });
+            return withIssuer(source.id.apply(() => MAIN)).program();
+        };
+        assert.match(messagesOf(await stack.preview({ program })), /depends\s+on\s+oidc\.issuer/);
+    });
 });

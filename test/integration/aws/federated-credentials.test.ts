@@ -6,11 +6,11 @@ import {
     type TrustedProvider,
     type TrustingRole,
 } from "../../../components/aws/federated-credentials/access";
-import type { FederatedRoleArgs } from "../../../components/aws/federated-credentials/args";
 import {
     buildGuardPolicy,
     buildOidcTrust,
     buildSamlTrust,
+    type TrustConditions,
 } from "../../../components/aws/federated-credentials/policies";
 import { evaluateTrustPolicy, parseTrustPolicy } from "../../../emulators/aws/sts/trust-policy";
 import {
@@ -46,7 +46,7 @@ describe("roles of FederatedCredentials", function () {
 
     /** How somebody fares whom the identity provider sends with these claims. */
     async function outcome(
-        args: FederatedRoleArgs,
+        args: TrustConditions,
         claims: Partial<Claims>,
         regions?: string[],
     ): Promise<string> {
@@ -66,7 +66,7 @@ describe("roles of FederatedCredentials", function () {
     const regional = { audience: REGIONAL, recipient: REGIONAL };
     const alice = { sessionName: "alice@example.org" };
     const source = { attributes: { SourceIdentity: "alice" } };
-    const cases: [string, FederatedRoleArgs, Partial<Claims>, string[] | undefined, string][] = [
+    const cases: [string, TrustConditions, Partial<Claims>, string[] | undefined, string][] = [
         ["somebody who signed in", {}, {}, undefined, "ok"],
         ["somebody by a region's page", {}, regional, undefined, "ok"],
         ["somebody by the page of a region that is named", {}, regional, ["eu-west-3"], "ok"],

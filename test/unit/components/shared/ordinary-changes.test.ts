@@ -164,7 +164,12 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
             expectNoFaults(listInputs(), async (position, state) => {
                 const value = valueAt(position.program, position.path);
                 const { refusal, steps } = await run(state, withOutput(position, value));
-                return refusal === undefined ? describeSteps(steps) : [refusal];
+                // Only the record's counter can be excused.
+                const isExcused = (step: string): boolean =>
+                    step.endsWith("-access attempt") && matches(DECIDED, `${position.key}: ${step}`);
+                return refusal === undefined
+                    ? describeSteps(steps).filter((step) => !isExcused(step))
+                    : [refusal];
             }),
         TIMEOUT_MS,
     );

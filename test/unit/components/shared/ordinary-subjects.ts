@@ -19,6 +19,7 @@ export interface Subject {
 export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
     "^AccountMfa\\.rules\\.\\*\\.description$": "It admits nobody.",
     "\\.tags\\b": "Pulumi leaves out a tag without a value.",
+    "\\.saml\\.formerMetadata$": "There is none between rotations, and without it AWS accepts fewer keys.",
     "\\.jwt\\.discoveryUrl$": "VaultAccess gives none for a cluster with `publicKeys`.",
     "^VaultBackup\\.pod\\.(labels|annotations|env)\\.": "The pods go without the entry.",
     "^(CertIssuers|VaultBackup)\\..*auth\\.\\w+\\.mount$": "The client signs in at the default path.",
@@ -89,6 +90,14 @@ export const DECIDED: Readonly<Record<string, string>> = {
     ": example-access\\.secretRevision is unknown": "It counts the changes of `secretAccess`.",
     "^(FederatedCredentials\\.saml\\.metadata|VaultCluster\\.tls)\\b.*example-access\\.access is unknown":
         "The record has the keys and expiry dates of their certificates.",
+    "^FederatedCredentials\\.oidc\\.(issuer|clientIds)\\b.*(provider.(url|clientIdLists)|assumeRolePolicy|access\\.access)":
+        "They decide whose tokens are accepted, so another value is refused as a lock-out.",
+    "^FederatedCredentials\\..*(Policies\\.\\*|permissionsBoundary): update example-access attempt$":
+        "An attempt cannot wait for a policy that is an output, and so counts it as another.",
+    "^SshCertificates\\.principals\\b.*(content|environment|input|access\\.access)":
+        "The functions sign for them and log in as the first, but another one is refused as a lock-out.",
+    "^SshKeyRotation\\.keyOptions: example-access\\.access":
+        "The record has their `from=` and `expiry-time`.",
     "^VaultCluster\\.seal(\\.kmsKeyArn)?: ":
         "The nodes, their role and their secrets name the key, but another key is refused.",
     "^VaultBackup\\.drill\\.auth\\.jwt\\.discoveryUrl: .*drill-network\\.spec": "The policy allows its port.",

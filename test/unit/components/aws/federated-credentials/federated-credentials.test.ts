@@ -3,10 +3,8 @@ import { beforeAll, describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import type { FederatedCredentialsArgs } from "../../../../../components/aws/federated-credentials/args";
 import { FederatedCredentials } from "../../../../../components/aws/federated-credentials/federated-credentials";
-import {
-    validateMetadata,
-    validatePlainArgs,
-} from "../../../../../components/aws/federated-credentials/validation";
+import { parseArgs } from "../../../../../components/shared/arguments/parse-args";
+import { createFederationSchema } from "../../../../../components/aws/federated-credentials/schema";
 import { buildSamlTrust } from "../../../../../components/aws/federated-credentials/policies";
 import { childrenWith, settled, type Child } from "../../../../support/shared/components/children";
 import { makeHolders, type Holders } from "../../../../support/shared/holders";
@@ -180,13 +178,20 @@ test.each([
 });
 
 describe("refused, all faults at once", () => {
-    const saml = { metadata: "" };
+    const parse = (name: string, args: FederatedCredentialsArgs) =>
+        parseArgs(
+            { kind: "FederatedCredentials", name, guard: (work) => Promise.resolve(work()) },
+            args,
+            createFederationSchema(name, args),
+        );
+    // An output that never resolves.
+    const saml = { metadata: new Promise<string>(() => undefined) };
     const oidc = { issuer: "https://sso.example.org", clientIds: ["c"] };
     const role = (changes: object): object => ({ saml, roles: { a: changes } });
     const guard = (...breakGlass: string[]): object => ({ saml, roles: { a: {} }, guard: { breakGlass } });
 
     test.each<[string, unknown, RegExp[]]>([
-        ["nothing", {}, [/^roles: It is missing. Add at least one/]],
+        ["nothing", {}, [/^roles: It is missing. Add at least one/, /^saml: Set exactly one/]],
         ["two providers and no role", { saml, oidc, roles: {} }, [/^saml: /, /^roles: /]],
         [
             "a guard without anybody to pass",
@@ -220,7 +225,7 @@ describe("refused, all faults at once", () => {
         [
             "another provider to take over",
             { saml: { ...saml, adoptArn: PROVIDER, signInRegions: ["Paris"] }, roles: { a: {} } },
-            [/^saml\.adoptArn: .* named "fed"/, /^saml\.signInRegions: /],
+            [/^saml\.signInRegions\[0\]: /, /^saml\.adoptArn: .* named "fed"/],
         ],
         ["a role's name", { saml, roles: { "a,b": {} } }, [/^roles\["a,b"\]: Invalid role name/]],
         [
@@ -238,7 +243,7 @@ describe("refused, all faults at once", () => {
         [
             "a role for everybody",
             { oidc, roles: { a: {}, b: { subjects: ["*"] }, c: { subjects: ["alice", "?*"] } } },
-            [/a"\]\.subjects: Anyone/, /b"\]/, /c"\]/],
+            [/b"\]\.subjects\[0\]: Anyone/, /c"\]\.subjects\[1\]/, /a"\]\.subjects: Anyone/],
         ],
         [
             "an issuer that AWS cannot reach",
@@ -246,7 +251,7 @@ describe("refused, all faults at once", () => {
                 oidc: { issuer: "https://sso.example.org:8443/x", clientIds: ["*"] },
                 roles: { a: { subjects: ["x"] } },
             },
-            [/^oidc\.issuer: AWS only accepts/, /^oidc\.clientIds: /],
+            [/^oidc\.issuer: AWS only accepts/, /^oidc\.clientIds\[0\]: /],
         ],
         ["a guard that leaves nobody", guard(), [/^guard\.breakGlass: If the identity provider fails/]],
         [
@@ -257,13 +262,13 @@ describe("refused, all faults at once", () => {
         [
             "one that leaves everybody",
             guard("arn:aws:iam::*:role/break-glass", "arn:aws:iam::*:role/?*"),
-            [/^guard\.breakGlass: Each entry must be the ARN of a role/],
+            [/^guard\.breakGlass\[1\]: Each entry must be the ARN of a role/],
         ],
-        ["a name for an ARN", guard("break-glass"), [/^guard\.breakGlass: Each entry must be the ARN/]],
+        ["a name for an ARN", guard("break-glass"), [/^guard\.breakGlass\[0\]: Each entry must be the ARN/]],
     ])("%s", (_title, args, reasons) => {
         // Programs without types may give anything.
         const found = refusalsOf(() => {
-            validatePlainArgs("fed", args as FederatedCredentialsArgs);
+            parse("fed", args as FederatedCredentialsArgs);
         });
         expect(found).toEqual(reasons.map((reason) => expect.stringMatching(reason)));
     });
@@ -273,14 +278,14 @@ describe("refused, all faults at once", () => {
         const args = role({ inlinePolicies: { a: { Statement } } }) as FederatedCredentialsArgs;
         expect(
             refusalsOf(() => {
-                validatePlainArgs("fed", args);
+                parse("fed", args);
             }),
         ).toEqual([]);
     });
 
     test("metadata, old and new", () => {
         const found = refusalsOf(() => {
-            validateMetadata("fed", { metadata: "a.xml", formerMetadata: "b.xml" });
+            parse("fed", { saml: { metadata: "a.xml", formerMetadata: "b.xml" }, roles: { a: {} } });
         });
         expect(found).toEqual([
             expect.stringMatching(/^saml\.metadata: Not valid XML/),

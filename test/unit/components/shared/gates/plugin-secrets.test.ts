@@ -78,6 +78,10 @@ test.each<[string, Kind, object, object, string]>([
 );
 
 test("any other warning", async () => {
-    const program = await construct("FederatedCredentials", subjects(hush), "It quotes hush.");
+    const program = await construct(
+        "FederatedCredentials",
+        { roles: { deploy: { subjects: [MAIN], description: hush } } },
+        "It quotes hush.",
+    );
     expect((await tryPullRequest(program)).text).toBe("It quotes [secret].");
 });

@@ -168,7 +168,7 @@ test("an output that turns into a denial is refused before it reaches AWS", asyn
 });
 
 test.each(["managedPolicies", "inlinePolicies"])(
-    "an output without a value in %s is no policy",
+    "an output without a value in %s is refused by its name",
     async (argument) => {
         const missing = role(() => ({ managedPolicies: {}, [argument]: { own: pulumi.output(undefined) } }));
         expect(
@@ -178,7 +178,7 @@ test.each(["managedPolicies", "inlinePolicies"])(
                     missing,
                 )
             ).text,
-        ).toContain("would lock out deploy");
+        ).toContain(`${argument}["own"]: The output has no value`);
     },
 );
 

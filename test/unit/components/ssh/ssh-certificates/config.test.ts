@@ -7,6 +7,9 @@ import {
     buildAuthorityKeyPolicy,
     buildCallerPolicy,
 } from "../../../../../components/ssh/ssh-certificates/policies";
+import { parseArgs } from "../../../../../components/shared/arguments/parse-args";
+import { createCertificatesSchema } from "../../../../../components/ssh/ssh-certificates/schema";
+import { resolvePlanned } from "../../../../../components/shared/access/planned-values";
 import { refusalsOf } from "../../../../support/shared/refusals";
 
 const LEAST = {
@@ -15,8 +18,18 @@ const LEAST = {
     vpc: { subnetIds: ["subnet-1"], securityGroupIds: ["sg-1"] },
 } satisfies SshCertificatesArgs;
 
-test("has secure defaults", () => {
-    expect(resolveCertificatesConfig("cluster", LEAST)).toEqual({
+function resolveConfig(args: SshCertificatesArgs) {
+    const name = "cluster";
+    const parsed = parseArgs(
+        { kind: "SshCertificates", name, guard: (work) => Promise.resolve(work()) },
+        args,
+        createCertificatesSchema(name),
+    );
+    return resolveCertificatesConfig(name, parsed);
+}
+
+test("has secure defaults", async () => {
+    expect((await resolvePlanned(resolveConfig(LEAST))).all).toEqual({
         authorities: ["2026"],
         rules: {
             principals: ["ec2-user"],
@@ -43,11 +56,20 @@ test.each<[string, object, RegExp[]]>([
     ],
     ["three authorities", { authorities: ["1", "2", "3"] }, [/^authorities: At most two/]],
     ["one authority twice", { authorities: ["1", "1"] }, [/^authorities: At most two/]],
-    ["an authority's odd name", { authorities: ["a b"] }, [/^authorities: Invalid authority name/]],
-    ["a principal for all", { principals: ["*"] }, [/^principals: Invalid value/]],
-    ["a day, and another command", { validity: "1d", extensions: ["pty"] }, [/^validity: /, /^extensions: /]],
-    ["a name for a network", { sourceAddresses: ["office"] }, [/^sourceAddresses: /]],
-    ["a network that sshd cannot read", { sourceAddresses: ["10.0.0.0/33"] }, [/^sourceAddresses: /]],
+    ["an authority's odd name", { authorities: ["a b"] }, [/^authorities\[0\]: Invalid authority name/]],
+    ["a principal for all", { principals: ["*"] }, [/^principals\[0\]: Invalid value/]],
+    [
+        "a first principal that the workers' script refuses",
+        { principals: ["a@b", "c@d"] },
+        [/^principals\[0\]: The first/],
+    ],
+    [
+        "a day, and another command",
+        { validity: "1d", extensions: ["pty"] },
+        [/^validity: /, /^extensions\[0\]: /],
+    ],
+    ["a name for a network", { sourceAddresses: ["office"] }, [/^sourceAddresses\[0\]: /]],
+    ["a network that sshd cannot read", { sourceAddresses: ["10.0.0.0/33"] }, [/^sourceAddresses\[0\]: /]],
     ["a command of two lines", { command: "backup\nsh" }, [/^command: .*Use one line/]],
     ["an empty command", { command: " " }, [/^command: /]],
     ["days that CloudWatch does not take", { logRetentionDays: 100 }, [/^logRetentionDays: .*90, 120/]],
@@ -56,7 +78,7 @@ test.each<[string, object, RegExp[]]>([
     [
         "wrong IDs and an ARN for a role name",
         { vpc: { subnetIds: ["sg-1"], securityGroupIds: [] }, callers: { master: "arn:aws:iam::1:role/m" } },
-        [/^vpc: .*needs both/, /^vpc\.subnetIds: /, /^callers\["master"\]: Not a role name/],
+        [/^vpc\.subnetIds\[0\]: /, /^callers\["master"\]: Not a role name/, /^vpc: .*needs both/],
     ],
     [
         "more settings than Lambda takes",
@@ -71,20 +93,19 @@ test.each<[string, object, RegExp[]]>([
 ])("refuses %s", (_title, changes, reasons) => {
     // Programs without types may give anything.
     const args = { ...LEAST, ...changes } as SshCertificatesArgs;
-    expect(refusalsOf(() => resolveCertificatesConfig("cluster", args))).toEqual(
-        reasons.map((each) => expect.stringMatching(each)),
-    );
+    expect(refusalsOf(() => resolveConfig(args))).toEqual(reasons.map((each) => expect.stringMatching(each)));
 });
 
 test("keeps logs for ever where that is asked for", () => {
-    expect(resolveCertificatesConfig("cluster", { ...LEAST, logRetentionDays: 0 }).logRetentionDays).toBe(0);
+    expect(resolveConfig({ ...LEAST, logRetentionDays: 0 }).logRetentionDays).toBe(0);
 });
 
-test("gives sshd networks as it takes them: with other bits, it would refuse every certificate", () => {
+test("gives sshd networks as it takes them: with other bits, it would refuse every certificate", async () => {
     const sourceAddresses = ["10.1.2.3/8", "192.0.2.1", "2001:db8::7/32"];
-    expect(resolveCertificatesConfig("cluster", { ...LEAST, sourceAddresses }).rules.sourceAddresses).toEqual(
-        [...["10.0.0.0/8", "192.0.2.1", "2001:db8::/32"]],
-    );
+    const { rules } = resolveConfig({ ...LEAST, sourceAddresses });
+    expect((await resolvePlanned(rules.sourceAddresses)).all).toEqual([
+        ...["10.0.0.0/8", "192.0.2.1", "2001:db8::/32"],
+    ]);
 });
 
 test("names extensions that sshd would leave out without a word", () => {
@@ -95,10 +116,9 @@ test("names extensions that sshd would leave out without a word", () => {
 });
 
 test("needs no way to the workers where Vault signs", () => {
-    expect(
-        resolveCertificatesConfig("cluster", { authorities: ["2026"], principals: ["ec2-user"], vault: {} })
-            .mounts,
-    ).toBe("ssh-cluster");
+    expect(resolveConfig({ authorities: ["2026"], principals: ["ec2-user"], vault: {} }).mounts).toBe(
+        "ssh-cluster",
+    );
 });
 
 test("lets the functions sign, and callers only ask", () => {

@@ -1,27 +1,31 @@
 /** The arguments of SshKeyRotation: what they come to, and what is refused at preview, with the remedy. */
 import { describe, expect, test } from "@jest/globals";
 import type { SshKeyRotationArgs } from "../../../../../components/ssh/ssh-key-rotation/args";
-import {
-    checkInputs,
-    validatePlainArgs,
-    resolveRotationConfig,
-} from "../../../../../components/ssh/ssh-key-rotation/config";
+import { resolveRotationConfig } from "../../../../../components/ssh/ssh-key-rotation/config";
 import { rotationSettingsSchema } from "../../../../../workloads/ssh/rotation/settings";
+import { parseArgs } from "../../../../../components/shared/arguments/parse-args";
+import { createRotationSchema } from "../../../../../components/ssh/ssh-key-rotation/schema";
 import { refusalsOf } from "../../../../support/shared/refusals";
 import { LEAST } from "./fixture";
 
-const findInputFaults = (known: Parameters<typeof checkInputs>[1]) =>
-    refusalsOf(() => {
-        checkInputs("cluster", known);
-    });
+const parse = (name: string, args: SshKeyRotationArgs) =>
+    parseArgs(
+        { kind: "SshKeyRotation", name, guard: (work) => Promise.resolve(work()) },
+        args,
+        createRotationSchema(name, args),
+    );
+const resolveConfig = (args: SshKeyRotationArgs) => resolveRotationConfig(parse("cluster", args));
+const findInputFaults = (known: Partial<SshKeyRotationArgs>) =>
+    refusalsOf(() => parse("cluster", { ...LEAST, ...known }));
 
 test("comes to settings that the function takes, with secure defaults", () => {
-    const plan = resolveRotationConfig(LEAST);
+    const plan = resolveConfig(LEAST);
     expect(plan).toEqual({
         user: "ec2-user",
         tag: { key: "RotateSSHKeys", value: "True" },
         schedule: "rate(30 days)",
-        window: undefined,
+        vpc: LEAST.vpc,
+        readers: {},
         rotateImmediately: true,
         overlapSeconds: 86_400,
         maxAbsent: "10%",
@@ -39,8 +43,8 @@ test("comes to settings that the function takes, with secure defaults", () => {
 });
 
 test("keeps no key longer than until the next one, unless told to", () => {
-    expect(resolveRotationConfig({ ...LEAST, schedule: "rate(4 hours)" }).overlapSeconds).toBe(4 * 3_600);
-    expect(resolveRotationConfig({ ...LEAST, overlap: "7d", maxAbsent: 2 })).toMatchObject({
+    expect(resolveConfig({ ...LEAST, schedule: "rate(4 hours)" }).overlapSeconds).toBe(4 * 3_600);
+    expect(resolveConfig({ ...LEAST, overlap: "7d", maxAbsent: 2 })).toMatchObject({
         overlapSeconds: 7 * 86_400,
         maxAbsent: "2",
     });
@@ -49,7 +53,7 @@ test("keeps no key longer than until the next one, unless told to", () => {
 test("another user or another tag is another target", () => {
     const workerTag = { key: "RotateSSHKeys", value: "Yes" };
     const targets = [LEAST, { ...LEAST, user: "admin" }, { ...LEAST, workerTag }].map(
-        (args) => resolveRotationConfig(args).nameSuffix,
+        (args) => resolveConfig(args).nameSuffix,
     );
     expect(new Set(targets).size).toBe(3);
 });
@@ -101,7 +105,7 @@ describe("refused, all faults at once", () => {
         [
             "a window into the next day, and no overlap",
             { schedule: "cron(0 22 1 * ? *)", window: "3h", overlap: "1m" },
-            [/^window: .*at most "2h"/, /^overlap: Clients that have just read/],
+            [/^overlap: Clients that have just read/, /^window: .*at most "2h"/],
         ],
         ["a window in minutes", { window: "90m" }, [/^window: /]],
         ["seconds between passes", { reconcileEvery: "330s" }, [/^reconcileEvery: Use whole minutes/]],
@@ -115,13 +119,17 @@ describe("refused, all faults at once", () => {
             [/^logRetentionDays: CloudWatch only allows certain/],
         ],
         ["alarms for nobody", { alarms: {} }, [/^alarms\.topicArn: .* Nobody would be notified/]],
-        ["readers by their names alone", { readers: { "a/b": "x" } }, [/^readers: Policies are named after/]],
+        [
+            "readers by their names alone",
+            { readers: { "a/b": "x" } },
+            [/^readers\["a\/b"\]: Policies are named after/],
+        ],
     ])("%s", (_title, changes, reasons) => {
         // Programs without types may give anything.
         const args = { ...LEAST, ...changes } as SshKeyRotationArgs;
         expect(
             refusalsOf(() => {
-                validatePlainArgs("cluster", args);
+                parse("cluster", args);
             }),
         ).toEqual(reasons.map((reason) => expect.stringMatching(reason)));
     });
@@ -129,10 +137,11 @@ describe("refused, all faults at once", () => {
     test("no arguments, and a name that AWS would not take", () => {
         const check = (name: string, args: unknown) =>
             refusalsOf(() => {
-                validatePlainArgs(name, args as SshKeyRotationArgs);
+                parse(name, args as SshKeyRotationArgs);
             });
         expect(check("cluster", {})).toEqual([
             expect.stringMatching(/^user: It is missing. Set it to the user/),
+            expect.stringMatching(/^vpc: Private addresses/),
         ]);
         expect(check("my cluster", LEAST)).toEqual([expect.stringMatching(/^name: AWS resources are named/)]);
     });
@@ -146,8 +155,8 @@ describe("refused, all faults at once", () => {
             alarms: { topicArn: "ops", trailLogGroup: "arn:aws:logs:eu-west-3:1:log-group:trail" },
         });
         expect(found).toEqual([
-            expect.stringMatching(/^vpc\.subnetIds: /),
-            expect.stringMatching(/^vpc\.securityGroupIds: /),
+            expect.stringMatching(/^vpc\.subnetIds\[0\]: /),
+            expect.stringMatching(/^vpc\.securityGroupIds\[0\]: /),
             expect.stringMatching(/^readers\["master"\]: Not a role name/),
             expect.stringMatching(/^kmsKeyArn: /),
             expect.stringMatching(/^alarms\.topicArn: /),

@@ -240,6 +240,6 @@ test("names wrong types, wrong values and wrong IDs beside an output in one refu
     };
     // Programs without types may give anything.
     await expect(declare(args as unknown as SshKeyRotationArgs)).rejects.toThrow(
-        /4 reasons:[^]*rotateImmediately: [^]*overlap: [^]*vpc\.subnetIds: [^]*readers\["master"\]: /,
+        /4 reasons:[^]*rotateImmediately: [^]*vpc\.subnetIds\[1\]: [^]*overlap: [^]*readers\["master"\]: /,
     );
 });

@@ -1,0 +1,213 @@
+/** Defines the defaults and limits of FederatedCredentials' arguments. */
+import { z } from "zod";
+import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/arn";
+import { isPlainObject } from "../../../provider/shared/text/mask-arguments";
+import {
+    oidcProviderArnField,
+    policyArnField,
+    regionField,
+    tagsField,
+} from "../../shared/arguments/aws-fields";
+import { checkedText, durationBetween, textField } from "../../shared/arguments/fields";
+import { isPlain } from "../../shared/arguments/plain-values";
+import { ifKnown, isGiven, knownEntries, refuseIf, rule } from "../../shared/arguments/rules";
+import { allowNoValue, mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
+import type {
+    FederatedCredentialsArgs,
+    FederatedRoleArgs,
+    LongLivedKeysGuardArgs,
+    OidcTrustArgs,
+    SamlTrustArgs,
+} from "./args";
+import { buildGuardPolicy } from "./policies";
+import { findFormerMetadataProblem, findMetadataProblem } from "./saml-metadata";
+import { estimateTrustLengths, listKnownTexts } from "./trust";
+
+export type FederationSettings = Settings<FederatedCredentialsArgs, typeof createFederationSchema>;
+export type RoleSettings = FederationSettings["roles"][string];
+
+/**
+ * The hard limits, which AWS would enforce in the middle of an update. All but the first are lengths of policies.
+ * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
+ * @see https://docs.aws.amazon.com/organizations/latest/userguide/orgs_reference_limits.html
+ */
+const LIMITS = { managedPolicies: 25, trust: 8_192, inline: 10_240, guard: 5_120 } as const;
+const PRINCIPAL_ARN = /^arn:(?:aws[a-z-]*|\*):iam::(?:[0-9]{12}|\*):(?:root|(?:role|user)\/[\w+=,.@/*?-]+)$/;
+const CLIENTS_REMEDY = "Use one or more client IDs, without spaces, * or ?";
+const PATTERNS_REMEDY = "Use patterns of letters, digits and _ + = , . @ - with * and ?, or remove it.";
+const ANY_SUBJECT =
+    "Anyone with an account at the issuer could assume the role. List the token subjects that may assume it.";
+
+/** IAM also allows a comma, which would split the SAML attribute. */
+const nameField = textField(
+    /^[\w+=.@-]{1,64}$/,
+    "Invalid role name. Use 1 to 64 letters, digits and _ + = . @ -",
+);
+const patternsField = z.array(textField(/^[\w+=,.@*?-]{1,64}$/, PATTERNS_REMEDY)).min(1, PATTERNS_REMEDY);
+const policyNameField = textField(
+    /^[\w+=,.@-]{1,128}$/,
+    "Invalid key: each key becomes a policy name in IAM. Use 1 to 128 letters, digits and _ + = , . @ -",
+);
+const principalField = textField(
+    (arn) => PRINCIPAL_ARN.test(arn) && !/:(?:role|user)\/[*?/]+$/.test(arn),
+    'Each entry must be the ARN of a role or user, and its name must not consist only of wildcards. Use the form "arn:aws:iam::*:role/break-glass".',
+);
+
+const createSamlSchema = (componentName: string) =>
+    schemaFor<SamlTrustArgs>()
+        .fields({
+            metadata: checkedText(findMetadataProblem),
+            formerMetadata: allowNoValue(z.string()),
+            signInRegions: z.array(regionField),
+        })
+        .check(
+            rule((saml, refuse) => {
+                const former = saml.formerMetadata;
+                const problem = former && findFormerMetadataProblem(ifKnown(saml, "metadata") ?? "", former);
+                if (problem) refuse("formerMetadata", problem);
+            }),
+            rule(({ name = componentName, adoptArn }, refuse) => {
+                if (!/^[\w.-]{1,128}$/.test(name))
+                    refuse("name", "Invalid provider name. Use 1 to 128 letters, digits and . _ -");
+                const reason = `Not the ARN of a SAML provider named ${JSON.stringify(name)}. Set saml.name to the provider's name as well.`;
+                if (adoptArn !== undefined && !(isSamlProviderArn(adoptArn) && adoptArn.endsWith(`/${name}`)))
+                    refuse("adoptArn", reason);
+            }),
+        );
+
+const oidcSchema = schemaFor<OidcTrustArgs>().fields({
+    issuer: textField(
+        isIssuerUrl,
+        "AWS only accepts https URLs on port 443, without a user, query or fragment. Use such a URL, or use saml for a provider in a private network.",
+    ),
+    clientIds: z.array(textField(/^[^\s*?]{1,255}$/, CLIENTS_REMEDY)).min(1, CLIENTS_REMEDY),
+    adoptArn: oidcProviderArnField,
+});
+
+const roleSchema = schemaFor<FederatedRoleArgs>()
+    .fields({
+        description: z.string().max(1_000, "Use at most 1,000 characters."),
+        managedPolicies: z.record(z.string(), z.unknown()).default({}),
+        inlinePolicies: mapOf(policyNameField, z.unknown()).default({}),
+        adopt: z.boolean().default(false),
+        maxSessionDuration: durationBetween("1h", "12h", 'Use "1h" to "12h".').default("1h"),
+        path: textField(/^\/(?:[\w+=.@-]+\/)*$/, 'Use the form "/platform/".'),
+        sessionNames: patternsField,
+        sourceIdentities: patternsField,
+        subjects: z.array(textField(/[^*?]/, ANY_SUBJECT)).min(1, ANY_SUBJECT),
+        formerNames: z.array(nameField).default([]),
+    })
+    .check(
+        rule((role, refuse) => {
+            const count = Object.keys(ifKnown(role, "managedPolicies") ?? {}).length;
+            const tooMany = `There are ${count}, and IAM allows at most ${LIMITS.managedPolicies} for a role. Combine some of them.`;
+            if (count > LIMITS.managedPolicies) refuse("managedPolicies", tooMany);
+            // IAM does not count white space.
+            const { length } = knownEntries(role.inlinePolicies)
+                .filter(([, policy]) => isComplete(policy))
+                .map(([, policy]) => (typeof policy === "string" ? policy : JSON.stringify(policy)))
+                .join("")
+                .replaceAll(/\s/g, "");
+            const tooLong = `Together they have ${length} characters, and IAM allows at most ${LIMITS.inline}. Use managed policies instead.`;
+            if (length > LIMITS.inline) refuse("inlinePolicies", tooLong);
+        }),
+    );
+
+const guardSchema = schemaFor<LongLivedKeysGuardArgs>()
+    .fields({ breakGlass: z.array(principalField), targets: z.record(z.string(), z.unknown()).default({}) })
+    .check(
+        refuseIf(
+            ({ breakGlass }) =>
+                JSON.stringify(buildGuardPolicy(listKnownTexts(breakGlass))).length > LIMITS.guard,
+            "breakGlass",
+            `The policy would have more than the ${LIMITS.guard} characters that AWS Organizations allows. Use patterns with *.`,
+        ),
+    );
+
+/** @param given the program's arguments, which show whether a value is plain */
+export const createFederationSchema = (name: string, given: FederatedCredentialsArgs) =>
+    schemaFor<FederatedCredentialsArgs>()
+        .fields({
+            saml: createSamlSchema(name),
+            oidc: oidcSchema,
+            roles: mapOf(nameField, roleSchema),
+            guard: guardSchema,
+            permissionsBoundary: policyArnField,
+            tags: tagsField,
+        })
+        .check(
+            refuseIf(
+                (args) => isGiven(args, "saml") === isGiven(args, "oidc"),
+                "saml",
+                "Set exactly one of saml: { metadata } and oidc: { issuer, clientIds }.",
+            ),
+            rule((args, refuse) => {
+                const names = listRoleNames(args.roles).map((role) => role.toLowerCase());
+                if (names.length === 0)
+                    refuse(
+                        "roles",
+                        "Add at least one role under its name, for example { deployer: { managedPolicies: { … } } }.",
+                    );
+                if (new Set(names).size < names.length)
+                    refuse(
+                        "roles",
+                        "Two roles have the same name, including formerNames; IAM ignores case. Rename one.",
+                    );
+                const isOidc = isGiven(args, "oidc");
+                const reason = isOidc
+                    ? ANY_SUBJECT
+                    : "Only OpenID Connect tokens have a subject. Use sessionNames instead.";
+                for (const [label, role] of knownEntries(args.roles)) {
+                    if (isGiven(role, "subjects") !== isOidc) refuse(`roles["${label}"].subjects`, reason);
+                    if (
+                        ifKnown(role, "permissionsBoundary") === "" &&
+                        !isPlain(given.roles[label]?.permissionsBoundary)
+                    )
+                        refuse(
+                            `roles["${label}"].permissionsBoundary`,
+                            "The output is empty, which would lift the limit. Give a policy's ARN, or leave it out.",
+                        );
+                }
+            }),
+            rule((args, refuse) => {
+                for (const [role, length] of estimateTrustLengths(name, args)) {
+                    const reason = `Its trust policy would have ${length} characters, and IAM allows at most ${LIMITS.trust}. Use patterns with * in sessionNames, sourceIdentities or subjects.`;
+                    if (length > LIMITS.trust) refuse(`roles["${role}"]`, reason);
+                }
+            }),
+            refuseIf(
+                ({ guard, roles }) =>
+                    guard?.breakGlass.every((arn) => isArnOfAny(arn, listRoleNames(roles))) === true,
+                "guard.breakGlass",
+                "If the identity provider fails, nobody could restore access. Add a role or user that does not depend on the identity provider.",
+            ),
+        );
+
+/** Lists the roles' current and former names. */
+export function listRoleNames(roles: Readonly<Record<string, { formerNames: string[] }>>): string[] {
+    const formerNames = knownEntries(roles).flatMap(([, role]) =>
+        listKnownTexts(ifKnown(role, "formerNames")),
+    );
+    return [...Object.keys(roles), ...formerNames];
+}
+
+function isArnOfAny(arn: string, roleNames: readonly string[]): boolean {
+    // `isRoleArn` needs an account ID, so a placeholder replaces the wildcard.
+    return (
+        isRoleArn(arn.replace("::*:", "::000000000000:")) && roleNames.includes(arn.split("/").at(-1) ?? "")
+    );
+}
+
+function isIssuerUrl(issuer: string): boolean {
+    if (!URL.canParse(issuer)) return false;
+    // Rebuilding the URL drops any port, user, query or fragment, so the two match only if there is none.
+    const { hostname, pathname } = new URL(issuer);
+    return issuer.replace(/\/$/, "") === `https://${hostname}${pathname}`.replace(/\/$/, "");
+}
+
+/** Returns whether a rule can read all of a value. */
+function isComplete(value: unknown): boolean {
+    if (!Array.isArray(value) && !isPlainObject(value)) return isPlain(value);
+    const parts = knownEntries<unknown>(value);
+    return parts.length === Object.keys(value).length && parts.every(([, part]) => isComplete(part));
+}
