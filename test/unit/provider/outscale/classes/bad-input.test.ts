@@ -55,7 +55,7 @@ it.each([
     [
         "generation 0",
         mfa({ authority: { generation: 0 } }),
-        /authority\.generation is 0, .*Start with 1 and raise it/,
+        /authority\.generation: It is not .*Start with 1 and raise it/,
     ],
     [
         "an unknown client",
