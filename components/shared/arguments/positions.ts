@@ -49,7 +49,9 @@ export function mapParts(
         const isIgnored = properties !== undefined && !Object.hasOwn(properties, name);
         return [name, isIgnored ? value[name] : replace(value[name], enterPosition(position, name))] as const;
     });
-    return Object.fromEntries(entries.filter(([, part]) => part !== undefined));
+    // The schema must see a map's entry without a value: a selector that loses a label matches more.
+    const keepsAll = properties === undefined && position.allowsNoValue !== true;
+    return Object.fromEntries(entries.filter(([, part]) => keepsAll || part !== undefined));
 }
 
 function getPartSchema(schema: Position["schema"], name: string): Position["schema"] {
