@@ -1,8 +1,6 @@
 /** Defines the arguments of the TrustBundle component. */
 import type * as pulumi from "@pulumi/pulumi";
 
-export const DEFAULT_KEY = "ca.crt";
-
 export interface TrustBundleArgs {
     /**
      * One or more root certificates, PEM. Text around them is dropped. A private key or a leaf certificate is refused.
@@ -34,5 +32,5 @@ export interface TrustBundleArgs {
      * Only namespaces with all of these labels get the ConfigMap. With `namespaces`, a namespace must match both.
      * Default: none.
      */
-    namespaceLabels?: Record<string, string>;
+    namespaceLabels?: Record<string, pulumi.Input<string>>;
 }

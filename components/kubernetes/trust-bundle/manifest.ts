@@ -1,16 +1,15 @@
 /** Builds the `spec` of a trust-manager Bundle. */
 import type * as pulumi from "@pulumi/pulumi";
-import { DEFAULT_KEY, type TrustBundleArgs } from "./args";
+import type { BundleSettings } from "./schema";
 
 /** The API server gives each namespace this label, with the namespace's name as its value. */
 const NAME_LABEL = "kubernetes.io/metadata.name";
 
-export function buildSources(pem: pulumi.Input<string>, { includePublicRoots }: TrustBundleArgs): object[] {
+export function buildSources(pem: pulumi.Input<string>, { includePublicRoots }: BundleSettings): object[] {
     return [{ inLine: pem }, ...(includePublicRoots === true ? [{ useDefaultCAs: true }] : [])];
 }
 
-export function buildTarget(args: TrustBundleArgs): object {
-    const { key = DEFAULT_KEY, pkcs12Key, namespaces, namespaceLabels = {} } = args;
+export function buildTarget({ key, pkcs12Key, namespaces, namespaceLabels }: BundleSettings): object {
     const namespaceSelector = {
         ...(Object.keys(namespaceLabels).length > 0 && { matchLabels: namespaceLabels }),
         ...(namespaces !== undefined && {

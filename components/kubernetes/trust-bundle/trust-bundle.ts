@@ -1,14 +1,13 @@
 /** Defines the TrustBundle component, which distributes root certificates in Kubernetes through trust-manager. */
 import * as pulumi from "@pulumi/pulumi";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
 import { warn } from "../../shared/warn";
-import { DEFAULT_KEY, type TrustBundleArgs } from "./args";
+import type { TrustBundleArgs } from "./args";
 import { buildSources, buildTarget } from "./manifest";
 import { parseRoots } from "./roots";
-import { checkKnownArgs } from "./validation";
+import { createBundleSchema } from "./schema";
 import { Component } from "../../shared/component";
 
 const kubernetes = createKubernetesLoader("TrustBundle");
@@ -32,36 +31,21 @@ export class TrustBundle extends Component {
         // The arguments are not registered, because `roots` may contain a private key by mistake.
         super({ type: "portcullis:index:TrustBundle" }, name, opts);
         const now = new Date();
-        args = validateArgs(this, "TrustBundle", name, args, (normalized) => {
-            checkKnownArgs(name, normalized, now);
+        const settings = this.parseArgs(args, createBundleSchema(name, now));
+        const { configMapName = name, key, pkcs12Key } = settings;
+        const pem = pulumi.output(settings.roots).apply((roots) => {
+            const parsed = parseRoots(roots, now);
+            for (const warning of parsed.warnings) warn(`roots: ${warning}`, this);
+            return parsed.pem;
         });
-        const { configMapName = name, key = DEFAULT_KEY, pkcs12Key } = args;
-        const deployed = this.createChildContext();
-        // Each input is resolved on its own, so that a preview checks one even if the other is unknown.
-        const pem = pulumi.output(args.roots).apply((roots) =>
-            deployed.guard(() => {
-                checkKnownArgs(name, { ...args, roots }, now);
-                const parsed = parseRoots(roots, now);
-                for (const warning of parsed.warnings) warn(`roots: ${warning}`, this);
-                return parsed.pem;
-            }),
-        );
-        const target = pulumi.output(args.namespaces).apply((namespaces) =>
-            deployed.guard(() => {
-                const { namespaces: _unresolved, ...others } = args;
-                const resolved = { ...others, ...(namespaces !== undefined && { namespaces }) };
-                checkKnownArgs(name, resolved, now);
-                return buildTarget(resolved);
-            }),
-        );
-        const gate = createInputGate(rejectBundleRename(deployed, args));
+        const gate = createInputGate(rejectBundleRename(this.createChildContext(), settings));
         const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-bundle`,
             {
                 apiVersion: "trust.cert-manager.io/v1alpha1",
                 kind: "Bundle",
                 metadata: { name: gate(configMapName) },
-                spec: { sources: buildSources(pem, args), target },
+                spec: { sources: buildSources(pem, settings), target: pulumi.output(buildTarget(settings)) },
             },
             { parent: this },
         );

@@ -38,7 +38,7 @@ test("every option reaches the Bundle", async () => {
         ...names,
         includePublicRoots: true,
         namespaces: ["shop", Promise.resolve("billing")],
-        namespaceLabels: { team: "web" },
+        namespaceLabels: { team: Promise.resolve("web") },
     });
     expect(bundle).toMatchObject({
         metadata: { name: "example.org" },
@@ -67,6 +67,15 @@ test.each<[string, Partial<TrustBundleArgs>]>([
     ["namespaces[1]: Invalid", { namespaces: ["shop", Promise.resolve("team-*")] }],
     ['namespaceLabels["team"]: Invalid', { namespaceLabels: { team: "a b" } }],
 ])("refuses with %s", async (message, changes) => {
+    await expect(declare(changes)).rejects.toThrow(message);
+});
+
+test.each<[string, object]>([
+    ["namespaces: The output has no value", { namespaces: Promise.resolve(undefined) }],
+    ["namespaces: Give a list", { namespaces: Promise.resolve([]) }],
+    ['["team"]: The output has no value', { namespaceLabels: { team: Promise.resolve(undefined) } }],
+    ['["team"]: It is not text', { namespaceLabels: { team: undefined } }],
+])("a missing value selects no further namespaces: %s", async (message, changes) => {
     await expect(declare(changes)).rejects.toThrow(message);
 });
 
