@@ -899,7 +899,6 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
     HsmCluster: {
         subnetIds: {
             required: true,
-            plain: true,
             remedy: "Set it to the IDs of at least two private subnets, each in a different zone.",
             kind: "list",
             each: { kind: "text" },
@@ -918,8 +917,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             of: {
                 cluster: {
                     required: true,
-                    plain: true,
-                    remedy: "Set it to the cluster's certificate, PEM, as a plain string.",
+                    remedy: "Set it to the cluster's certificate, PEM.",
                     kind: "text",
                 },
                 authority: {

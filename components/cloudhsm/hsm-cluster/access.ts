@@ -14,7 +14,7 @@ export const CLIENT_PREFIX = "client-";
 export function describeClusterAccess(
     name: string,
     clients: Planned<Readonly<Record<string, string>>>,
-    signed: SignedCluster | undefined,
+    signed: SignedCluster<Planned<string>> | undefined,
 ): Access {
     const groups = clients === UNKNOWN ? [] : Object.entries(clients).sort(([a], [b]) => (a < b ? -1 : 1));
     const entries = groups.flatMap(([label, id]) => (id === UNKNOWN ? [] : [buildEntry(label, id)]));
@@ -64,7 +64,7 @@ function buildEntry(label: string, id: string): Entry {
     };
 }
 
-function listExpiries(name: string, { cluster, authority }: SignedCluster): Expiry[] {
+function listExpiries(name: string, { cluster, authority }: SignedCluster<Planned<string>>): Expiry[] {
     const describe = (what: string, { notAfter, x509 }: ParsedCertificate): Expiry => ({
         what: `${what} of HsmCluster "${name}"`,
         at: notAfter.toISOString(),
@@ -74,7 +74,7 @@ function listExpiries(name: string, { cluster, authority }: SignedCluster): Expi
         hasOwnStep: true,
     });
     return [
-        describe("the certificate", parseCertificate(cluster)),
+        ...(cluster === UNKNOWN ? [] : [describe("the certificate", parseCertificate(cluster))]),
         ...parseAuthorityChain(authority).certificates.map((certificate) =>
             describe(
                 `the authority ${JSON.stringify(certificate.commonNames[0] ?? certificate.x509.subject)}`,

@@ -30,7 +30,7 @@ export interface BaseCluster {
     readonly state: pulumi.Output<string>;
     readonly firstHsm: Hsm;
     /** The cluster's signed certificate, and the CA chain (`authority`) that signed it. */
-    readonly signed: SignedCluster;
+    readonly signed: SignedCluster<pulumi.Input<string>>;
 }
 
 export function createActiveResources(

@@ -6,9 +6,9 @@ import type { LockoutArgs } from "../../shared/access/args";
 export interface SignedClusterArgs {
     /**
      * The cluster's certificate, issued for the CSR in the `certificateRequest` output.
-     * @remedy Set it to the cluster's certificate, PEM, as a plain string.
+     * @remedy Set it to the cluster's certificate, PEM.
      */
-    cluster: string;
+    cluster: pulumi.Input<string>;
     /**
      * The CA chain of the cluster's certificate, from its issuer up to the root: at most four certificates and 16 kB,
      * in any order. Clients need the same chain as `customerCA.crt`.
@@ -21,8 +21,8 @@ export interface SignedClusterArgs {
 }
 
 /** `SignedClusterArgs` after the deprecated `issuer` has been renamed. */
-export interface SignedCluster {
-    readonly cluster: string;
+export interface SignedCluster<Certificate = string> {
+    readonly cluster: Certificate;
     readonly authority: string;
 }
 
@@ -44,10 +44,11 @@ export interface CustomKeyStoreArgs {
 export interface HsmClusterArgs extends LockoutArgs {
     /**
      * Private subnets of one VPC, each in a different zone: at least two. AWS cannot change them on an existing cluster.
+     * If the whole list is an output, set `hsmCount` too.
      *
      * @remedy Set it to the IDs of at least two private subnets, each in a different zone.
      */
-    subnetIds: pulumi.Input<string>[];
+    subnetIds: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * The number of HSMs. Default: one per subnet. Use 1 only for trials: if that HSM fails, keys created since the
      * last backup are lost. All HSMs but the first are created after activation. With `deletionProtection`, the count

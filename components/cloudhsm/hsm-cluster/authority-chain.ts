@@ -37,6 +37,18 @@ export function parseAuthorityChain(text: string): AuthorityChain {
     return { certificates, pem: orderedPems.join("") };
 }
 
+/** Source: CreateCustomKeyStore, API reference of KMS. */
+const MAX_KMS_CHAIN_LENGTH = 5_000;
+
+/** CloudHSM accepts longer chains than KMS does, and the chain cannot be changed after initialisation. */
+export function checkChainLengthForKms(authority: string): readonly string[] {
+    const { length } = parseAuthorityChain(authority).pem;
+    if (length <= MAX_KMS_CHAIN_LENGTH) return [];
+    return [
+        `signed.authority has ${length} characters, and KMS allows at most ${MAX_KMS_CHAIN_LENGTH} for a key store. Initialise the cluster with a shorter chain, or do without customKeyStore.`,
+    ];
+}
+
 const isPemBlock = (part: string): boolean => part.startsWith("-----BEGIN ");
 
 function orderChain(unordered: readonly ParsedCertificate[]): AuthorityChain["certificates"] {

@@ -35,15 +35,13 @@ const SIGN_AGAIN_REMEDY = "Sign the request again, as the output `nextStep` says
 const WRONG_ISSUER_REMEDY =
     "Use the certificate of the CA that signed signed.cluster, and those above it up to the root CA.";
 
-/** Checks the cluster's certificate and its CA chain, and returns all problems instead of throwing. */
+/** Returns all problems of the cluster's certificate and its CA chain. Throws only if one cannot be parsed. */
 export function validateClusterCertificates(
     signed: SignedCluster,
     facts: ClusterFacts,
 ): { readonly failures: readonly CheckFailure[]; readonly warnings: readonly string[] } {
-    const chain = tryParse("signed.authority", () => parseAuthorityChain(signed.authority));
-    const clusterCert = tryParse("signed.cluster", () => parseClusterCertificate(signed.cluster));
-    const parseFailures = [chain, clusterCert].flatMap((result) => ("reason" in result ? [result] : []));
-    if ("reason" in chain || "reason" in clusterCert) return { failures: parseFailures, warnings: [] };
+    const chain = parseAuthorityChain(signed.authority);
+    const clusterCert = parseClusterCertificate(signed.cluster);
     const [issuer] = chain.certificates;
     const dateFailures = [
         ...checkChain(chain, (certificate) => checkDates("signed.authority", certificate, facts)),
@@ -72,16 +70,7 @@ export function validateClusterCertificates(
     return { failures, warnings };
 }
 
-function tryParse<T>(property: string, parse: () => T): T | CheckFailure {
-    try {
-        return parse();
-    } catch (error) {
-        if (!(error instanceof PortcullisError)) throw error;
-        return { property, reason: `${error.problem.replace(`${property}: `, "")} ${error.remedy}` };
-    }
-}
-
-function parseClusterCertificate(pem: string): ParsedCertificate {
+export function parseClusterCertificate(pem: string): ParsedCertificate {
     const property = "signed.cluster";
     assertNoPrivateKey(pem, property);
     const certificate = parseCertificate(pem, property);

@@ -40,9 +40,9 @@ export function assumeDeployedSubnets(
     subnetIds: readonly (string | undefined)[],
     children: readonly Child[],
 ): readonly (string | undefined)[] {
-    const deployed = findOutputs(children, "cluster")?.subnetIds;
-    if (!Array.isArray(deployed)) return subnetIds;
-    const unlisted = deployed.map(String).filter((id) => !subnetIds.includes(id));
+    const deployed = readDeployedSubnets(children);
+    if (deployed === undefined) return subnetIds;
+    const unlisted = deployed.filter((id) => !subnetIds.includes(id));
     return subnetIds.map((id) => id ?? unlisted.shift());
 }
 
@@ -59,8 +59,8 @@ export function findDestructiveChanges(
     children: readonly Child[],
 ): readonly CheckFailure[] {
     const failures: CheckFailure[] = [];
-    const deployedSubnets = findOutputs(children, "cluster")?.subnetIds;
-    if (Array.isArray(deployedSubnets) && !mayBeSameSubnets(deployedSubnets, subnetIds)) {
+    const deployedSubnets = readDeployedSubnets(children);
+    if (deployedSubnets !== undefined && !mayBeSameSubnets(deployedSubnets, subnetIds)) {
         const reason = `AWS cannot change the subnets of a cluster, and a new cluster would have none of the keys. Keep ${deployedSubnets.join(", ")}, and declare another HsmCluster for other subnets.`;
         failures.push({ property: "subnetIds", reason });
     }
@@ -92,6 +92,11 @@ function mayBeSameSubnets(deployed: readonly unknown[], planned: readonly (strin
     return (
         deployed.length === planned.length && planned.every((id) => id === undefined || deployed.includes(id))
     );
+}
+
+export function readDeployedSubnets(children: readonly Child[]): readonly string[] | undefined {
+    const subnetIds = findOutputs(children, "cluster")?.subnetIds;
+    return Array.isArray(subnetIds) ? subnetIds.map(String) : undefined;
 }
 
 function findOutputs(children: readonly Child[], suffix: string): Child["outputs"] | undefined {

@@ -1,11 +1,13 @@
 /** Defines the HsmCluster component: a CloudHSM cluster, its HSMs, and instructions for the manual setup steps. */
 import type { GetClusterResult } from "@pulumi/aws/cloudhsmv2/getCluster";
 import * as pulumi from "@pulumi/pulumi";
+import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { ProtectionAnchor } from "../../shared/anchor";
 import { HSM_UNCHECKED, describeClusterAccess, readDeployedClients } from "./access";
 import { createActiveResources, type BaseCluster, type ActiveCluster } from "./active";
 import type { HsmClusterArgs } from "./args";
 import { aws } from "./aws";
+import { validateClusterCertificates } from "./certificates";
 import {
     formatBackupRetentionCommand,
     formatConnectKeyStoreCommand,
@@ -13,9 +15,10 @@ import {
     describeNextStep,
 } from "./commands";
 import { createClientRules, createCluster, createHsm } from "./resources";
-import { checkClusterInputs, checkPlainIds } from "./inputs";
-import { checkCertificates, planCluster, type ClusterStage, type ClusterPlan } from "./plan";
-import { validateArgs } from "../../shared/arguments/validate-args";
+import { checkClusterInputs } from "./inputs";
+import { planCluster, type ClusterStage, type ClusterPlan } from "./plan";
+import { createClusterSchema } from "./schema";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { GateComponent } from "../../shared/access/gate-component";
@@ -57,35 +60,31 @@ export class HsmCluster extends GateComponent {
     constructor(name: string, args: HsmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:HsmCluster" }, name, opts);
         const now = new Date();
-        args = validateArgs(
-            this,
-            "HsmCluster",
-            name,
-            args,
-            (candidate) => planCluster(name, candidate, now),
-            (candidate) => {
-                checkPlainIds(name, candidate);
-            },
-        );
-        const plan = planCluster(name, args, now);
+        const settings = this.parseArgs(args, createClusterSchema(name, now, args));
+        const plan = planCluster(name, settings, now);
         for (const warning of plan.warnings) warn(warning, this);
         const { stage, signed } = plan;
-        const { backupRetentionDays: retentionDays } = args;
-        const context = this.createChildContext(args);
+        const { backupRetentionDays: retentionDays } = settings;
+        const context = this.createChildContext(settings);
         const { guard } = context;
-        const inputs = checkClusterInputs(context, args, plan);
+        const inputs = checkClusterInputs(context, settings, plan);
         void this.startAccessCheck(context, {
-            args,
-            // `isValid` makes this check wait for the others, which explain a malformed ID better.
-            inputs: { clients: args.clientSecurityGroupIds ?? {}, isValid: inputs.gate(true) },
+            args: settings,
+            // `isValid` makes this check wait for the others, which refuse changes that would lose keys.
+            inputs: {
+                clients: settings.clientSecurityGroupIds,
+                certificate: signed?.cluster ?? "",
+                isValid: inputs.gate(true),
+            },
             unchecked: HSM_UNCHECKED,
-            describe: ({ clients }) => describeClusterAccess(name, clients, signed),
+            describe: ({ clients, certificate }) =>
+                describeClusterAccess(name, clients, signed && { ...signed, cluster: certificate }),
             readDeployed: (children) => readDeployedClients(name, children),
         });
 
         const cluster = createCluster(context, inputs.subnetIds);
         const { id: clusterId, region } = cluster;
-        const securityGroupRules = createClientRules(context, args, cluster);
+        const securityGroupRules = createClientRules(context, settings, cluster);
         this.recordAccess({ after: [cluster, ...securityGroupRules] });
         const firstHsm = createHsm(context, { number: 1, clusterId, subnetId: inputs.getHsmSubnet(1) });
         // The certificate request exists only once the first HSM does, so during setup the lookup waits for that HSM.
@@ -97,13 +96,11 @@ export class HsmCluster extends GateComponent {
             aws("cloudhsmv2/getCluster").getClusterOutput({ clusterId: lookupId }, { parent: this }),
             { clusterState: "ACTIVE", clusterCertificates: [] },
         );
-        const clusterState = liveCluster.apply((live) =>
-            guard(() => this.checkCluster(name, args, plan, live)),
-        );
+        const clusterState = liveCluster.apply((live) => guard(() => this.checkCluster(name, plan, live)));
         const base: BaseCluster | undefined = signed && { clusterId, state: clusterState, firstHsm, signed };
         const activeResources =
             stage === "active" && base
-                ? createActiveResources(context, plan, inputs, base, args.customKeyStore)
+                ? createActiveResources(context, plan, inputs, base, settings.customKeyStore)
                 : undefined;
         // The Anchor keeps `pulumi destroy` from deleting the rules and HSMs. The program can still remove them.
         new ProtectionAnchor(context, [...securityGroupRules, ...(activeResources?.hsms ?? [])]);
@@ -124,9 +121,9 @@ export class HsmCluster extends GateComponent {
         this.initializeCommand =
             stage === "signed" && signed !== undefined
                 ? pulumi
-                      .all([location, clusterState])
-                      .apply(([target, awsState]) =>
-                          awsState === "UNINITIALIZED" ? formatInitializeCommand(target, signed) : "",
+                      .all([location, clusterState, pulumi.output(signed)])
+                      .apply(([target, awsState, certificates]) =>
+                          awsState === "UNINITIALIZED" ? formatInitializeCommand(target, certificates) : "",
                       )
                 : undefined;
         this.backupRetentionCommand =
@@ -162,19 +159,18 @@ export class HsmCluster extends GateComponent {
     }
 
     /** Checks the certificates against the live cluster, and returns the cluster's state. */
-    private checkCluster(
-        name: string,
-        args: HsmClusterArgs,
-        plan: ClusterPlan,
-        live: GetClusterResult,
-    ): string {
+    private async checkCluster(name: string, plan: ClusterPlan, live: GetClusterResult): Promise<string> {
+        // An unknown certificate must not make the state unknown: a preview would show the HSMs as replaced.
+        const signed = await valueIfKnown(pulumi.output(plan.signed));
+        if (signed === undefined) return live.clusterState;
         const [certificates] = live.clusterCertificates;
-        const warnings = checkCertificates(name, args, {
+        const { failures, warnings } = validateClusterCertificates(signed, {
             now: new Date(),
             activated: plan.stage === "active",
             csr: emptyToUndefined(certificates?.clusterCsr),
             installedCertificate: emptyToUndefined(certificates?.clusterCertificate),
         });
+        throwIfFailures("HsmCluster", name, failures);
         for (const warning of warnings) if (!plan.warnings.includes(warning)) warn(warning, this);
         return live.clusterState;
     }

@@ -1,20 +1,14 @@
-/** Validates the HsmCluster arguments that may be Pulumi outputs, as soon as their values are known. */
+/** Holds HsmCluster's inputs back until they have been compared with the stack's state. */
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import type { CheckFailure } from "../../../provider/engine/resource";
+import { resolvePlanned } from "../../shared/access/planned-values";
 import { createInputGate, type InputGate } from "../../shared/guard";
-import { isPlain, valueIfKnown } from "../../shared/arguments/plain-values";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { assertSafeRename, type DeployedContext } from "../../shared/labels";
-import type { HsmClusterArgs } from "./args";
-import { assumeDeployedSubnets, findDestructiveChanges, placeHsms } from "./deployed";
-import { defaultKeyStoreName, type ClusterPlan } from "./plan";
+import { assumeDeployedSubnets, findDestructiveChanges, placeHsms, readDeployedSubnets } from "./deployed";
+import type { ClusterPlan } from "./plan";
+import { defaultKeyStoreName, PASSWORD_REMEDY, type ClusterSettings } from "./schema";
 import { findUnsentPassword } from "./sent-password";
-
-/** Subnet and security group IDs. An ID is undefined if it is not known yet. */
-export interface KnownIds {
-    readonly subnetIds: readonly (string | undefined)[];
-    readonly clients: readonly (readonly [label: string, id: string | undefined])[];
-}
 
 export interface CheckedInputs {
     /** Delays an input until the checks have passed. */
@@ -24,36 +18,30 @@ export interface CheckedInputs {
     readonly getHsmSubnet: (hsm: number) => pulumi.Output<string>;
 }
 
-/** Checks the IDs that are plain strings, so that their errors are reported with the other argument errors. */
-export function checkPlainIds(
-    name: string,
-    { subnetIds, clientSecurityGroupIds = {} }: HsmClusterArgs,
-): void {
-    const readPlain = (id: unknown): string | undefined => (isPlain(id) ? String(id) : undefined);
-    const clients = Object.entries(clientSecurityGroupIds).map(
-        ([label, id]) => [label, readPlain(id)] as const,
-    );
-    throwIfFailures("HsmCluster", name, findIdFailures({ subnetIds: subnetIds.map(readPlain), clients }));
-}
-
 /** Starts the checks that need outputs or the stack's state. */
 export function checkClusterInputs(
     context: DeployedContext,
-    args: HsmClusterArgs,
+    args: ClusterSettings,
     plan: ClusterPlan,
 ): CheckedInputs {
     const { name, guard, readChildren } = context;
     const keyStore = plan.stage === "active" ? args.customKeyStore : undefined;
     const isProtected = args.deletionProtection !== false;
     const check = async () => {
-        const [ids, deployedChildren] = await Promise.all([readIds(args), readChildren()]);
-        const password = keyStore && (await readKnown(keyStore.password));
-        const isPasswordSecret = keyStore !== undefined && (await pulumi.isSecret(keyStore.password));
+        const [deployedChildren] = await Promise.all([
+            readChildren(),
+            resolvePlanned([args.subnetIds, args.clientSecurityGroupIds, plan.signed, keyStore]),
+        ]);
+        const items = await listSubnets(args, readDeployedSubnets(deployedChildren)?.length ?? plan.hsmCount);
+        const knownIds = await Promise.all(items.map((id) => valueIfKnown(pulumi.output(id))));
+        const password = keyStore && (await valueIfKnown(pulumi.output(keyStore.password)));
+        const isExposed =
+            password !== undefined && !(await pulumi.isSecret(pulumi.output(keyStore?.password)));
+        const reason = `It would be in plain text in the state. ${PASSWORD_REMEDY}`;
         const failures = [
-            ...findIdFailures(ids),
-            ...findPasswordFailures(password, isPasswordSecret),
+            ...(isExposed ? [{ property: "customKeyStore.password", reason }] : []),
             ...findUnsentPassword(password, deployedChildren),
-            ...(isProtected ? findDestructiveChanges(plan, ids.subnetIds, deployedChildren) : []),
+            ...(isProtected ? findDestructiveChanges(plan, knownIds, deployedChildren) : []),
         ];
         await guard(() => {
             throwIfFailures("HsmCluster", name, failures);
@@ -69,11 +57,9 @@ export function checkClusterInputs(
         }
         // If a preview lacks a subnet ID, assume the deployed one. That is safe with deletion protection: the update
         // knows all IDs, and refuses any change.
-        const assumedSubnetIds = isProtected
-            ? assumeDeployedSubnets(ids.subnetIds, deployedChildren)
-            : ids.subnetIds;
-        const subnets = args.subnetIds.map((subnetId, index) =>
-            ids.subnetIds[index] === undefined ? (assumedSubnetIds[index] ?? subnetId) : subnetId,
+        const assumedSubnetIds = isProtected ? assumeDeployedSubnets(knownIds, deployedChildren) : knownIds;
+        const subnets = items.map((subnetId, index) =>
+            knownIds[index] === undefined ? (assumedSubnetIds[index] ?? subnetId) : subnetId,
         );
         const hsmSubnets = placeHsms(plan.hsmCount, assumedSubnetIds, deployedChildren).map(
             (index) => subnets[index],
@@ -89,58 +75,13 @@ export function checkClusterInputs(
     };
 }
 
-function readKnown(value: pulumi.Input<string>): Promise<string | undefined> {
-    return valueIfKnown(pulumi.output(value).apply(String));
-}
-
-async function readIds({ subnetIds, clientSecurityGroupIds = {} }: HsmClusterArgs): Promise<KnownIds> {
-    const clients = Object.entries(clientSecurityGroupIds).map(
-        async ([label, id]) => [label, await readKnown(id)] as const,
-    );
-    const subnets = subnetIds.map(readKnown);
-    const [knownSubnets, knownClients] = await Promise.all([Promise.all(subnets), Promise.all(clients)]);
-    return { subnetIds: knownSubnets, clients: knownClients };
-}
-
-export function findIdFailures({ subnetIds, clients }: KnownIds): readonly CheckFailure[] {
-    const subnets = subnetIds.filter((id) => id !== undefined);
-    const failures: CheckFailure[] = [];
-    if (!subnets.every((id) => /^subnet-[0-9a-f]+$/.test(id))) {
-        const reason = 'Invalid subnet ID. Use IDs such as "subnet-0123456789abcdef0".';
-        failures.push({ property: "subnetIds", reason });
-    }
-    if (new Set(subnets).size < subnets.length) {
-        const reason = "A subnet is listed twice. Use subnets in different zones.";
-        failures.push({ property: "subnetIds", reason });
-    }
-    for (const [label, id] of clients) {
-        if (id === undefined) continue;
-        const property = `clientSecurityGroupIds["${label}"]`;
-        const [firstLabel = label] = clients.find(([, other]) => other === id) ?? [];
-        if (!/^sg-[0-9a-f]+$/.test(id)) {
-            const reason = 'Invalid security group ID. Use an ID such as "sg-0123456789abcdef0".';
-            failures.push({ property, reason });
-        } else if (firstLabel !== label) {
-            const reason = `"${firstLabel}" is the same group, and AWS refuses a second rule for it. Remove one of the two.`;
-            failures.push({ property, reason });
-        }
-    }
-    return failures;
-}
-
-/** @param password undefined if a preview does not know it */
-export function findPasswordFailures(
-    password: string | undefined,
-    isPasswordSecret: boolean,
-): readonly CheckFailure[] {
-    if (password === undefined) return [];
-    const reasons = [
-        !isPasswordSecret &&
-            'It would be in plain text in the state. Take it from the stack\'s secret configuration: config.requireSecret("kmsuserPassword").',
-        !/^[A-Za-z0-9]{7,32}$/.test(password) &&
-            "KMS does not accept this password. Use 7 to 32 letters and digits for kmsuser.",
-    ];
-    return reasons
-        .filter((reason) => reason !== false)
-        .map((reason) => ({ property: "customKeyStore.password", reason }));
+/** Splits a list that is an output into its items. One that a preview does not know gets `assumedCount` unknown items. */
+async function listSubnets(
+    { subnetIds }: ClusterSettings,
+    assumedCount: number,
+): Promise<readonly pulumi.Input<string>[]> {
+    if (Array.isArray(subnetIds)) return subnetIds;
+    const list = pulumi.output(subnetIds);
+    const length = (await valueIfKnown(list))?.length ?? assumedCount;
+    return Array.from({ length }, (_, index) => list[index] ?? "");
 }

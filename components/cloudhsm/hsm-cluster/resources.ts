@@ -5,9 +5,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import { createLabelAliases, type DeployedContext } from "../../shared/labels";
 import type { ComponentContext } from "../../shared/component-context";
 import { CLIENT_PREFIX } from "./access";
-import type { HsmClusterArgs } from "./args";
 import { aws } from "./aws";
 import { PROTECTED_HSMS } from "./deployed";
+import type { ClusterSettings } from "./schema";
 
 export function createCluster(
     { name, parent, tags, protection }: ComponentContext,
@@ -39,7 +39,7 @@ export function createHsm(
 /** Opens the HSM ports (source: CloudHSM user guide) to each client group. AWS's own rules are left unchanged. */
 export function createClientRules(
     context: ComponentContext & DeployedContext,
-    { clientSecurityGroupIds = {} }: HsmClusterArgs,
+    { clientSecurityGroupIds }: ClusterSettings,
     cluster: Cluster,
 ): readonly pulumi.Resource[] {
     const { name, parent, tags } = context;

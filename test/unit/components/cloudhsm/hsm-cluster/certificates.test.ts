@@ -4,6 +4,7 @@ import {
     validateClusterCertificates,
     type ClusterFacts,
 } from "../../../../../components/cloudhsm/hsm-cluster/certificates";
+import { collectFailures, throwIfFailures } from "../../../../../provider/shared/invalid-args";
 import { authority as createAuthority } from "../../../../support/pki/certificates";
 import { ceremony } from "./fixture";
 
@@ -104,7 +105,10 @@ test.each([
         "with a different certificate",
     ],
 ])("%s is refused", (_, given, facts, property, reason) => {
-    const { failures } = validateClusterCertificates({ cluster, authority, ...given }, { ...NOW, ...facts });
+    const failures = collectFailures(() => {
+        const result = validateClusterCertificates({ cluster, authority, ...given }, { ...NOW, ...facts });
+        throwIfFailures("HsmCluster", "keys", result.failures);
+    });
     expect(failures).toContainEqual({ property, reason: expect.stringContaining(reason) as unknown });
     expect(JSON.stringify(failures)).not.toContain(key.split("\n")[1]);
 });

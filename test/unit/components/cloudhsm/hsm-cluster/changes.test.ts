@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { beforeAll, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { HsmCluster, type HsmClusterArgs } from "../../../../../sdk/cloudhsm";
+import { deploy } from "../../../../../sdk/testing";
 import { makeHolders, type Holders } from "../../../../support/shared/holders";
 import { deployWatched, useSilentConsole, type WatchedStack } from "../../aws/watched-stack";
 
@@ -40,6 +41,26 @@ test.each<[string, () => object, string]>([
         "a step back from active",
         () => ({ signed: undefined, activated: false, customKeyStore: undefined }),
         "deployed as active",
+    ],
+    [
+        "other subnets in one output",
+        () => ({ subnetIds: pulumi.output(["subnet-0a", "subnet-0c"]), hsmCount: 2 }),
+        "none of the keys",
+    ],
+    [
+        "another authority's certificate in an output",
+        () => ({
+            signed: {
+                cluster: pulumi.output(holders.aliceOfB.certificatePem),
+                authority: holders.authorities.a.certificatePem,
+            },
+        }),
+        "not signed by the key of",
+    ],
+    [
+        "a lock-out through a secret output",
+        () => ({ clientSecurityGroupIds: { runner: pulumi.secret("sg-0c") } }),
+        "lock out",
     ],
     ["a single HSM", () => ({ hsmCount: 1, customKeyStore: undefined }), "second HSM would be deleted"],
     ["dropping the key store", () => ({ customKeyStore: undefined }), "key store would be deleted"],
@@ -87,6 +108,23 @@ test.each<[string, () => Record<string, unknown>, string]>([
         { call: ({ token }) => (token.endsWith(":getCluster") ? describeCluster() : undefined) },
     ),
 );
+
+test("takes a secret certificate, and keeps a secret list of subnets secret", async () => {
+    const change = () => ({
+        subnetIds: pulumi.secret(LEAST.subnetIds),
+        hsmCount: 2,
+        signed: {
+            cluster: pulumi.secret(holders.alice.certificatePem),
+            authority: holders.authorities.a.certificatePem,
+        },
+    });
+    const received = new Map<string, { subnetIds?: unknown; subnetId?: unknown }>();
+    await deploy(declare(change), {
+        mocks: { newResource: ({ name, inputs }) => void received.set(name, inputs as object) },
+    });
+    expect(pulumi.runtime.isRpcSecret(received.get("keys-cluster")?.subnetIds)).toBe(true);
+    expect(pulumi.runtime.isRpcSecret(received.get("keys-hsm-2")?.subnetId)).toBe(true);
+});
 
 test("replaces nothing for reordered subnets and a renamed label", async () => {
     const stack = await deployWatched(declare());

@@ -100,6 +100,6 @@ test("faults of types, values and IDs are named at once", async () => {
     const args = { subnetIds: ["vpc-1", pulumi.output("subnet-0b")], hsmCount: 0, activated: "yes" };
     // Programs without types may give anything.
     await expect(declare(args as unknown as HsmClusterArgs, "ACTIVE")).rejects.toThrow(
-        /3 reasons:\n {2}- activated: .*\n {2}- hsmCount: .*\n {2}- subnetIds: Invalid/,
+        /3 reasons:\n {2}- activated: .*\n {2}- subnetIds\[0\]: Invalid.*\n {2}- hsmCount: /,
     );
 });

@@ -2,15 +2,21 @@
 import { expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import type { HsmClusterArgs } from "../../../../../components/cloudhsm/hsm-cluster/args";
-import { findIdFailures, findPasswordFailures } from "../../../../../components/cloudhsm/hsm-cluster/inputs";
 import { planCluster } from "../../../../../components/cloudhsm/hsm-cluster/plan";
+import { createClusterSchema } from "../../../../../components/cloudhsm/hsm-cluster/schema";
+import { findArgFailures, parseArgs } from "../../../../../components/shared/arguments/parse-args";
 import { refusalsOf } from "../../../../support/shared/refusals";
 import { ceremony, LEAST } from "./fixture";
 
 const { cluster, issuer: authority, intermediates, belowIntermediates, longIssuers } = ceremony();
 const signed = { cluster, authority };
 const store = { password: pulumi.output("Kmsuser0123456789") };
-const plan = (args: Partial<HsmClusterArgs> = {}) => planCluster("keys", { ...LEAST, ...args }, new Date());
+
+function plan(changes: Partial<HsmClusterArgs> = {}, name = "keys") {
+    const [args, now] = [{ ...LEAST, ...changes }, new Date()];
+    const owner = { kind: "HsmCluster", name, guard: () => new Promise<never>(() => undefined) };
+    return planCluster(name, parseArgs(owner, args, createClusterSchema(name, now, args)), now);
+}
 
 test("there is an HSM for each subnet, and one alone is warned of", () => {
     expect(plan()).toEqual({ stage: "requested", hsmCount: 2, warnings: [] });
@@ -39,20 +45,30 @@ test("a chain reaches AWS from the signer up to the root, however its file was p
 
 test.each<[string, unknown, string]>([
     ["one zone", { subnetIds: ["subnet-0a"] }, "subnetIds: With only one zone"],
-    ["no HSM", { hsmCount: 0 }, "hsmCount: Use a whole number from 1 to 28."],
-    ["half an HSM", { hsmCount: 1.5 }, "hsmCount: Use a whole number from 1 to 28."],
+    [
+        "a list as an output, without a count",
+        { subnetIds: pulumi.output(LEAST.subnetIds) },
+        "hsmCount: subnetIds is an output",
+    ],
+    [
+        "a client without a group",
+        { clientSecurityGroupIds: { app: undefined } },
+        'clientSecurityGroupIds["app"]: ',
+    ],
+    ["no HSM", { hsmCount: 0 }, "hsmCount: Give a whole number from 1 to 28."],
+    ["half an HSM", { hsmCount: 1.5 }, "hsmCount: Give a whole number from 1 to 28."],
     [
         "a key store in one HSM",
         { hsmCount: 1, customKeyStore: store },
         "hsmCount: KMS requires two HSMs in different zones",
     ],
     ["active without certificates", { activated: true }, "activated: A cluster must be initialised before"],
-    ["backups for less than a week", { backupRetentionDays: 6 }, "backupRetentionDays: Use a whole number"],
-    ["backups for more than AWS keeps", { backupRetentionDays: 380 }, "backupRetentionDays: Use a whole"],
+    ["backups for less than a week", { backupRetentionDays: 6 }, "backupRetentionDays: Give a whole number"],
+    ["backups for more than AWS keeps", { backupRetentionDays: 380 }, "backupRetentionDays: Give a whole"],
     [
         "a name with a slash",
         { clientSecurityGroupIds: { "a/b": "sg-1" } },
-        "clientSecurityGroupIds: The keys of this map",
+        'clientSecurityGroupIds["a/b"]: The keys of this map',
     ],
     [
         "a password in the program",
@@ -79,35 +95,36 @@ test("a chain that CloudHSM takes and KMS does not is warned of, and refused wit
 });
 
 test("the key store's default name is checked", () => {
-    const refused = refusalsOf(() =>
-        planCluster("k".repeat(256), { ...LEAST, customKeyStore: store }, new Date()),
-    );
+    const refused = refusalsOf(() => plan({ customKeyStore: store }, "k".repeat(256)));
     expect(refused).toEqual([expect.stringMatching(/^customKeyStore.name: .* Set it to a name of 1 to 256/)]);
 });
 
 test("IDs are checked although others are unknown", () => {
-    const unknown = [
-        ["a", undefined],
-        ["b", undefined],
-    ] as const;
-    expect(findIdFailures({ subnetIds: [undefined, undefined], clients: unknown })).toEqual([]);
-    const failures = findIdFailures({
-        subnetIds: ["vpc-1", undefined, "vpc-1"],
-        clients: [...unknown, ["runner", "runner"], ["one", "sg-1"], ["two", "sg-1"]],
-    });
-    expect(failures.map(({ property, reason }) => `${property}: ${reason}`)).toEqual([
-        expect.stringMatching(/^subnetIds: Invalid subnet ID/),
-        expect.stringMatching(/^subnetIds: A subnet is listed twice/),
-        expect.stringMatching(/^clientSecurityGroupIds\["runner"\]: Invalid security group ID/),
-        expect.stringMatching(/^clientSecurityGroupIds\["two"\]: "one" is the same group/),
+    const unknown = new Promise<string>(() => undefined);
+    const clients = { a: unknown, b: unknown };
+    expect(
+        refusalsOf(() => plan({ subnetIds: [unknown, unknown], clientSecurityGroupIds: clients })),
+    ).toEqual([]);
+    const args = {
+        subnetIds: ["vpc-1", unknown, "subnet-1", "subnet-1"],
+        clientSecurityGroupIds: { ...clients, runner: "runner", one: "sg-1", two: "sg-1" },
+    };
+    expect(refusalsOf(() => plan(args))).toEqual([
+        expect.stringContaining("subnetIds[0]: Invalid subnet ID"),
+        expect.stringContaining('["runner"]: Invalid security group ID'),
+        expect.stringContaining("subnetIds[3]: It is the same as subnetIds[2]"),
+        expect.stringContaining('["two"]: It is the same as clientSecurityGroupIds["one"]'),
     ]);
 });
 
-test("the password of kmsuser is secret, and one that KMS takes", () => {
-    const of = (password: string, isSecret = true) =>
-        findPasswordFailures(password, isSecret).map(({ reason }) => reason);
+test("the password of kmsuser is one that KMS takes", () => {
+    const args = { ...LEAST, signed, activated: true, customKeyStore: store };
+    const schema = createClusterSchema("keys", new Date(), args);
+    const of = (password: string) =>
+        findArgFailures("HsmCluster", args, schema, new Map([[store.password, password]])).map(
+            ({ reason }) => reason,
+        );
     expect(of("Kmsuser0123456789")).toEqual([]);
-    expect(of("Kmsuser0123456789", false)).toEqual([expect.stringContaining("in plain text in the state")]);
     for (const password of ["Short1", "x".repeat(33), "with-hyphens"]) {
         expect(of(password)).toEqual([expect.stringContaining("7 to 32 letters and digits")]);
         expect(of(password).join()).not.toContain(password);
