@@ -137,11 +137,10 @@ function validateValues(
     issuer: Issuer,
 ): readonly CheckFailure[] {
     const valuesByKey = Object.fromEntries(
-        Object.entries(annotations).flatMap(([key, value]) =>
-            key.startsWith(PREFIX) && typeof value === "string"
-                ? [[key.slice(PREFIX.length), value] as const]
-                : [],
-        ),
+        Object.keys(annotations).flatMap((key) => {
+            const value = key.startsWith(PREFIX) && annotations[key];
+            return typeof value === "string" ? [[key.slice(PREFIX.length), value] as const] : [];
+        }),
     );
     const failures = Object.keys(valuesByKey).flatMap((key): readonly CheckFailure[] => {
         const reason = checkAnnotationValue(key, valuesByKey, issuer);

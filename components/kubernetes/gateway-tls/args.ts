@@ -266,6 +266,3 @@ export interface GatewayTlsArgs extends ReadinessArgs {
     /** Labels for all objects. cert-manager copies the Gateway's labels to the Certificates that it creates. */
     labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
-
-/** The arguments with all outputs resolved. */
-export type KnownArgs = pulumi.Unwrap<GatewayTlsArgs>;

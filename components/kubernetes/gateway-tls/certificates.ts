@@ -1,12 +1,12 @@
-/** Applies defaults to the certificates that GatewayTls declares, and validates them. */
+/** Applies defaults to the certificates that GatewayTls declares. */
 import type * as pulumi from "@pulumi/pulumi";
-import { checkIssuerAllowsHost, type Issuer } from "../api/issuer";
-import { certificateCovers, isHostName, isSubdomain } from "../api/names";
-import { KEY_ALGORITHMS, type KeyAlgorithm } from "../../../provider/pki/x509/keys";
-import type { CheckFailure } from "../../../provider/engine/resource";
+import type { Issuer } from "../api/issuer";
+import { certificateCovers } from "../api/names";
+import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 import type { CertificateArgs } from "./args";
-import { explainInvalidHostName, findDuplicates, type Listener, type ServedHost } from "./listeners";
-import { resolveTiming, validateCertificateTiming, type CertificateTiming } from "./renewal";
+import { MAX_COMMON_NAME_BYTES } from "./checks/certificate-schema";
+import type { ServedHost } from "./listeners";
+import { resolveTiming, type CertificateTiming } from "./renewal";
 
 /** A certificate to alert on. cert-manager's Certificate has the same name as its secret. */
 export interface MonitoredCertificate {
@@ -25,10 +25,7 @@ export interface Certificate extends CertificateTiming {
     readonly keyAlgorithm: KeyAlgorithm;
 }
 
-/** Source: RFC 5280, appendix A.1, ub-common-name. */
-const MAX_COMMON_NAME_BYTES = 64;
-
-/** Applies the defaults. Validation is left to `validateDeclaredCertificate`. */
+/** Applies the defaults, which depend on the issuer and the listeners. */
 export function resolveCertificate(
     secretName: string,
     args: ResolvedCertificateArgs,
@@ -37,7 +34,7 @@ export function resolveCertificate(
 ): Certificate {
     const issuer: Issuer = args.issuer ?? defaultIssuer;
     const defaults = issuer.certificateDefaults ?? {};
-    const dnsNames = args.dnsNames ?? removeCoveredNames(listHostNames(listeners, secretName));
+    const dnsNames = resolveDnsNames(secretName, args, listeners);
     return {
         secretName,
         issuer,
@@ -47,6 +44,14 @@ export function resolveCertificate(
         ...resolveTiming(args, issuer),
         keyAlgorithm: args.keyAlgorithm ?? defaults.keyAlgorithm ?? "EC-P256",
     };
+}
+
+export function resolveDnsNames(
+    secretName: string,
+    { dnsNames }: ResolvedCertificateArgs,
+    listeners: readonly ServedHost[],
+): readonly string[] {
+    return dnsNames ?? removeCoveredNames(listHostNames(listeners, secretName));
 }
 
 /**
@@ -84,65 +89,4 @@ function listHostNames(hosts: readonly ServedHost[], secretName: string): readon
 
 function removeCoveredNames(names: readonly string[]): readonly string[] {
     return [...new Set(names)].filter((name) => findCoveringWildcard(name, names) === undefined);
-}
-
-/** Validates a certificate, including that it covers the listeners that use it. */
-export function validateDeclaredCertificate(
-    certificate: Certificate,
-    args: ResolvedCertificateArgs,
-    listeners: readonly Listener[],
-): readonly CheckFailure[] {
-    const { secretName, issuer, keyAlgorithm } = certificate;
-    const property = `certificates["${secretName}"]`;
-    const failures: CheckFailure[] = [];
-    const addFailure = (subpath: string, reason: string) =>
-        failures.push({ property: `${property}${subpath}`, reason });
-    if (!isSubdomain(secretName)) {
-        const reason =
-            'Invalid secret name. Use lower-case letters, digits, hyphens and dots, such as "shop-tls".';
-        addFailure("", reason);
-    }
-    if (!listeners.some((listener) => listener.secretName === secretName))
-        addFailure("", "No listener uses it. Add it to a listener's tls.certificateRefs, or remove it.");
-    failures.push(...validateNames(certificate, args, listeners, property));
-    for (const { property: subpath, reason } of validateCertificateTiming(args, issuer))
-        addFailure(`.${subpath}`, reason);
-    if (!KEY_ALGORITHMS.includes(keyAlgorithm)) {
-        const reason = `Unsupported key algorithm ${JSON.stringify(keyAlgorithm)}. Use one of ${KEY_ALGORITHMS.join(", ")}.`;
-        addFailure(".keyAlgorithm", reason);
-    }
-    return failures;
-}
-
-function validateNames(
-    { secretName, issuer, dnsNames, commonName }: Certificate,
-    args: ResolvedCertificateArgs,
-    listeners: readonly Listener[],
-    property: string,
-): readonly CheckFailure[] {
-    const failures: CheckFailure[] = [];
-    const addFailure = (subpath: string, reason: string) =>
-        failures.push({ property: `${property}.${subpath}`, reason });
-    // Only explicit `dnsNames` are checked here; names taken from listeners are validated with the listeners.
-    for (const [index, name] of (args.dnsNames ?? []).entries()) {
-        const reason = isHostName(name) ? checkIssuerAllowsHost(issuer, name) : explainInvalidHostName(name);
-        if (reason !== undefined) addFailure(`dnsNames[${index}]`, reason);
-    }
-    const [duplicate] = findDuplicates(args.dnsNames ?? []);
-    if (duplicate !== undefined) addFailure("dnsNames", `"${duplicate}" is listed twice. Remove one.`);
-    for (const { name, hostname, secretName: listenerSecretName, hasOwnCertificate } of listeners) {
-        if (listenerSecretName !== secretName || hasOwnCertificate || !isHostName(hostname)) continue;
-        if (dnsNames.some((dnsName) => certificateCovers(dnsName, hostname))) continue;
-        const reason = `None of them covers "${hostname}", which the listener "${name}" serves with this certificate ("*" covers exactly one label). Add it, or remove dnsNames.`;
-        addFailure("dnsNames", reason);
-    }
-    if (commonName === undefined) return failures;
-    if (Buffer.byteLength(commonName) > MAX_COMMON_NAME_BYTES) {
-        const reason = `It has more than ${MAX_COMMON_NAME_BYTES} bytes. Remove it: clients only read dnsNames.`;
-        addFailure("commonName", reason);
-    } else if (!dnsNames.includes(commonName)) {
-        const reason = `"${commonName}" is not in dnsNames, and issuers reject that. Add it there, or remove it.`;
-        addFailure("commonName", reason);
-    }
-    return failures;
 }

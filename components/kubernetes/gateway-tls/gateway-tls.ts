@@ -2,12 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
-import { checkIfPlain } from "../../shared/arguments/plain-values";
+import { findArgFailures } from "../../shared/arguments/parse-args";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
-import { validateArgs } from "../../shared/arguments/validate-args";
 import { warn } from "../../shared/warn";
-import { validateAlertRuleArgs } from "../alerts";
-import { validateReadinessArgs } from "../readiness";
 import type { GatewayTlsArgs } from "./args";
 import {
     declareCertificates,
@@ -15,6 +12,7 @@ import {
     type DeclaredCertificate,
 } from "./certificate-resources";
 import { claimObjects } from "./checks/claims";
+import type { KnownSettings } from "./checks/gateway-schema";
 import {
     buildAlerts,
     buildGateway,
@@ -28,6 +26,7 @@ import { findDowntimeWarnings } from "./secret-moves";
 import { planGateway, type GatewayPlan } from "./plan";
 import { declareObject, type OwningComponent } from "./resources";
 import { groupRedirects } from "./routes";
+import { createGatewaySchema } from "./schema";
 import { inferSecretPerListener, mayRelyOnAnnotations } from "./shared-certificate";
 import { Component } from "../../shared/component";
 
@@ -52,15 +51,14 @@ export class GatewayTls extends Component {
     /** @throws PortcullisError InvalidInput listing every invalid argument, each with its remedy */
     constructor(name: string, args: GatewayTlsArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:GatewayTls", retainWarning: RETAINED_ROUTES_WARNING }, name, opts);
-        const check = checkIfPlain<GatewayTlsArgs>((resolvedArgs) => planGateway(name, resolvedArgs));
-        args = validateArgs(this, "GatewayTls", name, args, check, createPlainArgsCheck(name));
-        const owner = { component: this, name, args };
+        const settings = this.parseArgs(args, createGatewaySchema(name));
+        const owner = { component: this, name, args: settings };
         const deployed = this.createChildContext();
-        const explicitPerListener = args.certificates === undefined ? args.secretPerListener : false;
+        const explicitPerListener = settings.certificates === undefined ? settings.secretPerListener : false;
         // If the program does not choose, keep the last deployment's choice. A new Gateway gets the default.
         const isPerListener =
             explicitPerListener === undefined
-                ? inferSecretPerListener(this, !mayRelyOnAnnotations(args))
+                ? inferSecretPerListener(this, !mayRelyOnAnnotations(settings))
                 : Promise.resolve(explicitPerListener);
         const plan = validateAndPlan(
             owner,
@@ -69,7 +67,7 @@ export class GatewayTls extends Component {
         );
         // `gate` delays an input until validation has passed.
         const gate = createInputGate(plan);
-        const gatewayName = args.gatewayName ?? name;
+        const gatewayName = settings.gatewayName ?? name;
         const context = { ...owner, gatewayName, isPerListener, gate, deployed, plan };
         const certificates =
             explicitPerListener === undefined
@@ -77,12 +75,12 @@ export class GatewayTls extends Component {
                 : declareCertificates(context, explicitPerListener);
         const gateway = declareGateway(context, certificates);
         declareRoutes(context, gateway);
-        if (args.alerts !== undefined)
-            declareObject(owner, "alerts", "PrometheusRule", buildAlerts(context, args.alerts));
+        if (settings.alerts !== undefined)
+            declareObject(owner, "alerts", "PrometheusRule", buildAlerts(context, settings.alerts));
         this.gatewayName = gate([gatewayName, gateway.urn] as const).apply(([value]) => value);
-        this.namespace = pulumi.output(args.namespace);
+        this.namespace = pulumi.output(settings.namespace);
         this.secretNames = listSecretNames(context);
-        this.hostNames = gate(args.listeners.map(({ hostname }) => hostname)).apply((hostNames) => [
+        this.hostNames = gate(settings.listeners.map(({ hostname }) => hostname)).apply((hostNames) => [
             ...new Set(hostNames),
         ]);
         this.registerOutputs({
@@ -97,8 +95,8 @@ export class GatewayTls extends Component {
 }
 
 /**
- * Validates the arguments, also against the last deployment, and returns the planned Kubernetes objects. Invalid
- * arguments throw at once unless they contain outputs. `claimObjects` rejects objects that another component declares.
+ * Compares the arguments with the last deployment, and returns the planned Kubernetes objects.
+ * `claimObjects` rejects objects that another component declares.
  * @param inferredPerListener the value to use for `secretPerListener`, if the program does not set it
  */
 function validateAndPlan(
@@ -118,9 +116,7 @@ function validateAndPlan(
             if (initial === undefined) return undefined;
             const plan = await deployed.guard(() => {
                 const finalPlan =
-                    isPerListener === true
-                        ? planGateway(name, { ...initial.resolvedArgs, secretPerListener: true })
-                        : initial.plan;
+                    isPerListener === true ? planPerListener(name, initial.resolvedArgs) : initial.plan;
                 if (inferredPerListener !== undefined) claimObjects(component, name, finalPlan);
                 return finalPlan;
             });
@@ -131,12 +127,11 @@ function validateAndPlan(
     );
 }
 
-/** Returns a check of the arguments that are never outputs. It runs even in a preview with unknown arguments. */
-function createPlainArgsCheck(name: string): (args: GatewayTlsArgs) => void {
-    return (args) => {
-        const failures = [...validateAlertRuleArgs(args.alerts ?? {}), ...validateReadinessArgs(args)];
-        throwIfFailures("GatewayTls", name, failures);
-    };
+/** Checks the arguments again, because the constructor did not know yet that `secretPerListener` would be true. */
+function planPerListener(name: string, args: KnownSettings): GatewayPlan {
+    const settings = { ...args, secretPerListener: true };
+    throwIfFailures("GatewayTls", name, findArgFailures("GatewayTls", settings, createGatewaySchema(name)));
+    return planGateway(name, settings);
 }
 
 function getGatewaySuffix({ parentGateway }: GatewayTlsArgs): string {
@@ -176,7 +171,7 @@ function declareGateway(
 function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): void {
     const { args } = context;
     const options = { after: [gateway] };
-    for (const [key, route] of Object.entries(args.routes ?? {})) {
+    for (const [key, route] of Object.entries(args.routes)) {
         const kind = findTlsListener(args, route) === undefined ? "HTTPRoute" : "TLSRoute";
         declareObject(context, `route-${key}`, kind, buildRoute(context, key, route), options);
     }

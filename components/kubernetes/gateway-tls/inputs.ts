@@ -16,8 +16,8 @@ import {
 } from "./annotations";
 import type { CertificateArgs, GatewayTlsArgs, IssuerArgs, ListenerArgs, RouteArgs } from "./args";
 import { resolveCertificate, listMonitoredCertificates } from "./certificates";
+import type { GatewayTlsSettings } from "./checks/gateway-schema";
 import {
-    resolveListener,
     getListenerSecretName,
     findSoleSecretName,
     getRedirectPort,
@@ -51,7 +51,7 @@ export interface ObjectInputs {
 }
 
 export interface InputContext {
-    readonly args: GatewayTlsArgs;
+    readonly args: GatewayTlsSettings;
     readonly gatewayName: pulumi.Input<string>;
     /** Whether each listener has a separate certificate. */
     readonly isPerListener: Promise<boolean>;
@@ -110,7 +110,10 @@ function resolveHosts(context: InputContext): pulumi.Output<ServedHost[]> {
     const readIgnoreAnnotation = (isPerListener: boolean) =>
         isPerListener || args.certificates !== undefined
             ? ""
-            : pick(args.annotations, IGNORE_LISTENERS_ANNOTATION);
+            : pick<Record<string, pulumi.Input<string>>, string>(
+                  args.annotations,
+                  IGNORE_LISTENERS_ANNOTATION,
+              );
     const ignoredNames = gate(context.isPerListener)
         .apply((isPerListener) => gate(readIgnoreAnnotation(isPerListener)))
         .apply((names) => parseIgnoredListeners({ [IGNORE_LISTENERS_ANNOTATION]: names ?? "" }));
@@ -141,12 +144,9 @@ export function buildGateway(context: InputContext): ObjectInputs {
         },
         allowedListeners: args.allowedListeners,
         listeners: args.listeners.map((listener) => {
-            const secretName = resolveSecretName(context, listener);
-            const namespace = pick(pick(listener.tls?.certificateRefs, 0), "namespace");
-            // The manifest needs only `certificateRefs` from `tls`. The secret's name is already resolved, so
-            // `resolveListener` gets no default name (""). The manifest needs no ignored listeners ([]) either.
-            const listenerArgs = { ...listener, tls: { certificateRefs: [{ name: secretName, namespace }] } };
-            return gate(listenerArgs).apply((resolved) => resolveListener(resolved, "", []));
+            const { tls, ...settings } = listener;
+            const secretNamespace = pick(pick(tls?.certificateRefs, 0), "namespace");
+            return { ...settings, secretName: resolveSecretName(context, listener), secretNamespace };
         }),
         redirectPort: getRedirectPort(args),
         infrastructure: args.infrastructure,
@@ -160,7 +160,7 @@ function buildAnnotations(context: InputContext): pulumi.Output<StringMap> {
     const { args, isPerListener, gate } = context;
     const { name, kind, group, certificateDefaults } = args.issuer;
     return gate({ isPerListener, userAnnotations: args.annotations }).apply((resolved) => {
-        const { isPerListener, userAnnotations = {} } = resolved;
+        const { isPerListener, userAnnotations } = resolved;
         if (!hasIssuerAnnotation(args, isPerListener)) return gate(userAnnotations);
         const commonName = pick(certificateDefaults, "commonName");
         return gate({

@@ -51,7 +51,7 @@ export interface GatewaySettings {
     readonly parent: pulumi.Unwrap<ParentGatewayArgs> | undefined;
     /** The namespaces whose ListenerSets may attach to the Gateway. It has the same form as `allowedRoutes`. */
     readonly allowedListeners: Listener["allowedRoutes"] | undefined;
-    readonly listeners: readonly Listener[];
+    readonly listeners: readonly Omit<Listener, "hasOwnCertificate">[];
     /** The port of the HTTP listener that redirects to HTTPS, if there is one. */
     readonly redirectPort: number | undefined;
     readonly infrastructure: pulumi.Unwrap<InfrastructureArgs> | undefined;
@@ -96,7 +96,7 @@ export function buildGatewaySpec(settings: GatewaySettings): Spec {
         }),
         ...(omitIfEmpty(infrastructure) && { infrastructure }),
         ...(addresses.length > 0 && {
-            addresses: addresses.map(({ type = "IPAddress", value }) => ({ type, value })),
+            addresses: addresses.map(({ type, value }) => ({ type, value })),
         }),
         listeners: [
             ...(settings.redirectPort === undefined ? [] : [httpListener]),
@@ -105,7 +105,7 @@ export function buildGatewaySpec(settings: GatewaySettings): Spec {
     };
 }
 
-function buildListener(listener: Listener): object {
+function buildListener(listener: GatewaySettings["listeners"][number]): object {
     const { name, hostname, port, protocol, secretName, secretNamespace, allowedRoutes } = listener;
     const secret = { group: "", kind: "Secret", name: secretName };
     const secretRef = secretNamespace === undefined ? secret : { ...secret, namespace: secretNamespace };

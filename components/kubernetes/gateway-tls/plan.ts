@@ -1,57 +1,33 @@
-/** Validates all arguments of GatewayTls, and computes the Kubernetes manifests and warnings that follow from them. */
+/** Computes the Kubernetes manifests and the warnings that follow from the checked arguments of GatewayTls. */
 import type { Issuer } from "../api/issuer";
-import { isDnsLabel, isSubdomain } from "../api/names";
 import type { KubernetesObject } from "../api/object";
-import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import type { CheckFailure } from "../../../provider/engine/resource";
-import { validateAlertRuleArgs } from "../alerts";
-import { validateReadinessArgs } from "../readiness";
 import { buildAlertsManifest } from "./alerts";
 import {
-    validateAnnotations,
-    parseIgnoredListeners,
     buildIssuerAnnotations,
     findMisspeltPrefixWarnings,
     findRenewalAnnotationWarnings,
     buildRenewalAnnotations,
 } from "./annotations";
-import type { GatewayTlsArgs, KnownArgs } from "./args";
+import type { GatewayTlsArgs } from "./args";
 import {
-    validateDeclaredCertificate,
     resolveCertificate,
     listMonitoredCertificates,
     findCoveringWildcard,
     type Certificate,
 } from "./certificates";
-import { validateIssuerReference } from "./checks/issuers";
-import { validateLabelsAndAnnotations } from "./checks/label-checks";
-import {
-    validateHostsAgainstIssuers,
-    listManagedListeners,
-    validateListeners,
-    resolveListener,
-    getListenerSecretName,
-    findSoleSecretName,
-    getSharedSecretName,
-    validateRedirectType,
-    getRedirectPort,
-    findDuplicates,
-    type Listener,
-} from "./listeners";
+import { findDuplicates } from "./checks/fields";
+import type { KnownSettings } from "./checks/gateway-schema";
+import { listManagedListeners, getRedirectPort, type Listener } from "./listeners";
 import {
     buildCertificateManifest,
     buildGatewayManifest,
-    getRedirectName,
     buildRedirectManifest,
     buildRouteManifest,
     type CommonSettings,
 } from "./manifests";
-import { validateOwnCertificates } from "./checks/own-certificates";
-import { validateGatewaySettings } from "./checks/gateway-settings";
 import { findEarlyRenewalWarnings } from "./renewal";
-import { groupRedirects, validateRoute } from "./routes";
-
-export type { KnownArgs } from "./args";
+import { groupRedirects } from "./routes";
+import { assignSecrets } from "./secrets";
 
 const NOTHING_TO_WAIT_FOR =
     "waitForReady has no effect: cert-manager creates the certificates from the Gateway's annotation. Declare them in `certificates`, or set secretPerListener: true.";
@@ -73,67 +49,14 @@ export interface GatewayPlan {
     readonly hostNames: readonly string[];
 }
 
-/** @throws PortcullisError `InvalidInput` listing every invalid argument, each with its remedy */
-export function planGateway(name: string, args: KnownArgs): GatewayPlan {
-    const { namespace, issuer, gatewayName = name, annotations = {}, routes = {} } = args;
-    // The Certificates to create, or undefined if cert-manager creates them from the Gateway's annotation.
-    const argsBySecret =
-        args.certificates ??
-        (args.secretPerListener === true ? planListenerCertificates(args, gatewayName) : undefined);
+export function planGateway(name: string, args: KnownSettings): GatewayPlan {
+    const { namespace, issuer, annotations, routes } = args;
+    const { gatewayName, listeners, declared: argsBySecret } = assignSecrets(name, args);
     const httpPort = getRedirectPort(args);
-    const sharedSecretName = findSoleSecretName(args) ?? getSharedSecretName(gatewayName);
-    const ignoredNames = parseIgnoredListeners(annotations);
-    const getDefaultSecret = (listenerName: string) =>
-        args.secretPerListener === true ? getListenerSecretName(gatewayName, listenerName) : sharedSecretName;
-    const listeners = args.listeners.map((listener) =>
-        resolveListener(listener, getDefaultSecret(listener.name), ignoredNames),
-    );
     const certificates = Object.entries(argsBySecret ?? {}).map(([secretName, certificateArgs]) => ({
         certificateArgs,
         certificate: resolveCertificate(secretName, certificateArgs, issuer, listeners),
     }));
-    const certificateBySecret = new Map(
-        certificates.map(({ certificate }) => [certificate.secretName, certificate]),
-    );
-    const getCertificateNames = (secret: string): readonly string[] =>
-        certificateBySecret.get(secret)?.dnsNames ??
-        listeners.filter(({ secretName }) => secretName === secret).map(({ hostname }) => hostname);
-    const failures: CheckFailure[] = [
-        ...validateGatewaySettings(args, gatewayName),
-        ...validateIssuerReference("issuer", issuer, namespace),
-        ...Object.entries(argsBySecret ?? {}).flatMap(([secret, { issuer: certificateIssuer }]) =>
-            certificateIssuer === undefined
-                ? []
-                : validateIssuerReference(`certificates["${secret}"].issuer`, certificateIssuer, namespace),
-        ),
-        ...validateAnnotations(annotations, issuer, argsBySecret !== undefined),
-        ...validateListeners(args.listeners, namespace, httpPort),
-        ...validateLabelsAndAnnotations(args),
-        ...validateReadinessArgs(args),
-        ...validateRedirectType(args.redirectHttp),
-        ...validateOwnCertificates(args, listeners, ignoredNames),
-        ...(args.alerts === undefined ? [] : validateAlertRuleArgs(args.alerts)),
-        ...(httpPort === undefined ? [] : findRedirectNameConflicts(args, gatewayName, listeners)),
-        ...validateHostsAgainstIssuers(listeners, (secret) =>
-            argsBySecret === undefined ? issuer : certificateBySecret.get(secret)?.issuer,
-        ),
-        ...(args.certificates === undefined
-            ? []
-            : validateSecretsHaveCertificates(listeners, certificateBySecret)),
-        ...certificates
-            .flatMap(({ certificate, certificateArgs }) =>
-                validateDeclaredCertificate(certificate, certificateArgs, listeners),
-            )
-            // With `secretPerListener`, secret names are generated from listener names. Drop failures of such a name
-            // (at `certificates["name"]`), because the listener's checks already report them.
-            .filter(({ property }) => args.certificates !== undefined || !property.endsWith('"]')),
-        ...validateSecretNameLengths(args, gatewayName),
-        ...Object.entries(routes).flatMap(([route, routeArgs]) =>
-            validateRoute(route, routeArgs, { namespace, listeners }, getCertificateNames),
-        ),
-    ];
-    throwIfFailures("GatewayTls", name, failures);
-
     const common: CommonSettings = {
         namespace,
         gatewayName,
@@ -218,57 +141,6 @@ export function hasIssuerAnnotation(
     return isPerListener
         ? listManagedListeners(listeners).length === listeners.length
         : certificates === undefined;
-}
-
-/** Rejects an HTTPRoute that has the same name and namespace as one of the generated redirect routes. */
-function findRedirectNameConflicts(
-    args: KnownArgs,
-    gatewayName: string,
-    listeners: readonly Listener[],
-): readonly CheckFailure[] {
-    const redirectNames = groupRedirects(args.listeners).map((group) => getRedirectName(gatewayName, group));
-    return Object.entries(args.routes ?? {}).flatMap(([route, { namespace = args.namespace, listener }]) => {
-        // A route on an HTTPS listener is an HTTPRoute. A route on a TLS listener is a TLSRoute, which cannot conflict.
-        const isHttpRoute = listeners.some(({ name, protocol }) => name === listener && protocol === "HTTPS");
-        if (namespace !== args.namespace || !redirectNames.includes(route) || !isHttpRoute) return [];
-        const reason =
-            "The route that redirects from HTTP has the same name, and one would replace the other. Use another name.";
-        return [{ property: `routes["${route}"]`, reason }];
-    });
-}
-
-/** Rejects a listener whose name, combined with the Gateway's, makes its secret's name too long. */
-function validateSecretNameLengths(args: KnownArgs, gatewayName: string): readonly CheckFailure[] {
-    if (args.secretPerListener !== true || !isDnsLabel(gatewayName)) return [];
-    return args.listeners.flatMap(({ name, tls }, index) => {
-        const secret = getListenerSecretName(gatewayName, name);
-        if (tls?.ownCertificate === true || !isSubdomain(name) || isSubdomain(secret)) return [];
-        const reason = `The name of its secret would have ${secret.length} characters, and Kubernetes allows 253. Use a shorter name.`;
-        return [{ property: `listeners[${index}].name`, reason }];
-    });
-}
-
-/** Returns default certificate arguments for each listener without a user-supplied certificate. */
-function planListenerCertificates({ listeners }: KnownArgs, gatewayName: string): KnownArgs["certificates"] {
-    const secrets = listManagedListeners(listeners).map((name) => getListenerSecretName(gatewayName, name));
-    return Object.fromEntries(secrets.map((secret) => [secret, {}]));
-}
-
-/** Returns a failure for each listener whose secret gets neither a declared nor a user-supplied certificate. */
-function validateSecretsHaveCertificates(
-    listeners: readonly Listener[],
-    certificates: ReadonlyMap<string, Certificate>,
-): readonly CheckFailure[] {
-    const declaredNames = [...certificates.keys()].join(", ");
-    const remedy =
-        declaredNames === ""
-            ? "Declare it in certificates."
-            : `Use one of those in certificates: ${declaredNames}.`;
-    return listeners.flatMap(({ name, secretName, hasOwnCertificate }, index) => {
-        if (hasOwnCertificate || certificates.has(secretName)) return [];
-        const reason = `No certificate is issued into "${secretName}", which the listener "${name}" uses. ${remedy} If the secret contains your own certificate, set ownCertificate.`;
-        return [{ property: `listeners[${index}].tls.certificateRefs`, reason }];
-    });
 }
 
 /** Warns about pitfalls of the certificates that cert-manager creates from the Gateway's annotation. */

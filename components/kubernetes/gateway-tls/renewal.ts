@@ -48,11 +48,6 @@ export function resolveTiming(args: TimingArgs, issuer: Issuer): CertificateTimi
     };
 }
 
-export function checkPercentage(value: number | undefined): string | undefined {
-    if (value === undefined || (Number.isInteger(value) && value >= 1 && value <= 99)) return undefined;
-    return "Use a whole number from 1 to 99, such as 33.";
-}
-
 /** Validates the settings. Each failure's `property` is a key of `TimingArgs`. */
 export function validateCertificateTiming(args: TimingArgs, issuer: Issuer): readonly CheckFailure[] {
     const timing = resolveTiming(args, issuer);
@@ -68,8 +63,9 @@ export function validateCertificateTiming(args: TimingArgs, issuer: Issuer): rea
         renewBeforePercentage:
             args.renewBefore !== undefined && args.renewBeforePercentage !== undefined
                 ? "Cannot be combined with renewBefore. Remove one of them."
-                : (checkPercentage(args.renewBeforePercentage) ??
-                  (validityProblem === undefined ? checkRenewalMargin(timing) : undefined)),
+                : validityProblem === undefined
+                  ? checkRenewalMargin(timing)
+                  : undefined,
     };
     return Object.entries(reasons).flatMap(([property, reason]) =>
         reason === undefined ? [] : [{ property, reason }],
@@ -99,7 +95,7 @@ function checkRenewBefore({ duration, renewBefore }: CertificateTiming, issuer: 
 /** Checks that renewal is at least 5 minutes from both issuance and expiry, as cert-manager's webhook requires. */
 function checkRenewalMargin(timing: CertificateTiming): string | undefined {
     const { duration, renewBeforePercentage: percentage } = timing;
-    if (percentage === undefined || checkPercentage(percentage) !== undefined) return undefined;
+    if (percentage === undefined) return undefined;
     if ((duration * Math.min(percentage, 100 - percentage)) / 100 >= MIN_RENEW_BEFORE) return undefined;
     return `With ${percentage}, there are less than 5m before or after the renewal. Use a number nearer to 50, or a longer validity.`;
 }

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { findDependencies } from "../../shared/output-dependencies";
-import type { GatewayTlsArgs } from "./args";
+import type { GatewayTlsSettings } from "./checks/gateway-schema";
 import type { ObjectInputs } from "./inputs";
 
 const kubernetes = createKubernetesLoader("GatewayTls");
@@ -21,7 +21,7 @@ const API_VERSIONS = {
 export interface OwningComponent {
     readonly component: pulumi.ComponentResource;
     readonly name: string;
-    readonly args: GatewayTlsArgs;
+    readonly args: GatewayTlsSettings;
 }
 
 export interface DeclaredObject extends pulumi.CustomResource {

@@ -1,13 +1,13 @@
 /** The objects of GatewayTls, held against the definitions of their kinds, unknown fields refused. */
 import assert from "node:assert/strict";
 import { before, describe, it } from "mocha";
-import { planGateway, type GatewayPlan } from "../../../components/kubernetes/gateway-tls/plan";
+import type { GatewayPlan } from "../../../components/kubernetes/gateway-tls/plan";
 import type { KubernetesObject } from "../../../components/kubernetes/api/object";
 import { certificateValidator, type Validate } from "../../support/kubernetes/crds";
-import { LEAST, many, PLAIN, RULE } from "../../support/kubernetes/gateway-arguments";
+import { LEAST, many, PLAIN, RULE, parseAndPlan } from "../../support/kubernetes/gateway-arguments";
 import { foundOrSkip } from "../../support/shared/skip";
 
-const plan = (changes: object): GatewayPlan => planGateway("edge", { ...LEAST, ...changes });
+const plan = (changes: object): GatewayPlan => parseAndPlan("edge", { ...LEAST, ...changes });
 
 function objectsOf(made: GatewayPlan): readonly KubernetesObject[] {
     const { gateway, certificates, routes, redirects, alerts } = made;

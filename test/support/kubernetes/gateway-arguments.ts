@@ -1,6 +1,18 @@
 /** Arguments of GatewayTls that tests change, and what is said of them. */
-import { planGateway, type KnownArgs } from "../../../components/kubernetes/gateway-tls/plan";
+import type * as pulumi from "@pulumi/pulumi";
+import type { GatewayTlsArgs } from "../../../components/kubernetes/gateway-tls/args";
+import { planGateway, type GatewayPlan } from "../../../components/kubernetes/gateway-tls/plan";
+import { createGatewaySchema } from "../../../components/kubernetes/gateway-tls/schema";
+import { parseArgs } from "../../../components/shared/arguments/parse-args";
 import { refusalsOf } from "../shared/refusals";
+
+export type KnownArgs = pulumi.Unwrap<GatewayTlsArgs>;
+
+/** Checks plain arguments and plans their objects, as the constructor does. */
+export function parseAndPlan(name: string, args: KnownArgs): GatewayPlan {
+    const guard = () => Promise.reject(new Error("Give plain arguments."));
+    return planGateway(name, parseArgs({ kind: "GatewayTls", name, guard }, args, createGatewaySchema(name)));
+}
 
 /** The least that is accepted, with an issuer of which all is known. */
 export const LEAST = {
@@ -45,5 +57,5 @@ export const WILD = { issuer: PLAIN, listeners: [{ name: "all", hostname: "*.exa
 
 /** What is said of each fault. Programs without types may give anything, so the changes are of no type. */
 export function refusals(changes: object): readonly string[] {
-    return refusalsOf(() => planGateway("edge", { ...LEAST, ...changes }));
+    return refusalsOf(() => parseAndPlan("edge", { ...LEAST, ...changes }));
 }

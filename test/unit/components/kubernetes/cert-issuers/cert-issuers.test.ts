@@ -5,7 +5,7 @@ import type { CertIssuersArgs } from "../../../../../components/kubernetes/cert-
 import { CertIssuers } from "../../../../../components/kubernetes/cert-issuers/cert-issuers";
 import { GatewayTls } from "../../../../../components/kubernetes/gateway-tls/gateway-tls";
 import { buildIssuerAlerts } from "../../../../../components/kubernetes/cert-issuers/alerts";
-import { planGateway } from "../../../../../components/kubernetes/gateway-tls/plan";
+import { parseAndPlan } from "../../../../support/kubernetes/gateway-arguments";
 import { childrenWith, settled, type Child } from "../../../../support/shared/components/children";
 import { tlsFiles } from "../../../../support/vault/cluster/cluster-arguments";
 import { ACME, VAULT } from "../../../../support/kubernetes/issuer-arguments";
@@ -249,7 +249,7 @@ test("a Gateway takes an issuer as it is, and refuses what that one does not iss
     expect(await settled(made.gatewayName)).toBe("edge");
     // A refusal through outputs ends the program: this is what it is made of.
     const known = { ...args, issuer: { ...vault, name: await settled(vault.name) } };
-    expect(() => planGateway("wild", { ...known, listeners: listener("*.priv.example.org") })).toThrow(
+    expect(() => parseAndPlan("wild", { ...known, listeners: listener("*.priv.example.org") })).toThrow(
         'listeners[0].hostname: "*.priv.example.org" is a wildcard, which the role of the ClusterIssuer "vault" does not allow.',
     );
 });

@@ -112,7 +112,7 @@ describe("refused, with what to do", () => {
         [
             "a key of its own kind",
             certificate({ keyAlgorithm: "RSA-1024" }),
-            'certificates["shop-tls"].keyAlgorithm: Unsupported key algorithm "RSA-1024". Use one of RSA-2048, RSA-3072, RSA-4096, EC-P256, EC-P384.',
+            'certificates["shop-tls"].keyAlgorithm: Give "RSA-2048", "RSA-3072", "RSA-4096", "EC-P256" or "EC-P384".',
         ],
         [
             "a route's name",
@@ -132,7 +132,7 @@ describe("refused, with what to do", () => {
         [
             "a route of no namespace",
             { ...one({ allowedRoutes: "All" }), ...route({ namespace: "Shop" }) },
-            'routes["shop"].namespace: Invalid namespace name. Use lower-case letters, digits and hyphens.',
+            'routes["shop"].namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.',
         ],
         [
             "17 host names of a route",

@@ -3,10 +3,16 @@ import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "@jest/globals";
 import type { GatewayTlsArgs } from "../../../../../components/kubernetes/gateway-tls/args";
 import { GatewayTls } from "../../../../../components/kubernetes/gateway-tls/gateway-tls";
-import { planGateway, type KnownArgs } from "../../../../../components/kubernetes/gateway-tls/plan";
 import { groupRedirects } from "../../../../../components/kubernetes/gateway-tls/routes";
 import { children, settled } from "../../../../support/shared/components/children";
-import { LEAST, many, PLAIN, RULE } from "../../../../support/kubernetes/gateway-arguments";
+import {
+    LEAST,
+    many,
+    PLAIN,
+    RULE,
+    parseAndPlan,
+    type KnownArgs,
+} from "../../../../support/kubernetes/gateway-arguments";
 
 const GATEWAY_API = "gateway.networking.k8s.io";
 const terminate = (name: string): object => ({
@@ -16,8 +22,8 @@ const terminate = (name: string): object => ({
 const parentRefs = (sectionName: string): object[] => [
     { group: GATEWAY_API, kind: "Gateway", namespace: "infra", name: "platform", sectionName },
 ];
-const plan = (changes: object): ReturnType<typeof planGateway> =>
-    planGateway("edge", { ...LEAST, ...changes });
+const plan = (changes: object): ReturnType<typeof parseAndPlan> =>
+    parseAndPlan("edge", { ...LEAST, ...changes });
 const spec = (changes: object): Readonly<Record<string, unknown>> | undefined =>
     plan({ certificates: { "shop-tls": changes } }).certificates["shop-tls"]?.spec;
 
@@ -258,7 +264,7 @@ describe("the redirect from HTTP", () => {
             ["platform-https-443-2", 16],
             ["platform-https-443-3", 1],
         ]);
-        expect(groupRedirects([{}, { port: 8443 }, { port: 443 }])).toEqual([
+        expect(groupRedirects([443, 8443, 443].map((port) => ({ port, protocol: "HTTPS" })))).toEqual([
             { port: 443, part: 1, listeners: [0, 2] },
             { port: 8443, part: 1, listeners: [1] },
         ]);
@@ -293,7 +299,7 @@ describe("the component", () => {
         let gateway: GatewayTls | undefined;
         const found = await children((opts) => (gateway = new GatewayTls("edge", args, opts)));
         if (gateway === undefined) throw new Error("no gateway");
-        const made = planGateway("edge", ARGS as KnownArgs);
+        const made = parseAndPlan("edge", ARGS as KnownArgs);
         expect(found.map(({ name, type, dependsOn, inputs }) => ({ name, type, dependsOn, inputs }))).toEqual(
             [
                 { name: "edge", type: "portcullis:index:GatewayTls", dependsOn: [], inputs: {} },

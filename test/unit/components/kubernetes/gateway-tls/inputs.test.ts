@@ -4,8 +4,14 @@ import { expect, test } from "@jest/globals";
 import { withoutDependencies, findDependencies } from "../../../../../components/shared/output-dependencies";
 import type { GatewayTlsArgs } from "../../../../../components/kubernetes/gateway-tls/args";
 import { GatewayTls } from "../../../../../components/kubernetes/gateway-tls/gateway-tls";
-import { planGateway } from "../../../../../components/kubernetes/gateway-tls/plan";
-import { LEAST, many, PLAIN, refusals, RULE } from "../../../../support/kubernetes/gateway-arguments";
+import {
+    LEAST,
+    many,
+    PLAIN,
+    refusals,
+    RULE,
+    parseAndPlan,
+} from "../../../../support/kubernetes/gateway-arguments";
 import { children } from "../../../../support/shared/components/children";
 
 const ARGS = {
@@ -40,7 +46,10 @@ test.each<[string, object]>([
     ],
     ["empty maps", { secretPerListener: true, labels: {}, annotations: {}, infrastructure: { labels: {} } }],
 ])("with %s, the resources are the plan's objects", async (_, changes) => {
-    const { gateway, certificates, routes, redirects, alerts } = planGateway("edge", { ...ARGS, ...changes });
+    const { gateway, certificates, routes, redirects, alerts } = parseAndPlan("edge", {
+        ...ARGS,
+        ...changes,
+    });
     const planned = [...Object.values(certificates), gateway, ...Object.values(routes), ...redirects, alerts];
     const inputs = (await declare(changes)).map((child) => child.inputs);
     expect(inputs).toEqual(planned);

@@ -1,6 +1,5 @@
 /** What GatewayTls refuses when it is declared: of its place, issuer, listeners and annotations. */
 import { describe, expect, test } from "@jest/globals";
-import { planGateway } from "../../../../../components/kubernetes/gateway-tls/plan";
 import {
     LEAST,
     PLAIN,
@@ -9,6 +8,7 @@ import {
     one,
     reference,
     refusals,
+    parseAndPlan,
 } from "../../../../support/kubernetes/gateway-arguments";
 
 describe("refused, with what to do", () => {
@@ -16,7 +16,7 @@ describe("refused, with what to do", () => {
         [
             "no namespace's name",
             { namespace: "Infra" },
-            "namespace: Invalid namespace name. Use lower-case letters, digits and hyphens.",
+            "namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.",
         ],
         [
             "no Gateway's name",
@@ -108,7 +108,7 @@ describe("refused, with what to do", () => {
         [
             "a number",
             one({ hostname: 12 as unknown as string }),
-            'listeners[0].hostname: Invalid host name "12". Use at least two labels of letters, digits and hyphens, such as "shop.example.org".',
+            "listeners[0].hostname: It is not text. Put it in quotes.",
         ],
         [
             "a port in quotes",
@@ -325,8 +325,8 @@ describe("refused, with what to do", () => {
 });
 
 test("all faults are said at once, with the component's name", () => {
-    expect(() => planGateway("edge", { ...LEAST, ...one({ port: 0 }), namespace: "Infra" })).toThrow(
-        'GatewayTls "edge" is refused for 2 reasons:\n  - namespace: Invalid namespace name. Use lower-case letters, digits and hyphens.\n  - listeners[0].port: Invalid port 0. Use a whole number from 1 to 65535.\n',
+    expect(() => parseAndPlan("edge", { ...LEAST, ...one({ port: 0 }), namespace: "Infra" })).toThrow(
+        'GatewayTls "edge" is refused for 2 reasons:\n  - namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.\n  - listeners[0].port: Invalid port 0. Use a whole number from 1 to 65535.\n',
     );
 });
 
@@ -334,7 +334,7 @@ test.each([
     [{ parentGateway: { name: "Edge" } }, "parentGateway.name: Invalid Gateway name."],
     [
         { parentGateway: { name: "edge", namespace: "Infra" } },
-        "parentGateway.namespace: Invalid namespace name.",
+        "parentGateway.namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.",
     ],
 ])("refuses %j", (changes, reason) => {
     expect(refusals(changes)).toContain(reason);
@@ -348,7 +348,7 @@ test("refuses more addresses than a Gateway can have", () => {
 });
 
 test("one fault names its property", () => {
-    const refused = (): unknown => planGateway("edge", { ...LEAST, ...one({ port: 0 }) });
+    const refused = (): unknown => parseAndPlan("edge", { ...LEAST, ...one({ port: 0 }) });
     expect(refused).toThrow(
         expect.objectContaining({
             code: "InvalidInput",

@@ -1,14 +1,19 @@
 /** Renewal and usages with an issuer that decides the lifetime itself, as Let's Encrypt does. */
 import { expect, test } from "@jest/globals";
-import { planGateway } from "../../../../../components/kubernetes/gateway-tls/plan";
-import { certificate, LEAST, PLAIN, refusals } from "../../../../support/kubernetes/gateway-arguments";
+import {
+    certificate,
+    LEAST,
+    PLAIN,
+    refusals,
+    parseAndPlan,
+} from "../../../../support/kubernetes/gateway-arguments";
 
 const SHORT = { ...PLAIN, limits: { leafLifetime: "90d", shortestLifetime: "45d", allowClientAuth: false } };
 const BY_SHARE = { ...SHORT, certificateDefaults: { renewBeforePercentage: 33 } };
 const RENEW_BEFORE = "cert-manager.io/renew-before";
 const PERCENTAGE = "cert-manager.io/renew-before-percentage";
 
-const plan = (changes: object) => planGateway("edge", { ...LEAST, issuer: SHORT, ...changes });
+const plan = (changes: object) => parseAndPlan("edge", { ...LEAST, issuer: SHORT, ...changes });
 
 test.each<[object, object, string | undefined, number | undefined]>([
     [PLAIN, {}, "360h", undefined],

@@ -2,22 +2,19 @@
 import { describe, expect, test } from "@jest/globals";
 import type { GatewayTlsArgs } from "../../../../../components/kubernetes/gateway-tls/args";
 import { GatewayTls } from "../../../../../components/kubernetes/gateway-tls/gateway-tls";
-import { planGateway, type KnownArgs } from "../../../../../components/kubernetes/gateway-tls/plan";
-import { assertArgTypes } from "../../../../../components/shared/arguments/validate-args";
 import { refusedProperties, withoutEach } from "../../../../support/shared/components/left-out";
-import { LEAST, RULE } from "../../../../support/kubernetes/gateway-arguments";
+import { LEAST, RULE, parseAndPlan, type KnownArgs } from "../../../../support/kubernetes/gateway-arguments";
 
 /** As a program without types might call. */
 const properties = (args: unknown): readonly string[] =>
     refusedProperties(() => {
-        assertArgTypes("GatewayTls", "edge", args);
-        planGateway("edge", args as KnownArgs);
+        parseAndPlan("edge", args as KnownArgs);
     });
 
 describe("GatewayTls without", () => {
     test("anything but a name", () => {
         expect(properties(undefined)).toEqual(["args"]);
-        expect(properties({})).toEqual(["namespace", "issuer", "listeners"]);
+        expect(properties({})).toEqual(["namespace", "issuer", "listeners", "gatewayClassName"]);
         expect(() => new GatewayTls("edge", {} as GatewayTlsArgs)).toThrow(
             'GatewayTls "edge" is refused for 4 reasons:\n  - namespace: It is missing.',
         );
@@ -47,7 +44,15 @@ describe("GatewayTls without", () => {
         [
             "parts of certificates",
             { certificates: { a: undefined, b: { issuer: {} } } },
-            ['certificates["a"]', 'certificates["b"].issuer.name', 'certificates["b"].issuer.kind'],
+            [
+                'certificates["a"]',
+                'certificates["b"].issuer.name',
+                'certificates["b"].issuer.kind',
+                // The listener uses neither of the two.
+                "listeners[0].tls.certificateRefs",
+                'certificates["a"]',
+                'certificates["b"]',
+            ],
         ],
         ["a text for a table", { certificates: "shop-tls" }, ["certificates"]],
     ])("%s", (_, changes, named) => {

@@ -6,9 +6,9 @@ import {
     type DeployedObjects,
     type WaitRequest,
 } from "../../../../../components/kubernetes/gateway-tls/secret-moves";
-import { planGateway, type GatewayPlan } from "../../../../../components/kubernetes/gateway-tls/plan";
+import type { GatewayPlan } from "../../../../../components/kubernetes/gateway-tls/plan";
 import { WAIT_ANNOTATIONS } from "../../../../../components/kubernetes/readiness";
-import { LEAST, PLAIN } from "../../../../support/kubernetes/gateway-arguments";
+import { LEAST, PLAIN, parseAndPlan } from "../../../../support/kubernetes/gateway-arguments";
 
 type Hosts = Readonly<Record<string, string>>;
 
@@ -18,7 +18,7 @@ const ALL = { all: "*.example.org" };
 
 function plan(hosts: Hosts, changes: object = {}): GatewayPlan {
     const listeners = Object.entries(hosts).map(([name, hostname]) => ({ name, hostname }));
-    return planGateway("edge", { ...LEAST, issuer: PLAIN, secretPerListener: true, listeners, ...changes });
+    return parseAndPlan("edge", { ...LEAST, issuer: PLAIN, secretPerListener: true, listeners, ...changes });
 }
 
 function deploy({ gateway, certificates }: GatewayPlan, annotations?: object): DeployedObjects {

@@ -1,12 +1,18 @@
 /** Listeners that are added to a Gateway of another team's, and those of TLS without HTTP. */
 import { describe, expect, test } from "@jest/globals";
 import { addClaims } from "../../../../../../components/kubernetes/gateway-tls/checks/claims";
-import { planGateway, type KnownArgs } from "../../../../../../components/kubernetes/gateway-tls/plan";
-import { LEAST, one, refusals, RULE } from "../../../../../support/kubernetes/gateway-arguments";
+import {
+    LEAST,
+    one,
+    refusals,
+    RULE,
+    parseAndPlan,
+    type KnownArgs,
+} from "../../../../../support/kubernetes/gateway-arguments";
 
 const { gatewayClassName: _class, ...WITHOUT_CLASS } = LEAST;
 const PARENT = { name: "public", namespace: "infra" };
-const plan = (changes: object) => planGateway("edge", { ...(WITHOUT_CLASS as KnownArgs), ...changes });
+const plan = (changes: object) => parseAndPlan("edge", { ...(WITHOUT_CLASS as KnownArgs), ...changes });
 
 describe("listeners for another Gateway", () => {
     test("are a ListenerSet, which routes attach to", () => {
@@ -56,7 +62,7 @@ describe("listeners for another Gateway", () => {
 
     test("are admitted by the Gateway from the namespaces that it says", () => {
         const allowedListeners = { matchLabels: { team: "shop" } };
-        expect(planGateway("edge", { ...LEAST, allowedListeners }).gateway.spec).toMatchObject({
+        expect(parseAndPlan("edge", { ...LEAST, allowedListeners }).gateway.spec).toMatchObject({
             allowedListeners: { namespaces: { from: "Selector", selector: allowedListeners } },
         });
     });
@@ -67,7 +73,7 @@ describe("a listener of TLS without HTTP", () => {
 
     test("has TLSRoutes, which name its host", () => {
         const routes = { shop: { listener: "shop", rules: [RULE] } };
-        const { gateway, routes: made } = planGateway("edge", { ...LEAST, ...TLS, routes });
+        const { gateway, routes: made } = parseAndPlan("edge", { ...LEAST, ...TLS, routes });
         expect(gateway.spec).toMatchObject({ listeners: [{ protocol: "TLS", tls: { mode: "Terminate" } }] });
         expect(made.shop).toMatchObject({
             kind: "TLSRoute",
@@ -91,7 +97,7 @@ describe("a listener of TLS without HTTP", () => {
 
 test("listeners that share a certificate are told of, until the program says what it wants", () => {
     const listeners = ["a", "b"].map((name) => ({ name, hostname: `${name}.priv.example.org` }));
-    const notes = (changes: object) => planGateway("edge", { ...LEAST, listeners, ...changes }).warnings;
+    const notes = (changes: object) => parseAndPlan("edge", { ...LEAST, listeners, ...changes }).warnings;
     expect(notes({})).toEqual([expect.stringContaining('share the certificate in "platform-tls"')]);
     expect(notes({ secretPerListener: false })).toEqual([]);
     expect(notes({ secretPerListener: true })).toEqual([]);

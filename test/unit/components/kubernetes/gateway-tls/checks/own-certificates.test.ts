@@ -1,8 +1,13 @@
 /** Whose certificate a listener gets: one of its own, a shared one, the user's, or one from an issuer of another group. */
 import { describe, expect, test } from "@jest/globals";
 import { addClaims } from "../../../../../../components/kubernetes/gateway-tls/checks/claims";
-import { planGateway } from "../../../../../../components/kubernetes/gateway-tls/plan";
-import { LEAST, PLAIN, refusals, RULE } from "../../../../../support/kubernetes/gateway-arguments";
+import {
+    LEAST,
+    PLAIN,
+    refusals,
+    RULE,
+    parseAndPlan,
+} from "../../../../../support/kubernetes/gateway-arguments";
 
 const WILD = { name: "wild", hostname: "*.example.org" };
 const SHOP = { name: "shop", hostname: "shop.example.org" };
@@ -15,7 +20,7 @@ const given = { ...LEAST, issuer: PLAIN, listeners: [WILD, SHOP] };
 const IGNORED = "cert-manager.io/ignore-tls-listeners";
 
 function secretsOf(changes: object): readonly unknown[] {
-    const { spec } = planGateway("edge", { ...given, ...changes }).gateway;
+    const { spec } = parseAndPlan("edge", { ...given, ...changes }).gateway;
     const { listeners } = spec as { listeners: { tls: { certificateRefs: { name: string }[] } }[] };
     return listeners.map(({ tls }) => tls.certificateRefs.map(({ name }) => name).join());
 }
@@ -23,7 +28,7 @@ function secretsOf(changes: object): readonly unknown[] {
 test("listeners share a secret, or have one each", () => {
     expect(secretsOf({})).toEqual(["platform-tls", "platform-tls"]);
     expect(secretsOf({ secretPerListener: true })).toEqual(["platform-wild-tls", "platform-shop-tls"]);
-    const notesOf = (changes: object) => planGateway("edge", { ...given, ...changes }).warnings;
+    const notesOf = (changes: object) => parseAndPlan("edge", { ...given, ...changes }).warnings;
     expect(notesOf({})).toEqual([
         '"shop.example.org" and "*.example.org" are in the same certificate, which Let\'s Encrypt rejects. Set secretPerListener: true, or use another secret for one of the listeners.',
     ]);
@@ -36,7 +41,7 @@ test("listeners share a secret, or have one each", () => {
 
 test("an annotation of nearly cert-manager's name is warned of", () => {
     const annotations = { "cert-manger.io/duration": "720h", "example.org/duration": "720h" };
-    expect(planGateway("edge", { ...given, annotations, secretPerListener: true }).warnings).toEqual([
+    expect(parseAndPlan("edge", { ...given, annotations, secretPerListener: true }).warnings).toEqual([
         'cert-manager does not read annotations["cert-manger.io/duration"]. Did you mean "cert-manager.io/duration"?',
     ]);
 });
@@ -45,7 +50,7 @@ test("two components cannot declare the same objects in one cluster", () => {
     const claims = new Map<string, string>();
     const routes = { shop: { listener: "shop", rules: [RULE] } };
     const certificates = { "platform-tls": {} };
-    const edge = planGateway("edge", { ...given, routes, certificates });
+    const edge = parseAndPlan("edge", { ...given, routes, certificates });
     expect(addClaims(claims, "edge", edge)).toEqual([]);
     const reasons = addClaims(claims, "other", edge).map(({ property, reason }) => `${property}: ${reason}`);
     const as = (what: string) =>
@@ -58,13 +63,13 @@ test("two components cannot declare the same objects in one cluster", () => {
     // An internal and a public Gateway may serve one certificate.
     const tls = { certificateRefs: [{ name: "platform-tls" }] };
     const listeners = [{ ...SHOP, tls }];
-    const second = planGateway("other", { ...given, gatewayName: "second", listeners });
+    const second = parseAndPlan("other", { ...given, gatewayName: "second", listeners });
     expect(addClaims(claims, "other", second)).toEqual([]);
 });
 
 describe("a certificate of one's own", () => {
     test("is used, and none is issued into its secret", () => {
-        const plan = planGateway("edge", {
+        const plan = parseAndPlan("edge", {
             ...given,
             listeners: [SHOP, BOUGHT],
             certificates: { "shop-tls": {} },
@@ -77,7 +82,7 @@ describe("a certificate of one's own", () => {
     });
 
     test("stands beside one for each other listener", () => {
-        const plan = planGateway("edge", { ...given, listeners: [SHOP, BOUGHT], secretPerListener: true });
+        const plan = parseAndPlan("edge", { ...given, listeners: [SHOP, BOUGHT], secretPerListener: true });
         expect(Object.keys(plan.certificates)).toEqual(["platform-shop-tls"]);
         expect(plan.secretNames).toEqual(["platform-shop-tls", "bought"]);
         expect(plan.gateway.metadata.annotations).toBeUndefined();
@@ -90,7 +95,7 @@ describe("a certificate of one's own", () => {
     test("may be for any names, and in another namespace", () => {
         const tls = { certificateRefs: [{ name: "bought", namespace: "certs" }], ownCertificate: true };
         const routes = { api: { listener: "wild", rules: [RULE], hostnames: ["api.eu.example.org"] } };
-        const { spec } = planGateway("edge", {
+        const { spec } = parseAndPlan("edge", {
             ...given,
             listeners: [{ ...WILD, tls }],
             routes,
@@ -104,7 +109,7 @@ describe("a certificate of one's own", () => {
     test("is left alone by cert-manager 1.21, where the annotation says so", () => {
         const { tls } = BOUGHT;
         const bought = { ...BOUGHT, tls: { certificateRefs: tls.certificateRefs } };
-        const { gateway } = planGateway("edge", {
+        const { gateway } = parseAndPlan("edge", {
             ...given,
             listeners: [SHOP, bought],
             annotations: { [IGNORED]: "bought" },
@@ -158,12 +163,12 @@ describe("an issuer of another group", () => {
     const issuer = { name: "private-ca", kind: "AWSPCAClusterIssuer", group: "awspca.cert-manager.io" };
 
     test("is named by annotations, or in each certificate", () => {
-        expect(planGateway("edge", { ...given, issuer }).gateway.metadata.annotations).toEqual({
+        expect(parseAndPlan("edge", { ...given, issuer }).gateway.metadata.annotations).toEqual({
             "cert-manager.io/issuer": "private-ca",
             "cert-manager.io/issuer-kind": "AWSPCAClusterIssuer",
             "cert-manager.io/issuer-group": "awspca.cert-manager.io",
         });
-        const { certificates } = planGateway("edge", { ...given, issuer, certificates: { all: {} } });
+        const { certificates } = parseAndPlan("edge", { ...given, issuer, certificates: { all: {} } });
         expect(certificates.all?.spec).toMatchObject({ issuerRef: issuer });
     });
 
@@ -180,19 +185,19 @@ describe("an issuer of another group", () => {
 test("an issuer that asks for a common name and a kind of key gets both, unless the program says otherwise", () => {
     const issuer = { ...PLAIN, certificateDefaults: { commonName: true, keyAlgorithm: "RSA-2048" } } as const;
     const specOf = (changes: object) =>
-        planGateway("edge", { ...given, issuer, certificates: { all: changes } }).certificates.all?.spec;
+        parseAndPlan("edge", { ...given, issuer, certificates: { all: changes } }).certificates.all?.spec;
     const rsa = { algorithm: "RSA", size: 2048 };
     expect(specOf({})).toMatchObject({ commonName: "*.example.org", privateKey: rsa });
     expect(specOf({ keyAlgorithm: "EC-P384", commonName: "*.example.org" })).toMatchObject({
         privateKey: { algorithm: "ECDSA" },
     });
-    const { annotations } = planGateway("edge", { ...given, issuer }).gateway.metadata;
+    const { annotations } = parseAndPlan("edge", { ...given, issuer }).gateway.metadata;
     expect(annotations).toMatchObject({ "cert-manager.io/common-name": "*.example.org" });
-    const each = planGateway("edge", { ...given, issuer, secretPerListener: true });
+    const each = parseAndPlan("edge", { ...given, issuer, secretPerListener: true });
     expect(each.certificates["platform-shop-tls"]?.spec).toMatchObject({ commonName: "shop.example.org" });
     // An annotation would give every certificate the same.
     const secret = { ...SHOP, tls: { certificateRefs: [{ name: "shop-tls" }] } };
-    const several = planGateway("edge", { ...given, issuer, listeners: [WILD, secret] });
+    const several = parseAndPlan("edge", { ...given, issuer, listeners: [WILD, secret] });
     expect(several.gateway.metadata.annotations).toEqual({ "cert-manager.io/cluster-issuer": "plain" });
     expect(several.warnings).toEqual([expect.stringContaining("have no common name")]);
 });
@@ -200,7 +205,7 @@ test("an issuer that asks for a common name and a kind of key gets both, unless 
 test("addresses and the load balancer's settings go to the controller", () => {
     const infrastructure = { annotations: { "lb/scheme": "internal" } };
     const addresses = [{ value: "192.0.2.10" }, { type: "Hostname", value: "gw.example.org" }];
-    expect(planGateway("edge", { ...given, infrastructure, addresses }).gateway.spec).toMatchObject({
+    expect(parseAndPlan("edge", { ...given, infrastructure, addresses }).gateway.spec).toMatchObject({
         infrastructure,
         addresses: [{ type: "IPAddress", value: "192.0.2.10" }, addresses[1]],
     });

@@ -1,0 +1,95 @@
+/** Checks that each listener of a Gateway gets a certificate that covers it, and that its issuer can issue. */
+import { ifKnown, isGiven, knownEntries, refuseAll } from "../../../shared/arguments/rules";
+import { checkIssuerAllowsHost } from "../../api/issuer";
+import { certificateCovers, isDnsLabel, isSubdomain } from "../../api/names";
+import { resolveDnsNames } from "../certificates";
+import { validateCertificateTiming } from "../renewal";
+import { checkOwnCertificates } from "./own-certificates";
+import type { PlanRule } from "../secrets";
+
+const checkListenerSecrets: PlanRule = (args, { listeners, gatewayName }, refuse) => {
+    if (args.secretPerListener !== true || args.certificates !== undefined) return;
+    for (const [index, { secretName }] of listeners.entries()) {
+        const tls = args.listeners[index]?.tls;
+        if (tls?.ownCertificate === true) continue;
+        if (tls?.certificateRefs !== undefined) {
+            const reason =
+                "With secretPerListener, the secret already has a name. Remove this, or set ownCertificate if the secret contains your own certificate.";
+            refuse(`listeners[${index}].tls.certificateRefs`, reason);
+        } else if (isDnsLabel(gatewayName) && !isSubdomain(secretName)) {
+            const reason = `The name of its secret would have ${secretName.length} characters, and Kubernetes allows 253. Use a shorter name.`;
+            refuse(`listeners[${index}].name`, reason);
+        }
+    }
+};
+
+const checkIssuerLimits: PlanRule = ({ issuer }, { listeners, declared }, refuse) => {
+    const checkHost = (property: string, secret: string, host: string | undefined): void => {
+        if (host === undefined || (declared && !isGiven(declared, secret))) return;
+        const reason = checkIssuerAllowsHost(declared?.[secret]?.issuer ?? issuer, host);
+        if (reason !== undefined) refuse(property, reason);
+    };
+    for (const [index, listener] of listeners.entries())
+        if (!listener.hasOwnCertificate)
+            checkHost(`listeners[${index}].hostname`, listener.secretName, ifKnown(listener, "hostname"));
+    for (const [secret, { dnsNames }] of knownEntries(declared))
+        for (const [index, host] of knownEntries(dnsNames))
+            checkHost(`certificates["${secret}"].dnsNames[${index}]`, secret, host);
+};
+
+const checkDeclaredSecrets: PlanRule = ({ certificates }, { listeners }, refuse) => {
+    if (certificates === undefined) return;
+    const secrets = Object.keys(certificates);
+    const remedy =
+        secrets.length === 0
+            ? "Declare it in certificates."
+            : `Use one of those in certificates: ${secrets.join(", ")}.`;
+    for (const [index, { name, secretName, hasOwnCertificate }] of listeners.entries()) {
+        if (hasOwnCertificate || secrets.includes(secretName)) continue;
+        const reason = `No certificate is issued into "${secretName}", which the listener "${name}" uses. ${remedy} If the secret contains your own certificate, set ownCertificate.`;
+        refuse(`listeners[${index}].tls.certificateRefs`, reason);
+    }
+    const unused = "No listener uses it. Add it to a listener's tls.certificateRefs, or remove it.";
+    for (const secret of secrets)
+        if (!listeners.some(({ secretName }) => secretName === secret))
+            refuse(`certificates["${secret}"]`, unused);
+};
+
+const checkCoverage: PlanRule = ({ certificates }, { listeners }, refuse) => {
+    for (const listener of listeners) {
+        const [hostname, dnsNames] = [
+            ifKnown(listener, "hostname"),
+            certificates?.[listener.secretName]?.dnsNames,
+        ];
+        if (listener.hasOwnCertificate || hostname === undefined || dnsNames === undefined) continue;
+        if (dnsNames.some((dnsName) => certificateCovers(dnsName, hostname))) continue;
+        const reason = `None of them covers "${hostname}", which the listener "${listener.name}" serves with this certificate ("*" covers exactly one label). Add it, or remove dnsNames.`;
+        refuse(`certificates["${listener.secretName}"].dnsNames`, reason);
+    }
+};
+
+const checkCommonNames: PlanRule = ({ certificates }, { listeners }, refuse) => {
+    for (const [secret, certificate] of knownEntries(certificates)) {
+        const name = ifKnown(certificate, "commonName");
+        if (name === undefined || resolveDnsNames(secret, certificate, listeners).includes(name)) continue;
+        const reason = `"${name}" is not in dnsNames, and issuers reject that. Add it there, or remove it.`;
+        refuse(`certificates["${secret}"].commonName`, reason);
+    }
+};
+
+const checkTiming: PlanRule = ({ issuer }, { declared }, refuse) => {
+    for (const [secret, certificate] of knownEntries(declared)) {
+        const failures = validateCertificateTiming(certificate, certificate.issuer ?? issuer);
+        refuseAll(refuse, failures, `certificates["${secret}"]`);
+    }
+};
+
+export const CERTIFICATE_RULES = [
+    checkListenerSecrets,
+    checkOwnCertificates,
+    checkIssuerLimits,
+    checkDeclaredSecrets,
+    checkCoverage,
+    checkCommonNames,
+    checkTiming,
+];

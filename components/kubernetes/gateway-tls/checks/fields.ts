@@ -1,0 +1,134 @@
+/** Defines the fields for a Gateway's host names, ports, labels, annotations and namespace selectors. */
+import { z } from "zod";
+import { isIP } from "node:net";
+import { domainToASCII } from "node:url";
+import { checkedText, textField } from "../../../shared/arguments/fields";
+import { knownEntries, rule } from "../../../shared/arguments/rules";
+import { allowNoValue, mapOf, schemaFor } from "../../../shared/arguments/schema";
+import { isObject } from "../../../shared/arguments/type-guards";
+import { formatUnquoteHint } from "../../../shared/arguments/validate-args";
+import { isHostName, isLabelKey, isLabelValue, isSubdomain, normalizeHostName } from "../../api/names";
+import type { InfrastructureArgs } from "../args";
+
+export const secretNameField = textField(
+    isSubdomain,
+    'Invalid secret name. Use lower-case letters, digits, hyphens and dots, such as "shop-tls".',
+);
+
+export const portField = checkedValue<number>(findPortProblem);
+
+export const hostNamesField = z.array(checkedText(findHostNameProblem)).check(
+    rule((names, refuse) => {
+        for (const name of findDuplicates(knownEntries(names).map(([, known]) => known)))
+            refuse("", `"${name}" is listed twice. Remove one.`);
+    }),
+);
+
+const NAME_FORMAT =
+    "at most 63 letters, digits, hyphens, dots and underscores, with a letter or digit at each end";
+const INVALID_KEY = `Invalid key. Use ${NAME_FORMAT}, optionally after a prefix such as "example.org/".`;
+const keyField = textField(isLabelKey, INVALID_KEY);
+const labelMap = mapOf(
+    keyField,
+    entryField((value) => (isLabelValue(value) ? undefined : `Invalid label value. Use ${NAME_FORMAT}.`)),
+);
+
+export const objectLabelsField = allowNoValue(labelMap);
+
+/** An output must have a value here, since an annotation may be what keeps a load balancer internal. */
+export const annotationsField = mapOf(
+    // The API server validates annotation keys case-insensitively.
+    textField((key) => isLabelKey(key.toLowerCase()), INVALID_KEY),
+    entryField(),
+);
+
+/** Source of the limits: GatewayInfrastructure and AnnotationValue in Gateway API 1.6. */
+export const infrastructureSchema = schemaFor<InfrastructureArgs>().fields({
+    labels: allowNoValue(labelMap.check(limitCount(8))),
+    annotations: mapOf(
+        keyField,
+        entryField(({ length }) =>
+            length > 4_096 ? "It is too long. Use at most 4096 characters." : undefined,
+        ),
+    ).check(limitCount(16)),
+});
+
+/** Refuses Gateway API's own form `{ namespaces }`: it would become an empty selector, which allows every namespace. */
+export const allowedNamespacesField = z.custom<string | object>().check(
+    rule((allowed, refuse) => {
+        if (allowed === "Same" || allowed === "All") return;
+        const labels = isObject(allowed) ? allowed.matchLabels : undefined;
+        if (!isObject(labels)) {
+            refuse("", 'Use "Same", "All" or an object such as { matchLabels: { team: "shop" } }.');
+            return;
+        }
+        if (Object.keys(labels).length === 0)
+            refuse(
+                "matchLabels",
+                'It is empty, which allows every namespace. Use "All" if that is what you want.',
+            );
+        for (const [key, value] of Object.entries(labels)) {
+            const reason =
+                (value ?? undefined) === undefined
+                    ? "It has no value, and without this label more namespaces are allowed. Give it a value, or remove it."
+                    : labelMap.safeParse({ [key]: value }).error?.issues[0]?.message;
+            if (reason !== undefined) refuse(`matchLabels["${key}"]`, reason);
+        }
+    }),
+);
+
+/** Limits the size of a list or a map. */
+export function limitCount(
+    max: number,
+    owner = "Gateway",
+    remedy = "Remove some.",
+): z.core.$ZodCheck<object> {
+    return rule((items, refuse) => {
+        const { length } = Object.keys(items);
+        if (length > max) refuse("", `There are ${length}, and a ${owner} allows at most ${max}. ${remedy}`);
+    });
+}
+
+function checkedValue<Value>(findProblem: (value: unknown) => string | undefined): z.ZodType<Value> {
+    return z.custom<Value>().superRefine((value, context) => {
+        const message = findProblem(value);
+        if (message !== undefined) context.addIssue(message);
+    });
+}
+
+/** The value of a label or an annotation. Pulumi omits an entry that is null or undefined. */
+function entryField(findProblem?: (value: string) => string | undefined): z.ZodType<string> {
+    return checkedValue((value) => {
+        const text = value ?? "";
+        return typeof text === "string"
+            ? findProblem?.(text)
+            : "Kubernetes only takes strings. Put it in quotes.";
+    });
+}
+
+export function findPortProblem(port: unknown): string | undefined {
+    if (typeof port === "number" && Number.isInteger(port) && port >= 1 && port <= 65_535) return undefined;
+    return `Invalid port ${JSON.stringify(port)}. Use a whole number from 1 to 65535${formatUnquoteHint(port)}.`;
+}
+
+export function findHostNameProblem(text: string): string | undefined {
+    if (isHostName(text)) return undefined;
+    const quoted = JSON.stringify(text.slice(0, 255));
+    if (text.includes("://")) return `${quoted} is a URL. Use only its host name.`;
+    if (isIP(text) !== 0)
+        return `${quoted} is an IP address, and Gateway API only accepts names. Use a host name.`;
+    if (/:\d+$/.test(text)) return `${quoted} contains a port. Use only the host name.`;
+    const normalized = normalizeHostName(text);
+    const encoded = domainToASCII(text);
+    if (/[^\0-\x7f]/.test(text) && isHostName(encoded))
+        return `Invalid host name ${quoted}: DNS only has ASCII letters. Use "${encoded}".`;
+    if (normalized !== text && isHostName(normalized))
+        return `Invalid host name ${quoted}. Use "${normalized}".`;
+    if (text.includes("*"))
+        return `Invalid wildcard ${quoted}. Use "*" only as the whole first label, before at least two others, such as "*.example.org".`;
+    return `Invalid host name ${quoted}. Use at least two labels of letters, digits and hyphens, such as "shop.example.org".`;
+}
+
+export function findDuplicates(texts: readonly string[]): readonly string[] {
+    return [...new Set(texts.filter((text, index) => texts.indexOf(text) !== index))];
+}

@@ -1,0 +1,146 @@
+/** Defines the defaults and limits of GatewayTls's arguments that do not depend on the component's name. */
+import { z } from "zod";
+import { isIP } from "node:net";
+import { textField } from "../../../shared/arguments/fields";
+import { ifKnown, isGiven, knownEntries, refuseAll, refuseIf, rule } from "../../../shared/arguments/rules";
+import { mapOf, schemaFor, type Settings } from "../../../shared/arguments/schema";
+import { alertRuleFields, type AlertRuleArgs } from "../../alerts";
+import { namespaceField } from "../../api/fields";
+import { CERT_MANAGER_GROUP, describeIssuer } from "../../api/issuer";
+import { isSubdomain } from "../../api/names";
+import { readinessFields } from "../../readiness";
+import { validateAnnotations } from "../annotations";
+import type { AddressArgs, GatewayTlsArgs, ParentGatewayArgs } from "../args";
+import { getRedirectPort, REDIRECT_LISTENER } from "../listeners";
+import { certificateSchema, issuerSchema } from "./certificate-schema";
+import {
+    allowedNamespacesField,
+    annotationsField,
+    infrastructureSchema,
+    limitCount,
+    objectLabelsField,
+    secretNameField,
+} from "./fields";
+import { listenersSchema, redirectField, routeSchema } from "./listener-schema";
+
+export type GatewayTlsSettings = Settings<GatewayTlsArgs, typeof gatewaySchema>;
+/** The settings with all outputs resolved. */
+export type KnownSettings = z.output<typeof gatewaySchema>;
+
+/** Gateway API's limits. */
+const MAX_LISTENERS = 64;
+const MAX_ADDRESSES = 16;
+const CLASS_REMEDY = 'Use the name of a GatewayClass in the cluster, such as "cilium".';
+/** Arguments that apply to a Gateway but not to a ListenerSet. */
+const GATEWAY_ONLY_ARGS = [
+    "gatewayClassName",
+    "infrastructure",
+    "addresses",
+    "allowedListeners",
+    "redirectHttp",
+] as const;
+
+const addressSchema = schemaFor<AddressArgs>()
+    .fields({
+        type: z.string().default("IPAddress"),
+        value: textField(/./s, "It is empty. Set the address."),
+    })
+    .check(
+        rule(({ type, value }, refuse) => {
+            if (type === "IPAddress" && isIP(value) === 0)
+                refuse("value", 'Invalid IP address. Use an address such as "192.0.2.10".');
+            if (type === "Hostname" && !isSubdomain(value))
+                refuse("value", 'Invalid host name. Use a name such as "gateway.example.org".');
+        }),
+    );
+
+const routeNameField = textField(
+    isSubdomain,
+    'Invalid route name. Use lower-case letters, digits, hyphens and dots, such as "shop".',
+);
+
+export const gatewaySchema = schemaFor<GatewayTlsArgs>()
+    .fields({
+        namespace: namespaceField,
+        gatewayClassName: textField(isSubdomain, `Invalid class name. ${CLASS_REMEDY}`),
+        parentGateway: schemaFor<ParentGatewayArgs>().fields({
+            name: textField(isSubdomain, "Invalid Gateway name."),
+            namespace: namespaceField,
+        }),
+        addresses: z.array(addressSchema).check(limitCount(MAX_ADDRESSES)),
+        allowedListeners: allowedNamespacesField,
+        issuer: issuerSchema,
+        listeners: listenersSchema,
+        certificates: mapOf(secretNameField, certificateSchema),
+        routes: mapOf(routeNameField, routeSchema).default({}),
+        redirectHttp: redirectField,
+        alerts: schemaFor<AlertRuleArgs>().fields(alertRuleFields),
+        infrastructure: infrastructureSchema,
+        annotations: annotationsField.default({}),
+        labels: objectLabelsField,
+        ...readinessFields,
+    })
+    .check(
+        refuseIf(
+            (args) => !isGiven(args, "parentGateway") && !isGiven(args, "gatewayClassName"),
+            "gatewayClassName",
+            `It is missing. ${CLASS_REMEDY}`,
+        ),
+        rule((args, refuse) => {
+            for (const key of GATEWAY_ONLY_ARGS)
+                if (isGiven(args, "parentGateway") && isGiven(args, key) && ifKnown(args, key) !== false)
+                    refuse(
+                        key,
+                        "With parentGateway, only the owner of that Gateway can set this. Remove it.",
+                    );
+        }),
+        rule((args, refuse) => {
+            const { listeners } = args;
+            const port = getRedirectPort(args);
+            const count = listeners.length + (port === undefined ? 0 : 1);
+            const tooMany = `There are ${count}, and a Gateway allows at most ${MAX_LISTENERS}, including the one for redirectHttp. Create a second Gateway.`;
+            if (count > MAX_LISTENERS) refuse("listeners", tooMany);
+            if (port === undefined) return;
+            if (listeners.some((listener) => ifKnown(listener, "name") === REDIRECT_LISTENER))
+                refuse(
+                    "listeners",
+                    `"${REDIRECT_LISTENER}" is the name of the listener that redirects. Use another name for yours.`,
+                );
+            if (listeners.some((listener) => ifKnown(listener, "port") === port))
+                refuse(
+                    "redirectHttp.port",
+                    `Another listener already uses port ${port}. Use a separate port for the redirect.`,
+                );
+            if (listeners.every(({ protocol }) => protocol === "TLS"))
+                refuse("redirectHttp", "There is no HTTPS listener to redirect to. Remove it.");
+        }),
+        rule(({ listeners, namespace }, refuse) => {
+            for (const [index, { tls }] of knownEntries(listeners)) {
+                const other = tls?.certificateRefs?.[0]?.namespace ?? namespace;
+                // A user-supplied secret may be in another namespace, if a ReferenceGrant allows it.
+                if (other === namespace || tls?.ownCertificate === true) continue;
+                const reason = `It is "${other}", but the Gateway is in "${namespace}": cert-manager silently skips the listener. Remove it.`;
+                refuse(`listeners[${index}].tls.certificateRefs[0].namespace`, reason);
+            }
+        }),
+        rule(({ issuer: shared, certificates, namespace }, refuse) => {
+            const others = knownEntries(certificates).map(
+                ([secret, { issuer }]) => [`certificates["${secret}"].issuer`, issuer] as const,
+            );
+            for (const [property, issuer] of [["issuer", shared] as const, ...others]) {
+                if (issuer?.kind !== "Issuer" || (issuer.namespace ?? namespace) === namespace) continue;
+                if ((issuer.group ?? CERT_MANAGER_GROUP) !== CERT_MANAGER_GROUP) continue;
+                const reason = `The ${describeIssuer(issuer)} cannot issue in other namespaces, but the Gateway is in "${namespace}". Use a ClusterIssuer, or an Issuer in "${namespace}".`;
+                refuse(`${property}.namespace`, reason);
+            }
+        }),
+        rule(({ annotations, issuer, certificates, secretPerListener }, refuse) => {
+            const declaresCertificates = certificates !== undefined || secretPerListener === true;
+            refuseAll(refuse, validateAnnotations(annotations, issuer, declaresCertificates));
+        }),
+        refuseIf(
+            (args) => args.secretPerListener === true && isGiven(args, "certificates"),
+            "secretPerListener",
+            "Cannot be combined with certificates, where each listener names its secret in tls.certificateRefs. Remove one of them.",
+        ),
+    );

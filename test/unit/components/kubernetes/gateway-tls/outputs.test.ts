@@ -1,0 +1,54 @@
+/** Tests that GatewayTls checks its outputs, and that a missing value opens nothing. */
+import { expect, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
+import { GatewayTls } from "../../../../../sdk/kubernetes";
+import { deploy } from "../../../../../sdk/testing";
+import { LEAST, one } from "../../../../support/kubernetes/gateway-arguments";
+
+const create = (changes: object) =>
+    new GatewayTls("edge", { ...LEAST, listeners: [...LEAST.listeners], ...changes });
+const declare = (change: () => object) => deploy(() => void create(change()));
+const missing = () => pulumi.output(undefined);
+
+test.each<[string, () => unknown, RegExp]>([
+    ["an output without a value", () => ({ env: "prod", team: missing() }), /team: The output has no value/],
+    ["an undefined label", () => ({ env: "prod", team: undefined }), /"team"\]: It has no value/],
+    ["a null label", () => ({ team: null }), /"team"\]: It has no value/],
+    ["a gap within an output", () => pulumi.output({ env: "prod", team: missing() }), /team.*has no value/],
+    ["an empty output", () => pulumi.output({}), /matchLabels: It is empty/],
+])("refuses a namespace selector with %s", async (_, getLabels, message) => {
+    const select = () => ({ matchLabels: getLabels() });
+    await expect(declare(() => ({ allowedListeners: select() }))).rejects.toThrow(message);
+    await expect(declare(() => one({ allowedRoutes: select() }))).rejects.toThrow(message);
+});
+
+test.each<[string, () => object]>([
+    [
+        'annotations["scheme"]: The output has no value',
+        () => ({ infrastructure: { annotations: pulumi.output({ scheme: missing() }) } }),
+    ],
+    ["is not in any domain", () => one({ hostname: pulumi.output("shop.example.com") })],
+    // Only the inferred `secretPerListener` makes this name too long.
+    ["The name of its secret would have", () => one({ name: "a".repeat(250) })],
+])("refuses after the constructor: %s", async (message, change) => {
+    await expect(declare(change)).rejects.toThrow(message);
+});
+
+test("takes labels without a value, and annotations that the program leaves out", async () => {
+    const { resources } = await declare(() => ({
+        labels: { team: "shop", cost: missing(), owner: null },
+        annotations: { note: undefined, other: null },
+    }));
+    const gateway = resources.find(({ name }) => name === "edge-gateway");
+    expect(gateway?.inputs).toMatchObject({ metadata: { labels: { team: "shop" } } });
+});
+
+test("names the faults of plain values without waiting for outputs", async () => {
+    const listeners = [
+        { name: "late", hostname: new Promise(() => undefined), port: 0 },
+        { name: "shop", hostname: "shop.example.com" },
+    ];
+    await expect(declare(() => ({ listeners }))).rejects.toThrow(
+        /2 reasons:.*Invalid port.*not in any domain/s,
+    );
+});
