@@ -9,14 +9,14 @@ import type { PlanRule } from "../secrets";
 
 const checkListenerSecrets: PlanRule = (args, { listeners, gatewayName }, refuse) => {
     if (args.secretPerListener !== true || args.certificates !== undefined) return;
-    for (const [index, { secretName }] of listeners.entries()) {
+    for (const [index, { name, secretName }] of listeners.entries()) {
         const tls = args.listeners[index]?.tls;
         if (tls?.ownCertificate === true) continue;
         if (tls?.certificateRefs !== undefined) {
             const reason =
                 "With secretPerListener, the secret already has a name. Remove this, or set ownCertificate if the secret contains your own certificate.";
             refuse(`listeners[${index}].tls.certificateRefs`, reason);
-        } else if (isDnsLabel(gatewayName) && !isSubdomain(secretName)) {
+        } else if (isDnsLabel(gatewayName) && isSubdomain(name) && !isSubdomain(secretName)) {
             const reason = `The name of its secret would have ${secretName.length} characters, and Kubernetes allows 253. Use a shorter name.`;
             refuse(`listeners[${index}].name`, reason);
         }

@@ -58,21 +58,26 @@ const tlsSchema = schemaFor<ListenerTlsArgs>()
         ),
     );
 
-const listenerSchema = schemaFor<ListenerArgs>().fields({
-    name: textField(
-        isSubdomain,
-        'Invalid listener name. Use lower-case letters, digits and hyphens, such as "https".',
-    ),
-    hostname: checkedText((hostname) =>
-        hostname === ""
-            ? 'Missing hostname: cert-manager silently skips listeners without one. Use the name that clients ask for, such as "shop.example.org".'
-            : findHostNameProblem(hostname),
-    ),
-    port: portField.default(443),
-    protocol: z.string().default("HTTPS"),
-    tls: tlsSchema,
-    allowedRoutes: allowedNamespacesField.default("Same"),
-});
+const listenerSchema = schemaFor<ListenerArgs>()
+    .fields({
+        hostname: checkedText((hostname) =>
+            hostname === ""
+                ? 'Missing hostname: cert-manager silently skips listeners without one. Use the name that clients ask for, such as "shop.example.org".'
+                : findHostNameProblem(hostname),
+        ),
+        port: portField.default(443),
+        protocol: z.string().default("HTTPS"),
+        tls: tlsSchema,
+        allowedRoutes: allowedNamespacesField.default("Same"),
+    })
+    .check(
+        // As a field, an invalid name would stop the rules about certificates and routes, which all read it.
+        refuseIf(
+            ({ name }) => !isSubdomain(name),
+            "name",
+            'Invalid listener name. Use lower-case letters, digits and hyphens, such as "https".',
+        ),
+    );
 
 export const listenersSchema = z
     .array(listenerSchema)

@@ -1,6 +1,6 @@
 /** Checks that the listener of each route would accept and serve it. */
 import { ifKnown, knownEntries } from "../../../shared/arguments/rules";
-import { certificateCovers, isWildcard, listenerAccepts } from "../../api/names";
+import { certificateCovers, isSubdomain, isWildcard, listenerAccepts } from "../../api/names";
 import { resolveDnsNames } from "../certificates";
 import { getRedirectPort } from "../listeners";
 import { getRedirectName } from "../manifests";
@@ -13,6 +13,8 @@ const checkListeners: PlanRule = ({ routes }, { listeners }, refuse) => {
         if (listener === undefined) {
             const reason = `There is no listener "${route.listener}". Use one of ${listeners.map(({ name }) => name).join(", ")}.`;
             refuse(`routes["${key}"].listener`, reason);
+        } else if (!isSubdomain(listener.name)) {
+            refuse(`routes["${key}"].listener`, "The listener's name is invalid. Change it here too.");
         } else if (
             listener.protocol === "TLS" &&
             (route.rules.length !== 1 || route.rules[0]?.pathPrefix !== undefined)

@@ -83,6 +83,7 @@ export const DECIDED: Readonly<Record<string, string>> = {
     "^GatewayTls\\.certificates\\.\\*\\.dnsNames\\b.*(alerts|certificate-\\w+)\\.spec":
         "They are the certificate's names, which must cover its listeners.",
     "^GatewayTls\\.infrastructure\\.parametersRef\\.group: .*gateway\\.spec": "It is part of the spec.",
+    "^HsmCluster\\.signed\\.cluster: example-access\\.access ": "The record has the certificate's expiry.",
     "^GatewayTls\\.labels\\b.*alerts\\.metadata": "The sample's ruleLabels have the same keys, and win.",
     ": example-access\\.secretAccess is unknown":
         "It is the complete form of `access`, and is only set if an argument is secret.",

@@ -259,7 +259,7 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
             annotations: labels,
             infrastructure: { labels, annotations: labels },
         },
-        HsmCluster: { clientSecurityGroupIds: groups, tags: labels },
+        HsmCluster: { hsmCount: 2, clientSecurityGroupIds: groups, tags: labels },
         SshCertificates: { callers: roles, tags: labels },
         SshKeyRotation: {
             readers: roles,
