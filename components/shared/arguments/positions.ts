@@ -50,8 +50,9 @@ export function mapParts(
         return [name, isIgnored ? value[name] : replace(value[name], enterPosition(position, name))] as const;
     });
     // The schema must see a map's entry without a value: a selector that loses a label matches more.
-    const keepsAll = properties === undefined && position.allowsNoValue !== true;
-    return Object.fromEntries(entries.filter(([, part]) => keepsAll || part !== undefined));
+    const needsValue = (name: string): boolean =>
+        properties === undefined && enterPosition(position, name).allowsNoValue !== true;
+    return Object.fromEntries(entries.filter(([name, part]) => part !== undefined || needsValue(name)));
 }
 
 function getPartSchema(schema: Position["schema"], name: string): Position["schema"] {
