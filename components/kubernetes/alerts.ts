@@ -2,10 +2,7 @@
 import { checkedText, textField } from "../shared/arguments/fields";
 import { mapOf } from "../shared/arguments/schema";
 import { labelsField } from "./api/fields";
-import { isLabelKey, isLabelValue } from "./api/names";
 import type { KubernetesObject, Metadata } from "./api/object";
-import type { CheckFailure } from "../../provider/engine/resource";
-import { isDeferred } from "../shared/arguments/type-guards";
 
 export interface AlertRuleArgs {
     /**
@@ -155,45 +152,3 @@ export const alertRuleFields = {
     severity: textField(/./s, 'It is empty. Use a value such as "critical".').default("critical"),
     warningSeverity: textField(/./s, 'It is empty. Use a value such as "warning".').default("warning"),
 };
-
-/** Validates the `alerts` arguments that all components share. */
-export function validateAlertRuleArgs(alerts: AlertRuleArgs): readonly CheckFailure[] {
-    const failures = [...validateObjectLabels("alerts.ruleLabels", alerts.ruleLabels ?? {})];
-    for (const [name, value] of Object.entries(alerts.labels ?? {})) {
-        const reason = findAlertLabelProblem(name, value);
-        if (reason !== undefined) failures.push({ property: `alerts.labels["${name}"]`, reason });
-    }
-    if (alerts.severity === "") {
-        const reason = 'It is empty. Use a value such as "critical".';
-        failures.push({ property: "alerts.severity", reason });
-    }
-    if (alerts.warningSeverity === "") {
-        const reason = 'It is empty. Use a value such as "warning".';
-        failures.push({ property: "alerts.warningSeverity", reason });
-    }
-    return failures;
-}
-
-/** Returns a failure for each Kubernetes label that the API server would reject. */
-export function validateObjectLabels(
-    property: string,
-    labels: Readonly<Record<string, string>>,
-): readonly CheckFailure[] {
-    return Object.entries(labels).flatMap(([key, value]) => {
-        if (!isDeferred(value) && isLabelKey(key) && isLabelValue(value)) return [];
-        const reason = isDeferred(value)
-            ? "Give its value as a plain string."
-            : "Invalid label. Use at most 63 letters, digits, hyphens, dots and underscores.";
-        return [{ property: `${property}["${key}"]`, reason }];
-    });
-}
-
-function findAlertLabelProblem(name: string, value: unknown): string | undefined {
-    if (!PROMETHEUS_LABEL.test(name) || name.startsWith("__"))
-        return "Invalid Prometheus label. Use letters, digits and underscores, and do not start with a digit or two underscores.";
-    if (name === "severity") return "Set `alerts.severity` and `alerts.warningSeverity` instead.";
-    if (RESERVED_LABELS.has(name))
-        return "This label tells alerts apart, and cannot be set. Use another name.";
-    if (typeof value !== "string") return "Give its value as a plain string.";
-    return value === "" ? "It is empty, and Prometheus would drop the label. Give it a value." : undefined;
-}

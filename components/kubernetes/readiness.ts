@@ -2,7 +2,6 @@
 import type { CustomTimeouts } from "@pulumi/pulumi";
 import { z } from "zod";
 import { tryParseDuration } from "../../provider/shared/duration";
-import type { CheckFailure } from "../../provider/engine/resource";
 import { durationBetween } from "../shared/arguments/fields";
 
 export interface ReadinessArgs {
@@ -19,7 +18,6 @@ export const WAIT_FOR = "pulumi.com/waitFor";
 export const WAIT_ANNOTATIONS = { [WAIT_FOR]: "condition=Ready" } as const;
 
 const DEFAULT_TIMEOUT = "10m";
-const DAY_MS = 86_400_000;
 
 /** The fields of `ReadinessArgs`. */
 export const readinessFields = {
@@ -27,14 +25,6 @@ export const readinessFields = {
         DEFAULT_TIMEOUT,
     ),
 };
-
-export function validateReadinessArgs({
-    readyTimeout = DEFAULT_TIMEOUT,
-}: ReadinessArgs): readonly CheckFailure[] {
-    const milliseconds = tryParseDuration(readyTimeout) ?? 0;
-    if (milliseconds >= 1_000 && milliseconds <= DAY_MS) return [];
-    return [{ property: "readyTimeout", reason: 'Use a duration from "1s" to "1d", such as "10m".' }];
-}
 
 /** Converts `readyTimeout` to the resource option `customTimeouts`, which can change without causing an update. */
 export function toCustomTimeouts({ readyTimeout = DEFAULT_TIMEOUT }: ReadinessArgs): CustomTimeouts {
