@@ -1201,7 +1201,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         pkcs12Key: { plain: true, kind: "text" },
         includePublicRoots: { plain: true, kind: "boolean" },
         namespaces: { kind: "list", each: { kind: "text" } },
-        namespaceLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+        namespaceLabels: { plain: true, kind: "table", each: { kind: "text" } },
     },
     VaultAccess: {
         address: {

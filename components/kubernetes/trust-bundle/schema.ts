@@ -2,9 +2,9 @@
 import { z } from "zod";
 import { parsedText, textField } from "../../shared/arguments/fields";
 import { refuseIf } from "../../shared/arguments/rules";
-import { schemaFor, type Settings } from "../../shared/arguments/schema";
-import { labelsField, namespaceField } from "../api/fields";
-import { isLabelValue, isSubdomain } from "../api/names";
+import { mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
+import { namespaceField } from "../api/fields";
+import { isLabelKey, isLabelValue, isSubdomain } from "../api/names";
 import type { TrustBundleArgs } from "./args";
 import { parseRoots } from "./roots";
 
@@ -16,6 +16,10 @@ const keyField = textField(
     "Invalid key for a ConfigMap. Use a file name of letters, digits, hyphens, dots and underscores.",
 );
 
+const INVALID_LABEL = "Invalid label. Use at most 63 letters, digits, hyphens, dots and underscores.";
+/** Unlike an object's label, a selector's must have a value: without it, more namespaces would match. */
+const selectorField = mapOf(textField(isLabelKey, INVALID_LABEL), textField(isLabelValue, INVALID_LABEL));
+
 export function createBundleSchema(name: string, now: Date) {
     return schemaFor<TrustBundleArgs>()
         .fields({
@@ -25,7 +29,7 @@ export function createBundleSchema(name: string, now: Date) {
             namespaces: z
                 .array(namespaceField)
                 .min(1, "Give a list of at least one namespace, or leave it out for all namespaces."),
-            namespaceLabels: labelsField.default({}),
+            namespaceLabels: selectorField.default({}),
         })
         .check(
             refuseIf(

@@ -1,10 +1,10 @@
 /** Defines the limits of a Gateway's certificates, and of the references to their issuers. */
 import { z } from "zod";
-import { tryParseDuration } from "../../../../provider/shared/duration";
 import { integerField, textField } from "../../../shared/arguments/fields";
 import { NO_VALUE } from "../../../shared/arguments/parse-args";
 import { rule } from "../../../shared/arguments/rules";
 import { allowNoValue, schemaFor } from "../../../shared/arguments/schema";
+import { durationField } from "../../api/fields";
 import { CERT_MANAGER_GROUP } from "../../api/issuer";
 import { isSubdomain } from "../../api/names";
 import type { CertificateArgs, CertificateDefaultsArgs, IssuerArgs, IssuerLimitsArgs } from "../args";
@@ -13,10 +13,7 @@ import { hostNamesField } from "./fields";
 /** Source: RFC 5280, appendix A.1, ub-common-name. */
 export const MAX_COMMON_NAME_BYTES = 64;
 
-const lifetimeField = textField(
-    (text) => tryParseDuration(text) !== undefined,
-    'Invalid duration. Use a value such as "90d".',
-);
+const lifetimeField = durationField("90d");
 const percentageField = integerField(1, 99, "Use a whole number from 1 to 99, such as 33.");
 const limitsSchema = schemaFor<IssuerLimitsArgs>().fields({
     domains: z.array(z.string({ error: ({ input }) => (input === undefined ? NO_VALUE : undefined) })),
