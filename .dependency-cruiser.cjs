@@ -40,6 +40,7 @@ const ACROSS = [
     "releases/(receipts|shares|sign-ins|ssh-table|vault-example).ts", // record what each capability stores
     "components/gate-arguments.ts", // has arguments for every gate
     "ordinary/providers.ts", // knows the names that each service takes
+    "languages/project.ts", // has an emulated OUTSCALE account too
     "languages/example-files.ts", // writes the files that all examples read
 ].map((file) => `^test/support/shared/${file}$`);
 

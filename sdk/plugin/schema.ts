@@ -32,14 +32,18 @@ export interface TypeSpec {
 
 export type Properties = Readonly<Record<string, TypeSpec>>;
 
-interface ResourceSpec {
+export interface ObjectSpec {
+    readonly properties: Properties;
+    readonly required: readonly string[];
+}
+
+interface ResourceSpec extends ObjectSpec {
     readonly isComponent?: boolean;
     readonly inputProperties: Properties;
-    readonly properties: Properties;
 }
 
 export interface Schema {
-    readonly types: Readonly<Record<string, { readonly properties: Properties }>>;
+    readonly types: Readonly<Record<string, ObjectSpec>>;
     readonly resources: Readonly<Record<string, ResourceSpec>>;
 }
 

@@ -12,6 +12,7 @@ import { findShell, SHELLS } from "../../test/support/shared/shells";
 import { findNftables } from "../../test/support/vault/rehearsal/cloud/vpc";
 import { createProgress } from "../progress";
 import { findPulumi } from "../pulumi/cli";
+import * as languages from "../pulumi/install/languages";
 import { findKubernetesProvider, findTerraformProvider } from "../pulumi/plugins/programs";
 import { findKeycloak } from "../services/aws/keycloak";
 import { findMoto } from "../services/aws/moto";
@@ -63,6 +64,7 @@ const ON_KUBERNETES = ["kubernetes", "vault"] as const;
 const PULUMI = build("the Pulumi CLI", () => findPulumi({ progress: createProgress(process.stdout) }));
 
 const FOR_CI: readonly Entry[] = [
+    build("Pulumi's host for YAML", () => languages.findLanguageHost("yaml"), "shared"),
     build("Kubernetes' API server", findKubernetes, ...ON_KUBERNETES, "fleet"),
     build("cert-manager", findCertManager, ...ON_KUBERNETES),
     build("Pebble", findPebble, "kubernetes"),
@@ -121,6 +123,11 @@ const FOR_REHEARSAL: readonly Entry[] = [
     download("Keycloak", findKeycloak, "vault"),
     build("trust-manager", findTrustManager, "kubernetes"),
     build("the Kubernetes provider", findKubernetesProvider, ...ON_KUBERNETES, "shared"),
+    build("Pulumi's host for Java", () => languages.findLanguageHost("java"), "shared"),
+    build("Pulumi's host for .NET", () => languages.findLanguageHost("dotnet"), "shared"),
+    build("Pulumi's package generators", languages.findPackageGenerator, "shared"),
+    download("Pulumi's SDK for Java", languages.findJavaSdk, "shared"),
+    download("Pulumi's SDK for Python", languages.findPythonSdk, "shared"),
     ...Object.entries(PACKAGE_MANAGERS).map(([name, install]) => download(name, install, "shared")),
     ...releasesWith("components.ts").map(({ name }) =>
         build(`the release ${name}`, () => buildRelease(name), "vault", "shared"),

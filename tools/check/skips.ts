@@ -3,8 +3,6 @@ import type { Counts } from "./counts";
 
 /** The reason for each, by the start of the tests' full title. */
 const ALLOWED_SKIPS: Readonly<Record<string, string>> = {
-    "an example in another language previews by its own language host:":
-        "Pulumi's hosts for other languages are in no package registry",
     "the root project by plain pulumi commands": "Pulumi's host for Node is in no package registry",
     "stacks for the operator v2.": "CI's proxy for Go modules does not serve version 2 of Pulumi's operator",
 };

@@ -39,11 +39,11 @@ describe("a program in another language", function () {
     after(() => deployment?.close());
 
     /** An inline program needs no language host, whatever the project says. */
-    function stackIn(runtime: string, program: () => unknown, resources?: object): Deployment["stack"] {
+    function stackIn(runtime: string, program: () => unknown): Deployment["stack"] {
         assert.ok(deployment);
         const file = join(deployment.directory, "project", "Pulumi.yaml");
         const project: unknown = parse(readFileSync(file, "utf8"));
-        writeFileSync(file, stringify(Object.assign({}, project, { runtime, resources })));
+        writeFileSync(file, stringify(Object.assign({}, project, { runtime })));
         declare = program;
         return deployment.stack;
     }
@@ -80,14 +80,6 @@ describe("a program in another language", function () {
         );
         assert.match(message, /subnet_ids: Invalid subnet ID/);
         assert.doesNotMatch(message, /subnetIds:|dist\/components/);
-    });
-
-    it("is refused for an empty entry that YAML drops", async () => {
-        const properties = { clients: { operator: ec, pipeline: null } };
-        const message = await refusalIn("yaml", () => account({ clients: { operator: ec } }), {
-            account: { type: "portcullis:AccountMfa", properties },
-        });
-        assert.match(message, /clients\["pipeline"\]: This entry has no value/);
     });
 
     it("deploys with outputs within arguments, keeps their secrecy and sources, and is warned in its spelling", async () => {

@@ -1,178 +1,188 @@
-/** The examples in YAML and Python: their components as the plugin constructs them, and by the real language host where it is. */
+/** Runs programs in YAML by plain `pulumi` commands, with Pulumi's own language host. */
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync, readFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { delimiter, join, resolve } from "node:path";
-import { before, describe, it } from "mocha";
-import { ARGUMENTS } from "../../../generated/component-arguments";
-import { findPulumi, findProgram } from "../../../tools/pulumi/cli";
-import { writeLaunchers } from "../../../tools/pulumi/launchers";
+import { after, afterEach, before, describe, it } from "mocha";
+import { stringify } from "yaml";
+import { z } from "zod";
+import { readGeneratedSchema } from "../../../sdk/plugin/schema";
+import { findPulumi } from "../../../tools/pulumi/cli";
+import { findLanguageHost } from "../../../tools/pulumi/install/languages";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
-import { runProgram } from "../../../tools/pulumi/processes";
-import { configFor, openDeployment, OPENING, skipWherePlain } from "../../support/shared/deployment";
-import { requireProviders } from "../../support/shared/providers";
+import { OPENING } from "../../support/shared/deployment";
 import { writeExampleFiles } from "../../support/shared/languages/example-files";
+import {
+    openExample,
+    ROOT,
+    type LanguageProject,
+    type ProjectOptions,
+} from "../../support/shared/languages/project";
+import { testReadmeProgram } from "../../support/shared/languages/readme-program";
 import { recordedExamples } from "../../support/shared/languages/recorded";
-import { declaredBy, EXAMPLES, RemoteComponent, type Example } from "../../support/shared/languages/examples";
+import { requireProviders } from "../../support/shared/providers";
+import { assertHidden, filesBelow } from "../../support/shared/secrets";
+import { foundOrSkip, type Skippable } from "../../support/shared/skip";
 
-const ROOT = resolve(__dirname, "..", "..", "..");
-/** What a preview of each makes, the stack itself among it. */
-const MADE: Readonly<Record<string, number>> = { "account-mfa": 15, "gateway-tls": 5 };
+const previewSchema = z.object({ steps: z.array(z.object({ urn: z.string() })) });
 
-describe("an example in another language", function () {
+/** Replaces the program's resources, and returns the URNs that a preview lists. */
+async function previewResources(project: LanguageProject, resources: object): Promise<readonly string[]> {
+    project.edit(
+        "Pulumi.yaml",
+        /^resources:\n( .*\n)+/m,
+        stringify({ resources }, { aliasDuplicateObjects: false }),
+    );
+    const { steps } = previewSchema.parse(JSON.parse(await project.run("pulumi", "preview", "--json")));
+    return steps.map(({ urn }) => urn);
+}
+
+/** Lists the types of component that have no child among these resources. */
+function listChildless(urns: readonly string[]): readonly string[] {
+    return Object.entries(readGeneratedSchema().resources)
+        .filter(([type, { isComponent }]) => isComponent && !urns.some((urn) => urn.includes(`::${type}$`)))
+        .map(([type]) => type);
+}
+
+describe("in YAML", function () {
     this.timeout(240_000);
 
+    let host: string;
     before(async function () {
-        skipWherePlain(this);
         this.timeout(OPENING);
         await findPulumi();
+        host = foundOrSkip(this, await findLanguageHost("yaml")).path;
     });
 
-    for (const example of EXAMPLES) {
-        const { language, name } = example;
-        it(`previews: ${name} in ${language}`, async () => {
-            const declared = declaredBy(example);
-            assert.notEqual(declared.length, 0);
-            const deployment = await openDeployment({
-                program: () => {
-                    for (const { type, name: called, properties } of declared)
-                        new RemoteComponent(type, called, properties);
-                    return Promise.resolve();
-                },
+    describe("README's program", () => {
+        let project: LanguageProject;
+        before(async () => {
+            project = await openExample("yaml/account-mfa", { host });
+        });
+        after(() => project.close());
+
+        testReadmeProgram({
+            getProject: () => project,
+            forgetOperator: () => {
+                project.edit(
+                    "Pulumi.yaml",
+                    "clients:",
+                    "rules: { certificate: { cns: [pipeline] } }\n      clients:",
+                );
+            },
+        });
+
+        it("encrypts a password that is given as plain text, and the file that it protects", async () => {
+            const password = "purple-monkey-dishwasher-53";
+            project.edit("Pulumi.yaml", /rules: .*/, `bundles: { pipeline: { password: ${password} } }`);
+            project.edit("Pulumi.yaml", "outputs:", 'outputs:\n  bundle: ${account.bundles["pipeline"]}');
+            const printed = await project.run("pulumi", "up", "--yes", "--skip-preview", "--diff");
+            const bundle = await project.run("pulumi", "stack", "output", "bundle", "--show-secrets");
+            assertHidden(
+                [password, bundle.trim()],
+                [...filesBelow(project.backend), ["the output", printed]],
+            );
+        });
+
+        it("is refused for an empty entry, which the host drops", async () => {
+            project.edit("Pulumi.yaml", "pipeline: {}", "pipeline:");
+            await assert.rejects(
+                project.run("pulumi", "preview"),
+                /clients\["pipeline"\]: This entry has no value/,
+            );
+        });
+    });
+
+    describe("a preview", () => {
+        let opened: LanguageProject | undefined;
+        const open = async (options?: ProjectOptions): Promise<LanguageProject> =>
+            (opened = await openExample("yaml/gateway-tls", {
+                host,
                 plugins: { standIns: ["kubernetes"] },
-            });
-            try {
-                const { changes, stdout } = await deployment.stack.preview();
-                assert.deepEqual(changes, { create: MADE[name] }, stdout);
-            } finally {
-                await deployment.close();
-            }
+                ...options,
+            }));
+        afterEach(async () => {
+            await opened?.close();
+            opened = undefined;
         });
 
-        it(`previews by its own language host: ${name} in ${language}`, async function () {
-            const host = `pulumi-language-${language}`;
-            if ((await findProgram(host, process.env.PATH ?? "")) === undefined) {
-                console.log(`    skipped: no ${host} on PATH; it comes with a whole Pulumi installation`);
-                this.skip();
-            }
-            await byHost(example);
+        it("passes for the example of a gateway", async () => {
+            const project = await open();
+            assert.match(await project.run("pulumi", "preview"), /\+ 5 to create/);
         });
-    }
-});
 
-describe("each component, for other languages", function () {
-    this.timeout(240_000);
-
-    it("previews with the arguments of its reference page", async function () {
-        skipWherePlain(this);
-        await requireProviders(this, "tls", "vault");
-        const folder = mkdtempSync(join(tmpdir(), "portcullis-components-"));
-        try {
-            await writeExampleFiles(folder);
-            const declared = recordedExamples(folder);
-            const deployment = await openDeployment({
-                program: () => {
-                    for (const { type, name, properties } of declared)
-                        new RemoteComponent(type, name, properties);
-                    return Promise.resolve();
-                },
-                // A preview asks neither of them anything.
-                config: (emulator) => ({
-                    ...configFor(emulator),
+        async function openWithReferenceExamples(hook: Skippable) {
+            await requireProviders(hook, "tls", "vault");
+            const project = await open({
+                // A preview calls neither service.
+                config: {
                     "aws:region": "eu-west-3",
                     "vault:address": "https://vault.invalid:8200",
                     "vault:token": "none",
-                }),
+                },
                 plugins: await choosePlugins(["aws", "kubernetes", "tls", "vault"], {
                     cli: await findPulumi(),
                     workDir: ROOT,
                 }),
             });
-            try {
-                const { resources } = await deployment.stack.preview();
-                const made = resources.flatMap(
-                    ({ type }) => /^portcullis:index:(\w+)$/.exec(type)?.[1] ?? [],
-                );
-                // Some have components of their own among their children.
-                const expected = [...Object.keys(ARGUMENTS), "AccessAttempt", "Anchor", "VaultClusterRecord"];
-                assert.deepEqual([...new Set(made)].sort(), expected.sort());
-            } finally {
-                await deployment.close();
-            }
-        } finally {
-            rmSync(folder, { recursive: true, force: true });
+            await writeExampleFiles(project.folder);
+            const entries = recordedExamples(project.folder).map(
+                (resource) => [resource.type.replace("portcullis:", ""), resource] as const,
+            );
+            return { project, resources: Object.fromEntries(entries) };
         }
-    });
-});
 
-describe("what only a program can do, said as data", function () {
-    this.timeout(240_000);
+        it("passes for each component, with the arguments of its reference page", async function () {
+            const { project, resources } = await openWithReferenceExamples(this);
+            assert.deepEqual(listChildless(await previewResources(project, resources)), []);
+        });
 
-    it("declares nothing until the certificates are signed", async function () {
-        skipWherePlain(this);
-        const deployment = await openDeployment({
-            program: () => {
-                const { stage } = new RemoteComponent("portcullis:OfflineAuthority", "pki", {
-                    organization: "Example",
-                    country: "FR",
-                    intermediate: {
-                        privateKeyFile: { path: "key.pem", passphraseVariable: "PASSPHRASE" },
-                    },
-                    server: { dnsNames: ["vault.example.org"] },
-                });
-                const gateway = {
+        it("passes with one component's outputs as another's arguments", async function () {
+            const { project, resources } = await openWithReferenceExamples(this);
+            const setArguments = (kind: string, args: object): void => {
+                assert.ok(resources[kind]);
+                Object.assign(resources[kind].properties, args);
+            };
+            setArguments("OfflineAuthority", { mode: "development", intermediate: {} });
+            setArguments("VaultCluster", { tls: "${OfflineAuthority.tls}" });
+            setArguments("TrustBundle", { roots: "${OfflineAuthority.roots}" });
+            setArguments("GatewayTls", { issuer: '${CertIssuers.issuers["vault"]}' });
+            setArguments("VaultPki", { workloads: {} });
+            setArguments("VaultAccess", {
+                workloads: {
+                    main: { issuer: "https://oidc.example.org/main", roles: "${VaultPki.workloadRoles}" },
+                },
+            });
+            assert.deepEqual(listChildless(await previewResources(project, resources)), []);
+        });
+
+        it("declares nothing until the certificates are signed", async () => {
+            const project = await open({ environment: { PASSPHRASE: "correct horse battery" } });
+            const buildGateway = (whenSigned: string) => ({
+                type: "portcullis:GatewayTls",
+                properties: {
                     namespace: "infrastructure",
                     gatewayClassName: "cilium",
                     issuer: { kind: "ClusterIssuer", name: "vault" },
                     listeners: [{ name: "shop", hostname: "shop.example.org" }],
-                };
-                new RemoteComponent("portcullis:GatewayTls", "later", { ...gateway, whenSigned: stage });
-                new RemoteComponent("portcullis:GatewayTls", "now", { ...gateway, whenSigned: "signed" });
-                return Promise.resolve({ stage });
-            },
-            plugins: { standIns: ["kubernetes"] },
-            environment: { PASSPHRASE: "correct horse battery" },
+                    whenSigned,
+                },
+            });
+            const urns = await previewResources(project, {
+                pki: {
+                    type: "portcullis:OfflineAuthority",
+                    properties: {
+                        organization: "Example",
+                        country: "FR",
+                        intermediate: {
+                            privateKeyFile: { path: "key.pem", passphraseVariable: "PASSPHRASE" },
+                        },
+                        server: { dnsNames: ["vault.example.org"] },
+                    },
+                },
+                later: buildGateway("${pki.stage}"),
+                now: buildGateway("signed"),
+            });
+            const countNamed = (name: string) => urns.filter((urn) => urn.includes(`::${name}`)).length;
+            assert.equal(countNamed("later"), 1);
+            assert.ok(countNamed("now") > 1);
         });
-        try {
-            const { resources, stdout } = await deployment.stack.preview();
-            const urns = [...new Set(resources.map(({ urn }) => urn))];
-            const below = (name: string) => urns.filter((urn) => urn.includes(`::${name}`)).length;
-            assert.equal(below("later"), 1, stdout);
-            assert.ok(below("now") > 1, stdout);
-        } finally {
-            await deployment.close();
-        }
     });
 });
-
-async function byHost({ folder, name, language }: Example): Promise<void> {
-    const { command } = await findPulumi();
-    const directory = mkdtempSync(join(tmpdir(), "portcullis-language-"));
-    try {
-        const project = join(directory, "project");
-        cpSync(folder, project, { recursive: true });
-        for (const each of ["state", "home"]) mkdirSync(join(directory, each));
-        const bin = join(directory, "bin");
-        writeLaunchers(bin, ROOT, { standIns: ["kubernetes"] });
-        const environment = {
-            PATH: [bin, process.env.PATH ?? ""].join(delimiter),
-            PULUMI_HOME: join(directory, "home"),
-            PULUMI_BACKEND_URL: `file://${join(directory, "state")}`,
-            PULUMI_CONFIG_PASSPHRASE: "test",
-            PULUMI_SKIP_UPDATE_CHECK: "1",
-        };
-        const run = async (...args: string[]): Promise<string> => {
-            const ended = await runProgram(command, args, { cwd: project, environment, timeoutMs: 200_000 });
-            assert.equal(ended.code, 0, ended.stdout + ended.stderr);
-            return ended.stdout;
-        };
-        await run("stack", "init", "test");
-        if (language === "python") await run("package", "add", join(ROOT, "pulumi-resource-portcullis"));
-        const file = join(project, "Pulumi.yaml");
-        const plugins = `plugins:\n  providers:\n    - name: portcullis\n      path: ${ROOT}\n`;
-        writeFileSync(file, readFileSync(file, "utf8") + plugins);
-        assert.match(await run("preview"), new RegExp(`\\+ ${MADE[name]} to create`));
-    } finally {
-        rmSync(directory, { recursive: true, force: true });
-    }
-}

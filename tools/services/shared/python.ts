@@ -14,6 +14,8 @@ export type PythonEnvironment = { readonly python: string } | { readonly missing
 interface PackageOptions {
     /** The package's extras, such as `["server", "kms"]` for `moto[server,kms]`. */
     readonly extras?: readonly string[];
+    /** Other packages to install beside it, each as `name==version`. */
+    readonly companions?: readonly string[];
     /** SHA-256 digests of the allowed files, one per platform. If set, dependencies are not installed. */
     readonly digests?: readonly string[];
 }
@@ -43,15 +45,15 @@ export function findPythonTool(name: PythonTool): Promise<PythonEnvironment> {
 export async function installPythonPackage(
     name: string,
     version: string,
-    { extras = [], digests = [] }: PackageOptions = {},
+    { extras = [], companions = [], digests = [] }: PackageOptions = {},
 ): Promise<PythonEnvironment> {
-    const cacheEntryName = [name, version, ...extras].join("-");
+    const cacheEntryName = [name, version, ...extras, ...companions].join("-").replaceAll("==", "-");
     const cached = await ensureCached(cacheEntryName, join("bin", "python"), async (stagingFolder) => {
         await run("python3", ["-m", "venv", stagingFolder], { timeout: 120_000 });
         const specifier = `${name}${extras.length > 0 ? `[${extras.join(",")}]` : ""}==${version}`;
         const file = join(stagingFolder, "requirements.txt");
         const requirement = [specifier, ...digests.map((digest) => `--hash=sha256:${digest}`)].join(" ");
-        await writeFile(file, `${requirement}\n${ACCELERATORS[name] ?? ""}\n`);
+        await writeFile(file, [requirement, ACCELERATORS[name] ?? "", ...companions].join("\n"));
         const args = ["install", "--quiet", "--disable-pip-version-check", "--requirement", file];
         if (digests.length > 0) args.push("--no-deps");
         await run(join(stagingFolder, "bin", "python"), ["-m", "pip", ...args], { timeout: 900_000 });

@@ -2,7 +2,12 @@
 import Module from "node:module";
 import { readdirSync } from "node:fs";
 import { resolve } from "node:path";
-import type { Declared } from "./examples";
+
+interface Declared {
+    readonly type: string;
+    readonly name: string;
+    readonly properties: Readonly<Record<string, unknown>>;
+}
 
 const FOLDER = resolve(__dirname, "..", "..", "..", "..", "examples", "reference");
 type Load = (request: string, ...others: unknown[]) => unknown;
@@ -29,8 +34,12 @@ export function recordedExamples(files: string): readonly Declared[] {
         request.startsWith("pulumi-portcullis") ? recording : load(request, ...others);
     process.chdir(files);
     try {
-        for (const name of readdirSync(FOLDER).filter((each) => each.endsWith(".ts")))
-            module.require(resolve(FOLDER, name));
+        for (const name of readdirSync(FOLDER).filter((each) => each.endsWith(".ts"))) {
+            const file = resolve(FOLDER, name);
+            module.require(file);
+            // A module that stays cached would not run in the next call.
+            Reflect.deleteProperty(require.cache, file);
+        }
     } finally {
         process.chdir(before);
         loader._load = load;

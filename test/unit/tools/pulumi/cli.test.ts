@@ -108,7 +108,7 @@ test("a failed build can be tried again", async () => {
 
 test("the go.mod that the CLI is built from pins the same version", () => {
     const goMod = readFileSync(join(__dirname, "../../../../tools/pulumi/cli/go.mod"), "utf8");
-    expect(goMod).toContain(`\tgithub.com/pulumi/pulumi/pkg/v3 v${PINNED_VERSION} //`);
+    expect(goMod).toContain(`\tgithub.com/pulumi/pulumi/pkg/v3 v${PINNED_VERSION}\n`);
 });
 
 test("a CLI that does not run is named", async () => {

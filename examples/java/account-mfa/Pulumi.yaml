@@ -1,0 +1,2 @@
+name: gates
+runtime: java
