@@ -1,12 +1,17 @@
 /** Creates the provider of each resource type, for both Pulumi's dynamic provider process and the native plugin. */
 import { Declarations } from "../provider/engine/declarations";
-import { exitWithEngine } from "../provider/engine/engine-watchdog";
+import { exitWithEngine, getEngineAddress } from "../provider/engine/engine-watchdog";
 import { PortcullisError } from "../provider/shared/errors";
 import { REGISTRY, type RegistryEntry } from "../provider/registry";
 import { InitializationError, createProvider, type ResourceProvider } from "../provider/engine/serve";
+import { readRunningStack } from "./root-resource";
 
 /** The resources that this run has declared. Each deployment has its own process, so runs never share this. */
 const declared = new Declarations();
+declared.findRunningStack = async () => {
+    const address = getEngineAddress();
+    return address && readRunningStack(address);
+};
 const registry: Readonly<Record<string, RegistryEntry>> = REGISTRY;
 
 /**

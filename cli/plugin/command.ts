@@ -2,6 +2,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { Command } from "commander";
+import { findCopy, findStableLink } from "../../provider/engine/installation/copies";
 import { PortcullisError } from "../../provider/shared/errors";
 import { readFileBytes } from "../../provider/shared/input/file-text";
 import { decodeText, encodeLike } from "../../provider/shared/input/encoding";
@@ -33,20 +34,18 @@ async function runPlugin({ yes = false, json = false }: { yes?: boolean; json?: 
     const projectFolder = findUpwards(process.cwd(), "Pulumi.yaml");
     if (projectFolder === undefined)
         throw configurationError("No Pulumi.yaml found here.", "Run this in the folder of a Pulumi project.");
-    const installFolder = findUpwards(projectFolder, PACKAGE_PATH);
-    if (installFolder === undefined) {
+    const copy = findCopy(projectFolder);
+    const packageFolder = copy && findStableLink(projectFolder, copy);
+    if (packageFolder === undefined) {
         throw configurationError(
             `${PACKAGE_PATH} is not installed for this project.`,
-            "Install it first, as docs/installing.md says.",
+            "Add it to the project's own dependencies, as docs/installing.md says.",
         );
     }
     const file = join(projectFolder, "Pulumi.yaml");
     const bytes = readFileBytes(file, LIMITS.yaml);
     const text = decodeText(bytes);
-    const relativePackagePath = relative(projectFolder, join(installFolder, PACKAGE_PATH)).replaceAll(
-        "\\",
-        "/",
-    );
+    const relativePackagePath = relative(projectFolder, packageFolder).replaceAll("\\", "/");
     const updatedText = enablePlugin(text, relativePackagePath);
     if (updatedText === text) {
         printResult(false, "This project already uses the plugin.");

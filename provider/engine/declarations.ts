@@ -1,5 +1,6 @@
 /** Records the resources that a provider process has seen in this run, so that one resource can look up others. */
 import type { z } from "zod";
+import { STACK_PROVIDER_NAME } from "./engine-names";
 
 /** A resource that the running program declares. */
 export interface Declaration {
@@ -25,6 +26,18 @@ export class Declarations {
     public stack: string | undefined;
     /** The name of the provider resource that this process serves; undefined for Pulumi's default provider. */
     public provider: string | undefined;
+    /** Whether this process is the plugin, rather than Pulumi's process for dynamic providers. */
+    public isPlugin = false;
+    /** Asks the engine for the stack whose program runs, even if it declares nothing with this process's provider. */
+    public findRunningStack = (): Promise<string | undefined> => Promise.resolve(undefined);
+
+    /** Returns a copy, to which resources can be added without an effect on the rest of the run. */
+    public copy(): Declarations {
+        const copy: Declarations = Object.assign(new Declarations(), this);
+        for (const [token, declarations] of this.#byToken) copy.#byToken.set(token, declarations);
+        for (const [token, states] of this.#states) copy.#states.set(token, states);
+        return copy;
+    }
 
     public add(token: string, declaration: Declaration): void {
         this.#byToken.set(token, [...this.list(token), declaration]);
@@ -68,8 +81,9 @@ export function parseValidItems<T>(schema: z.ZodType<T>, items: readonly object[
 
 /**
  * Returns the provider's name if the user declared that provider. Returns undefined for providers that use the stack's
- * own settings: Pulumi's default providers, and the one that this package creates as "portcullis".
+ * own settings: Pulumi's default providers, and those that this package creates.
  */
 export function explicitProviderName(provider: string | undefined): string | undefined {
-    return provider === undefined || /^(default(_\d.*)?|portcullis)$/.test(provider) ? undefined : provider;
+    if (provider === undefined || provider.endsWith(STACK_PROVIDER_NAME)) return undefined;
+    return /^(default(_\d.*)?|portcullis)$/.test(provider) ? undefined : provider;
 }

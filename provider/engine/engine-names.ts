@@ -3,6 +3,12 @@
 /** The Pulumi package name, which prefixes the plugin's resource types. */
 export const PACKAGE = "portcullis";
 
+/** The package name of Pulumi's built-in provider for dynamic resources, which is used if the plugin is off. */
+export const DYNAMIC_PACKAGE = "pulumi-nodejs";
+
+/** The name, or the end of the name, of the provider that takes the place of a disabled default provider. */
+export const STACK_PROVIDER_NAME = `${PACKAGE}-stack-settings`;
+
 /** Returns a resource's type under the dynamic provider: `pulumi-nodejs:dynamic/<module>:<Type>`. */
 export function toDynamicType(token: string): string {
     return `pulumi-nodejs:dynamic/${token}`;

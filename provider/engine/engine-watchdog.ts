@@ -10,7 +10,12 @@ const POLL_MS = 2_000;
 const GRACE_MS = 10_000;
 
 const inFlight = new Set<Promise<unknown>>();
-let isWatching = false;
+let watchedPort: number | undefined;
+
+/** Returns the address of the engine that has started this process, once `exitWithEngine` watches it. */
+export function getEngineAddress(): string | undefined {
+    return watchedPort === undefined ? undefined : `127.0.0.1:${watchedPort}`;
+}
 
 /** Awaits a call, and delays the process's exit while the call is in flight. */
 export async function trackInFlight<T>(call: Promise<T>): Promise<T> {
@@ -30,8 +35,8 @@ export async function trackInFlight<T>(call: Promise<T>): Promise<T> {
  * process alive.
  */
 export function exitWithEngine(port = findEnginePort(process.argv)): void {
-    if (isWatching || port === undefined || process.stdin.isTTY) return;
-    isWatching = true;
+    if (watchedPort !== undefined || port === undefined || process.stdin.isTTY) return;
+    watchedPort = port;
     const input: Readable & { unref?: () => unknown } = process.stdin;
     finished(input, { writable: false }, () => void exitWhenPortCloses(port));
     input.resume();

@@ -19,6 +19,9 @@ export interface ExportedResource {
     readonly parent?: string;
     /** The name of its provider resource. */
     readonly provider?: string;
+    /** The id of its provider resource. Unlike the name, it is unique in the stack. */
+    readonly providerId?: string;
+    readonly id?: string;
     readonly outputs: Readonly<Record<string, unknown>>;
     /** Whether the resource was replaced and is waiting for the next deployment to delete it. */
     readonly isPendingDelete: boolean;
@@ -51,6 +54,7 @@ export interface StateDetails {
 const resourceSchema = z.object({
     urn: z.string(),
     type: z.string(),
+    id: z.string().optional(),
     parent: z.string().optional(),
     provider: z.string().optional(),
     custom: z.boolean().default(false),
@@ -164,7 +168,9 @@ function buildState({ resources, operations }: Deployment, readSecret: ReadSecre
                 // A provider reference is `<URN>::<id>`.
                 ...(entry.provider !== undefined && {
                     provider: parseResourceName(entry.provider.replace(/::[^:]*$/, "")),
+                    providerId: entry.provider.slice(entry.provider.lastIndexOf(":") + 1),
                 }),
+                ...(entry.id !== undefined && { id: entry.id }),
                 outputs: unwrapProperties(entry.outputs, readSecret),
                 isPendingDelete: entry.delete,
             })),

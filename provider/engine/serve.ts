@@ -125,6 +125,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
         configure({ config: stackConfig }) {
             config = (key) => stackConfig.get(key);
             declared.provider = config(PROVIDER_NAME_SETTING);
+            declared.isPlugin = config(STACK_NAME_SETTING) !== undefined;
             declared.stack ??= config(STACK_NAME_SETTING);
             return Promise.resolve();
         },

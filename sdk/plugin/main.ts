@@ -11,6 +11,7 @@ import { createConfiguration } from "./configuration";
 import { createEngineLog } from "./engine-log";
 import { Empty, grpc } from "./protocol";
 import { getTypeDeclaration, parseUrn, createResourceHandlers } from "./resources";
+import { setRootResource } from "../root-resource";
 import { buildServedSchema, VERSION } from "./schema";
 
 /** The same message size limit as Pulumi's own. It is large because a resource's state may hold many certificates. */
@@ -29,15 +30,25 @@ async function createConfiguredProvider(token: string): Promise<ResourceProvider
     return typeProvider;
 }
 
+let rootResourceSet: Promise<void> | undefined;
+
+async function announceProgram(urn: string): Promise<void> {
+    if (engineAddress !== undefined) await (rootResourceSet ??= setRootResource(engineAddress, urn));
+}
+
 const handlers: UntypedServiceImplementation = {
     ...configuration.handlers,
-    ...createResourceHandlers(log.flush, async (urn) => {
-        const { token, label } = parseUrn(urn);
-        const declaration = getTypeDeclaration(token);
-        const typeProvider = providersByToken.get(token) ?? createConfiguredProvider(token);
-        providersByToken.set(token, typeProvider);
-        return { declaration, provider: await typeProvider, label };
-    }),
+    ...createResourceHandlers(
+        log.flush,
+        async (urn) => {
+            const { token, label } = parseUrn(urn);
+            const declaration = getTypeDeclaration(token);
+            const typeProvider = providersByToken.get(token) ?? createConfiguredProvider(token);
+            providersByToken.set(token, typeProvider);
+            return { declaration, provider: await typeProvider, label };
+        },
+        announceProgram,
+    ),
     ...createComponentHandlers(engineAddress),
     handshake: unaryHandler(() =>
         new messages.ProviderHandshakeResponse()

@@ -25,10 +25,14 @@ export interface ResolvedResource {
 
 type ProtoStruct = { toJavaScript(): PropertyMap } | undefined;
 
-/** Creates the gRPC handlers for resources. `flushLog` resolves when all logged messages have reached the engine. */
+/**
+ * Creates the gRPC handlers for resources. `flushLog` resolves when all logged messages have reached the engine.
+ * `onDeclared` is called for each resource that a program declares.
+ */
 export function createResourceHandlers(
     flushLog: () => Promise<void>,
     resolveResource: (urn: string) => Promise<ResolvedResource>,
+    onDeclared?: (urn: string) => Promise<void>,
 ): Readonly<Record<string, UntypedHandleCall>> {
     /** Awaits a create, update or delete within the resource's `customTimeouts`, then flushes the log. */
     const awaitChange = <T>(request: { getTimeout(): number }, operation: Promise<T>): Promise<T> =>
@@ -36,6 +40,7 @@ export function createResourceHandlers(
     return {
         check: unaryHandler(async (request: messages.CheckRequest) => {
             const { declaration, provider, label } = await resolveResource(request.getUrn());
+            await onDeclared?.(request.getUrn());
             const [oldInputs, newInputs] = [decode(request.getOlds()), decode(request.getNews())];
             const { inputs, failures } = await provider.check(oldInputs.values, {
                 ...withDefaultLabel(declaration, newInputs.values, label),

@@ -7,18 +7,7 @@ import { chooseProvider } from "./plugin";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
 
 export { toDynamicType } from "../engine-names";
-
-/** The module that users' state refers to. Never rename it: every installed version must export it. */
-export const RUNTIME = "pulumi-portcullis/runtime";
-
-/**
- * Returns the dynamic provider's source code, which Pulumi stores in state. The code only calls the installed package,
- * so it never changes, contains no secret, and lets old state run current code. Pulumi's closure serializer is not
- * used, because its output varies by version and is far larger (docs/adr/0001).
- */
-export function providerSource(token: string): string {
-    return `exports.handler = () => require(${JSON.stringify(RUNTIME)}).provider(${JSON.stringify(token)});`;
-}
+export { providerSource, RUNTIME } from "../installation/provider-source";
 
 const NEEDS_PLUGIN =
     "This option needs the plugin (`npx portcullis plugin`). Without the plugin, import the object with `adopt`.";
@@ -47,7 +36,8 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         const { outputs, secrets, printed } = declaration;
         const defaultLabel = `${pulumi.getProject()}/${pulumi.getStack()} ${name}`;
         const args = withDefaultLabel(declaration, inputs as Readonly<Record<string, unknown>>, defaultLabel);
-        const { isPlugin, options } = chooseProvider(token, opts);
+        const { source, options } = chooseProvider(token, name, opts);
+        const isPlugin = source === undefined;
         const { aliases = [], ...providerOption } = options;
         const isOutscale = token.startsWith("outscale:");
         // The `import` and `id` options need the plugin. The exception is Refusal, a resource that only fails the run:
@@ -67,7 +57,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             ...outputPlaceholders,
             ...args,
             ...Object.fromEntries(secretInputs),
-            ...(!isPlugin && { __provider: providerSource(token) }),
+            ...(!isPlugin && { __provider: source }),
             ...(!pulumi.runtime.isDryRun() && { [DEPLOYING_INPUT]: true }),
             ...(canRunProviders() && { [STACK_INPUT]: getFullStackName() }),
             ...(printed && canRunProviders() && { [SECRET_INPUTS]: listSecretInputs(args, printed) }),

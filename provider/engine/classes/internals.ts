@@ -24,6 +24,21 @@ export function getProviderPackage(provider: pulumi.ProviderResource): string {
     return (provider as unknown as { getPackage(): string }).getPackage();
 }
 
+/** Returns the outermost of a resource's ancestors, or itself, that this process has declared, and its name. */
+export function findOutermost(
+    resource: pulumi.Resource | undefined,
+): { readonly resource: pulumi.Resource; readonly name: string } | undefined {
+    const name: unknown = resource && Reflect.get(resource, "__name");
+    if (resource === undefined || typeof name !== "string") return undefined;
+    const parent: unknown = Reflect.get(resource, "__parentResource");
+    return findOutermost(pulumi.Resource.isInstance(parent) ? parent : undefined) ?? { resource, name };
+}
+
+/** Returns whether Pulumi has started this process for a program, and so in the project's folder. */
+export function isProgramProcess(): boolean {
+    return /[\\/]cmd[\\/]run([\\/]index\.js)?$/.test(process.argv[1] ?? "");
+}
+
 /**
  * Returns the result of a transform that changes options. In an inline program, the SDK serialises that result
  * outside the program's context, where it drops the secrecy of outputs. It keeps that of values in its wire format.

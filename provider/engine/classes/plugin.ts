@@ -1,9 +1,24 @@
 /** Chooses which provider serves a resource: the dynamic provider, or the plugin `pulumi-resource-portcullis`. */
 import * as pulumi from "@pulumi/pulumi";
-import { toDynamicType, PACKAGE } from "../engine-names";
+import {
+    DYNAMIC_PACKAGE,
+    toDynamicType,
+    PACKAGE,
+    PROVIDER_NAME_SETTING,
+    STACK_PROVIDER_NAME,
+} from "../engine-names";
 import { PortcullisError } from "../../shared/errors";
 import { PLUGIN_SETTINGS } from "../plugin-settings";
-import { getProviderPackage } from "./internals";
+import { tryParseJson } from "../../shared/json";
+import {
+    assertDynamicHost,
+    chooseLookup,
+    inspectInstallation,
+    refuseOlderCopy,
+    type Installation,
+} from "../installation/lookup";
+import { providerSource } from "../installation/provider-source";
+import { findOutermost, getMocks, getProviderPackage, isProgramProcess } from "./internals";
 
 /** The setting that enables the plugin. `portcullis plugin` writes it into Pulumi.yaml. */
 export const PLUGIN_SETTING = `${PACKAGE}:plugin`;
@@ -56,33 +71,55 @@ export const DYNAMIC_PROVIDER = Symbol.for("pulumi-portcullis.dynamicProvider");
 /**
  * Chooses a resource's provider. An explicit or inherited `Provider` overrides the project's plugin setting. A resource
  * has one type under the plugin and another under the dynamic provider. The returned options alias the unused type, so
- * that switching between the two replaces nothing.
+ * that switching between the two replaces nothing. `source` is the dynamic provider's code, and absent under the plugin.
+ * @throws PortcullisError `InvalidConfiguration` if the project has no copy of this package that can serve the resource
  */
 export function chooseProvider(
     token: string,
+    name: string,
     { provider, parent }: pulumi.CustomResourceOptions,
-): { readonly isPlugin: boolean; readonly options: pulumi.CustomResourceOptions } {
+): { readonly source?: string; readonly options: pulumi.CustomResourceOptions } {
     const type = `${PACKAGE}:${token}`;
     const explicitProvider =
         provider && getProviderPackage(provider) === PACKAGE ? provider : parent?.getProvider(type);
     const dynamicProvider =
         explicitProvider &&
         (Reflect.get(explicitProvider, DYNAMIC_PROVIDER) as pulumi.ProviderResource | undefined);
-    if (dynamicProvider !== undefined)
-        return { isPlugin: false, options: { aliases: [{ type }], provider: dynamicProvider } };
-    if (explicitProvider === undefined && !usesPlugin())
-        return { isPlugin: false, options: { aliases: [{ type }] } };
-    const selected = explicitProvider ?? cachePerRun(providerCache, createSettingsProvider);
-    const aliases = [{ type: toDynamicType(token) }];
-    return { isPlugin: true, options: { aliases, ...(selected !== undefined && { provider: selected }) } };
+    const installation = cachePerRun(installationCache, inspectProject);
+    if (dynamicProvider === undefined && (explicitProvider !== undefined || usesPlugin())) {
+        if (installation !== undefined) refuseOlderCopy(installation, true);
+        const selected = explicitProvider ?? getStackProvider(PACKAGE, name, parent);
+        return {
+            options: { aliases: [{ type: toDynamicType(token) }], ...(selected && { provider: selected }) },
+        };
+    }
+    // Only a component package has no stack resource. The project that uses it may be in any language.
+    if (installation !== undefined && pulumi.runtime.getStackResource() === undefined)
+        assertDynamicHost(process.cwd(), installation);
+    const source = providerSource(
+        token,
+        installation && chooseLookup(token, installation, isProgramProcess()),
+    );
+    const selected =
+        dynamicProvider ??
+        (provider && getProviderPackage(provider) === DYNAMIC_PACKAGE ? provider : undefined) ??
+        parent?.getProvider(toDynamicType(token)) ??
+        getStackProvider(DYNAMIC_PACKAGE, name, parent);
+    return { source, options: { aliases: [{ type }], ...(selected && { provider: selected }) } };
 }
 
-class PluginProvider extends pulumi.ProviderResource {}
+/** Returns undefined where this copy serves its own resources: in the plugin, and in tests. */
+function inspectProject(): Installation | undefined {
+    const hasEngine = pulumi.runtime.getMonitor() !== undefined && getMocks() === undefined;
+    return hasEngine && !isInsidePlugin ? inspectInstallation(process.cwd()) : undefined;
+}
+
+class StackProvider extends pulumi.ProviderResource {}
 
 /** A cache per program run, keyed by the root stack resource. One Automation API process can have many runs. */
 type RunCache<T> = WeakMap<pulumi.Resource, { readonly value: T }>;
 const pluginSettingCache: RunCache<boolean> = new WeakMap();
-const providerCache: RunCache<pulumi.ProviderResource | undefined> = new WeakMap();
+const installationCache: RunCache<Installation | undefined> = new WeakMap();
 
 /** Computes a value once per run. Pulumi parses the entire configuration on each read, which slows large programs. */
 function cachePerRun<T>(cache: RunCache<T>, compute: () => T): T {
@@ -94,18 +131,59 @@ function cachePerRun<T>(cache: RunCache<T>, compute: () => T): T {
 }
 
 /**
- * Creates a provider that forwards `outscale:…` settings, since Pulumi only passes `portcullis:…` settings to the
- * plugin. Returns undefined if there is nothing to forward: Pulumi's default provider is then enough.
+ * Returns the provider with the stack's own settings, or undefined if Pulumi's default provider will do. A program has
+ * one. A process that constructs components for other languages cannot see the stack, so each component has its own.
  */
-function createSettingsProvider(): pulumi.ProviderResource | undefined {
-    const settings = Object.entries(PLUGIN_SETTINGS);
-    const hasSettingsToForward = settings.some(
+function getStackProvider(
+    packageName: string,
+    resourceName: string,
+    parent: pulumi.Resource | undefined,
+): pulumi.ProviderResource | undefined {
+    const stack = pulumi.runtime.getStackResource();
+    const outermost = stack ? undefined : findOutermost(parent);
+    const owner = stack ?? outermost?.resource ?? {};
+    // Every copy of this package in the program finds the provider under this key, and so declares no second one.
+    const key = Symbol.for(`pulumi-portcullis.stackProvider.${packageName}`);
+    const declare = (): pulumi.ProviderResource | undefined => {
+        if (stack && packageName === PACKAGE && hasSettingsToForward())
+            return createStackProvider(PACKAGE, PACKAGE);
+        if (!isDefaultProviderDisabled(packageName)) return undefined;
+        if (stack) return createStackProvider(packageName, STACK_PROVIDER_NAME);
+        const name = `${outermost?.name ?? resourceName}-${STACK_PROVIDER_NAME}`;
+        return createStackProvider(packageName, name, outermost?.resource);
+    };
+    if (!(key in owner)) Object.defineProperty(owner, key, { value: declare() });
+    // The cast is safe: only the line above sets this key.
+    return Reflect.get(owner, key) as pulumi.ProviderResource | undefined;
+}
+
+/** Pulumi passes only `portcullis:…` settings to the plugin's default provider, and no `outscale:…` settings. */
+function hasSettingsToForward(): boolean {
+    return Object.entries(PLUGIN_SETTINGS).some(
         ([name, { key }]) => key !== `${PACKAGE}:${name}` && (pulumi.runtime.getConfig(key) ?? "") !== "",
     );
-    if (!hasSettingsToForward || pulumi.runtime.getStackResource() === undefined) return undefined;
-    const inputs = settings.flatMap(([name, { key }]): [string, pulumi.Output<string>][] => {
-        const value = readStackSetting(key);
-        return value === undefined ? [] : [[name, pulumi.secret(value)]];
-    });
-    return new PluginProvider(PACKAGE, PACKAGE, Object.fromEntries(inputs));
+}
+
+/** Reads the setting as the engine's `shouldDenyRequest` does. The engine itself reports a malformed one. */
+function isDefaultProviderDisabled(packageName: string): boolean {
+    const names = tryParseJson(pulumi.runtime.getConfig("pulumi:disable-default-providers") ?? "[]");
+    return Array.isArray(names) && names.some((name) => ["*", packageName].includes(String(name).trim()));
+}
+
+function createStackProvider(
+    packageName: string,
+    name: string,
+    parent?: pulumi.Resource,
+): pulumi.ProviderResource {
+    const isPlugin = packageName === PACKAGE;
+    const settings = isPlugin
+        ? Object.entries(PLUGIN_SETTINGS).map(
+              ([setting, { key }]) => [setting, readStackSetting(key)] as const,
+          )
+        : Object.entries(pulumi.runtime.allConfig()).filter(([key]) => /^(outscale|portcullis):/.test(key));
+    const secrets = settings.flatMap(([key, value]) =>
+        value === undefined ? [] : [[key, pulumi.secret(value)] as const],
+    );
+    const inputs = { ...Object.fromEntries(secrets), ...(!isPlugin && { [PROVIDER_NAME_SETTING]: name }) };
+    return new StackProvider(packageName, name, inputs, parent && { parent, protect: false });
 }

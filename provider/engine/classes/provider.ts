@@ -1,6 +1,6 @@
 /** Defines the Provider class, which gives some resources separate settings, such as those of a second account. */
 import * as pulumi from "@pulumi/pulumi";
-import { PACKAGE, PROVIDER_NAME_SETTING } from "../engine-names";
+import { DYNAMIC_PACKAGE, PACKAGE, PROVIDER_NAME_SETTING } from "../engine-names";
 import { PortcullisError } from "../../shared/errors";
 import { suggestName } from "../../shared/text/suggest-name";
 import { PLUGIN_SETTINGS } from "../plugin-settings";
@@ -33,9 +33,6 @@ export interface ProviderArgs {
     /** File with the CA certificates that verify Vault's server certificate, PEM. */
     vaultCaCert?: pulumi.Input<string>;
 }
-
-/** The package name of Pulumi's built-in provider for dynamic resources, which is used if the plugin is off. */
-const DYNAMIC_PACKAGE = "pulumi-nodejs";
 
 /**
  * Supplies separate settings to the resources and components that name it in their `provider` or `providers` option. It

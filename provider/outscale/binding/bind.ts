@@ -8,8 +8,14 @@ import { getRunState } from "../run-state";
 import type { ProtectionOrPlanInputs } from "../schemas";
 import { extractAccountEvidence, NO_EVIDENCE } from "./evidence";
 import { isServiceFailure, runIfOnline } from "./online";
+import { assertProviderCanChange, prepareDeletion } from "./provider-change";
 import { loadStackCertificates } from "./stack-records";
-import { chooseAccountIdToRecord, isAdoptingAccount, isRealAccountId, verifyAccount } from "./verify-account";
+import {
+    areDifferentAccounts,
+    chooseAccountIdToRecord,
+    isAdoptingAccount,
+    verifyAccount,
+} from "./verify-account";
 
 /** `plan` names an ApiAccessPlan resource, which supplies further TLS client certificates for API calls. */
 type CertificateInputs = Pick<ProtectionOrPlanInputs, "clientCertificates" | "plan">;
@@ -32,6 +38,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
         async verify(state, inputs, context) {
             // Without a program, this is a refresh, in which `read` has already verified the account.
             if (!context.declared.hasProgram) return;
+            await assertProviderCanChange(innerType.token, state, context);
             const certificates = inputs.clientCertificates;
             const plannedInputs = isKnown<CertificateInputs["clientCertificates"]>(certificates)
                 ? [{ clientCertificates: certificates }]
@@ -98,13 +105,11 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
 
         async delete(id, state, context) {
             const { accountId } = getRunState(context);
-            const isOtherAccount =
-                isRealAccountId(state.accountId) &&
-                isRealAccountId(accountId) &&
-                state.accountId !== accountId;
+            const isOtherAccount = areDifferentAccounts(state.accountId, accountId);
             // When the user moves the stack to another account, leave the objects in the former account untouched.
             if (isAdoptingAccount(accountId, context) && isOtherAccount) return;
-            await innerType.delete(id, state, withAccountCheck(context, state));
+            const prepared = await prepareDeletion({ token: innerType.token, id, state }, context);
+            if (prepared !== undefined) await innerType.delete(id, state, withAccountCheck(prepared, state));
         },
     };
 }
@@ -161,7 +166,7 @@ function withVerification(
 }
 
 async function withStackCertificates(context: ApiContext): Promise<ApiContext> {
-    await loadStackCertificates(context);
+    await loadStackCertificates(context, false);
     const client = withFallbackCertificates(context.client, {
         clientCertificates: listPlanCertificates(context),
     });

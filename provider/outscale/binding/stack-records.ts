@@ -5,17 +5,17 @@ import type { ExportedResource } from "../../engine/exported-state";
 import type { Context } from "../../engine/resource";
 import { exportStack } from "../../engine/stack-export";
 import { RESOURCE_TYPES } from "../../catalogue";
+import { filterByToken } from "../../engine/stored-resources";
 import { getRunState } from "../run-state";
 import { PLAN_TOKEN, parsePlans } from "../plan/plan-inputs";
 
 type RunContext = Pick<Context<unknown>, "declared">;
 
 /** The types of resources in an OUTSCALE account. SdkProfile is excluded because it is a local file. */
-const ACCOUNT_RESOURCE_TYPES = new Set(
-    Object.keys(RESOURCE_TYPES)
-        .filter((token) => token.startsWith("outscale:") && token !== "outscale:SdkProfile")
-        .flatMap(toEngineTypes),
+export const ACCOUNT_TOKENS = Object.keys(RESOURCE_TYPES).filter(
+    (token) => token.startsWith("outscale:") && token !== "outscale:SdkProfile",
 );
+const ACCOUNT_RESOURCE_TYPES = new Set(ACCOUNT_TOKENS.flatMap(toEngineTypes));
 
 /** Returns the stack's OUTSCALE resources that use this process's provider, or none if the state is unreadable. */
 export async function readStackRecords(context: RunContext): Promise<readonly ExportedResource[]> {
@@ -30,21 +30,27 @@ export async function readStack(context: RunContext): Promise<readonly ExportedR
     return (await runState.stackState) ?? [];
 }
 
-/** Loads the client certificates of the ApiAccessPlans in state, which Pulumi skips on `--target` and imports. */
-export async function loadStackCertificates(context: RunContext): Promise<void> {
-    const { stack } = context.declared;
-    const isPlan = ({ type }: ExportedResource): boolean => toEngineTypes(PLAN_TOKEN).includes(type);
-    if (stack === undefined || !(await readStackRecords(context)).some(isPlan)) return;
+/**
+ * Loads the client certificates of the ApiAccessPlans in state, which Pulumi skips on `--target` and imports.
+ * @param hasPlan whether the resource names a plan. After an unfinished change of provider, another provider has it.
+ */
+export async function loadStackCertificates(context: RunContext, hasPlan = true): Promise<void> {
+    const stack = (context.declared.stack ??= await context.declared.findRunningStack());
+    const selectPlans = (resources: readonly ExportedResource[] = []): readonly ExportedResource[] => {
+        const all = filterByToken(resources, PLAN_TOKEN);
+        const own = filterByCurrentProvider(all, context);
+        return hasPlan && own.length === 0 ? all : own;
+    };
+    if (stack === undefined || selectPlans(await readStack(context)).length === 0) return;
     // The cached export hides secrets, so export again to get the certificates' private keys.
-    const resources = await exportStack(stack, { showSecrets: true });
-    const plans = filterByCurrentProvider(resources, context).filter(isPlan);
+    const plans = selectPlans(await exportStack(stack, { showSecrets: true }));
     const planStates = parsePlans(plans.map(({ outputs }) => outputs));
     getRunState(context).certificates.push(
         ...planStates.flatMap(({ clientCertificates }) => clientCertificates),
     );
 }
 
-function filterByCurrentProvider(
+export function filterByCurrentProvider(
     resources: readonly ExportedResource[] | undefined,
     { declared }: RunContext,
 ): readonly ExportedResource[] {

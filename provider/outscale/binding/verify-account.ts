@@ -83,6 +83,15 @@ export function isRealAccountId(accountId: string | undefined): accountId is str
     return accountId !== undefined && !accountId.startsWith(SUBSTITUTE_ID_PREFIX);
 }
 
+export function areDifferentAccounts(one: string | undefined, other: string | undefined): boolean {
+    return isRealAccountId(one) && isRealAccountId(other) && one !== other;
+}
+
+/** Checks whether the evidence is of the account that the client's credentials belong to. */
+export async function isLiveAccount(api: OutscaleApi, evidence: readonly Evidence[]): Promise<boolean> {
+    return matchesLiveAccount(api, await identifyAccount(api), evidence);
+}
+
 /** Returns the account's id, or a substitute derived from the access key if the caller may not read the id. */
 async function identifyAccount(api: OutscaleApi): Promise<string> {
     const response = await ignorePermissionDenied(api.call("ReadAccounts", {}, CACHE_OPTIONS));

@@ -2,7 +2,9 @@
 import { toEngineTypes } from "../../engine/engine-names";
 import { parseResourceName, type ExportedResource } from "../../engine/exported-state";
 import type { CheckFailure } from "../../engine/resource";
+import { isInLiveAccount } from "../binding/provider-change";
 import { readStack, readStackRecords } from "../binding/stack-records";
+import type { ApiContext } from "../lockout/account-access";
 import { getRunState, type RunContext, type RunState } from "../run-state";
 import { PLAN_TOKEN } from "../plan/plan-inputs";
 import type { PlanSnapshot } from "./access-change";
@@ -49,7 +51,7 @@ export function getComponentRun(name: string, context: RunContext): ComponentRun
  * Loads the saved outputs from `hints`, the facts that the component adds to its children's inputs. Returns a failure
  * if the component was renamed or moved without an alias. `hints.newcomer` is only set if no outputs are saved.
  */
-export async function initComponentRun(hints: Hints, context: RunContext): Promise<readonly CheckFailure[]> {
+export async function initComponentRun(hints: Hints, context: ApiContext): Promise<readonly CheckFailure[]> {
     const componentRun = getComponentRun(hints.component, context);
     const savedOutputs =
         componentRun.savedOutputs === undefined ? parseSavedOutputs(hints.memory) : undefined;
@@ -67,7 +69,7 @@ export async function initComponentRun(hints: Hints, context: RunContext): Promi
 async function findRenameFailures(
     name: string,
     { urns, otherNames, isProtected }: NonNullable<Hints["newcomer"]>,
-    context: RunContext,
+    context: ApiContext,
 ): Promise<readonly CheckFailure[]> {
     const planParents = listParentUrns(PLAN_TOKEN, await readStackRecords(context));
     const resources = await readStack(context);
@@ -76,9 +78,14 @@ async function findRenameFailures(
     const authorityParents = listParentUrns("pki:CertificateAuthority", resources);
     const hasOwnPlan = planParents.some((urn) => urns.includes(urn));
     const halfRenamedUrns = hasOwnPlan ? authorityParents.filter((urn) => !allPlanParents.includes(urn)) : [];
-    const [oldUrn] = [...planParents, ...halfRenamedUrns]
-        .filter((urn) => urn.includes("portcullis:index:AccountMfa::"))
-        .filter((urn) => !urns.includes(urn) && !otherNames.includes(parseResourceName(urn)));
+    const isUndeclared = (urn: string): boolean =>
+        urn.includes("portcullis:index:AccountMfa::") &&
+        !urns.includes(urn) &&
+        !otherNames.includes(parseResourceName(urn));
+    let oldUrn = [...planParents, ...halfRenamedUrns].find(isUndeclared);
+    // The same update may have changed the provider too.
+    for (const urn of allPlanParents.filter(isUndeclared))
+        if (oldUrn === undefined && (await isInLiveAccount(urn, context))) oldUrn = urn;
     if (oldUrn === undefined) return [];
     // The third part of a URN holds the types of the resource's parents.
     const isMoved = urns[0]?.split("::")[2] !== oldUrn.split("::")[2];

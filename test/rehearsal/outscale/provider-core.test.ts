@@ -74,8 +74,9 @@ describe("AccountMfa on the real engine", function () {
     it("keeps in state the text that calls out to the package, and nothing else", async () => {
         const ours = (await stateOf(deployment)).filter(isOurs);
         assert.equal(ours.length, 13);
+        const lookup = process.env.PORTCULLIS_PLAIN === "1" ? "project" : "project or SDK";
         for (const { type, inputs, outputs } of ours) {
-            const text = providerSource(type.slice("pulumi-nodejs:dynamic/".length));
+            const text = providerSource(type.slice("pulumi-nodejs:dynamic/".length), lookup);
             assert.equal(inputs.__provider, text, type);
             assert.equal(outputs.__provider, text, type);
         }

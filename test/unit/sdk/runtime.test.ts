@@ -89,3 +89,12 @@ test("certificates need no account: no configuration is asked for", async () => 
     const { outs } = await authority.create(inputs);
     expect(outs.certificatePem).toMatch(/^-----BEGIN CERTIFICATE-----/);
 });
+
+test("stored code that no longer loads this copy is updated", async () => {
+    const refusal = runtime.provider("shared:Refusal");
+    const hasChanges = async (stored: string) =>
+        (await refusal.diff("id", { __provider: stored }, { __provider: "declared" })).changes;
+    expect(await hasChanges("declared")).toBe(false);
+    expect(await hasChanges('exports.handler = () => require("an-uninstalled-package");')).toBe(true);
+    expect(await hasChanges("exports.handler = () => ({});")).toBe(true);
+});

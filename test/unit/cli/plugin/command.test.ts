@@ -1,5 +1,5 @@
 /** Tests that `portcullis plugin` changes Pulumi.yaml only after a typed "yes", and only where the package is installed. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import { pluginCommand } from "../../../../cli/plugin/command";
@@ -49,4 +49,21 @@ test("a project without the package is not changed", async () => {
 test("a folder without a project is refused", async () => {
     folder = createFolder();
     await expect(run("yes")).rejects.toThrow("No Pulumi.yaml");
+});
+
+test("a library's copy under pnpm is named by a path without a version, or not at all", async () => {
+    const modules = join(folder, "node_modules");
+    rmSync(modules, { recursive: true });
+    const store = join(modules, ".pnpm/platform@1.0.0/node_modules");
+    for (const name of ["platform", "pulumi-portcullis", "../../node_modules"])
+        mkdirSync(join(store, name), { recursive: true });
+    symlinkSync(join(store, "platform"), join(modules, "platform"));
+    writeFileSync(join(folder, "package.json"), '{"dependencies":{"platform":"1"}}');
+    writeFileSync(join(store, "platform/package.json"), '{"dependencies":{"pulumi-portcullis":"*"}}');
+    await expect(run("yes")).rejects.toThrow("Add it to the project's own dependencies");
+    jest.restoreAllMocks();
+
+    symlinkSync(join(store, "pulumi-portcullis"), join(modules, ".pnpm/node_modules/pulumi-portcullis"));
+    await run("yes");
+    expect(readProject()).toContain("path: node_modules/.pnpm/node_modules/pulumi-portcullis");
 });

@@ -83,3 +83,35 @@ test("one provider with all settings where some have other names; the plugin's o
     for (const { provider: used } of resources)
         expect(used).toContain("pulumi:providers:portcullis::portcullis");
 });
+
+test("where a process only constructs components, each has one provider in place of a disabled default", async () => {
+    const providers: Record<string, string | undefined> = {};
+    await withLocalStorage(async () => {
+        await pulumi.runtime.setMocks({
+            newResource({ type, name, provider }) {
+                if (type.endsWith(":Ca")) providers[name] = provider?.split("::")[3];
+                return { id: name, state: {} };
+            },
+            call: () => ({}),
+        });
+        pulumi.runtime.setAllConfig({
+            "portcullis:plugin": "true",
+            "pulumi:disable-default-providers": '["*"]',
+        });
+        const authorities = ["a", "b"].flatMap((name) => {
+            const outer = new pulumi.ComponentResource("acme:index:Outer", name);
+            const inner = new pulumi.ComponentResource(
+                "acme:index:Inner",
+                `${name}-inner`,
+                {},
+                { parent: outer },
+            );
+            return [inner, outer].map(
+                (parent, index) => new Ca(`${name}${index}`, { caPem: "pem" }, { parent }),
+            );
+        });
+        await Promise.all(authorities.map(({ urn }) => new Promise((resolve) => urn.apply(resolve))));
+    });
+    const [a, b] = ["a-portcullis-stack-settings", "b-portcullis-stack-settings"];
+    expect(providers).toEqual({ a0: a, a1: a, b0: b, b1: b });
+});
