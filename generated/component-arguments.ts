@@ -455,7 +455,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             plain: true,
             kind: "object",
             of: {
-                ruleLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+                ruleLabels: { plain: true, kind: "table", each: { kind: "text" } },
                 labels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 severity: { plain: true, kind: "text" },
                 warningSeverity: { plain: true, kind: "text" },
@@ -847,7 +847,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             plain: true,
             kind: "object",
             of: {
-                ruleLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+                ruleLabels: { plain: true, kind: "table", each: { kind: "text" } },
                 labels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 severity: { plain: true, kind: "text" },
                 warningSeverity: { plain: true, kind: "text" },
@@ -1677,7 +1677,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 maxAge: { plain: true, kind: "text" },
                 maxPruneAge: { plain: true, kind: "text" },
                 maxDrillAge: { plain: true, kind: "text" },
-                ruleLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+                ruleLabels: { plain: true, kind: "table", each: { kind: "text" } },
                 labels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 severity: { plain: true, kind: "text" },
                 warningSeverity: { plain: true, kind: "text" },
@@ -1911,7 +1911,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             plain: true,
             kind: "object",
             of: {
-                ruleLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+                ruleLabels: { plain: true, kind: "table", each: { kind: "text" } },
                 labels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 severity: { plain: true, kind: "text" },
                 warningSeverity: { plain: true, kind: "text" },

@@ -1,4 +1,5 @@
 /** Builds and validates the parts of Prometheus Operator alert rules that several components share. */
+import type * as pulumi from "@pulumi/pulumi";
 import { checkedText, textField } from "../shared/arguments/fields";
 import { mapOf } from "../shared/arguments/schema";
 import { labelsField } from "./api/fields";
@@ -9,7 +10,7 @@ export interface AlertRuleArgs {
      * Labels of the PrometheusRule, by which a Prometheus selects it. kube-prometheus-stack only loads rules with
      * { release: "<its Helm release>" }. Default: none.
      */
-    ruleLabels?: Record<string, string>;
+    ruleLabels?: Record<string, pulumi.Input<string>>;
     /**
      * Extra labels by which Alertmanager routes each alert, such as { team: "platform" }. Values are text, not
      * templates. Each alert already has `severity` and the PrometheusRule's `namespace`. Default: none.
@@ -67,9 +68,10 @@ export function buildRuleMetadata(
     { ruleLabels }: AlertRuleArgs,
     content: object,
 ): Metadata {
-    const allLabels = { ...labels, ...ruleLabels };
-    // Flux replaces `${...}`, and also turns `$$` into `$`.
-    const hasVariables = /\$[{$]/.test(JSON.stringify(content));
+    // The cast is safe: the labels are only passed to Pulumi, which resolves the outputs among them.
+    const allLabels = { ...labels, ...ruleLabels } as Record<string, string>;
+    // Flux replaces `${...}`, and also turns `$$` into `$`. No valid Kubernetes label has either.
+    const hasVariables = /\$[{$]/.test(JSON.stringify({ ...content, ruleLabels: undefined }));
     return {
         ...metadata,
         // The API server drops an empty map, which every preview would then show as a change.

@@ -39,11 +39,8 @@ export class VaultMonitoring extends Component {
             };
             return addRoutingLabels(buildClusterAlerts(cluster, expiries, alerts), namespace, alerts);
         });
-        const fluxScanInput = [
-            selector,
-            alerts,
-            Object.keys({ ...certificates, ...revocationLists, ...secretIds }),
-        ];
+        const names = Object.keys({ ...certificates, ...revocationLists, ...secretIds });
+        const fluxScanInput = { ...alerts, selector, names };
         const options = { parent: this };
         new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-alerts`,

@@ -26,6 +26,7 @@ export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
     "\\.jwt\\.discoveryUrl$": "VaultAccess gives none for a cluster with `publicKeys`.",
     "^VaultBackup\\.pod\\.(labels|annotations|env)\\.": "The pods go without the entry.",
     "^(CertIssuers|VaultBackup)\\..*auth\\.\\w+\\.mount$": "The client signs in at the default path.",
+    "\\.alerts\\.ruleLabels\\.": "Pulumi leaves out a label without a value.",
     "^CertIssuers\\.certManager\\.values": "The chart uses its default.",
     "^VaultMonitoring\\.(revocationLists|secretIds)\\.":
         "A list may be unsigned, and a secret id may never expire.",
