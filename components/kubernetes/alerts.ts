@@ -39,8 +39,10 @@ export interface AlertGroup {
 
 type Severities = { readonly urgent: string; readonly warning: string };
 
+const DEFAULTS: Severities = { urgent: "critical", warning: "warning" };
+
 export function resolveSeverities(alerts: AlertRuleArgs): Severities {
-    const { severity = "critical", warningSeverity = "warning" } = alerts;
+    const { severity = DEFAULTS.urgent, warningSeverity = DEFAULTS.warning } = alerts;
     return { urgent: severity, warning: warningSeverity };
 }
 
@@ -151,6 +153,6 @@ export const alertRuleFields = {
         alertLabelField,
         textField(/./s, "It is empty, and Prometheus would drop the label. Give it a value."),
     ),
-    severity: textField(/./s, 'It is empty. Use a value such as "critical".').default("critical"),
-    warningSeverity: textField(/./s, 'It is empty. Use a value such as "warning".').default("warning"),
+    severity: textField(/./s, 'It is empty. Use a value such as "critical".').default(DEFAULTS.urgent),
+    warningSeverity: textField(/./s, 'It is empty. Use a value such as "warning".').default(DEFAULTS.warning),
 };

@@ -1,5 +1,5 @@
 /** Validates Vault connection arguments: the address, CA bundle, server name, auth mount and role name. */
-import type { z } from "zod";
+import { z } from "zod";
 import { PortcullisError } from "../../provider/shared/errors";
 import { parseCertificate } from "../../provider/pki/x509/parsed-certificate";
 import { findCertificateBlocks } from "../../provider/pki/x509/pem";
@@ -27,7 +27,7 @@ export const vaultRoleField = textField(
 /** The mount only says where a client signs in, so an output without a value gets the default. */
 export function authMountField(defaultMount: string): z.ZodDefault<z.ZodType<string>> {
     const reason = `Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "${defaultMount}".`;
-    return allowNoValue(textField(isAuthMount, reason)).default(defaultMount);
+    return allowNoValue(z.coerce.string().refine(isAuthMount, reason)).default(defaultMount);
 }
 
 /** Returns an error message if `text` is not an https:// address with only a host and an optional port. */

@@ -1,5 +1,4 @@
 /** Builds the names and labels of VaultBackup's Kubernetes objects. */
-import type { BackupSettings } from "../settings";
 
 /** Returns the name of a job's service account, which the job has too. `name` is VaultBackup's `objectName`. */
 export function buildServiceAccountName(name: string, job: "save" | "drill"): string {
@@ -7,7 +6,7 @@ export function buildServiceAccountName(name: string, job: "save" | "drill"): st
 }
 
 /** Returns the objects' names. The jobs are `save`, `prune`, `copy`, `restore` and `drill` (a test restore). */
-export function buildObjectNames({ name }: Pick<BackupSettings, "name">, programDigest: string) {
+export function buildObjectNames({ name }: { readonly name: string }, programDigest: string) {
     return {
         save: buildServiceAccountName(name, "save"),
         prune: `${name}-prune`,
@@ -26,6 +25,6 @@ export function buildObjectNames({ name }: Pick<BackupSettings, "name">, program
 
 export type ObjectNames = ReturnType<typeof buildObjectNames>;
 
-export function buildBackupLabels({ name }: Pick<BackupSettings, "name">): Readonly<Record<string, string>> {
+export function buildBackupLabels({ name }: { readonly name: string }): Readonly<Record<string, string>> {
     return { "app.kubernetes.io/name": "vault-backup", "app.kubernetes.io/instance": name };
 }

@@ -22,9 +22,11 @@ export function normalizeStringMap(
 }
 
 /** Builds a container's `env`. Each `$` is escaped as `$$`, because Kubernetes expands `$(NAME)` in values. */
-export function toLiteralEnvVars(environment: StringMap): { name: string; value?: string }[] {
+export function toLiteralEnvVars(
+    environment: Readonly<Record<string, string | number>>,
+): { name: string; value?: string }[] {
     return Object.entries(environment).map(([name, value]) =>
-        value === "" ? { name } : { name, value: value.split("$").join("$$") },
+        value === "" ? { name } : { name, value: String(value).split("$").join("$$") },
     );
 }
 
