@@ -14,7 +14,8 @@ import { readStackState, resolveUrn } from "./state/read-state";
 import { withTransformation } from "./transformations";
 import { parseArgs } from "./arguments/parse-args";
 import type { WithDefaults } from "./arguments/schema";
-import { normalizeArgs } from "./arguments/validate-args";
+import { warnAboutNames } from "./arguments/validate-args";
+import { watchSecrets } from "./arguments/secret-values";
 
 export interface ComponentKind {
     /** The type token, which ends in the name of the class. Never change one: it is stored in users' state. */
@@ -76,7 +77,8 @@ export abstract class Component extends pulumi.ComponentResource {
      */
     protected parseArgs<Args, Values>(args: Args, schema: z.ZodType<Values>): WithDefaults<Args, Values> {
         const { deployed } = this.__portcullis;
-        normalizeArgs(this, deployed.kind, args);
+        watchSecrets(this, args);
+        warnAboutNames(this, deployed.kind, args);
         return parseArgs(deployed, args, schema);
     }
 

@@ -231,7 +231,7 @@ export function listExpiries(name: string, metadata: string, formerMetadata: str
 
 export const FEDERATION_UNCHECKED: UncheckedArguments = {
     "roles.*.maxSessionDuration": [
-        readDuration("1h"),
+        readDuration(),
         "whether a profile or the identity provider asks for a longer session, which AWS refuses",
     ],
     guard: [readGuardTargets, "who in these accounts still needs to create long-lived keys"],

@@ -127,7 +127,7 @@ export interface FederatedCredentialsArgs extends LockoutArgs {
      * Role names and OpenID Connect subjects that no change may lock out. A role keeps access if someone who can assume
      * it today still can. Default: none, and only a change that locks everybody out is refused.
      */
-    protect?: pulumi.Input<string>[];
+    protect?: pulumi.Input<pulumi.Input<string>[]>;
     /** A service control policy that denies the creation of long-lived keys. Default: no guard. */
     guard?: LongLivedKeysGuardArgs;
     /** Whether the provider and the roles are protected against `destroy`: without them, nobody can sign in. Default: true. */

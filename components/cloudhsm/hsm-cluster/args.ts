@@ -65,7 +65,7 @@ export interface HsmClusterArgs extends LockoutArgs {
      * The clients that no change may lock out: labels of `clientSecurityGroupIds`, or IDs of security groups. Default:
      * none, and only a change that locks out all clients is refused.
      */
-    protect?: pulumi.Input<string>[];
+    protect?: pulumi.Input<pulumi.Input<string>[]>;
     /** The certificates that initialise the cluster. Set them once the CSR is signed, and keep them afterwards. */
     signed?: SignedClusterArgs;
     /**

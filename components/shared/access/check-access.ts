@@ -37,7 +37,9 @@ type Values<Inputs> = PlannedInputs<pulumi.Unwrap<Inputs>>;
 
 export interface AccessDeclaration<Inputs extends object, Rights extends object = object> {
     /** All of the component's arguments. */
-    readonly args: LockoutArgs & { readonly protect?: readonly pulumi.Input<string>[] | undefined };
+    readonly args: LockoutArgs & {
+        readonly protect?: pulumi.Input<readonly pulumi.Input<string>[]> | undefined;
+    };
     /** The values that decide who gets in. They may contain outputs. */
     readonly inputs: Inputs;
     /**
@@ -278,7 +280,7 @@ function declareRecord(
             // The cast is safe: the SDK's marker makes the output unknown.
             history: getResult.apply((get) => get().history ?? (pulumi.unknown as string)),
             // Waiting here fails the run on a refusal, even if the other inputs are unknown.
-            protectedCount: result.then(() => args.protect?.length ?? 0),
+            protectedCount: pulumi.output(result.then(() => countItems(args.protect))),
         },
         // The table already shows the change, in far fewer lines than a diff.
         {
@@ -291,6 +293,13 @@ function declareRecord(
             hideDiffs: ["access", "secretAccess", "secretRevision", "attempt", "history"],
         },
     );
+}
+
+/** An item that is unknown or secret does not make the count so. */
+async function countItems(list: unknown = []): Promise<number> {
+    const { all } = await resolvePlanned(list);
+    // The cast is safe: the SDK's marker makes the output unknown.
+    return Array.isArray(all) ? all.length : (pulumi.unknown as number);
 }
 
 function listKnown(items: Planned<readonly unknown[]>): readonly string[] {

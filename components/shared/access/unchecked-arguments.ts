@@ -61,17 +61,17 @@ export function readText(fallback = ""): ReadSetting {
 }
 
 /** A shorter one may. */
-export function readDuration(fallback: string): ReadSetting {
+export function readDuration(fallback = ""): ReadSetting {
     return (value = fallback) => ({ value: tryParseDuration(String(value)) ?? 0, text: String(value) });
 }
 
 /** Dropping an item may. The items are the strings in the value, at any depth, whatever their labels. */
-export function readList(...fallback: readonly string[]): ReadSetting {
+export function readList(): ReadSetting {
     const flatten = (value: unknown): string[] => {
         if (typeof value === "string") return [value];
         return typeof value === "object" && value !== null ? Object.values(value).flatMap(flatten) : [];
     };
-    return (value = fallback) => ({ value: flatten(value).sort() });
+    return (value) => ({ value: flatten(value).sort() });
 }
 
 /** Switching it off may. */

@@ -1,8 +1,7 @@
-/** Defines the fields from which components build their schemas: texts, numbers, durations and address ranges. */
+/** Defines the fields from which components build their schemas: texts, numbers and durations. */
 import { z } from "zod";
 import { DURATION_FORMAT, parseDuration, tryParseDuration } from "../../../provider/shared/duration";
 import { collectFailures } from "../../../provider/shared/invalid-args";
-import { parseRange } from "../../../provider/shared/ranges";
 
 /** A text for which `findProblem` returns no message. */
 export function checkedText(findProblem: (text: string) => string | undefined): z.ZodString {
@@ -47,9 +46,6 @@ export function durationBetween(min: string, max: string, reason?: string): z.Zo
         );
     });
 }
-
-/** An address or a CIDR range, IPv4 or IPv6. */
-export const rangeField = parsedText(parseRange);
 
 /** A counter that the user raises to get a new key or secret. */
 export const generationField = integerField(

@@ -10,14 +10,6 @@ export function isPlain(value: unknown): boolean {
     return Object.values(value).every(isPlain);
 }
 
-/** Wraps a check for `validateArgs`, so that it only runs if all arguments are plain values. */
-export function checkIfPlain<Args>(
-    check: (plainArgs: pulumi.Unwrap<Args>) => unknown,
-): (args: Args) => unknown {
-    // A value without outputs and promises equals its unwrapped form.
-    return (args) => isPlain(args) && check(args as pulumi.Unwrap<Args>);
-}
-
 /** Resolves to an output's value, or to undefined if a preview does not know it. (`apply` would not call back.) */
 export function valueIfKnown<T>(output: pulumi.OutputInstance<T>): Promise<T | undefined> {
     return inspectOutput(output).promise();

@@ -1,14 +1,11 @@
-/** Validates a component's arguments at run time, for untyped programs and for arguments spread from other objects. */
+/** Checks the names and types of a component's arguments at run time, for untyped programs and for outputs. */
 import type * as pulumi from "@pulumi/pulumi";
 import { suggestName } from "../../../provider/shared/text/suggest-name";
-import { collectFailures, invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { ARGUMENTS } from "../../../generated/component-arguments";
 import type { ArgumentSpecs, ArgumentSpec, ValueSpec } from "./description";
 import { normalizeValue, type RenameReport } from "./normalize-args";
 import { isDeferred, isObject } from "./type-guards";
-import { withPlaceholders } from "./placeholders";
-import { watchSecrets } from "./secret-values";
 import { warn } from "../warn";
 
 interface Problems {
@@ -17,75 +14,13 @@ interface Problems {
     readonly unknownNames: string[];
 }
 
-/**
- * Throws one error for all missing, misspelt and wrongly typed arguments and all failures of `checks`. Warns about
- * unknown and deprecated names, and returns the arguments under their current names.
- * @param checks functions that throw `InvalidInput`; they see a placeholder for each wrongly typed value
- * @throws PortcullisError `InvalidInput`
- */
-export function validateArgs<Args>(
-    component: pulumi.ComponentResource,
-    type: string,
-    name: string,
-    args: Args,
-    ...checks: readonly ((args: Args) => unknown)[]
-): Args {
-    const normalized = normalizeArgs(component, type, args);
-    const typeFailures = findArgTypeFailures(type, args);
-    const checkFailures =
-        typeFailures.length === 0
-            ? collectFailures(...checks.map((check) => () => check(normalized)))
-            : checks.flatMap((check) => checkRemainingArgs(type, normalized, typeFailures, check));
-    const failures = [...typeFailures, ...checkFailures];
-    const distinct = new Map(failures.map((failure) => [`${failure.property}: ${failure.reason}`, failure]));
-    if (distinct.size > 0) throw invalidArgsError(type, name, [...distinct.values()]);
-    return normalized;
-}
-
-/** Runs a check although some arguments have the wrong type, and returns its failures for the other arguments. */
-function checkRemainingArgs<Args>(
-    type: string,
-    args: Args,
-    typeFailures: readonly CheckFailure[],
-    check: (args: Args) => unknown,
-): readonly CheckFailure[] {
-    if (!isObject(args)) return [];
-    const getTopLevelName = ({ property }: CheckFailure): string | undefined => property.split(/[.[]/)[0];
-    const invalidNames = new Set(typeFailures.map(getTopLevelName));
-    // The cast is safe, because placeholders have the expected types.
-    const argsWithPlaceholders = withPlaceholders(
-        args,
-        { kind: "object", of: ARGUMENTS[type] ?? {} },
-        matchesKind,
-    ) as Args;
-    try {
-        const failures = collectFailures(() => check(argsWithPlaceholders));
-        return failures.filter((failure) => !invalidNames.has(getTopLevelName(failure)));
-    } catch {
-        // A check may crash on an object that fits no variant of its union. `typeFailures` reports that object.
-        return [];
-    }
-}
-
-/** Returns the arguments under their current names and prints the warnings. The caller must report failures itself. */
-export function normalizeArgs<Args>(component: pulumi.ComponentResource, type: string, args: Args): Args {
-    const { unknownNames, renamed, normalized } = inspectArgs(type, args);
-    watchSecrets(component, normalized);
+/** Warns about unknown and deprecated names. */
+export function warnAboutNames(component: pulumi.Resource, type: string, args: unknown): void {
+    const { unknownNames, renamed } = inspectArgs(type, args);
     for (const [path, currentName] of renamed)
         warn(`${type}: ${path} is now called \`${currentName}\`. The old name still works.`, component);
     if (unknownNames.length > 0)
         warn(`${type} ignores unknown arguments: ${unknownNames.join(", ")}.`, component);
-    return normalized as Args; // `Args` declares both the current and the deprecated names.
-}
-
-/** Returns the failures for missing, misspelt and wrongly typed arguments. Also works on resolved outputs. */
-export function findArgTypeFailures(type: string, args: unknown): readonly CheckFailure[] {
-    return inspectArgs(type, args).failures;
-}
-
-/** @throws PortcullisError `InvalidInput` if an argument is missing, misspelt or wrongly typed */
-export function assertArgTypes(type: string, name: string, args: unknown): void {
-    throwIfFailures(type, name, findArgTypeFailures(type, args));
 }
 
 export function describeArgs(type: string): ValueSpec & { readonly of: ArgumentSpecs } {
@@ -94,6 +29,7 @@ export function describeArgs(type: string): ValueSpec & { readonly of: ArgumentS
     return { kind: "object", of: specs };
 }
 
+/** Finds missing, misspelt and wrongly typed arguments, and returns all arguments under their current names. */
 export function inspectArgs(
     type: string,
     args: unknown,

@@ -160,8 +160,8 @@ function readVaultRole({ suffix, outputs }: DeployedChild): readonly Issuance[] 
 }
 
 export const CERTIFICATES_UNCHECKED: UncheckedArguments = {
-    validity: [readDuration("5m"), "whether the workers' clocks are exact enough"],
-    extensions: [readList("permit-pty"), "which of them clients need"],
+    validity: [readDuration(), "whether the workers' clocks are exact enough"],
+    extensions: [readList(), "which of them clients need"],
     command: [readCommand, "whether the workers have this command, and clients need no other"],
     permissionsBoundary: [readText(), "whether the functions may still sign, and reach the workers"],
 };

@@ -63,7 +63,7 @@ export interface SshCertificatesArgs extends LockoutArgs {
      * addresses or networks that clients connect from. Default: none; a change is then refused only if it locks out
      * everybody.
      */
-    protect?: pulumi.Input<string>[];
+    protect?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * How many workers may be unreachable when an authority is removed: a number such as 2, or a percentage such as
      * "10%", rounded up. These workers get the new authority once they are reachable again. Default: "10%".

@@ -102,7 +102,7 @@ export function buildEntries({ user, tag, keyOptions, isSecret = false }: Instal
 
 export const ROTATION_UNCHECKED: UncheckedArguments = {
     keyOptions: [readPermissions, "what clients need in a session"],
-    keyType: [readText("ed25519"), "whether every client supports it"],
+    keyType: [readText(), "whether every client supports it"],
     overlap: [readDuration("1d"), "how long clients cache the key"],
     kmsKeyArn: [readText(), "whether the key's policy lets readers decrypt the secret"],
     permissionsBoundary: [readText(), "whether the function may still put the key on new workers"],

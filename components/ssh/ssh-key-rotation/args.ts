@@ -84,7 +84,7 @@ export interface SshKeyRotationArgs extends LockoutArgs {
      * Those whom no change may lock out: labels, role names or role ARNs of `readers`, the `user`, and addresses or
      * networks that clients connect from. Default: none; a change is then refused only if it locks out everybody.
      */
-    protect?: pulumi.Input<string>[];
+    protect?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * The ARN of the KMS key that encrypts the secret. Its policy must allow the account to use it through Secrets
      * Manager. If you change this ARN, the IAM policies still allow the earlier KMS keys, so that older versions can be

@@ -147,7 +147,7 @@ export interface VaultAccessArgs<Workloads extends WorkloadsByLabel = WorkloadsB
      * "namespace/name", and addresses of workloads. Default: none, and only a change that locks out all people or all
      * workloads is refused.
      */
-    protect?: pulumi.Input<string>[];
+    protect?: pulumi.Input<pulumi.Input<string>[]>;
     /** Whether the auth methods are protected against `destroy`, and against removing the component. Default: true. */
     deletionProtection?: boolean;
     /**

@@ -171,7 +171,7 @@ export interface VaultClusterArgs extends LockoutArgs {
      * Who must keep reaching the API through every change: addresses, ranges, ids of security groups, keys of
      * `clients.securityGroups`, or "tunnels" for `enableSsm`. Default: none.
      */
-    protect?: pulumi.Input<string>[];
+    protect?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Who may scrape metrics, directly from each node, on port 8203 and without a token. OpenBao serves nothing else
      * there. Vault also serves its API there, with the usual authentication, so list only what you would allow in

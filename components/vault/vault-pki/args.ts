@@ -195,7 +195,7 @@ export interface VaultPkiArgs extends LockoutArgs {
      * bound to at least one of the AppRoles that admit it today.
      * Default: none, and only a change that locks out all clients is refused.
      */
-    protect?: pulumi.Input<string>[];
+    protect?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Whether `destroy` keeps the secrets engine, with the issuer's key, CRL and OCSP responder, so that issued
      * certificates can still be verified and revoked. No new ones can be issued, because the PKI role and the AppRoles

@@ -76,7 +76,7 @@ export const LOCKOUTS: Readonly<Record<string, string>> = {
 
 /** Inputs that an argument does decide, though only in states that the simulation does not reach: by a pattern of the fault. */
 export const DECIDED: Readonly<Record<string, string>> = {
-    "\\.protect\\b.*access\\.history": "The record remembers who was protected.",
+    "\\.protect\\b.*access\\.(history|protectedCount)": "The record remembers who was protected.",
     "^GatewayTls\\.(certificates\\.\\*\\.)?issuer\\.(kind|namespace|limits\\.leafLifetime): .*certificate-\\w+\\.spec":
         "They are its issuer, and the default of its validity.",
     "^GatewayTls\\.listeners\\.\\*\\.tls\\.certificateRefs(\\.\\*(\\.name)?)?: .*(alerts|certificate-\\w+|gateway)\\.spec":

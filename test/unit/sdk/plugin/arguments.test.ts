@@ -4,7 +4,7 @@ import { unknown } from "@pulumi/pulumi/output";
 import { DependencyResource } from "@pulumi/pulumi/resource";
 import { describe, expect, it } from "@jest/globals";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
-import { findArgTypeFailures } from "../../../../components/shared/arguments/validate-args";
+import { inspectArgs } from "../../../../components/shared/arguments/validate-args";
 import { isSigned, resolveArgs } from "../../../../sdk/plugin/arguments";
 import { readGeneratedSchema, type TypeSpec } from "../../../../sdk/plugin/schema";
 import { settled } from "../../../support/shared/components/children";
@@ -36,13 +36,13 @@ describe.each(Object.keys(ARGUMENTS))("at every place in the arguments of %s", (
             const { args, dependsOn } = await resolve(steps, given);
             const got = valueAt(args, steps);
             if (got !== given) expect([path, got, dependsOn]).toEqual([path, sampleOf(spec), [source]]);
-            expect(JSON.stringify([path, findArgTypeFailures(kind, args)])).not.toContain("It is an output");
+            expect(JSON.stringify([path, inspectArgs(kind, args).failures])).not.toContain("It is an output");
         }
     });
 
     it("an unknown output is refused by its path, unless the component takes it", async () => {
         for (const { steps, path, spec } of positions) {
-            const isRefusedByClass = findArgTypeFailures(kind, withPart({}, steps, later)).some(
+            const isRefusedByClass = inspectArgs(kind, withPart({}, steps, later)).failures.some(
                 ({ property, reason }) => property === path && reason.startsWith("It is an output"),
             );
             const outcome = await resolve(steps, later).then(
@@ -64,7 +64,7 @@ describe.each(Object.keys(ARGUMENTS))("at every place in the arguments of %s", (
                 .find((part) => pulumi.Output.isInstance(part));
             if (holder === undefined) expect([...secretTexts]).toEqual([[path, "hush"]]);
             else expect([path, await pulumi.isSecret(holder)]).toEqual([path, true]);
-            expect(JSON.stringify([path, findArgTypeFailures(kind, args)])).not.toContain("It is an output");
+            expect(JSON.stringify([path, inspectArgs(kind, args).failures])).not.toContain("It is an output");
         }
     });
 });

@@ -1,7 +1,10 @@
 /** Arguments judged by their types, for programs without any: all faults at once, and nothing harmless refused. */
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from "@jest/globals";
-import { validateArgs } from "../../../../../components/shared/arguments/validate-args";
+import { z } from "zod";
+import { warnAboutNames } from "../../../../../components/shared/arguments/validate-args";
+import { parseArgs } from "../../../../../components/shared/arguments/parse-args";
+import { createGuard } from "../../../../../components/shared/guard";
 
 const warned: string[] = [];
 beforeAll(() => {
@@ -16,7 +19,12 @@ afterEach(() => void warned.splice(0));
 const judge = (args: unknown, type = "AccountMfa"): unknown => {
     // Only the log gets it.
     const component = Object.create(pulumi.ComponentResource.prototype) as pulumi.ComponentResource;
-    return validateArgs(component, type, "account", args);
+    warnAboutNames(component, type, args);
+    return parseArgs(
+        { kind: type, name: "account", guard: createGuard("account", component) },
+        args,
+        z.unknown(),
+    );
 };
 
 describe("refuses", () => {
