@@ -34,6 +34,7 @@ describe("a program in another language", function () {
                 return Promise.resolve();
             },
             config: pluginConfigFor,
+            plugins: { standIns: ["aws"] },
         });
     });
     after(() => deployment?.close());
@@ -74,12 +75,12 @@ describe("a program in another language", function () {
             "python",
             () =>
                 new RemoteComponent("portcullis:HsmCluster", "hsm", {
-                    subnetIds: [pulumi.secret("x"), "y"],
+                    subnetIds: [pulumi.secret("x"), "subnet-0123456789abcdef0"],
                     backupRetentionDays: 30,
                 }),
         );
-        assert.match(message, /subnet_ids: Invalid subnet ID/);
-        assert.doesNotMatch(message, /subnetIds:|dist\/components/);
+        assert.match(message, /subnet_ids\[0\]: Invalid subnet ID/);
+        assert.doesNotMatch(message, /subnetIds[[:]|dist\/components/);
     });
 
     it("deploys with outputs within arguments, keeps their secrecy and sources, and is warned in its spelling", async () => {

@@ -153,6 +153,17 @@ describe("in YAML", function () {
             assert.deepEqual(listChildless(await previewResources(project, resources)), []);
         });
 
+        it("is refused if another stack lacks the output that limits a rule", async () => {
+            const project = await open();
+            await project.run("pulumi", "stack", "init", "network", "--no-select");
+            const rules = { office: { ipRanges: '${network.outputs["typo"]}' } };
+            const preview = previewResources(project, {
+                network: { type: "pulumi:pulumi:StackReference", properties: { name: "network" } },
+                account: { type: "portcullis:AccountMfa", properties: { clients: { operator: {} }, rules } },
+            });
+            await assert.rejects(preview, /\.ipRanges: The output has no value/);
+        });
+
         it("declares nothing until the certificates are signed", async () => {
             const project = await open({ environment: { PASSPHRASE: "correct horse battery" } });
             const buildGateway = (whenSigned: string) => ({
