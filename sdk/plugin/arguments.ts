@@ -8,6 +8,7 @@ import { ARGUMENTS } from "../../generated/component-arguments";
 import type { ArgumentSpec } from "../../components/shared/arguments/description";
 import { isObject } from "../../components/shared/arguments/type-guards";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
+import { isPlainObject } from "../../provider/shared/text/mask-arguments";
 import type { CheckFailure } from "../../provider/engine/resource";
 import { findTypeProperties, WHEN_SIGNED, type Schema, type TypeSpec } from "./schema";
 import { inspectOutput } from "../../provider/engine/classes/internals";
@@ -44,6 +45,8 @@ interface Position {
     readonly argumentSpec: ArgumentSpec | undefined;
     /** Whether the value is part of a secret output that was awaited. */
     readonly isSecret: boolean;
+    /** Whether the value is part of any output that was awaited. */
+    readonly isInOutput: boolean;
 }
 
 /**
@@ -70,6 +73,7 @@ export async function resolveArgs(
         schemaType: getOwnEntry(schema.resources[type]?.inputProperties, property),
         argumentSpec: getOwnEntry(ARGUMENTS[componentName], property),
         isSecret: false,
+        isInOutput: false,
     }));
     throwIfFailures(componentName, name, context.failures);
     // Pulumi never encrypts map keys, so a string that equals one (such as a client's name) is not treated as secret.
@@ -95,10 +99,13 @@ export async function isSigned(stage: unknown): Promise<boolean> {
 }
 
 async function resolveValue(value: unknown, position: Position, context: Context): Promise<unknown> {
-    const { path, schemaType, argumentSpec, isSecret } = position;
+    const { path, schemaType, argumentSpec, isSecret, isInOutput } = position;
     if (value === undefined || value === null) return value;
-    if (schemaType?.plain !== true && argumentSpec?.plain !== true)
-        return isSecret ? pulumi.secret(value) : value;
+    if (schemaType?.plain !== true && argumentSpec?.plain !== true) {
+        if (isSecret) return pulumi.secret(value);
+        // Where an empty list means "any", the component accepts a plain one, and refuses one from an output.
+        return isInOutput && containsEmptyList(value) ? pulumi.output(value) : value;
+    }
     const awaited = await awaitOutput(value);
     if (awaited?.value === undefined || awaited.value === null) {
         // It can stay an output if its type is Any, or if the component's own rules do not require a plain value.
@@ -109,7 +116,16 @@ async function resolveValue(value: unknown, position: Position, context: Context
         return undefined;
     }
     for (const resource of awaited.resources) context.dependsOn.add(resource);
-    return resolveChildren(awaited.value, { ...position, isSecret: isSecret || awaited.isSecret }, context);
+    const origin = {
+        isSecret: isSecret || awaited.isSecret,
+        isInOutput: isInOutput || pulumi.Output.isInstance(value),
+    };
+    return resolveChildren(awaited.value, { ...position, ...origin }, context);
+}
+
+function containsEmptyList(value: unknown): boolean {
+    if (Array.isArray(value)) return value.length === 0 || value.some(containsEmptyList);
+    return isPlainObject(value) && Object.values(value).some(containsEmptyList);
 }
 
 async function resolveChildren(value: unknown, position: Position, context: Context): Promise<unknown> {
@@ -123,10 +139,10 @@ async function resolveChildren(value: unknown, position: Position, context: Cont
         ...(entrySchemaType?.plain === true && { plain: true as const }),
     };
     const getEntryPosition = (subscript: string): Position => ({
+        ...position,
         path: `${path}[${subscript}]`,
         schemaType: entrySchemaType,
         argumentSpec: entryArgumentSpec,
-        isSecret,
     });
     if (Array.isArray(value)) {
         const resolved: unknown[] = [];
@@ -145,10 +161,10 @@ async function resolveChildren(value: unknown, position: Position, context: Cont
             .map((variant) => findTypeProperties(context.schema, variant))
             .find((candidate) => candidate !== undefined);
         return resolveEntries(value, context, (name) => ({
+            ...position,
             path: `${path}.${name}`,
             schemaType: getOwnEntry(properties, name),
             argumentSpec: getOwnEntry(argumentSpec?.of, name),
-            isSecret,
         }));
     }
     if (isSecret && isAny) return pulumi.secret(value);

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { recaseMessage } from "./responses";
 import { grpc } from "./protocol";
+import { containsOutput } from "./values";
 
 const HOST_EXITED_ERROR = {
     code: grpc.status.UNKNOWN,
@@ -23,6 +24,7 @@ export function createComponentHandlers(
             { request }: ServerUnaryCall<ConstructRequest, ConstructResponse>,
             callback: sendUnaryData<ConstructResponse>,
         ) {
+            dropRepeatedDependencies(request);
             hostClient ??= startHost(engineAddress);
             hostClient.then(
                 (client) => {
@@ -43,6 +45,15 @@ export function createComponentHandlers(
             );
         },
     };
+}
+
+/**
+ * Drops the list of dependencies of each argument whose outputs carry their own. Given such a list, Pulumi's SDK
+ * searches the argument for outputs, and throws a TypeError at a null, such as Python's `None` for an omitted option.
+ */
+export function dropRepeatedDependencies(request: ConstructRequest): void {
+    for (const [name, value] of Object.entries(request.getInputs()?.toJavaScript() ?? {}))
+        if (containsOutput(value)) request.getInputdependenciesMap().del(name);
 }
 
 async function startHost(engineAddress: string | undefined): Promise<ResourceProviderClient> {

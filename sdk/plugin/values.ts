@@ -46,6 +46,11 @@ function unwrapValue(value: unknown, onSecret: () => void): unknown {
     }
 }
 
+export function containsOutput(value: unknown): boolean {
+    if (typeof value !== "object" || value === null) return false;
+    return Reflect.get(value, ENVELOPE_KEY) === OUTPUT || Object.values(value).some(containsOutput);
+}
+
 function mapValues(record: PropertyMap, convert: (value: unknown, name: string) => unknown): PropertyMap {
     return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, convert(value, name)]));
 }

@@ -81,6 +81,26 @@ describe("in YAML", function () {
             );
         });
 
+        it("is refused for a misspelt output of another stack, and changes nothing", async () => {
+            const deployed = project.readAccount();
+            await project.run("pulumi", "stack", "init", "network", "--no-select");
+            project.edit(
+                "Pulumi.yaml",
+                "resources:",
+                "resources:\n  network: { type: pulumi:pulumi:StackReference, properties: { name: organization/gates/network } }",
+            );
+            project.edit(
+                "Pulumi.yaml",
+                "clients:",
+                "rules: { office: { ipRanges: '${network.outputs[\"ofice\"]}' } }\n      clients:",
+            );
+            await assert.rejects(
+                project.run("pulumi", "up", "--yes", "--skip-preview"),
+                /rules\["office"\]\.ipRanges: The output has no value/,
+            );
+            assert.deepEqual(project.readAccount(), deployed);
+        });
+
         it("is refused for an empty entry, which the host drops", async () => {
             project.edit("Pulumi.yaml", "pipeline: {}", "pipeline:");
             await assert.rejects(

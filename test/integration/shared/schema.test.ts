@@ -8,7 +8,7 @@ import { z } from "zod";
 import { ARGUMENTS } from "../../../generated/component-arguments";
 import { REGISTRY } from "../../../provider/registry";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../../../provider/catalogue";
-import { readGeneratedSchema } from "../../../sdk/plugin/schema";
+import { buildServedSchema, readGeneratedSchema } from "../../../sdk/plugin/schema";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { listPropertyTypes } from "../../support/shared/releases/property-types";
@@ -102,6 +102,12 @@ describe("the schema for other languages", () => {
             );
         });
     }
+
+    it("is served without `plain`, so an argument keeps its type in Go when it starts to take outputs", () => {
+        const hasPlain = (json: string) => /"plain":\s*true/.test(json);
+        assert.equal(hasPlain(readFileSync(FILE, "utf8")), true);
+        assert.equal(hasPlain(buildServedSchema()), false);
+    });
 
     it("marks as secret what is encrypted in state", () => {
         for (const token of tokens) {

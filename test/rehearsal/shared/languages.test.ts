@@ -113,7 +113,8 @@ describe("the generated package", function () {
             project.edit("main.go", "pulumi.Run(", "inline.Run(");
         });
 
-        it("compiles, with all its modules", async () => {
+        it("compiles, with all its modules and the arguments of released programs", async () => {
+            cpSync(join(SUPPORT, "released_arguments.go"), join(project.folder, "released_arguments.go"));
             await runGo("build", `${module}/...`);
             await buildProgram();
         });
@@ -177,6 +178,36 @@ describe("the generated package", function () {
                 );
             },
         });
+
+        for (const [output, rules, refusal] of [
+            [
+                "a misspelt output beside None",
+                '{"office": {"cns": None, "ip_ranges": ranges}}',
+                "has no value",
+            ],
+            [
+                "an empty list within an output",
+                'ranges.apply(lambda found: {"office": {"ip_ranges": found or []}})',
+                "is an empty list",
+            ],
+        ]) {
+            it(`refuses ${output}`, async () => {
+                const account = await open("python/account-mfa", {
+                    environment: { PYTHONPATH: join(project.folder, "sdk") },
+                });
+                await account.run("pulumi", "stack", "init", "network", "--no-select");
+                account.edit(
+                    "__main__.py",
+                    "account =",
+                    'ranges = pulumi.StackReference("organization/gates/network").get_output("ofice")\naccount =',
+                );
+                account.edit("__main__.py", "clients=", `rules=${rules}, clients=`);
+                await assert.rejects(
+                    account.run(python, join(SUPPORT, "inline.py"), "preview"),
+                    new RegExp(`ip_ranges: The output ${refusal}`),
+                );
+            });
+        }
 
         it("previews the example of a gateway", async () => {
             const gateway = await open("python/gateway-tls", {
