@@ -181,6 +181,11 @@ writeFileSync(
 mkdirSync("dist/emulators/cloudhsm-cli", { recursive: true });
 writeFileSync("dist/emulators/cloudhsm-cli/main.js", 'require("../cloudhsm/main.js");\n');
 pruneDist();
+// See provider/engine/installation/inline-host.ts.
+const dynamicHost = "@pulumi/pulumi/cmd/dynamic-provider";
+const fallbackHost = `dist/provider/engine/installation/fallback/${dynamicHost}`;
+mkdirSync(fallbackHost, { recursive: true });
+writeFileSync(`${fallbackHost}/index.js`, `require("${dynamicHost}");\n`);
 if (existsSync(cliEntry)) chmodSync(cliEntry, 0o755);
 // npm links commands at install time, before dist/ exists. This link makes `npx portcullis` work in a clone.
 const commandLink = "node_modules/.bin/portcullis";

@@ -16,8 +16,9 @@ const PACKAGE = "pulumi-portcullis";
 /** Returns the paths of Node.js and of the `portcullis` script, for the Pulumi program in `programFolder`. */
 export async function findCliCommand(programFolder: string): Promise<readonly [node: string, file: string]> {
     const packageFolder = dirname(createRequire(__filename).resolve(`${PACKAGE}/package.json`));
-    const packageLinks = listAncestors(programFolder).map((ancestor) =>
-        join(ancestor, "node_modules", PACKAGE),
+    // Under pnpm, the second link exists if only a library depends on the package.
+    const packageLinks = ["node_modules", "node_modules/.pnpm/node_modules"].flatMap((modules) =>
+        listAncestors(programFolder).map((ancestor) => join(ancestor, modules, PACKAGE)),
     );
     return [
         chooseNodeCommand(await findStablePath(process.execPath, NODE_LINKS), currentMachine()),

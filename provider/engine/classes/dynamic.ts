@@ -5,9 +5,13 @@ import { canRunProviders, getFullStackName } from "./engine";
 import { findForeignProvider, TIMEOUT_OPTIONS, validateOptions, type UnsupportedOptions } from "./options";
 import { chooseProvider } from "./plugin";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
+import { offerDynamicHost } from "../installation/inline-host";
+import { isProgramProcess } from "./internals";
 
 export { toDynamicType } from "../engine-names";
 export { providerSource, RUNTIME } from "../installation/provider-source";
+
+if (!isProgramProcess()) offerDynamicHost(process.env);
 
 const NEEDS_PLUGIN =
     "This option needs the plugin (`npx portcullis plugin`). Without the plugin, import the object with `adopt`.";

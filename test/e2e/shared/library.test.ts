@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { transformSync } from "esbuild";
 import { after, describe, it } from "mocha";
 import { buildAwsIsolationEnvironment } from "../../../tools/pulumi/aws-isolation";
@@ -24,6 +24,24 @@ const { pki } = require("@acme/platform/portcullis");
 new TeamAccess("team", { admins: [process.env.ADMIN] }, { providers: [new Provider("aws", { region: "eu-west-3" })] });
 new pki.CertificateAuthority("ca", { commonName: "Team", keyAlgorithm: "EC-P256" });
 `;
+
+/** Without `workDir`, the project is a temporary folder that has no packages. */
+const buildInlineProgram = (module: string, resource: string): string => `
+const { LocalWorkspace } = require("@pulumi/pulumi/automation");
+const library = require("${module}");
+const program = async () => void new library.${resource};
+LocalWorkspace.createStack({ projectName: "inline", stackName: String(process.pid), program })
+    .then((stack) => stack.up())
+    .then(({ summary }) => console.log(summary.result));
+`;
+const INLINE_AUTHORITY = buildInlineProgram(
+    "@acme/platform/portcullis",
+    'pki.CertificateAuthority("ca", { commonName: "Team", keyAlgorithm: "EC-P256" })',
+);
+const INLINE_GATE = buildInlineProgram(
+    "pulumi-portcullis/aws",
+    'FederatedCredentials("sso", { oidc: { issuer: "https://inline.example.org", clientIds: ["aws"] }, roles: { admin: { subjects: ["ada"] } } })',
+);
 
 function readBlock(language: string): string {
     const [, section = ""] = readFileSync("docs/teams.md", "utf8").split("## In your own library");
@@ -65,7 +83,7 @@ describe("a company's library", function () {
         assert.ok(!existsSync(join(project, "node_modules/pulumi-portcullis")));
     }
 
-    it("deploys, refuses a lock-out, and is destroyed from another folder after an upgrade", async function () {
+    it("deploys, also inline, refuses a lock-out, and is destroyed from another folder after an upgrade", async function () {
         const pnpm = foundOrSkip(this, await PACKAGE_MANAGERS.pnpm()).folder;
         const cli = await findPulumi();
         const engine = join(root, "engine");
@@ -74,7 +92,7 @@ describe("a company's library", function () {
         // Pulumi's own launcher also takes the SDK from the project. This checkout's would lead to the package.
         writeLauncher(
             join(engine, "bin/pulumi-resource-pulumi-nodejs"),
-            "node node_modules/@pulumi/pulumi/cmd/dynamic-provider",
+            `node "$(node -p 'require.resolve("@pulumi/pulumi/cmd/dynamic-provider")')"`,
         );
         const host = [
             process.execPath,
@@ -84,17 +102,17 @@ describe("a company's library", function () {
         ];
         if (!cli.hasLanguageHost)
             writeLauncher(join(engine, "bin/pulumi-language-nodejs"), host.map(quoteForShell).join(" "));
+        const environment = {
+            ...buildEngineEnvironment(engine),
+            ...buildAwsIsolationEnvironment(plugins, process.env),
+            PATH: `${PATH}:${dirname(cli.command)}`,
+            NODE_PATH: "",
+        };
         const run = async (cwd: string, command: string, ADMIN = "ada"): Promise<void> => {
-            const environment = {
-                ...buildEngineEnvironment(engine),
-                ...buildAwsIsolationEnvironment(plugins, process.env),
-                PATH,
-                ADMIN,
-            };
             const args = [...command.split(" "), "--stack=dev", "--non-interactive"];
             const { code, stdout, stderr } = await runProgram(cli.command, args, {
                 cwd,
-                environment,
+                environment: { ...environment, ADMIN },
                 timeoutMs: 180_000,
             });
             assert.equal(code, 0, stdout + stderr);
@@ -106,6 +124,19 @@ describe("a company's library", function () {
         await run(first, 'config set pulumi:disable-default-providers ["*"]');
         await run(first, "up --yes --skip-preview");
         await assert.rejects(run(first, "preview", "adda"), /would lock out/);
+
+        // The gate runs from this checkout: the linked @pulumi/aws would give an inline program a second SDK.
+        for (const [cwd, program] of [
+            [first, INLINE_AUTHORITY],
+            [resolve("."), INLINE_GATE],
+        ] as const) {
+            const inline = await runProgram(process.execPath, ["-e", program], {
+                cwd,
+                environment,
+                timeoutMs: 180_000,
+            });
+            assert.match(inline.stdout, /^succeeded$/m, cwd + inline.stderr);
+        }
 
         install(second, "1.1.0", tarball, pnpm);
         renameSync(join(first, "Pulumi.dev.yaml"), join(second, "Pulumi.dev.yaml"));

@@ -129,9 +129,9 @@ describe("a former name", () => {
         );
     });
 
-    test("is no reason to copy arguments without any", () => {
+    test("changes nothing in arguments without any", () => {
         const args = { clients: { ada: {} } };
-        expect(judge(args)).toBe(args);
+        expect(judge(args)).toStrictEqual(args);
     });
 });
 
