@@ -26,6 +26,8 @@ export interface TypeDeclaration extends Entry {
     readonly secrets: readonly string[];
     /** The inputs that the provider prints in previews, and so must hide if they are secret. Default: none. */
     readonly printed?: readonly string[];
+    /** The inputs that would allow more if they were omitted, and so refuse an output without a value. Default: none. */
+    readonly limits?: readonly string[];
     /** The input that marks a cloud object as owned by this stack. It defaults to `<project>/<stack> <name>`. */
     readonly labelInput?: string;
     /** The outputs that an in-place update leaves unchanged, unless its diff names them. Default: none. */
@@ -70,7 +72,7 @@ const COMPONENT_TYPES = {
 
 /** What the resources that call OUTSCALE's API have in common, and those of them that can lock a caller out. */
 const OUTSCALE = { uses: "outscale", secrets: ["clientCertificates"] } as const;
-const OUTSCALE_ACCESS = { ...OUTSCALE, needsProtect: true } as const;
+const OUTSCALE_ACCESS = { ...OUTSCALE, needsProtect: true, limits: ["protect", "plan"] } as const;
 
 /**
  * The resource types by token. Never rename or remove a token or a property: users' state stores them.
@@ -92,6 +94,7 @@ export const RESOURCE_TYPES = {
         outputs: ["ruleId", "caIds", "cns", "ipRanges"],
         labelInput: "description",
         stable: ["ruleId", "caIds", "cns", "ipRanges"],
+        limits: [...OUTSCALE_ACCESS.limits, "caIds", "cns", "holders", "ipRanges"],
     },
     "outscale:ApiAccessRuleRecord": { ...OUTSCALE, outputs: ["found"] },
     "outscale:RetiredApiAccessRule": { ...OUTSCALE_ACCESS, outputs: ["restores"] },
@@ -110,12 +113,14 @@ export const RESOURCE_TYPES = {
         outputs: ["accessKeyId", "secretKey", "expirationDate", "since", "previous"],
         secrets: ["secretKey", ...OUTSCALE.secrets],
         labelInput: "tag",
+        limits: ["userName", "expirationDate", "lifetime", "state"],
     },
     "outscale:KeyAudit": { ...OUTSCALE, outputs: ["found", "blocking", "blockingRules", "dates", "ownEnd"] },
     "outscale:ApiAccessPolicy": {
         ...OUTSCALE,
         outputs: ["found", "maxAccessKeyExpiration", "requireTrustedEnv"],
         secrets: ["probe", ...OUTSCALE.secrets],
+        limits: ["maxAccessKeyExpiration", "requireTrustedEnv"],
     },
     "outscale:SdkProfile": {
         uses: "files",
@@ -127,6 +132,7 @@ export const RESOURCE_TYPES = {
         uses: "outscale",
         outputs: ["certificatePem", "privateKeyPem", "notBefore", "notAfter", "fingerprintSha1"],
         secrets: ["privateKeyPem"],
+        limits: ["validity", "pathLength", "privateKeyFile"],
     },
     "pki:ClientCertificate": {
         uses: "nothing",
@@ -140,11 +146,13 @@ export const RESOURCE_TYPES = {
             "serialNumber",
         ],
         secrets: ["privateKeyPem", "authorityPrivateKeyPem", "credentials"],
+        limits: ["validity", "csrPem"],
     },
     "pki:CertificateRequest": {
         uses: "nothing",
         outputs: ["requestPem", "privateKeyPem", "previous"],
         secrets: ["privateKeyPem", "previous"],
+        limits: ["permittedDnsDomains", "permittedIpRanges", "privateKeyFile"],
     },
     "pki:SignedCertificates": {
         uses: "nothing",
@@ -176,6 +184,7 @@ export const RESOURCE_TYPES = {
         secrets: ["encryptedShares", "shareChange", "formerShares", "unfinished", "development"],
         printed: ["administrators", "node", "protect"],
         labelInput: "owner",
+        limits: ["administrators", "pgpKeys", "recoveryThreshold", "protect"],
     },
     "vault:TlsFilesCheck": { uses: "nothing", outputs: [], secrets: [] },
     "vault:NodeRelease": { uses: "vaultOnDemand", outputs: ["clusterId"], secrets: [] },
@@ -193,6 +202,7 @@ export const RESOURCE_TYPES = {
         outputs: ["pending", "isSettled", "hsmSerials"],
         secrets: [],
         printed: ["approvers", "protect"],
+        limits: ["protect"],
     },
     "cloudhsm:ApprovedOperation": {
         uses: "cloudhsm",

@@ -1,7 +1,15 @@
 /** Validates a resource's inputs with a zod schema, and accepts values that are still unknown in a preview. */
 import { z } from "zod";
 import { suggestName } from "../shared/text/suggest-name";
-import { UNKNOWN, type CheckFailure, type CheckResult, type Planned, type PlannedInputs } from "./resource";
+import {
+    NO_VALUE,
+    NO_VALUE_MARKER,
+    UNKNOWN,
+    type CheckFailure,
+    type CheckResult,
+    type Planned,
+    type PlannedInputs,
+} from "./resource";
 
 export function hasUnknown(value: unknown): boolean {
     if (value === UNKNOWN) return true;
@@ -35,6 +43,14 @@ export function checkInputs<Shape extends z.ZodRawShape>(
     const normalised: Record<string, unknown> = {};
     for (const property of declaredNames) {
         const value = rawInputs[property];
+        const missing = findMissingOutputs(value, [property]);
+        failures.push(
+            ...missing.map((path) => ({ property: formatPath(rawInputs, path), reason: NO_VALUE })),
+        );
+        if (missing.length > 0) {
+            normalised[property] = UNKNOWN;
+            continue;
+        }
         const parsed = z.safeParse(schema.shape[property] as z.ZodType, value, { error: formatIssue });
         if (parsed.success) {
             if (parsed.data !== undefined) normalised[property] = parsed.data;
@@ -49,6 +65,13 @@ export function checkInputs<Shape extends z.ZodRawShape>(
     // The cast is safe: every property is either normalised by the schema or left as it was passed.
     const result = normalised as PlannedInputs<z.output<z.ZodObject<Shape>>>;
     return { inputs: result, failures: failures.length > 0 ? failures : crossCheck(result) };
+}
+
+function findMissingOutputs(value: unknown, path: readonly PropertyKey[]): (readonly PropertyKey[])[] {
+    if (typeof value !== "object" || value === null) return value === NO_VALUE_MARKER ? [path] : [];
+    return Object.entries(value).flatMap(([key, part]) =>
+        findMissingOutputs(part, [...path, Array.isArray(value) ? Number(key) : key]),
+    );
 }
 
 function formatUnknownNameAdvice(name: string, declaredNames: readonly string[]): string {

@@ -151,3 +151,9 @@ export class PartialFailure<State> extends Error {
         this.name = "PartialFailure";
     }
 }
+
+/** What a resource's class sends in place of an output without a value, which Pulumi would drop. */
+export const NO_VALUE_MARKER = "portcullis:no-value";
+
+export const NO_VALUE =
+    "The output has no value. If it comes from another stack, check its name, and deploy that stack first.";

@@ -9,10 +9,9 @@ import type { ArgumentSpec } from "../../components/shared/arguments/description
 import { isObject } from "../../components/shared/arguments/type-guards";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
 import { isPlainObject } from "../../provider/shared/text/mask-arguments";
-import type { CheckFailure } from "../../provider/engine/resource";
+import { NO_VALUE, type CheckFailure } from "../../provider/engine/resource";
 import { findTypeProperties, WHEN_SIGNED, type Schema, type TypeSpec } from "./schema";
 import { inspectOutput } from "../../provider/engine/classes/internals";
-import { NO_VALUE } from "../../components/shared/arguments/parse-args";
 
 const ANY_TYPE = "pulumi.json#/Any";
 const UNKNOWN_VALUE_MESSAGE =

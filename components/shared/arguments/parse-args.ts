@@ -5,7 +5,7 @@ import type { z } from "zod";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { inspectOutput } from "../../../provider/engine/classes/internals";
 import { formatIssue, isUnknownAt } from "../../../provider/engine/inputs";
-import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
+import { NO_VALUE, UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { Guard } from "../guard";
 import { normalizeValue } from "./normalize-args";
@@ -13,9 +13,6 @@ import { enterPosition, joinPath, mapParts, type Position } from "./positions";
 import { isLimitList, type WithDefaults } from "./schema";
 import { isDeferred, isObject } from "./type-guards";
 import { describeArgs, inspectArgs } from "./validate-args";
-
-export const NO_VALUE =
-    "The output has no value. If it comes from another stack, check its name, and deploy that stack first.";
 
 const NO_LIMIT =
     "The output is an empty list, which would remove the limit. Give it an item, or leave the argument out.";

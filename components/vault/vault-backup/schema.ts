@@ -16,7 +16,7 @@ import {
 } from "../../shared/arguments/aws-fields";
 import { checkedText, textField } from "../../shared/arguments/fields";
 import { isGiven, refuseAll, refuseIf, rule } from "../../shared/arguments/rules";
-import { schemaFor, type Settings } from "../../shared/arguments/schema";
+import { allowNoValue, schemaFor, type Settings } from "../../shared/arguments/schema";
 import { addressField, createCaBundleField, serverNameField } from "../connection-validation";
 import { alarmsSchema, checkTopicRegion } from "../key-alarms";
 import type {
@@ -105,9 +105,12 @@ export function createBackupSchema(name: string, now: Date) {
         address: addressField,
         caBundle: createCaBundleField(now),
         serverName: serverNameField,
-        canaryMount: textField(
-            isMountPath,
-            'Invalid mount path. Leave out slashes at either end, for example "portcullis-canary".',
+        // VaultPki's output has no value if none of its clients takes snapshots.
+        canaryMount: allowNoValue(
+            textField(
+                isMountPath,
+                'Invalid mount path. Leave out slashes at either end, for example "portcullis-canary".',
+            ),
         ).default(CANARY_MOUNT),
         namespace: textField(
             isNamespacePath,

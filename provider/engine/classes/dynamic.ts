@@ -7,6 +7,8 @@ import { chooseProvider } from "./plugin";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
 import { offerDynamicHost } from "../installation/inline-host";
 import { isProgramProcess } from "./internals";
+import { NO_VALUE_MARKER } from "../resource";
+import { isPlainObject } from "../../shared/text/mask-arguments";
 
 export { toDynamicType } from "../engine-names";
 export { providerSource, RUNTIME } from "../installation/provider-source";
@@ -29,6 +31,15 @@ async function listSecretInputs(
     return names.filter((_name, index) => flags[index]);
 }
 
+/** Makes each output and promise without a value resolve to a marker, which the provider's check refuses. */
+function markMissingOutputs(value: unknown): unknown {
+    if (pulumi.Output.isInstance(value) || value instanceof Promise)
+        return pulumi.all([value]).apply(([result]: readonly unknown[]) => result ?? NO_VALUE_MARKER);
+    if (Array.isArray(value)) return value.map(markMissingOutputs);
+    if (!isPlainObject(value)) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, markMissingOutputs(part)]));
+}
+
 export abstract class DynamicResource extends pulumi.CustomResource {
     protected constructor(
         token: TypeToken,
@@ -37,7 +48,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         opts: pulumi.CustomResourceOptions = {},
     ) {
         const declaration: TypeDeclaration = RESOURCE_TYPES[token];
-        const { outputs, secrets, printed } = declaration;
+        const { outputs, secrets, printed, limits = [] } = declaration;
         const defaultLabel = `${pulumi.getProject()}/${pulumi.getStack()} ${name}`;
         const args = withDefaultLabel(declaration, inputs as Readonly<Record<string, unknown>>, defaultLabel);
         const { source, options } = chooseProvider(token, name, opts);
@@ -57,10 +68,13 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         const secretInputs = Object.entries(args)
             .filter(([key, value]) => secrets.includes(key) && value !== undefined)
             .map(([key, value]): [string, unknown] => [key, pulumi.secret(value)]);
+        const limitInputs = Object.entries(args)
+            .filter(([key]) => limits.includes(key) && canRunProviders())
+            .map(([key, value]): [string, unknown] => [key, markMissingOutputs(value)]);
         const props = {
             ...outputPlaceholders,
             ...args,
-            ...Object.fromEntries(secretInputs),
+            ...Object.fromEntries([...limitInputs, ...secretInputs]),
             ...(!isPlugin && { __provider: source }),
             ...(!pulumi.runtime.isDryRun() && { [DEPLOYING_INPUT]: true }),
             ...(canRunProviders() && { [STACK_INPUT]: getFullStackName() }),

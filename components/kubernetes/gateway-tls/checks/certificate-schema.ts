@@ -1,7 +1,7 @@
 /** Defines the limits of a Gateway's certificates, and of the references to their issuers. */
 import { z } from "zod";
 import { integerField, textField } from "../../../shared/arguments/fields";
-import { NO_VALUE } from "../../../shared/arguments/parse-args";
+import { NO_VALUE } from "../../../../provider/engine/resource";
 import { rule } from "../../../shared/arguments/rules";
 import { allowNoValue, schemaFor } from "../../../shared/arguments/schema";
 import { durationField } from "../../api/fields";

@@ -18,6 +18,7 @@ export interface Subject {
 /** Arguments for which an output without a value counts as omitted: by a pattern of their keys, why. */
 export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
     "^AccountMfa\\.rules\\.\\*\\.description$": "It admits nobody.",
+    "^VaultBackup\\.vault\\.canaryMount$": "It is an optional output of VaultPki.",
     "\\.tags\\b": "Pulumi leaves out a tag without a value.",
     "\\.saml\\.formerMetadata$": "There is none between rotations, and without it AWS accepts fewer keys.",
     "^GatewayTls\\.(infrastructure\\.)?labels\\b": "Pulumi leaves out a label without a value.",

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { findArgFailures, parseArgs } from "../../../../../components/shared/arguments/parse-args";
 import { integerField } from "../../../../../components/shared/arguments/fields";
 import { ifKnown, isGiven, rule } from "../../../../../components/shared/arguments/rules";
-import { AccountMfa } from "../../../../../sdk";
+import { AccountMfa, outscale, pki } from "../../../../../sdk";
 import { deploy } from "../../../../../sdk/testing";
 import { children } from "../../../../support/shared/components/children";
 import { LEAST } from "../../vault/vault-pki/fixture";
@@ -41,6 +41,30 @@ test.each<[string, () => unknown, string]>([
 ])("a rule's address limit is refused as %s", async (_what, ipRanges, reason) => {
     expect(await readRefusal(() => withOffice({ ipRanges: ipRanges() }))).toContain(
         `rules["office"].ipRanges${reason}`,
+    );
+});
+
+test.each<[string, (none: never) => unknown]>([
+    ["ipRanges", (ipRanges) => new outscale.ApiAccessRule("office", { caIds: ["ca-1"], ipRanges })],
+    ["caIds", (caIds) => new outscale.ApiAccessRule("office", { caIds, ipRanges: ["192.0.2.0/24"] })],
+    [
+        'protect[0] "ada".sourceIp',
+        (sourceIp) =>
+            new outscale.ApiAccessRule("office", {
+                ipRanges: ["192.0.2.0/24"],
+                protect: [{ name: "ada", sourceIp }],
+            }),
+    ],
+    ["userName", (userName) => new outscale.AccessKey("ci", { userName })],
+    ["lifetime", (lifetime) => new outscale.AccessKey("ci", { lifetime })],
+    [
+        "requireTrustedEnv",
+        (requireTrustedEnv) => new outscale.ApiAccessPolicy("policy", { requireTrustedEnv }),
+    ],
+    ["pathLength", (pathLength) => new pki.CertificateAuthority("ca", { commonName: "CA", pathLength })],
+])("a single resource refuses an output without a value as %s", async (property, declare) => {
+    await expect(deploy(() => void declare(pulumi.output(undefined) as never))).rejects.toThrow(
+        `${property}: The output has no value`,
     );
 });
 

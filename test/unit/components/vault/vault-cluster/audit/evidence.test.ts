@@ -218,7 +218,7 @@ test("VaultBackup watches its key in the bucket's region, whatever the provider'
     expect(JSON.stringify(parsePattern(copied, "backup-key-alarm")).match(/:key\//g)).toHaveLength(2);
     expect(inputsOf(copied, "backup-key-relay-eu-central-1").region).toBe("eu-central-1");
     const copyTo = { region: "eu-central-1", bucketName: "elsewhere", kmsKeyArn: noValue() };
-    await expect(deployBackup({ copyTo })).rejects.toThrow(/copyTo\.kmsKeyArn: Give the ARN/);
+    await expect(deployBackup({ copyTo })).rejects.toThrow(/copyTo\.kmsKeyArn: The output has no value/);
     await expect(deployBackup({ alarms: { topicArn: FOREIGN_TOPIC } })).rejects.toThrow(
         /Give a topic in eu-west-3/,
     );
