@@ -8,7 +8,7 @@ import {
     regionField,
     tagsField,
 } from "../../shared/arguments/aws-fields";
-import { checkedText, durationBetween, textField } from "../../shared/arguments/fields";
+import { protectField, checkedText, durationBetween, textField } from "../../shared/arguments/fields";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { ifKnown, isGiven, knownEntries, refuseIf, rule } from "../../shared/arguments/rules";
 import { allowNoValue, mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
@@ -134,6 +134,7 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
             guard: guardSchema,
             permissionsBoundary: policyArnField,
             tags: tagsField,
+            protect: protectField,
         })
         .check(
             refuseIf(

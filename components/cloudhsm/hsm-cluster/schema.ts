@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { securityGroupIdField, subnetIdField, tagsField } from "../../shared/arguments/aws-fields";
-import { integerField, parsedText, textField } from "../../shared/arguments/fields";
+import { protectField, integerField, parsedText, textField } from "../../shared/arguments/fields";
 import {
     isGiven,
     knownEntries,
@@ -50,6 +50,7 @@ export function createClusterSchema(name: string, now: Date, given: HsmClusterAr
             activated: z.boolean().default(false),
             backupRetentionDays: integerField(7, 379),
             tags: tagsField,
+            protect: protectField,
         })
         .check(
             rule(({ subnetIds }, refuse) => {

@@ -80,7 +80,9 @@ const profilesSchema = z.record(z.string(), z.looseObject({})).check(
 const argsSchema = schemaFor<AccountMfaArgs>().fields({
     authority: authoritySchema.prefault({}),
     rules: z.record(z.string(), ruleSchema).prefault({ certificate: {} }),
-    backupIpRanges: z.array(ipRangeSchema),
+    backupIpRanges: z
+        .array(ipRangeSchema)
+        .min(1, "It is empty. Give an address or a range, or leave it out."),
     protect: z.array(
         schemaFor<Args["protect"][number]>().fields({
             sourceIp: ipRangeSchema,

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { DURATION_FORMAT, parseDuration, tryParseDuration } from "../../../provider/shared/duration";
 import { collectFailures } from "../../../provider/shared/invalid-args";
+import { limitList } from "./schema";
 
 /** A text for which `findProblem` returns no message. */
 export function checkedText(findProblem: (text: string) => string | undefined): z.ZodString {
@@ -53,3 +54,6 @@ export const generationField = integerField(
     Infinity,
     "It is not a positive whole number. Start with 1 and raise it by one each time.",
 );
+
+/** Who must keep access at a gate. The lock-out check reads the items. */
+export const protectField = limitList(z.unknown());

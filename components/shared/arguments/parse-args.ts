@@ -2,7 +2,7 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
-import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { hasTestingMocks, canRunProviders } from "../../../provider/engine/classes/engine";
 import { inspectOutput } from "../../../provider/engine/classes/internals";
 import { formatIssue, isUnknownAt } from "../../../provider/engine/inputs";
 import { NO_VALUE, UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
@@ -14,6 +14,13 @@ import { isLimitList, type WithDefaults } from "./schema";
 import { isDeferred, isObject } from "./type-guards";
 import { describeArgs, inspectArgs } from "./validate-args";
 
+/**
+ * A list's item, a map's entry or a key of an IAM condition. Within a larger output, one without a value is undefined.
+ * An undefined property elsewhere is the usual way to omit it.
+ */
+const ITEM_PATH = /\]$|\.Condition\.[^.]+\./;
+
+const MOCK_ADVICE = " If it comes from a mocked resource, return it from `mocks.newResource`.";
 const NO_LIMIT =
     "The output is an empty list, which would remove the limit. Give it an item, or leave the argument out.";
 
@@ -90,14 +97,16 @@ export function findArgFailures(
     const substitute = (value: unknown, position: Position, isInOutput = false): unknown => {
         const isResolved = resolved.has(value);
         const result = isResolved ? (resolved.get(value) ?? undefined) : value;
-        // `pulumi.all` turns an output without a value into such an item.
-        const isItem = isInOutput && position.path.endsWith("]");
+        const isItem = isInOutput && ITEM_PATH.test(position.path);
         if (
             (isResolved || isItem) &&
             (result ?? undefined) === undefined &&
             position.allowsNoValue !== true
         ) {
-            failures.push({ property: position.path, reason: NO_VALUE });
+            failures.push({
+                property: position.path,
+                reason: NO_VALUE + (hasTestingMocks() ? MOCK_ADVICE : ""),
+            });
             return value;
         }
         if (isInOutput && isLimitList(position.schema) && Array.isArray(value) && value.length === 0)

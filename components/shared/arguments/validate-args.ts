@@ -75,7 +75,9 @@ function checkArgument(value: unknown, argument: ArgumentSpec, path: string, pro
     if (!isDeferred(value)) {
         checkValue(value, argument, path, problems);
     } else if (argument.plain === true) {
-        const reason = `It is an output, which may be unknown during a preview. ${argument.remedy ?? "Give it as a plain value."}`;
+        const hasInputs = Object.values(argument.of ?? {}).some(({ plain }) => plain !== true);
+        const advice = hasInputs ? "Give a plain object, with outputs as its properties." : argument.remedy;
+        const reason = `It is an output, which may be unknown during a preview. ${advice ?? "Give it as a plain value."}`;
         problems.failures.push({ property: path, reason });
     }
 }

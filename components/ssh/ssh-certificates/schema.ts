@@ -7,7 +7,7 @@ import { isMountPath } from "../../../provider/vault/client/mount-path";
 import { AUTHORITY_NAME_PATTERN } from "../../../workloads/ssh/certificates/authority-name";
 import { signingRulesSchema } from "../../../workloads/ssh/certificates/grant";
 import { buildTrustedAuthoritiesDocument } from "../../../workloads/ssh/scripts/document";
-import { durationBetween, textField } from "../../shared/arguments/fields";
+import { protectField, durationBetween, textField } from "../../shared/arguments/fields";
 import { ifKnown, isGiven, knownEntries, refuseIf, rule } from "../../shared/arguments/rules";
 import { limitList, schemaFor } from "../../shared/arguments/schema";
 import { checkVpc, createNameRule, createWorkerFields, rolesField } from "../worker-arguments";
@@ -62,6 +62,7 @@ export const createCertificatesSchema = (name: string) =>
             sourceAddresses: limitList(networkField).default([]),
             ...createWorkerFields("TrustSSHCertificates", "trust the new authority"),
             callers: rolesField,
+            protect: protectField,
         })
         .check(
             createNameRule(name, 32),

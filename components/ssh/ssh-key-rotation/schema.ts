@@ -4,7 +4,7 @@ import { parseDuration, tryParseDuration } from "../../../provider/shared/durati
 import { collectFailures } from "../../../provider/shared/invalid-args";
 import { buildAuthorizedKeysDocument } from "../../../workloads/ssh/scripts/document";
 import { kmsKeyArnField, topicArnField } from "../../shared/arguments/aws-fields";
-import { parsedText, textField } from "../../shared/arguments/fields";
+import { protectField, parsedText, textField } from "../../shared/arguments/fields";
 import { ifKnown, isGiven, knownEntries, refuseIf, rule } from "../../shared/arguments/rules";
 import { schemaFor } from "../../shared/arguments/schema";
 import { isDeferred } from "../../shared/arguments/type-guards";
@@ -49,6 +49,7 @@ export const createRotationSchema = (name: string, given: SshKeyRotationArgs) =>
                     "Not a log group name. Use logGroup.name, not the ARN.",
                 ),
             }),
+            protect: protectField,
         })
         .check(
             createNameRule(name, 40),

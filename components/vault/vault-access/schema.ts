@@ -5,7 +5,13 @@ import { assertNoPrivateKey, findCertificateBlocks } from "../../../provider/pki
 import { invalidInput } from "../../../provider/shared/errors";
 import { NODE_POLICY } from "../../../provider/vault/initialization/policies";
 import { namespaceField, objectNameField } from "../../kubernetes/api/fields";
-import { checkedText, durationBetween, parsedText, textField } from "../../shared/arguments/fields";
+import {
+    protectField,
+    checkedText,
+    durationBetween,
+    parsedText,
+    textField,
+} from "../../shared/arguments/fields";
 import {
     ifKnown,
     isGiven,
@@ -173,6 +179,7 @@ export const accessSchema = schemaFor<VaultAccessArgs>()
             groupSchema,
         ).default({}),
         workloads: mapOf(textField(LABEL, INVALID_LABEL), clusterSchema).default({}),
+        protect: protectField,
     })
     .check(
         rule(({ oidc, groups }, refuse) => {

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { DURATION_FORMAT, tryParseDuration } from "../../../provider/shared/duration";
 import { derivePublicKeyPem, validateTlsFiles } from "../../../provider/vault/nodes/tls-files";
 import { kmsKeyArnField, policyArnField } from "../../shared/arguments/aws-fields";
-import { checkedText, integerField, textField } from "../../shared/arguments/fields";
+import { protectField, checkedText, integerField, textField } from "../../shared/arguments/fields";
 import { ifKnown, isGiven, refuseAll, refuseIf, rule } from "../../shared/arguments/rules";
 import { allowNoValue, mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
 import { alarmsSchema, checkTopicRegion } from "../key-alarms";
@@ -110,6 +110,7 @@ const clusterSchema = schemaFor<VaultClusterArgs>()
         adopt: z.boolean().default(false),
         adoptKeyArn: kmsKeyArnField,
         tags: allowNoValue(mapOf(tagKeyField, z.unknown())),
+        protect: protectField,
     })
     .check(
         rule((args, refuse) => {

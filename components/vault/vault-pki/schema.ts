@@ -9,7 +9,13 @@ import { CANARY_MOUNT } from "../../../provider/vault/snapshot/canary-path";
 import { namespaceField, objectNameField } from "../../kubernetes/api/fields";
 import { isDnsLabel } from "../../kubernetes/api/names";
 import { countryField } from "../../pki/country";
-import { generationField, durationBetween, parsedText, textField } from "../../shared/arguments/fields";
+import {
+    protectField,
+    generationField,
+    durationBetween,
+    parsedText,
+    textField,
+} from "../../shared/arguments/fields";
 import {
     ifKnown,
     isGiven,
@@ -19,7 +25,7 @@ import {
     refuseIf,
     rule,
 } from "../../shared/arguments/rules";
-import { schemaFor, type Settings } from "../../shared/arguments/schema";
+import { limitList, schemaFor, type Settings } from "../../shared/arguments/schema";
 import { collectFailures } from "../../../provider/shared/invalid-args";
 import { boundCidrsField, originField } from "../fields";
 import { DEFAULT_ISSUER_ACCOUNT } from "../jwt-auth";
@@ -94,7 +100,7 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
     .fields({
         address: originField,
         revocationUrl: parsedText((url) => normaliseListFolder(url, "revocationUrl")),
-        reservedNames: z.array(reservedNameField).default([]),
+        reservedNames: limitList(reservedNameField).default([]),
         mount: mountField.default("pki_private_issuer"),
         commonName: subjectField,
         organization: subjectField,
@@ -132,6 +138,7 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
                 ),
             ),
         keepOnDestroy: z.boolean().default(true),
+        protect: protectField,
     })
     .check(
         refuseIf(

@@ -46,9 +46,10 @@ export function isPlainObject(value: unknown): value is Readonly<Record<string, 
     return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 }
 
-/** Messages also write a range as its network, or with another prefix length. */
+/** Messages also write a range as its network, or with another prefix length, and a URL as its host. */
 function listPatterns(secret: string): readonly string[] {
-    if (!isRange(secret)) return listSecretForms(secret).map(toPattern);
+    const hosts = /^https?:\/\//i.test(secret) && URL.canParse(secret) ? [new URL(secret).hostname] : [];
+    if (!isRange(secret)) return [...listSecretForms(secret), ...hosts].map(toPattern);
     const [address = secret, prefix = secret.includes(":") ? "128" : "32"] = secret.split("/");
     return [address, getNetworkAddress(`${address}/${prefix}`)].map((form) => `${toPattern(form)}(?:/\\d+)?`);
 }

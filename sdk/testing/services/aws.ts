@@ -60,6 +60,8 @@ export function computeAwsOutputs(resource: MockedResource, providerRegion: stri
             const url = `https://sqs.${region}.${getDnsSuffix(region)}/${ACCOUNT_ID}/${name}`;
             return { ...named(name), id: url, url };
         }
+        case "sns:Topic":
+            return identifiedByArn(name);
         case "cloudwatch:LogGroup":
             return { ...named(name), arn: arnOf(`log-group:${name}`, "logs") };
         case "cloudwatch:EventRule":
@@ -94,7 +96,13 @@ export function computeAwsOutputs(resource: MockedResource, providerRegion: stri
             const prefix = module === "rds" ? undefined : ID_PREFIXES[kind];
             const id = prefix === undefined ? name : `${prefix}-${deriveHex(seed, 17)}`;
             const path = `${kind.replace(/(?<=.)(?=[A-Z])/g, "-").toLowerCase()}/${id}`;
-            return { ...named(path), id, ...(kind === "LaunchTemplate" && { latestVersion: 1 }) };
+            return {
+                ...named(path),
+                id,
+                ...(kind === "LaunchTemplate" && { latestVersion: 1 }),
+                ...(kind === "Vpc" && { defaultSecurityGroupId: `sg-${deriveHex(seed, 17)}` }),
+                ...(kind === "Eip" && { publicIp: `203.0.113.${parseInt(deriveHex(seed, 2), 16)}` }),
+            };
         }
     }
 }

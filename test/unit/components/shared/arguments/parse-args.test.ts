@@ -1,5 +1,8 @@
 /** Outputs go through a component's schema, and one without a value never widens access. */
 import { setImmediate } from "node:timers/promises";
+import { Eip } from "@pulumi/aws/ec2/eip";
+import { Vpc } from "@pulumi/aws/ec2/vpc";
+import { Topic } from "@pulumi/aws/sns/topic";
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "@jest/globals";
 import { z } from "zod";
@@ -10,6 +13,9 @@ import { AccountMfa, outscale, pki } from "../../../../../sdk";
 import { deploy } from "../../../../../sdk/testing";
 import { children } from "../../../../support/shared/components/children";
 import { LEAST } from "../../vault/vault-pki/fixture";
+import { FederatedCredentials } from "../../../../../sdk/aws";
+import { VaultPki } from "../../../../../sdk/vault";
+import { TOPIC_ARN } from "../../../../../components/shared/cloudwatch";
 
 const account = (args: object, opts = {}) =>
     new AccountMfa("account", { clients: { ada: {} }, ...args }, opts);
@@ -66,6 +72,58 @@ test.each<[string, (none: never) => unknown]>([
     await expect(deploy(() => void declare(pulumi.output(undefined) as never))).rejects.toThrow(
         `${property}: The output has no value`,
     );
+});
+
+const signIn = (role: object, more = {}) =>
+    new FederatedCredentials("sso", {
+        oidc: { issuer: "https://login.example.org", clientIds: ["aws"] },
+        roles: { admin: { subjects: ["ada"], ...role } },
+        ...more,
+    });
+
+test.each<[string, () => unknown]>([
+    [
+        "StringEquals.aws:SourceVpc: The output has no value",
+        () => {
+            const Condition = {
+                StringEquals: {
+                    "aws:SourceVpc": pulumi.output(undefined),
+                    "aws:RequestedRegion": "eu-west-3",
+                },
+            };
+            const Statement = [{ Sid: undefined, Effect: "Allow", Action: "*", Resource: "*", Condition }];
+            return signIn({ inlinePolicies: { all: pulumi.output({ Version: "2012-10-17", Statement }) } });
+        },
+    ],
+    ["protect: The output is an empty list", () => signIn({}, { protect: pulumi.output([]) })],
+    ["`protect` lists admn", () => signIn({}, { protect: pulumi.output(["admn"]) })],
+    [
+        "oidc: It is an output, which may be unknown during a preview. Give a plain object",
+        () => signIn({}, { oidc: pulumi.output({}) }),
+    ],
+    ["backupIpRanges: It is empty", () => account({ backupIpRanges: pulumi.output([]) })],
+    [
+        'for "[secret]", a reserved name',
+        () =>
+            new VaultPki("pki", { ...LEAST, address: pulumi.secret("https://hidden.priv.example.org:8200") }),
+    ],
+])("is refused for one reason: %s", async (reason, declare) => {
+    const refusal = await deploy(() => void declare()).then(() => "accepted", String);
+    expect(refusal).toContain(reason);
+    expect(refusal).not.toContain("reasons:");
+});
+
+test("the package's mocks give the outputs that programs usually pass on", async () => {
+    const { outputs } = await deploy(() => ({
+        topic: new Topic("alarms").arn,
+        group: new Vpc("main").defaultSecurityGroupId,
+        address: new Eip("nat").publicIp,
+    }));
+    expect(outputs).toEqual({
+        topic: expect.stringMatching(TOPIC_ARN),
+        group: expect.stringMatching(/^sg-/),
+        address: expect.stringMatching(/^203\.0\.113\.\d+$/),
+    });
 });
 
 test("a plain empty list still means any address", async () => {

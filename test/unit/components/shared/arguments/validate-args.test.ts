@@ -62,7 +62,7 @@ describe("refuses", () => {
             "an output as an entry of a map, where the component looks into the entry",
             { clients: { ada: {}, ci: pulumi.secret({ commonName: "ci" }) } },
             [
-                'clients["ci"]: It is an output, which may be unknown during a preview. Give it as a plain value.',
+                'clients["ci"]: It is an output, which may be unknown during a preview. Give a plain object, with outputs as its properties.',
             ],
         ],
         [
