@@ -26,6 +26,7 @@ const COPIED = [
     "tools",
     "examples",
     "package.json",
+    "LICENSE",
 ];
 
 describe("the quickstart, kept", function () {

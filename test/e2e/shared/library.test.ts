@@ -40,7 +40,7 @@ const INLINE_AUTHORITY = buildInlineProgram(
 );
 const INLINE_GATE = buildInlineProgram(
     "pulumi-portcullis/aws",
-    'FederatedCredentials("sso", { oidc: { issuer: "https://inline.example.org", clientIds: ["aws"] }, roles: { admin: { subjects: ["ada"] } } })',
+    'FederatedCredentials("sso", { oidc: { issuer: "https://inline.example.org", clientIds: ["aws"] }, roles: { inline: { subjects: ["ada"] } } })',
 );
 
 function readBlock(language: string): string {

@@ -77,7 +77,7 @@ describe("VaultPki on the real engine", function () {
         );
         assert.match(
             await refused({ certManager: world }),
-            /certManager\.boundCidrs: 0\.0\.0\.0\/0 is too broad/,
+            /certManager\.boundCidrs\[0\]: 0\.0\.0\.0\/0 is too broad/,
         );
         assert.match(
             await refused({ address: `https://vault.${DOMAIN}:8200` }),
