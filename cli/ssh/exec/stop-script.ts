@@ -11,7 +11,10 @@ export const TERM_GRACE_MS = 2_000;
  *
  * An orphan that hides its environment, as under sudo, may belong to the command (`unclear`) if it is in the script's
  * cgroup and its session began between sshd and the script's session (`own`). Such orphans are reported but not
- * signalled. `unsignalled` lists the found processes that sshd's TERM did not reach.
+ * signalled. Process IDs wrap around, so a session's ID alone does not date it: `older_sessions` excludes those with a
+ * member older than sshd, and 0, which stands for no visible session.
+ *
+ * `unsignalled` lists the found processes that sshd's TERM did not reach.
  * `scan` first runs twice, since a child can be listed before its parent. `wait_for_end` takes a timeout in hundredths
  * of a second, and optionally a signal to repeat.
  *
@@ -29,6 +32,7 @@ inspect() {
 contains() { case "$1 " in *" $2 "*) ;; *) return 1 ;; esac; }
 inherits() { tr '\\0' '\\n' 2>/dev/null <"/proc/$1/environ" | grep -qxF "SSH_CONNECTION=$SSH_CONNECTION"; }
 is_recent() {
+    ! contains "$older_sessions" "$1" || return 1
     if [ "$sshd" -lt "$own" ]; then [ "$1" -gt "$sshd" ] && [ "$1" -lt "$own" ]
     else [ "$1" -gt "$sshd" ] || [ "$1" -lt "$own" ]; fi
 }
@@ -36,7 +40,11 @@ scan() {
     found= unsignalled= unclear=
     for path in /proc/[0-9]*; do
         pid=\${path#/proc/}
-        inspect "$pid" && [ "$started" -ge "$since" ] || continue
+        inspect "$pid" || continue
+        if [ "$started" -lt "$since" ]; then
+            contains "$older_sessions" "$session" || older_sessions="$older_sessions $session"
+            continue
+        fi
         [ "$session" != "$own" ] && [ "$session" != "$sshd_session" ] || continue
         if [ "$parent" = "$sshd" ] || contains "$sessions" "$session" || contains "$found" "$parent" || inherits "$pid"; then
             found="$found $pid"
@@ -59,7 +67,7 @@ wait_for_end() {
     done
 }
 inspect $$ && own=$session && inspect "$own" && sshd=$parent && inspect "$sshd" || exit 1
-since=$started sshd_session=$session sessions= cgroup=$(cat /proc/$$/cgroup 2>/dev/null)
+since=$started sshd_session=$session sessions= older_sessions=" 0" cgroup=$(cat /proc/$$/cgroup 2>/dev/null)
 scan; scan
 kill -TERM ${isGroupSignalled ? "$unsignalled" : "$found"} 2>/dev/null
 wait_for_end ${TERM_GRACE_MS / 10}

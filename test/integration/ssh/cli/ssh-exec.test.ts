@@ -196,7 +196,7 @@ describe("portcullis ssh exec", function () {
 
     /** Children that ignore TERM, one of them in a session of its own, under a shell that does not. */
     const STUBBORN =
-        `echo run >>runs; stay='trap "" TERM; echo $$ >>pids; exec sleep 60'; ` +
+        `stay='trap "" TERM; echo $$ >>pids; exec sleep 60'; ` +
         `(setsid sh -c "$stay" >/dev/null 2>&1 &); sh -c "$stay"; true`;
     const takeLines = (path: string) => {
         const lines = readFileSync(path, "utf8").trim().split("\n");
@@ -222,7 +222,6 @@ describe("portcullis ssh exec", function () {
                 const stopped = `^i-${index}: \\S+ did not finish within 2 seconds\\. The command was stopped`;
                 assert.match(err, new RegExp(stopped, "m"));
                 assert.deepEqual(takeLines(onWorker(index, "pids")).map(isAlive), [false, false]);
-                rmSync(onWorker(index, "runs"));
             }
         } finally {
             await root.end();
