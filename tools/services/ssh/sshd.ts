@@ -230,14 +230,15 @@ async function createWorker(
         isRunning: () => server?.isRunning() ?? false,
         start: async () => {
             if (server?.isRunning() === true) return;
-            writeFileSync(log, "");
+            for (const path of [log, pidFile]) writeFileSync(path, "");
             server = await startServer({
                 command: sshd,
                 // -r stops sshd from re-executing itself for each connection. Newer versions ignore the flag.
                 args: ["-D", "-r", "-f", config, "-E", log],
                 environment: { ...nssEnv, LD_LIBRARY_PATH: libraryFolder },
                 ...(isRoot && { owner }),
-                isReady: () => Promise.resolve(readFileSync(log, "utf8").includes("Server listening on")),
+                // sshd writes this file last, after it has begun to listen.
+                isReady: () => Promise.resolve(readFileSync(pidFile, "utf8") !== ""),
             });
         },
         stop: async () => {

@@ -60,6 +60,14 @@ read_settings_anew() {
     done
 }
 
+# Equal timestamps do not show which came first. New settings always need a reload, even if the clock was set back.
+needs_reload() {
+    [ ! "$own_settings" -nt "$pid_file" ] || return 0
+    [ -e "$own_settings" ] && [ -e "$pid_file" ] || return 1
+    [ "$has_new_settings" = true ] || [ ! "$pid_file" -nt "$own_settings" ]
+}
+
+has_new_settings=false
 if [ "$file" = "$own_file" ] && [ -n "$keys" ] && [ ! -e "$own_settings" ]; then
     [ -d "$folder/sshd_config.d" ] || fail "sshd trusts no authority, and there is no $folder/sshd_config.d to tell it so: set TrustedUserCAKeys to $own_file in its settings"
     { echo "# Made by Portcullis, $marker." && echo "TrustedUserCAKeys $own_file"; } >"$own_settings.new" &&
@@ -68,15 +76,16 @@ if [ "$file" = "$own_file" ] && [ -n "$keys" ] && [ ! -e "$own_settings" ]; then
         rm -f "$own_settings"
         fail "sshd does not take $own_settings, which was removed again: set TrustedUserCAKeys to $own_file in its settings"
     }
+    has_new_settings=true
 fi
 if [ -e "$own_settings" ] && [ ! -s "$own_file" ] && [ "$release" = true ]; then
     rm -f "$own_settings"
     read_settings_anew
     rm -f "$own_file"
-elif [ "$own_settings" -nt "$pid_file" ]; then
+elif needs_reload; then
     # Also where this was cut off the last time.
     read_settings_anew || fail "sshd could not be told to read $own_settings: have it read its settings anew"
-    [ ! "$own_settings" -nt "$pid_file" ] || fail "sshd was told to read $own_settings, and has not done so: start it anew"
+    [ "${now:-$before}" != "$before" ] || fail "sshd was told to read $own_settings, and has not done so: start it anew"
 elif [ "$file" != "$own_file" ] && [ ! -e "$own_settings" ] && [ -e "$own_file" ]; then
     read_settings_anew || fail "sshd could not be told that its authorities are in $file: have it read its settings anew"
     rm -f "$own_file"

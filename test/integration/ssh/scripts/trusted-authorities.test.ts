@@ -1,6 +1,6 @@
 /** The program that changes whose certificates a worker takes: on real sshd processes, judged by logins and by its files. */
 import assert from "node:assert/strict";
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, beforeEach, describe, it } from "mocha";
 import { renderScript, parseDocument } from "../../../../tools/services/aws/systems-manager/document";
@@ -163,5 +163,23 @@ describe("the program that changes trusted authorities on a worker", function ()
         assert.equal(await lets(), "keyRefused");
         await change(worker, { add: [one.publicKey] });
         assert.equal(await lets(), "in");
+    });
+
+    it("reloads sshd if the settings have the same timestamp as its start", async () => {
+        const settings = file("sshd_config.d/10-portcullis.conf");
+        writeFileSync(settings, `TrustedUserCAKeys ${file("portcullis_user_authorities")}\n`);
+        const time = new Date(Date.now() - 60_000);
+        for (const path of [settings, file("sshd.pid")]) utimesSync(path, time, time);
+        assert.equal((await change(worker, { add: [one.publicKey] })).code, 0);
+        assert.equal(await lets(), "in");
+    });
+
+    it("reloads sshd once if the clock was set back after its start", async () => {
+        const time = new Date(Date.now() + 3_600_000);
+        utimesSync(file("sshd.pid"), time, time);
+        assert.equal((await change(worker, { add: [one.publicKey] })).code, 0);
+        assert.equal(await lets(), "in");
+        await change(worker, { add: [other.publicKey] });
+        assert.equal(readFileSync(worker.log, "utf8").match(/Received SIGHUP/g)?.length, 1);
     });
 });
