@@ -58,25 +58,24 @@ read_settings_anew() {
         tries=$((tries + 1))
         sleep 0.1
     done
+    [ "${now:-$before}" != "$before" ]
 }
 
-# Equal timestamps do not show which came first. New settings always need a reload, even if the clock was set back.
+# Only settings older than the pid file count as loaded. If the clock was set back, the two `touch` calls keep that true.
 needs_reload() {
     [ ! "$own_settings" -nt "$pid_file" ] || return 0
-    [ -e "$own_settings" ] && [ -e "$pid_file" ] || return 1
-    [ "$has_new_settings" = true ] || [ ! "$pid_file" -nt "$own_settings" ]
+    [ -e "$own_settings" ] && [ -e "$pid_file" ] && [ ! "$pid_file" -nt "$own_settings" ]
 }
 
-has_new_settings=false
 if [ "$file" = "$own_file" ] && [ -n "$keys" ] && [ ! -e "$own_settings" ]; then
     [ -d "$folder/sshd_config.d" ] || fail "sshd trusts no authority, and there is no $folder/sshd_config.d to tell it so: set TrustedUserCAKeys to $own_file in its settings"
     { echo "# Made by Portcullis, $marker." && echo "TrustedUserCAKeys $own_file"; } >"$own_settings.new" &&
+        { [ ! "$pid_file" -nt "$own_settings.new" ] || touch -r "$pid_file" "$own_settings.new"; } &&
         chmod 644 "$own_settings.new" && mv "$own_settings.new" "$own_settings" || fail "$own_settings cannot be written"
     sshd -t 2>/dev/null && [ "$(settings=$(sshd_settings) && setting trustedusercakeys)" = "$own_file" ] || {
         rm -f "$own_settings"
         fail "sshd does not take $own_settings, which was removed again: set TrustedUserCAKeys to $own_file in its settings"
     }
-    has_new_settings=true
 fi
 if [ -e "$own_settings" ] && [ ! -s "$own_file" ] && [ "$release" = true ]; then
     rm -f "$own_settings"
@@ -84,8 +83,8 @@ if [ -e "$own_settings" ] && [ ! -s "$own_file" ] && [ "$release" = true ]; then
     rm -f "$own_file"
 elif needs_reload; then
     # Also where this was cut off the last time.
-    read_settings_anew || fail "sshd could not be told to read $own_settings: have it read its settings anew"
-    [ "${now:-$before}" != "$before" ] || fail "sshd was told to read $own_settings, and has not done so: start it anew"
+    read_settings_anew || fail "sshd did not reload $own_settings: restart sshd"
+    ! needs_reload || touch -d "@$(($(stat -c %Y "$pid_file") - 1))" "$own_settings"
 elif [ "$file" != "$own_file" ] && [ ! -e "$own_settings" ] && [ -e "$own_file" ]; then
     read_settings_anew || fail "sshd could not be told that its authorities are in $file: have it read its settings anew"
     rm -f "$own_file"

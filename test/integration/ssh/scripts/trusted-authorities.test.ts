@@ -182,4 +182,32 @@ describe("the program that changes trusted authorities on a worker", function ()
         await change(worker, { add: [other.publicKey] });
         assert.equal(readFileSync(worker.log, "utf8").match(/Received SIGHUP/g)?.length, 1);
     });
+
+    /** Adds an authority while sshd is suspended, and so cannot reload. */
+    async function addWhileSuspended() {
+        process.kill(Number(readFileSync(file("sshd.pid"), "utf8")), "SIGSTOP");
+        return change(worker, { add: [one.publicKey] });
+    }
+
+    it("fails until sshd has reloaded, also on a retry with a clock that was set back", async () => {
+        const time = new Date(Date.now() + 3_600_000);
+        utimesSync(file("sshd.pid"), time, time);
+        assert.equal((await addWhileSuspended()).code, 1);
+        assert.match((await addWhileSuspended()).stderr, /sshd did not reload .*: restart sshd/);
+        await worker.stop();
+        await worker.start();
+        assert.equal((await change(worker, { add: [one.publicKey] })).code, 0);
+        assert.equal(await lets(), "in");
+    });
+
+    it("keeps the previous file of authorities until sshd has reloaded", async () => {
+        await change(worker, { add: [one.publicKey] });
+        writeFileSync(file("company_authorities"), "");
+        writeFileSync(
+            file("sshd_config.d/50-company.conf"),
+            `TrustedUserCAKeys ${file("company_authorities")}\n`,
+        );
+        assert.equal((await addWhileSuspended()).code, 1);
+        assert.equal(existsSync(file("portcullis_user_authorities")), true);
+    });
 });
