@@ -71,6 +71,14 @@ const expirySchema = z.object({
     at: z.string(),
     /** The step that renews it: a sentence that begins with a verb. */
     renewal: z.string(),
+    /** The step that works once it has expired. Default: `renewal`. */
+    afterExpiry: z.string().optional(),
+    /**
+     * Marks a credential that has a successor, so that `renewal` is another step. "handover": its holder may still depend
+     * on it, and the step delivers and confirms the successor. "replaced": nobody should depend on it, but it still gets
+     * in, and the step ends that. Default: it is the current credential.
+     */
+    kind: z.enum(["handover", "replaced"]).optional(),
     /** The SHA-256 fingerprint of a certificate that other components may have too. It is then listed once. */
     fingerprint: z.string().optional(),
     /** Whether `renewal` is still necessary after another component has renewed the same certificate. */
