@@ -5,14 +5,10 @@ import { toRow } from "../../provider/shared/access/text";
 import { listExpiries } from "./expiries";
 import { listFindings } from "./findings";
 import { readPrintableAccess } from "./printable-access";
-import { findWorstState, type Finding, type GateReport, type StackReport } from "./report";
+import { findWorstState, type Finding, type GateReport, type Period, type StackReport } from "./report";
 import { addUnsettled, findUnsettledGates, reportUnsettled } from "./unsettled";
 
-export interface Period {
-    readonly now: Date;
-    /** What expires until this time needs attention. */
-    readonly until: Date;
-}
+export type { Period };
 
 /** @param liveFindings what `--live` found out */
 export function assessStack(
@@ -26,7 +22,7 @@ export function assessStack(
     );
     const unsettled = findUnsettledGates(details);
     return createReport(details.state.stack ?? "(empty)", period, {
-        expiries: listExpiries(components, period.until),
+        expiries: listExpiries(components, period),
         gates: addUnsettled(components, unsettled).flatMap(({ name, gates }) =>
             gates.map((gate) => toGateReport(name, gate, period)),
         ),

@@ -3,29 +3,49 @@ import type { ComponentAccess } from "../../provider/read-access";
 import type { Expiry } from "../../provider/shared/access/gate";
 import { joinNames } from "../../provider/shared/text/join-names";
 import { groupBy } from "./group-by";
-import type { ExpiryReport } from "./report";
+import type { ExpiryReport, Period } from "./report";
 
 interface OwnedExpiry extends Expiry {
     readonly owner: ComponentAccess;
+    readonly time: number;
+    readonly isExpired: boolean;
 }
 
 /** Leaves out an expiry whose date is malformed, which is reported as a finding. */
-export function listExpiries(components: readonly ComponentAccess[], until: Date): readonly ExpiryReport[] {
+export function listExpiries(
+    components: readonly ComponentAccess[],
+    period: Period,
+): readonly ExpiryReport[] {
     const expiries = components.flatMap((owner) =>
-        owner.access.expiries.map((expiry) => ({ ...expiry, owner })),
+        owner.access.expiries.flatMap((expiry): OwnedExpiry[] => {
+            const time = Date.parse(expiry.at);
+            const isExpired = time <= period.now.getTime();
+            if (Number.isNaN(time) || (isExpired && expiry.kind === "replaced")) return [];
+            const renewal = isExpired ? (expiry.afterExpiry ?? expiry.renewal) : expiry.renewal;
+            return [{ ...expiry, owner, time, isExpired, renewal }];
+        }),
     );
-    return [...groupBy(expiries, (expiry) => expiry.fingerprint ?? expiry).values()]
+    // What one component has replaced, another may still depend on, so only copies of the same kind are merged.
+    const copies = groupBy(expiries, (expiry) =>
+        expiry.fingerprint === undefined ? expiry : `${expiry.kind ?? ""} ${expiry.fingerprint}`,
+    );
+    return [...copies.values()]
         .flatMap(mergeCopies)
-        .map((expiry) => ({ expiry, time: Date.parse(expiry.at) }))
-        .filter(({ time }) => !Number.isNaN(time))
         .sort((a, b) => a.time - b.time)
-        .map(({ expiry: { owner, what, renewal }, time }) => ({
-            component: owner.name,
-            what,
-            at: new Date(time).toISOString(),
-            renewal,
-            state: time <= until.getTime() ? "attention" : "ok",
+        .map((expiry) => ({
+            component: expiry.owner.name,
+            what: expiry.what,
+            at: new Date(expiry.time).toISOString(),
+            renewal: expiry.renewal,
+            kind: expiry.kind ?? "current",
+            isExpired: expiry.isExpired,
+            state: needsAttention(expiry, period) ? "attention" : "ok",
         }));
+}
+
+function needsAttention({ kind, time, isExpired }: OwnedExpiry, { until }: Period): boolean {
+    if (kind === undefined) return time <= until.getTime();
+    return kind === "handover" && !isExpired;
 }
 
 /** Keeps the copy that tells best how the certificate is renewed, and adds what the other copies need then. */

@@ -1,58 +1,98 @@
-/** Formats the reports of a fleet's accounts for people: the most urgent item of each account that is not in order. */
-import type { StackReport, State } from "./report";
-import { formatItem, formatReport, formatTimeLeft, withHeading } from "./text";
+/** Formats the reports of a fleet's accounts for people: all that needs attention, and a summary of the rest. */
+import { groupBy } from "./group-by";
+import { listDeadlines, type ExpiryReport, type StackReport, type State } from "./report";
+import {
+    EARLIER_HEADINGS,
+    formatItem,
+    formatReport,
+    formatTimeLeft,
+    joinSections,
+    withHeading,
+} from "./text";
 
-const MAX_ACCOUNTS = 8;
+/** A backend that cannot be reached makes every account unknown, for the same reason. */
+const MAX_UNKNOWN_ACCOUNTS = 8;
 
 export function formatFleetReport(reports: readonly StackReport[], { details = false } = {}): string {
     const inState = (wanted: State): StackReport[] => reports.filter(({ state }) => state === wanted);
-    const [attention, unknown, ok] = [inState("attention"), inState("unknown"), inState("ok")];
-    const summary = `status: ${attention.length} need attention, ${unknown.length} unknown, ${ok.length} in order.\n`;
-    if (details) return [...reports.map((report) => formatReport(report, { details })), summary].join("\n");
-    const sections = [
-        withHeading("Needs attention:", formatAccounts(sortByUrgency(attention))),
-        withHeading("Unknown:", formatAccounts(unknown)),
+    const [attention, unknown, ok] = [sortByUrgency(inState("attention")), inState("unknown"), inState("ok")];
+    const summary = `status: ${attention.length} need attention, ${unknown.length} unknown, ${ok.length} in order.`;
+    if (details)
+        return [...reports.map((report) => formatReport(report, { details })), `${summary}\n`].join("\n");
+    const describeDue = (report: StackReport, hasExpired: boolean): readonly string[] =>
+        describeExpiries(
+            report,
+            listDeadlines(report).filter(
+                ({ state, isExpired }) => state === "attention" && isExpired === hasExpired,
+            ),
+        );
+    const omittedCount = unknown.length - MAX_UNKNOWN_ACCOUNTS;
+    const next = sortByUrgency(ok)
+        .filter((report) => listDeadlines(report).length > 0)
+        .slice(0, 1);
+    return joinSections([
+        withHeading(
+            "Expired:",
+            formatAccounts(attention, (report) => describeDue(report, true)),
+        ),
+        withHeading(
+            "Needs attention:",
+            formatAccounts(attention, (report) => [
+                ...describeFindings(report),
+                ...describeDue(report, false),
+            ]),
+        ),
+        withHeading("Unknown:", [
+            ...formatAccounts(unknown.slice(0, MAX_UNKNOWN_ACCOUNTS), describeFindings),
+            ...(omittedCount > 0 ? formatItem("", `and ${omittedCount} more accounts (--details)`) : []),
+        ]),
         withHeading(
             "Expires next in the other accounts:",
-            sortByUrgency(ok)
-                .filter(({ expiries }) => expiries.length > 0)
-                .slice(0, 1)
-                .flatMap(formatAccount),
+            formatAccounts(next, (report) => describeExpiries(report, listDeadlines(report).slice(0, 1))),
         ),
-    ];
-    return [
-        ...sections.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join("\n")}\n`)),
-        summary,
-    ].join("\n");
+        countEarlierCredentials(reports),
+        [summary],
+    ]);
 }
 
-/** Accounts with a finding that needs attention come first, and the others by their first expiry. */
+/** Accounts with a finding that needs attention come first, and the others by their first deadline. */
 function sortByUrgency(reports: readonly StackReport[]): readonly StackReport[] {
-    const getKey = ({ findings, expiries }: StackReport): string =>
-        findings.some(({ state }) => state === "attention") ? "" : (expiries[0]?.at ?? "");
+    const getKey = (report: StackReport): string =>
+        report.findings.some(({ state }) => state === "attention")
+            ? ""
+            : (listDeadlines(report)[0]?.at ?? "");
     return reports.toSorted((a, b) => getKey(a).localeCompare(getKey(b)));
 }
 
-function formatAccounts(reports: readonly StackReport[]): readonly string[] {
-    const omittedCount = reports.length - MAX_ACCOUNTS;
-    return [
-        ...reports.slice(0, MAX_ACCOUNTS).flatMap(formatAccount),
-        ...(omittedCount > 0 ? formatItem("", `and ${omittedCount} more accounts (--details)`) : []),
-    ];
+function formatAccounts(
+    reports: readonly StackReport[],
+    describe: (report: StackReport) => readonly string[],
+): readonly string[] {
+    return reports.flatMap((report) =>
+        describe(report).flatMap((text, index) => formatItem(index === 0 ? report.stack : "", text)),
+    );
 }
 
-function formatAccount({ stack, state, at, findings, expiries }: StackReport): readonly string[] {
-    const hasState = (item: { readonly state: State }): boolean => item.state === state;
-    const [first = "", ...others] = [
-        ...findings
-            .filter(hasState)
-            .map(({ component, text, remedy = "" }) => `${component}: ${text} ${remedy}`),
-        ...expiries
-            .filter(hasState)
-            .map(
-                (expiry) => `${formatTimeLeft(expiry.at, Date.parse(at))}: ${expiry.what}. ${expiry.renewal}`,
-            ),
-    ];
-    const rest = state === "ok" || others.length === 0 ? "" : ` And ${others.length} more (--details).`;
-    return formatItem(stack, first + rest);
+function describeFindings({ state, findings }: StackReport): readonly string[] {
+    return findings
+        .filter((finding) => finding.state === state)
+        .map(({ component, text, remedy = "" }) => `${component}: ${text} ${remedy}`);
+}
+
+/** A step that several expiries share follows the last of them. */
+function describeExpiries(report: StackReport, expiries: readonly ExpiryReport[]): readonly string[] {
+    return [...groupBy(expiries, ({ renewal }) => renewal).values()].flatMap((group) =>
+        group.map(
+            ({ at, what, renewal }, index) =>
+                `${formatTimeLeft(at, Date.parse(report.at))}: ${what}.${index === group.length - 1 ? ` ${renewal}` : ""}`,
+        ),
+    );
+}
+
+function countEarlierCredentials(reports: readonly StackReport[]): readonly string[] {
+    const quiet = reports.flatMap(({ expiries }) => expiries).filter(({ state }) => state === "ok");
+    return Object.entries(EARLIER_HEADINGS).flatMap(([kind, heading]) => {
+        const count = quiet.filter((expiry) => expiry.kind === kind).length;
+        return count === 0 ? [] : `${heading} ${count} (--details)`;
+    });
 }

@@ -4,6 +4,12 @@ import { readAccess, type ComponentAccess } from "../../provider/read-access";
 import type { Access, Entry, Expiry, Gate } from "../../provider/shared/access/gate";
 
 const SECRET = "[secret]";
+const SECRET_STEPS = {
+    current: "Renew the secret argument that has this date, and run `pulumi up`.",
+    handover:
+        "Give its successor to its holder. Then add the successor's serial number or id to `inUse`, and run `pulumi up`.",
+    replaced: "To end it sooner, follow docs/leaked-key.md.",
+};
 
 /** If the state has readable secrets, it is read with and without them, and what only the former shows is masked. */
 export function readPrintableAccess({ state, revealed }: StateDetails): readonly ComponentAccess[] {
@@ -20,12 +26,13 @@ function maskAccess(complete: Access, nonSecret: Access): Access {
     // An expiry's text can be more detailed with the secrets, so expiries are matched by their dates.
     const unmatched = new Map<string, number>();
     for (const { at } of nonSecret.expiries) unmatched.set(at, (unmatched.get(at) ?? 0) + 1);
-    const secretExpiries = complete.expiries.flatMap(({ at }): Expiry[] => {
+    const secretExpiries = complete.expiries.flatMap(({ at, kind }): Expiry[] => {
         const count = unmatched.get(at) ?? 0;
         unmatched.set(at, count - 1);
         if (count > 0) return [];
-        const renewal = "Renew the secret argument that has this date, and run `pulumi up`.";
-        return [{ what: "a credential in a secret argument", at, renewal }];
+        return [
+            { what: "a credential in a secret argument", at, kind, renewal: SECRET_STEPS[kind ?? "current"] },
+        ];
     });
     return {
         gates: complete.gates.map((gate) =>

@@ -1,6 +1,6 @@
 /** Formats the reports of `portcullis status` in Prometheus's text format, version 0.0.4. */
 import { sanitizeLine } from "../../provider/shared/text/one-line";
-import type { StackReport, State } from "./report";
+import { listDeadlines, type StackReport, type State } from "./report";
 
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
 
@@ -32,9 +32,18 @@ const GAUGES: readonly Gauge[] = [
     {
         name: "expiry_timestamp_seconds",
         help: "When a credential stops working, in Unix time.",
-        listSamples: ({ expiries }) =>
-            expiries.map(({ component, what, at }) => [{ component, what }, toSeconds(at)]),
+        listSamples: (report) =>
+            listDeadlines(report).map(({ component, what, at }) => [{ component, what }, toSeconds(at)]),
         combine: Math.min,
+    },
+    {
+        name: "earlier_expiry_timestamp_seconds",
+        help: "When a credential that has a successor stops working, in Unix time.",
+        listSamples: ({ expiries }) =>
+            expiries
+                .filter(({ kind }) => kind !== "current")
+                .map(({ component, what, kind, at }) => [{ component, what, kind }, toSeconds(at)]),
+        combine: Math.max,
     },
     {
         name: "gate_entries",

@@ -2,12 +2,22 @@
 
 export type State = "ok" | "attention" | "unknown";
 
+export interface Period {
+    readonly now: Date;
+    /** What expires until this time needs attention. */
+    readonly until: Date;
+}
+
 export interface ExpiryReport {
     readonly component: string;
     readonly what: string;
     /** When it stops working, ISO 8601 in UTC. */
     readonly at: string;
+    /** The step that works at the time of the report. */
     readonly renewal: string;
+    /** "handover": its holder may not have its successor yet. "replaced": nobody should depend on it, but it works. */
+    readonly kind: "current" | "handover" | "replaced";
+    readonly isExpired: boolean;
     readonly state: Exclude<State, "unknown">;
 }
 
@@ -49,6 +59,11 @@ export interface StackReport {
     readonly expiries: readonly ExpiryReport[];
     readonly gates: readonly GateReport[];
     readonly findings: readonly Finding[];
+}
+
+/** Returns the expiries that call for a step, now or later. The end of a replaced credential calls for none. */
+export function listDeadlines({ expiries }: StackReport): readonly ExpiryReport[] {
+    return expiries.filter(({ kind, state }) => kind === "current" || state === "attention");
 }
 
 /** The codes up to 12 are errors of other commands. */

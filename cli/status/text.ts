@@ -1,9 +1,9 @@
-/** Formats the report of `portcullis status` for people: one screen, unless details are asked for. */
+/** Formats the report of `portcullis status` for people. Only what is in order is ever shortened. */
 import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { sanitizeLine } from "../../provider/shared/text/one-line";
 import { wrapText } from "../../provider/shared/text/wrap";
 import { groupBy } from "./group-by";
-import type { ExpiryReport, Finding, GateReport, StackReport, State } from "./report";
+import type { ExpiryReport, GateReport, StackReport, State } from "./report";
 
 const LINE_WIDTH = 80;
 const SCREEN_LINES = 40;
@@ -11,37 +11,23 @@ const SCREEN_LINES = 40;
 const LABEL_WIDTH = 16;
 const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];
 
-/** How much each part of the screen shows. A group is a component's expiries that are renewed in the same way. */
-const ROOMY = {
-    dueGroups: 6,
-    laterGroups: 2,
-    dueInGroup: 3,
-    laterInGroup: 1,
+/** How much is shown of what is in order. A group is a component's expiries that have the same step. */
+const SUMMARY = {
+    later: { maxGroups: 6, maxInGroup: 1, hasSteps: true },
+    earlier: { maxGroups: 10, maxInGroup: 10, hasSteps: true },
     rows: 4,
     names: 6,
-    findings: 6,
-    /** Leaves out how callers get in, the steps for what is not due yet, and the texts of checks that passed. */
+    /** Leaves out how callers get in, and the texts of checks that passed. */
     isBrief: false,
 };
-type Limits = typeof ROOMY;
-const BRIEF: Limits = { ...ROOMY, names: 3, isBrief: true };
-const BRIEFEST: Limits = { ...BRIEF, dueGroups: 2, laterGroups: 0, dueInGroup: 1, findings: 2 };
-/** The screen has the first of these layouts that fits, or else the briefest. What is not due gives way first. */
-const LAYOUTS: readonly Limits[] = [
-    { ...ROOMY, laterGroups: 6 },
-    ROOMY,
-    ...[6, 5, 4, 3, 2, 1, 0].map((laterGroups) => ({ ...BRIEF, laterGroups })),
-    ...[5, 4, 3].map((count) => ({ ...BRIEFEST, dueGroups: count, findings: count })),
-];
-const ALL = Infinity;
-const EVERYTHING: Limits = {
-    dueGroups: ALL,
-    laterGroups: ALL,
-    dueInGroup: ALL,
-    laterInGroup: ALL,
-    rows: ALL,
-    names: ALL,
-    findings: ALL,
+type Limits = typeof SUMMARY;
+const BRIEF: Limits = { ...SUMMARY, later: { ...SUMMARY.later, hasSteps: false }, names: 3, isBrief: true };
+const UNFOLDED = { maxGroups: Infinity, maxInGroup: Infinity, hasSteps: true };
+const DETAILS: Limits = {
+    later: UNFOLDED,
+    earlier: UNFOLDED,
+    rows: Infinity,
+    names: Infinity,
     isBrief: false,
 };
 
@@ -51,75 +37,90 @@ const VERDICTS: Readonly<Record<State, string>> = {
     unknown: "partly unknown",
 };
 
+/** The headings of credentials that have a successor, and need no attention. */
+export const EARLIER_HEADINGS = {
+    handover: "Ended before the hand-over was confirmed:",
+    replaced: "Replaced, but still gets in:",
+};
+
+type Lines = readonly string[];
+
 export function formatReport(report: StackReport, { details = false } = {}): string {
-    if (details) return formatWithLimits(report, EVERYTHING);
-    for (const limits of LAYOUTS) {
-        const text = formatWithLimits(report, limits);
-        if (text.trimEnd().split("\n").length <= SCREEN_LINES) return text;
-    }
-    return formatWithLimits(report, BRIEFEST);
+    const urgent = formatUrgentSections(report);
+    const text = joinSections([...urgent, ...formatQuietSections(report, details ? DETAILS : SUMMARY)]);
+    if (details || text.trimEnd().split("\n").length <= SCREEN_LINES) return text;
+    return joinSections([...urgent, ...formatQuietSections(report, BRIEF)]);
 }
 
-function formatWithLimits(report: StackReport, limits: Limits): string {
-    const now = Date.parse(report.at);
-    const inState = <T extends { readonly state: State }>(items: readonly T[], wanted: State): T[] =>
-        items.filter(({ state }) => state === wanted);
-    const findings = (state: State) => formatFindings(inState(report.findings, state), limits);
-    const period = formatDuration(Date.parse(report.until) - now);
-    const due = { maxGroups: limits.dueGroups, maxInGroup: limits.dueInGroup, hasSteps: true };
-    const later = {
-        maxGroups: limits.laterGroups,
-        maxInGroup: limits.laterInGroup,
-        hasSteps: !limits.isBrief,
-    };
-    const sections = [
-        [`${sanitizeLine(report.stack)}: ${VERDICTS[report.state]}`],
-        withHeading("Needs attention:", findings("attention")),
-        withHeading(
-            `Expires within ${period}:`,
-            formatExpiries(inState(report.expiries, "attention"), now, due),
-        ),
-        withHeading("Unknown:", findings("unknown")),
-        withHeading(
-            `Expires in more than ${period}:`,
-            formatExpiries(inState(report.expiries, "ok"), now, later),
-        ),
-        ...(limits.isBrief
-            ? [
-                  report.gates.flatMap((gate) => formatBriefGate(gate, limits)),
-                  formatBriefEnding(inState(report.findings, "ok").length),
-              ]
-            : [
-                  ...report.gates.map((gate) => formatGate(gate, limits)),
-                  withHeading("In order:", findings("ok")),
-              ]),
-    ];
+export function joinSections(sections: readonly Lines[]): string {
     return `${sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
 }
 
-function formatBriefEnding(passedCount: number): readonly string[] {
-    const passed = passedCount === 0 ? "" : `Checks in order: ${passedCount}. `;
-    return [`${passed}--details has all steps, conditions and limits.`];
+function formatUrgentSections(report: StackReport): readonly Lines[] {
+    const due = report.expiries.filter(({ state }) => state === "attention");
+    const formatDue = (matches: (expiry: ExpiryReport) => boolean): Lines =>
+        formatExpiries(due.filter(matches), Date.parse(report.at));
+    return [
+        [`${sanitizeLine(report.stack)}: ${VERDICTS[report.state]}`],
+        withHeading(
+            "Expired:",
+            formatDue(({ isExpired }) => isExpired),
+        ),
+        withHeading("Needs attention:", formatFindings(report, "attention")),
+        withHeading(
+            "To hand over:",
+            formatDue(({ kind }) => kind === "handover"),
+        ),
+        withHeading(
+            `Expires within ${formatPeriod(report)}:`,
+            formatDue(({ kind, isExpired }) => kind === "current" && !isExpired),
+        ),
+        withHeading("Unknown:", formatFindings(report, "unknown")),
+    ];
 }
 
-interface ExpiryLimits {
-    readonly maxGroups: number;
-    readonly maxInGroup: number;
-    readonly hasSteps: boolean;
+function formatQuietSections(report: StackReport, limits: Limits): readonly Lines[] {
+    const formatKind = (wanted: ExpiryReport["kind"]): Lines =>
+        formatExpiries(
+            report.expiries.filter(({ kind, state }) => kind === wanted && state === "ok"),
+            Date.parse(report.at),
+            wanted === "current" ? limits.later : limits.earlier,
+        );
+    return [
+        withHeading(EARLIER_HEADINGS.handover, formatKind("handover")),
+        withHeading(EARLIER_HEADINGS.replaced, formatKind("replaced")),
+        withHeading(`Expires in more than ${formatPeriod(report)}:`, formatKind("current")),
+        ...(limits.isBrief
+            ? [
+                  report.gates.flatMap((gate) => formatBriefGate(gate, limits)),
+                  formatBriefEnding(report.findings.filter(({ state }) => state === "ok").length),
+              ]
+            : [
+                  ...report.gates.map((gate) => formatGate(gate, limits)),
+                  withHeading("In order:", formatFindings(report, "ok")),
+              ]),
+    ];
+}
+
+function formatPeriod({ at, until }: StackReport): string {
+    return formatDuration(Date.parse(until) - Date.parse(at));
+}
+
+function formatBriefEnding(passedCount: number): Lines {
+    const passed = passedCount === 0 ? "" : `Checks in order: ${passedCount}. `;
+    return [`${passed}--details has all steps, conditions and limits.`];
 }
 
 function formatExpiries(
     expiries: readonly ExpiryReport[],
     now: number,
-    { maxGroups, maxInGroup, hasSteps }: ExpiryLimits,
-): readonly string[] {
+    { maxGroups, maxInGroup, hasSteps } = UNFOLDED,
+): Lines {
     const groups = [...groupBy(expiries, ({ component, renewal }) => `${component}\n${renewal}`).values()];
-    const formatRest = (rest: readonly ExpiryReport[], text: string): readonly string[] => {
+    const formatRest = (rest: readonly ExpiryReport[], text: string): Lines => {
         const dates = rest.map(({ at }) => at.slice(0, 10)).sort();
         const range = [...new Set([dates[0], dates.at(-1)])].join(" to ");
-        return rest.length === 0
-            ? []
-            : formatItem("", `${maxGroups === 0 ? "" : "and "}${rest.length} ${text}, ${range}`);
+        return rest.length === 0 ? [] : formatItem("", `and ${rest.length} ${text}, ${range}`);
     };
     return [
         ...groups
@@ -133,7 +134,7 @@ function formatExpiries(
     ];
 }
 
-function formatExpiry({ at, component, what }: ExpiryReport, now: number): readonly string[] {
+function formatExpiry({ at, component, what }: ExpiryReport, now: number): Lines {
     // Matches texts such as `the server certificate of Vault "main"`.
     const namesComponent =
         [...what.matchAll(/ (?:of|to) (?:[A-Z]\w+ )?"([^"]*)"/g)].at(-1)?.[1] === component;
@@ -161,10 +162,7 @@ function formatDuration(milliseconds: number): string {
     return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }
 
-function formatGate(
-    { title, entries, isComplete, unchecked, recovery }: GateReport,
-    limits: Limits,
-): readonly string[] {
+function formatGate({ title, entries, isComplete, unchecked, recovery }: GateReport, limits: Limits): Lines {
     const groups = [...groupBy(entries, ({ how }) => how).values()];
     const rows = groups.slice(0, limits.rows).map((group) => {
         const names = joinNamesTruncated(
@@ -187,10 +185,7 @@ function formatGate(
     ];
 }
 
-function formatBriefGate(
-    { title, entries, isComplete, briefRecovery }: GateReport,
-    limits: Limits,
-): readonly string[] {
+function formatBriefGate({ title, entries, isComplete, briefRecovery }: GateReport, limits: Limits): Lines {
     // Without its condition, such as a certificate, "anyone" would read as an open gate.
     const names = new Set(entries.map(({ who, how }) => (who === "anyone" ? `${who} (${how})` : who)));
     const known = joinNamesTruncated([...names], limits.names);
@@ -203,28 +198,24 @@ function formatBriefGate(
     ];
 }
 
-function formatSentence(text: string): readonly string[] {
+function formatSentence(text: string): Lines {
     return wrapText(sanitizeLine(text.charAt(0).toUpperCase() + text.slice(1)), LINE_WIDTH);
 }
 
-function formatFindings(findings: readonly Finding[], limits: Limits): readonly string[] {
-    const omittedCount = findings.length - limits.findings;
-    return [
-        ...findings
-            .slice(0, limits.findings)
-            .flatMap(({ component, text, remedy = "" }) => formatItem(component, `${text} ${remedy}`)),
-        ...(omittedCount > 0 ? formatItem("", `and ${omittedCount} more (--details)`) : []),
-    ];
+function formatFindings({ findings }: StackReport, wanted: State): Lines {
+    return findings
+        .filter(({ state }) => state === wanted)
+        .flatMap(({ component, text, remedy = "" }) => formatItem(component, `${text} ${remedy}`));
 }
 
 /** Wraps the text in the right column. A label that is too long for the left one gets its own line. */
-export function formatItem(label: string, text: string): readonly string[] {
+export function formatItem(label: string, text: string): Lines {
     const start = `  ${sanitizeLine(label)}`;
     const lines = wrapText(sanitizeLine(text), LINE_WIDTH - LABEL_WIDTH);
     if (start.length >= LABEL_WIDTH) return [start, ...lines.map((line) => " ".repeat(LABEL_WIDTH) + line)];
     return lines.map((line, index) => (index === 0 ? start : "").padEnd(LABEL_WIDTH) + line);
 }
 
-export function withHeading(heading: string, lines: readonly string[]): readonly string[] {
+export function withHeading(heading: string, lines: Lines): Lines {
     return lines.length === 0 ? [] : [heading, ...lines];
 }

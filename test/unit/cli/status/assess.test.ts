@@ -242,15 +242,15 @@ describe("the screen", () => {
         return state;
     }
 
-    test("has the most urgent of 1,000 clients, counts the others, and lists them all with --details", () => {
+    test("has those of 1,000 clients that are due, counts the others, and lists them all with --details", () => {
         const report = assess(createLargeState());
         const text = formatReport(report);
-        expect(text.split("\n").length).toBeLessThanOrEqual(40);
         expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
         expect(text).toMatch(
             /^ {2}in 1 hour +2027-01-01 account: the certificate of the client "client-0"$/m,
         );
-        expect(text).toContain("and 717 more like it, 2027-01-01 to 2027-01-31");
+        expect(new Set(text.match(/"client-\d+"/g)).size).toBe(30 * 24 + 1);
+        expect(text).toMatch(/and 28\d more like it, 2027-01-31 to /);
         expect(new Set(formatReport(report, { details: true }).match(/"client-\d+"/g)).size).toBe(1_000);
     });
 

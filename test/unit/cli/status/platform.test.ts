@@ -78,12 +78,22 @@ describe("the Vault example with SSH and federation", () => {
     }, LIMIT);
 
     test.each([30, 100, 5_000])(
-        "fits on a screen with what ends next and every gate: --within %dd",
+        "has every gate and every step that is due, and otherwise fits on a screen: --within %dd",
         (days) => {
             const report = assess(state, days);
             const screen = formatReport(report);
             const lines = screen.trimEnd().split("\n");
-            expect(lines.length).toBeLessThanOrEqual(40);
+            const due = report.expiries.filter(({ state: own }) => own === "attention");
+            const unwrapped = screen.replaceAll(/\s+/g, " ");
+            expect(
+                due.filter(({ what, renewal }) => !unwrapped.includes(what) || !unwrapped.includes(renewal)),
+            ).toEqual([]);
+            expect(
+                screen
+                    .replace(/^Expires within[^]*?\n\n/m, "")
+                    .trimEnd()
+                    .split("\n").length,
+            ).toBeLessThanOrEqual(40);
             expect(lines.filter((line) => line.length > 80)).toEqual([]);
             expect(screen).toMatch(/in 89 days +\S+ the certificate of the administrator "platform"/);
             expect(screen.includes('as "platform-next"')).toBe(days > 90);
