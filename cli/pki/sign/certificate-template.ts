@@ -12,6 +12,7 @@ import {
     type ParsedCertificate,
 } from "../../../provider/pki/x509/parsed-certificate";
 import { readRequest, type RequestedCertificate } from "../../../provider/pki/x509/request";
+import { assertValidNow } from "./clock";
 import { findTierConflict } from "./tier-conflict";
 import { readNameConstraints } from "../../../provider/pki/offline/certificate-rules";
 import { checkSignedCertificates, throwIfProblems } from "../../../provider/pki/offline/check-signed";
@@ -74,6 +75,7 @@ export interface CsrSigningOptions {
 export function buildCertificateTemplate(options: CsrSigningOptions): CertificateTemplate {
     const { tier, now } = options;
     const issuer = parseCertificate(options.issuerPem, "--ca");
+    assertValidNow(issuer, now);
     assertCanSign(issuer, options);
     const request = readRequest(options.csrPem, "--csr");
     if (exportPublicKeyDer(request).equals(exportPublicKeyDer(issuer))) {

@@ -2,6 +2,8 @@
 import { existsSync } from "node:fs";
 import { lstat, realpath, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
+import { encodePem } from "../../../provider/pki/x509/pem";
+import { LIST_LABEL, type RevocationList } from "../../../provider/pki/x509/revocation-list";
 import { writeDurably } from "../../../provider/shared/files/new-file";
 import { errorCode } from "../../../provider/shared/error-code";
 import { invalidFlagError, readText } from "../../shared/files";
@@ -24,6 +26,13 @@ export async function readListFile(path: string): Promise<string | undefined> {
         ? `${path} links to a file that does not exist.`
         : `The folder of ${path} does not exist.`;
     throw invalidFlagError("--out", problem, "Mount its disk, or correct the path.");
+}
+
+/** Writes a copy of a list beside its file, and returns the copy's path. */
+export async function copyListFile(path: string, { der, thisUpdate }: RevocationList): Promise<string> {
+    const copy = `${path}.${thisUpdate.toISOString().replaceAll(/[-:]|\.\d+/g, "")}`;
+    if (!existsSync(copy)) await replaceListFile(copy, undefined, encodePem(LIST_LABEL, der));
+    return copy;
 }
 
 /** Replaces the file atomically, unless another command has changed it since `readListFile` returned `before`. */

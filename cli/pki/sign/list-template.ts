@@ -1,7 +1,7 @@
 /** Decides what the next revocation list of an authority contains, and encodes it (RFC 5280, section 5). */
 import { KEY_USAGE_BIT } from "../../../provider/pki/offline/certificate-rules";
 import { BACKDATE_MS, floorToSecond, getIssuerKeyIdentifier } from "../../../provider/pki/x509/certificates";
-import { formatTime } from "../../../provider/pki/x509/chain";
+import { decodeTime, parseChildren, requireElement } from "../../../provider/pki/x509/der";
 import {
     explicit,
     implicit,
@@ -15,6 +15,7 @@ import { isSelfSigned } from "../../../provider/pki/x509/issuance";
 import { EXTENSION, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { isSignedBy, type RevocationList } from "../../../provider/pki/x509/revocation-list";
 import { invalidInput } from "../../../provider/shared/errors";
+import { assertValidNow } from "./clock";
 import { addSignature, selectSignatureScheme, type Signer } from "./create-certificate";
 import { formatSubject } from "./subject";
 
@@ -39,7 +40,7 @@ export interface ListTemplate extends Pick<
 }
 
 /**
- * Every entry of the previous list stays as it is, with its date and reason.
+ * Every entry of the previous list stays, with its reason, and with its date unless that is in the future.
  * @throws PortcullisError `InvalidInput` if the authority may not sign lists, or the previous list is not its own
  */
 export function buildListTemplate({
@@ -49,12 +50,20 @@ export function buildListTemplate({
     validityMs,
     now,
 }: ListOptions): ListTemplate {
-    assertCanSignLists(authority, now);
-    if (previous !== undefined) assertCanContinue(previous, authority, now);
+    assertCanSignLists(authority);
+    assertValidNow(authority, now);
+    if (previous !== undefined) assertCanContinue(previous, authority);
     // Of two lists, clients prefer the one that begins later.
-    const earliest = Math.min((previous?.thisUpdate.getTime() ?? 0) + 1_000, now.getTime());
+    const previousStart =
+        previous === undefined || previous.thisUpdate > now ? 0 : previous.thisUpdate.getTime();
+    const earliest = Math.min(previousStart + 1_000, now.getTime());
     const thisUpdate = floorToSecond(new Date(Math.max(now.getTime() - BACKDATE_MS, earliest)));
-    const entries = new Map(previous?.entries);
+    const entries = new Map(
+        [...(previous?.entries ?? [])].map(([serialNumber, entry]) => [
+            serialNumber,
+            capDate(entry, thisUpdate),
+        ]),
+    );
     for (const serialNumber of revoke.filter((candidate) => !entries.has(candidate)))
         entries.set(serialNumber, sequence(integer(serialNumber), time(thisUpdate)));
     const lifetimeMs = validityMs ?? (isSelfSigned(authority) ? 365 : 180) * DAY_MS;
@@ -62,10 +71,14 @@ export function buildListTemplate({
     return { authority, number: (previous?.number ?? 0n) + 1n, thisUpdate, nextUpdate, entries };
 }
 
-function assertCanSignLists(
-    { basicConstraints, keyUsage, notBefore, notAfter }: ParsedCertificate,
-    now: Date,
-): void {
+/** Java ignores a revocation until its date, so one that a wrong clock has dated ahead must be moved back. */
+function capDate(entry: Buffer, latest: Date): Buffer {
+    const fields = parseChildren(entry);
+    if (decodeTime(requireElement(fields[1])) <= latest) return entry;
+    return sequence(...fields.map(({ raw }) => raw).with(1, time(latest)));
+}
+
+function assertCanSignLists({ basicConstraints, keyUsage }: ParsedCertificate): void {
     if (basicConstraints?.ca !== true)
         throw invalidInput(
             "--ca",
@@ -78,12 +91,9 @@ function assertCanSignLists(
             "Its keyUsage lacks cRLSign, so clients would refuse the list.",
             "Have the authority's certificate signed again, with cRLSign.",
         );
-    if (now >= notBefore && now < notAfter) return;
-    const problem = `It is valid from ${formatTime(notBefore)} to ${formatTime(notAfter)}, and it is ${formatTime(now)}.`;
-    throw invalidInput("--ca", problem, "Correct this machine's clock, or give the current certificate.");
 }
 
-function assertCanContinue(previous: RevocationList, authority: ParsedCertificate, now: Date): void {
+function assertCanContinue(previous: RevocationList, authority: ParsedCertificate): void {
     if (!isSignedBy(previous, authority)) {
         const problem = `The list in this file, of ${formatSubject(previous.issuer)}, was not signed with the key of --ca.`;
         throw invalidInput(
@@ -95,14 +105,6 @@ function assertCanContinue(previous: RevocationList, authority: ParsedCertificat
     if ([...previous.extensions.values()].some(({ critical }) => critical)) {
         const problem = "The list in this file has a critical extension, which the next one would lose.";
         throw invalidInput("--out", problem, "Continue it with the tool that made it.");
-    }
-    if (previous.thisUpdate > now) {
-        const problem = `The list in this file begins on ${formatTime(previous.thisUpdate)}, and it is ${formatTime(now)}.`;
-        throw invalidInput(
-            "--out",
-            problem,
-            "Correct this machine's clock. If that list's date is the wrong one, restore the list before it.",
-        );
     }
 }
 

@@ -17,7 +17,8 @@ import { confirmSigning } from "../../shared/terminal/questions";
 import type { KeyFlags } from "../signing/signing-key";
 import { openIssuerSigner, readCertificate } from "./authority";
 import { formatKeyFingerprint } from "./certificate-template";
-import { readListFile, replaceListFile } from "./list-file";
+import { printMachineDate } from "./clock";
+import { copyListFile, readListFile, replaceListFile } from "./list-file";
 import { buildListTemplate, createList, type ListTemplate } from "./list-template";
 import type { SigningFlags } from "./sign";
 import { formatSubject } from "./subject";
@@ -38,17 +39,27 @@ export async function signList(flags: ListFlags): Promise<void> {
     const before = await readListFile(flags.out);
     const previous = before === undefined ? undefined : parsePrevious(before, flags.out);
     const revoke = [...revocations.keys()];
+    const now = new Date();
     const template = buildListTemplate({
         authority,
         previous,
         revoke,
         validityMs: flags.validity,
-        now: new Date(),
+        now,
     });
     const signer = await openIssuerSigner(flags, authorityPem);
+    printMachineDate(now);
     process.stderr.write(`About to sign:\n${formatSummary(template, previous, revocations)}`);
+    // Either clock may be the wrong one, so the list is continued, and also kept.
+    const isFromFuture = previous !== undefined && previous.thisUpdate > now;
+    if (isFromFuture)
+        process.stderr.write(
+            `Warning: the previous list begins in the future, on ${previous.thisUpdate.toISOString()}. Go on only if this machine's date is right, and that one is wrong.\n`,
+        );
     await confirmSigning(flags.yes === true);
     const der = await createList(template, signer);
+    if (isFromFuture)
+        process.stderr.write(`Kept the previous list as ${await copyListFile(flags.out, previous)}.\n`);
     const wasDer = previous !== undefined && before?.startsWith(previous.der.toString("latin1")) === true;
     await replaceListFile(flags.out, before, wasDer ? der : encodePem(LIST_LABEL, der));
     const nextUpdate = template.nextUpdate.toISOString();

@@ -1,5 +1,6 @@
 /** Shows the certificate to be signed, asks for confirmation, signs it, and writes it to a new file. */
 import { existsSync } from "node:fs";
+import { printMachineDate } from "./clock";
 import { createCertificate, type CertificateTemplate, type Signer } from "./create-certificate";
 import { writeNewFile } from "../../../provider/shared/files/new-file";
 import { errorCode } from "../../../provider/shared/error-code";
@@ -46,6 +47,7 @@ export async function confirmAndSign(
     flags: SigningFlags,
     validate: (pem: string) => void,
 ): Promise<void> {
+    printMachineDate(new Date());
     process.stderr.write(`About to sign:\n${formatCertificateSummary(template)}`);
     await confirmSigning(flags.yes === true);
     const pem = await createCertificate(template, signer);

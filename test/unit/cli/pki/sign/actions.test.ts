@@ -10,7 +10,7 @@ import { collectDomain, collectRange } from "../../../../../cli/pki/sign/constra
 import { addSignature } from "../../../../../cli/pki/sign/create-certificate";
 import { signList, type ListFlags } from "../../../../../cli/pki/sign/sign-list";
 import { createCsr } from "../../../../../provider/pki/offline/create-csr";
-import { parseChildren, requireElement } from "../../../../../provider/pki/x509/der";
+import { decodeTime, parseChildren, requireElement } from "../../../../../provider/pki/x509/der";
 import {
     element,
     explicit,
@@ -113,6 +113,16 @@ async function expectRefusal(run: () => Promise<void>, reason: string): Promise<
     expect(readFolder()).toEqual(before);
 }
 
+const DATE_FIRST = new RegExp(
+    `^This machine's date is ${NOW.toISOString().slice(0, 10)}.*\nAbout to sign`,
+    "m",
+);
+const readMessages = () =>
+    jest
+        .spyOn(process.stderr, "write")
+        .mock.calls.map(([text]) => String(text))
+        .join("");
+
 describe("sign csr", () => {
     const sign = (change: Change<CsrFlags> = {}) =>
         signCsr(
@@ -127,6 +137,16 @@ describe("sign csr", () => {
                 change,
             ),
         );
+
+    it("begins with the machine's date", async () => {
+        await sign();
+        expect(readMessages()).toMatch(DATE_FIRST);
+    });
+
+    it.each([-9000, 9000])("suspects a clock that is off by %d days", async (days) => {
+        mock.timers.setTime(daysFromNow(days).getTime());
+        await expectRefusal(sign, "If that date is wrong, correct the clock.");
+    });
 
     it("signs the request", async () => {
         await sign();
@@ -311,9 +331,31 @@ describe("sign crl", () => {
         await expectRefusal(() => sign({ out: "link.crl" }), "links to a file that does not exist");
     });
 
-    it("does not continue a list from the future", async () => {
+    it("continues a list that a wrong clock dated ahead, and its revocations count from now", async () => {
+        mock.timers.setTime(daysFromNow(365).getTime());
+        await sign({ revokeSerial: ["BEEF"] });
+        const wrong = parseRevocationList(read("root.crl"), "list");
+        mock.timers.setTime(daysFromNow(1).getTime());
+        await sign();
+        const { number, thisUpdate, entries } = parseRevocationList(read("root.crl"), "list");
+        expect([String(number), thisUpdate < new Date()]).toEqual(["3", true]);
+        expect(entries.get(0xf00dn)).toEqual(wrong.entries.get(0xf00dn));
+        const [, date] = parseChildren(entries.get(0xbeefn) ?? Buffer.alloc(0));
+        expect(decodeTime(requireElement(date))).toEqual(thisUpdate);
+    });
+
+    it("warns, and keeps a copy of the list, if this machine's clock may be behind", async () => {
+        const right = read("root.crl");
         mock.timers.setTime(daysFromNow(-1).getTime());
-        await expectRefusal(sign, "The list in this file begins on");
+        await expectRefusal(() => sign({ yes: undefined }), "use --yes");
+        expect(readMessages()).toContain("Warning: the previous list begins in the future");
+        await sign();
+        const [, copy = ""] = /^Kept the previous list as (.*)\.$/m.exec(readMessages()) ?? [];
+        expect(fs.readFileSync(copy, "utf8")).toBe(right);
+    });
+
+    it("begins with the machine's date", () => {
+        expect(readMessages()).toMatch(DATE_FIRST);
     });
 
     it("does not write while another command does", async () => {
