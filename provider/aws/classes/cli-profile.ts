@@ -93,25 +93,26 @@ export interface CliProfileArgs {
      */
     path?: pulumi.Input<string>;
     /**
-     * Whether to adopt an existing profile of this name, at creation only. Default: false, and an existing profile is
-     * refused (`AmbiguousMatch`). The original is saved in the state, encrypted, and in `<file>.<profile>.found`
-     * (0600); destroying this resource restores it.
+     * Whether to adopt an existing profile of this name, at creation only. Default: false, and a profile that has
+     * credentials already is refused (`AmbiguousMatch`). Adopting replaces only those. The original is saved in the
+     * state, encrypted, and in `<file>.<profile>.found` (0600); destroying this resource restores it.
      */
     adopt?: pulumi.Input<boolean>;
 }
 
 /**
  * One profile in `~/.aws/config` that gets temporary credentials from `portcullis credentials`, for the AWS CLI, every
- * SDK, Pulumi and Terraform. The profile contains no secret. The rest of the file is preserved byte for byte. The file
- * is written atomically, by one process at a time, with mode 0600. Destroying this resource removes the profile, and
- * also the file if this resource created it.
+ * SDK, Pulumi and Terraform. The profile contains no secret. The resource owns `credential_process`, and `region` if
+ * you set it here. The profile's other settings, and the rest of the file, are preserved byte for byte. The file is
+ * written atomically, by one process at a time, with mode 0600. Destroying this resource removes its settings, the
+ * profile if it has no others, and also the file if this resource created it.
  *
  * The profile belongs to the machine and the user that run the deployment. A refresh on another machine finds no
  * profile, and the next deployment creates it on that machine. Use one resource for each profile.
  *
  * Nothing is written (`InvalidConfiguration`) if the profile is also in `~/.aws/credentials`, whose keys tools would
- * use; if the file has the profile twice or with an indented header; or if the file belongs to another user. A profile
- * that was edited by hand cannot be updated or removed until `pulumi refresh` has seen the edit.
+ * use; if the file has the profile twice or with an indented header; or if the file belongs to another user. A setting
+ * of this resource that was edited by hand cannot be updated or removed until `pulumi refresh` has seen the edit.
  */
 export class CliProfile extends DynamicResource {
     /** The profile's name. */
@@ -121,7 +122,7 @@ export class CliProfile extends DynamicResource {
     /** The command line that tools run. */
     declare readonly credentialProcess: pulumi.Output<string>;
     /**
-     * The names of the profile's settings that the last refresh found edited, or also set in `~/.aws/credentials`. The
+     * The names of this resource's settings that the last refresh found edited, and of those that override them. The
      * next update corrects the edited settings. Values are never shown.
      */
     declare readonly driftedKeys: pulumi.Output<string[]>;

@@ -2,7 +2,8 @@
 import { findChangedProperties } from "../../engine/changes";
 import { isSameDuration } from "../../shared/duration";
 import { PortcullisError } from "../../shared/errors";
-import { hashProfile, findDriftedKeys } from "../../shared/files/drift";
+import { findDriftedKeys } from "../../shared/files/drift";
+import { fileNotWrittenError } from "../../shared/files/errors";
 import { expandHome, locateFile, readProfileFile } from "../../shared/files/location";
 import {
     putProfile,
@@ -19,15 +20,8 @@ import { checkProfile, profileSchema, type CliProfileInputs } from "./inputs";
 import { checkCommandOnMachine, currentMachine } from "./machine";
 import { findConfigFile, listOverridingKeys, refuseIfOverridden } from "./config-file";
 import { findCliCommand } from "./command-path";
-import {
-    EMPTY_CONFIG,
-    parseEntries,
-    findSection,
-    formatSection,
-    readSection,
-    withoutSection,
-    withSection,
-} from "./section";
+import { hashSettings, listCredentialKeys, openSection, pickOwned } from "./editor";
+import { EMPTY_CONFIG, findSection, type LocatedSection } from "./section";
 import { buildCredentialsFlags } from "./sign-in";
 
 export interface CliProfileState extends CliProfileInputs {
@@ -35,11 +29,11 @@ export interface CliProfileState extends CliProfileInputs {
     readonly configFile: string;
     /** The command line that was written. */
     readonly credentialProcess: string;
-    /** The SHA-256 of the profile as last seen. Update and delete refuse a profile that has changed since. */
+    /** The SHA-256 of the written settings as last seen. Update and delete refuse if they have changed since. */
     readonly digest: string;
-    /** The profile's keys that were edited by hand, or that `~/.aws/credentials` overrides. */
+    /** The written keys that were edited by hand, and the keys that override them. */
     readonly driftedKeys: readonly string[];
-    /** The original text of a profile that existed before and was adopted. Destroy restores this text. */
+    /** The text of an adopted profile, or a section with the user's replaced values. Destroy restores them. */
     readonly found?: string | undefined;
 }
 
@@ -82,11 +76,9 @@ export const cliProfile: ResourceType<CliProfileInputs, CliProfileState, undefin
         const file = inputs.path ?? findConfigFile(process.env);
         await refuseIfOverridden(inputs.profile, process.env);
         const settings = await checkAndBuildSettings(inputs, context);
-        const written = await putProfile(
-            toProfileFile(file, inputs.profile, settings),
-            inputs.adopt,
-            context,
-        );
+        const target = toProfileFile(file, inputs.profile, settings);
+        const record = await putProfile(target, inputs.adopt, context);
+        const written = { ...target.replaced, ...record };
         return { id: `${file}#${inputs.profile}`, state: buildState(inputs, file, settings, written) };
     },
 
@@ -94,25 +86,29 @@ export const cliProfile: ResourceType<CliProfileInputs, CliProfileState, undefin
         const { profile } = state;
         const location = await locateFile(state.configFile);
         const text = await readProfileFile(location);
-        const section = text && readSection(findSection(text, profile, location.path));
-        if (section === undefined || section === "") return undefined;
+        const file = findSection(text ?? "", profile, location.path);
+        if (file.section === undefined) return undefined;
+        const settings = await buildSettings(state);
+        const owned = pickOwned(file, settings);
         const drifted = [
-            ...findDriftedKeys(await buildSettings(state), parseEntries(section)),
+            ...findDriftedKeys(settings, owned),
+            ...listCredentialKeys(file),
             ...(await listOverridingKeys(profile, process.env)),
         ];
         const sortedKeys = [...new Set(drifted)].sort();
-        return { id, state: { ...state, digest: hashProfile(section), driftedKeys: sortedKeys } };
+        return { id, state: { ...state, digest: hashSettings(file, owned), driftedKeys: sortedKeys } };
     },
 
     async update(_id, state, inputs, context) {
         await refuseIfOverridden(inputs.profile, process.env);
         const settings = await checkAndBuildSettings(inputs, context);
-        const file = toProfileFile(state.configFile, inputs.profile, settings);
-        return buildState(inputs, state.configFile, settings, await rewriteProfile(file, state, context));
+        const file = toProfileFile(state.configFile, inputs.profile, settings, state);
+        const record = await rewriteProfile(file, state, context);
+        return buildState(inputs, state.configFile, settings, { ...record, ...file.replaced });
     },
 
     delete: (_id, state, context) =>
-        removeProfile(toProfileFile(state.configFile, state.profile, {}), state, context),
+        removeProfile(toProfileFile(state.configFile, state.profile, undefined, state), state, context),
 };
 
 /** The keys and values of the profile's section in the config file. */
@@ -168,10 +164,19 @@ async function checkAndBuildSettings(
 
 async function buildSettings(inputs: CliProfileInputs): Promise<Settings> {
     const program = inputs.command ?? (await findCliCommand(process.cwd()));
-    return {
-        credential_process: formatCommandLine([...program, "credentials", ...buildCredentialsFlags(inputs)]),
-        ...(inputs.region !== undefined && { region: inputs.region }),
-    };
+    const credentialProcess = formatCommandLine([
+        ...program,
+        "credentials",
+        ...buildCredentialsFlags(inputs),
+    ]);
+    return toSettings({ ...inputs, credentialProcess });
+}
+
+function toSettings({
+    credentialProcess,
+    region,
+}: Pick<CliProfileState, "credentialProcess" | "region">): Settings {
+    return { credential_process: credentialProcess, ...(region !== undefined && { region }) };
 }
 
 function buildState(
@@ -184,23 +189,41 @@ function buildState(
     return { ...inputs, configFile: file, credentialProcess, ...written, driftedKeys: [] };
 }
 
-function toProfileFile(path: string, profile: string, settings: Partial<Settings>): ProfileFile {
+/**
+ * @param settings undefined to remove the profile
+ * @returns the file. Once it was opened, `replaced` has the user's values that the settings replace.
+ */
+function toProfileFile(
+    path: string,
+    profile: string,
+    settings: Settings | undefined,
+    state?: CliProfileState,
+): ProfileFile & { readonly replaced: Pick<ProfileRecord, "found"> } {
+    const replaced: { found?: string } = {};
     return {
         path,
         profile,
+        replaced,
         empty: EMPTY_CONFIG,
         open(text, location) {
             const file = findSection(text, profile, location.path);
-            const newSection = formatSection(file, settings);
-            const existing = readSection(file);
-            return {
-                existing:
-                    existing === undefined ? undefined : { raw: existing, digest: hashProfile(existing) },
-                digest: hashProfile(newSection),
-                withProfile: () => withSection(file, newSection),
-                withOriginal: (original) => withSection(file, original),
-                withoutProfile: () => withoutSection(file),
-            };
+            if (settings !== undefined && state !== undefined) refuseOtherCredentials(file, path);
+            const editor = openSection(
+                file,
+                settings ?? {},
+                state && { ...state, settings: toSettings(state) },
+            );
+            if (editor.found !== undefined) replaced.found = editor.found;
+            return editor;
         },
     };
+}
+
+function refuseOtherCredentials(file: LocatedSection, path: string): void {
+    const keys = listCredentialKeys(file);
+    if (keys.length === 0) return;
+    throw fileNotWrittenError(
+        `The profile ${JSON.stringify(file.profile)} in ${path} also has ${keys.join(", ")}, which tools would use instead of its sign-in`,
+        "Move those settings to another profile.",
+    );
 }

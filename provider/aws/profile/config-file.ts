@@ -2,7 +2,8 @@
 import { isAbsolute } from "node:path";
 import { expandHome, readProfileFile } from "../../shared/files/location";
 import { fileNotWrittenError } from "../../shared/files/errors";
-import { parseEntries, findSection, readSection } from "./section";
+import { findSection, readSection } from "./section";
+import { parseSettings } from "./settings";
 
 /** Returns the config file that AWS tools read: `AWS_CONFIG_FILE`, or else `~/.aws/config`. */
 export function findConfigFile(environment: NodeJS.ProcessEnv): string {
@@ -23,7 +24,7 @@ export async function listOverridingKeys(
     if (text === undefined) return [];
     // Unlike in the config file, a section's header is just the profile's name, without "profile ".
     const section = readSection(findSection(text, profile, path, (header) => header.trim()));
-    return section === undefined ? [] : Object.keys(parseEntries(section));
+    return section === undefined ? [] : Object.keys(parseSettings(section));
 }
 
 /** @throws PortcullisError `InvalidConfiguration` if the credentials file would override the profile */

@@ -96,25 +96,7 @@ export function withoutSection({ text, section }: LocatedSection): string {
     return (canDropLineEnd ? trimmedBefore : before) + after;
 }
 
-/** Parses a section's settings. An indented line or a repeated key adds a line to that key's value. */
-export function parseEntries(section: string): Readonly<Record<string, string>> {
-    const entries = new Map<string, string>();
-    const add = (key: string, value: string): void => {
-        const earlierValue = entries.get(key);
-        entries.set(key, earlierValue === undefined ? value : `${earlierValue}\n${value}`);
-    };
-    let currentKey = "";
-    for (const { text } of splitLines(section).slice(1)) {
-        if (!hasContent(text)) continue;
-        const [, indent = "", key = "", value = ""] = /^([ \t]*)([^=]*)=?(.*)$/s.exec(text.trimEnd()) ?? [];
-        const isContinuation = indent !== "";
-        if (!isContinuation) currentKey = key.trim();
-        add(currentKey, (isContinuation ? text : value).trim());
-    }
-    return Object.fromEntries(entries);
-}
-
-function splitLines(text: string): readonly { start: number; end: number; text: string }[] {
+export function splitLines(text: string): readonly { start: number; end: number; text: string }[] {
     return [...text.matchAll(/[^\n]*\n|[^\n]+$/g)].map((match) => ({
         start: match.index,
         end: match.index + match[0].length,
@@ -122,7 +104,7 @@ function splitLines(text: string): readonly { start: number; end: number; text: 
     }));
 }
 
-function hasContent(line: string): boolean {
+export function hasContent(line: string): boolean {
     return !/^\s*(?:[#;].*)?$/s.test(line);
 }
 
@@ -135,6 +117,6 @@ function parseConfigHeader(header: string): string | undefined {
     return quote !== "" && profile.endsWith(quote) ? profile.slice(0, -1) : profile;
 }
 
-function detectLineEnd(section: string): string {
+export function detectLineEnd(section: string): string {
     return /\r?\n/.exec(section)?.[0] ?? "\n";
 }

@@ -6,18 +6,9 @@ import { join, resolve } from "node:path";
 import { cliProfile, type CliProfileState } from "../../../../../provider/aws/profile/cli-profile";
 import type { CliProfileInputs } from "../../../../../provider/aws/profile/inputs";
 import { findStablePath, findCliCommand } from "../../../../../provider/aws/profile/command-path";
+import { hashProfile } from "../../../../../provider/shared/files/drift";
 import { NOW } from "../../../../support/shared/holders";
-import {
-    all,
-    context,
-    home,
-    isThere,
-    modeAt,
-    put,
-    refusal,
-    textAt,
-    withOwnHome,
-} from "../../engine/own-home";
+import { all, context, home, modeAt, put, refusal, textAt, withOwnHome } from "../../engine/own-home";
 
 withOwnHome();
 
@@ -137,24 +128,24 @@ describe("the profile", () => {
 describe("drift", () => {
     test("is seen, never shown, and put right", async () => {
         const state = await create();
-        put(CONFIG, textAt(CONFIG).replace("--role", "--user HIDDEN --role").concat("Region = HIDDEN\n"));
+        put(CONFIG, textAt(CONFIG).replace("--role", "--user HIDDEN --role"));
         expect((await refusal(update(state))).problem).toMatch(/has changed since it was last read/);
         expect((await refusal(destroy(state))).problem).toMatch(/has changed since it was last read/);
         const seen = await read(state);
-        expect(seen?.driftedKeys).toEqual(["Region", "credential_process"]);
+        expect(seen?.driftedKeys).toEqual(["credential_process"]);
         expect(JSON.stringify(seen)).not.toContain("HIDDEN");
         expect(cliProfile.diff(seen ?? state, inputsOf(), NOW).changed).toEqual(["driftedKeys"]);
         expect(await update(seen ?? state)).toEqual(state);
         expect(textAt(CONFIG)).toMatch(/--role \S+\n$/);
     });
 
-    test("is no comment, which goes with the profile", async () => {
+    test("is no comment, which outlasts the profile", async () => {
         const state = await create();
         put(CONFIG, textAt(CONFIG).replace("credential_process", "# mine\ncredential_process"));
         const seen = await read(state);
         expect(seen?.driftedKeys).toEqual([]);
         await destroy(seen ?? state);
-        expect(isThere(CONFIG)).toBe(false);
+        expect(textAt(CONFIG)).toMatch(/no profile.\n\n# mine\n$/);
     });
 
     test("of all is a profile that is gone", async () => {
@@ -166,6 +157,93 @@ describe("drift", () => {
         expect(await read(state)).toBeUndefined();
         await destroy(state);
         expect(all()).toEqual([".aws"]);
+    });
+});
+
+describe("the user's settings", () => {
+    const HEADER = "[profile deployer]\n";
+    const add = (lines: string) => {
+        put(CONFIG, textAt(CONFIG) + lines);
+    };
+
+    test.each([
+        ["a region", "region = eu-west-1\n"],
+        [
+            "nested ones, and comments",
+            "# mine\ns3 =\n    region = x\n    credential_process = y\noutput: json\n",
+        ],
+    ])("outlast an update, a refresh, destroy and a new start: %s", async (_title, lines) => {
+        const state = await create();
+        add(lines);
+        expect(await read(state)).toEqual(state);
+        const updated = await update(state, { duration: "2h" });
+        expect(textAt(CONFIG)).toContain(
+            `${HEADER}credential_process = ${updated.credentialProcess}\n${lines}`,
+        );
+        await destroy(updated);
+        expect(textAt(CONFIG).split(HEADER)[1]).toBe(lines);
+        await create();
+        expect(textAt(CONFIG).split(HEADER)[1]).toBe(`${lines}credential_process = ${LINE}\n`);
+    });
+
+    test.each(["eu-west-1", "us-east-1"])(
+        "get %s back when the program no longer sets a region",
+        async (region) => {
+            const state = await create();
+            add(`Region=${region}\n`);
+            const withRegion = await update(state, { region: "us-east-1" });
+            expect(textAt(CONFIG).match(/^region.*/gim)).toEqual(["region = us-east-1"]);
+            await update(withRegion);
+            expect(textAt(CONFIG).match(/^region.*/gim)).toEqual([`region = ${region}`]);
+        },
+    );
+
+    test("get back the region that a new resource replaced", async () => {
+        const found = `${HEADER}output = json\nregion = eu-west-1\n`;
+        put(CONFIG, found);
+        await destroy(await create({ region: "us-east-1" }));
+        expect(textAt(CONFIG)).toBe(found);
+    });
+
+    test("do not include a region that the program has dropped", async () => {
+        await update(await create({ region: "us-east-1" }));
+        expect(textAt(CONFIG)).not.toContain("region");
+    });
+
+    test.each(["\n", "\r\n"])(
+        "stay in an adopted profile, which gets its credentials back: %j",
+        async (end) => {
+            const format = (...lines: string[]) => ["[profile deployer]", ...lines, ""].join(end);
+            put(CONFIG, format("  credential_process = old", "  output = json", "  sso_session = corp"));
+            const state = await create({ adopt: true });
+            expect(textAt(CONFIG)).toBe(format(`  credential_process = ${LINE}`, "  output = json"));
+            put(CONFIG, textAt(CONFIG).replace("json", "text"));
+            await destroy(state);
+            expect(textAt(CONFIG)).toBe(
+                format("  output = text", "credential_process = old", "sso_session = corp"),
+            );
+        },
+    );
+
+    test("are named, and never deleted, if they are other credentials", async () => {
+        const state = await create();
+        add("aws_secret_access_key = HIDDEN\n");
+        expect((await read(state))?.driftedKeys).toEqual(["aws_secret_access_key"]);
+        expect((await refusal(update(state))).problem).toMatch(/also has aws_secret_access_key, which tools/);
+        await destroy(state);
+        expect(textAt(CONFIG).split(HEADER)[1]).toBe("aws_secret_access_key = HIDDEN\n");
+    });
+
+    test("stay although a refresh by 0.3.0 took them for drift", async () => {
+        const state = await create();
+        const edited = `${HEADER}credential_process = edited\nregion = eu-west-1\n`;
+        put(CONFIG, edited);
+        await update({
+            ...state,
+            digest: hashProfile(edited),
+            driftedKeys: ["credential_process", "region"],
+        });
+        expect(textAt(CONFIG)).toBe(edited.replace("edited", LINE));
     });
 });
 

@@ -2,13 +2,13 @@
 import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import {
-    parseEntries,
     findSection,
     formatSection,
     readSection,
     withoutSection,
     withSection,
 } from "../../../../../provider/aws/profile/section";
+import { parseSettings } from "../../../../../provider/aws/profile/settings";
 import { PortcullisError } from "../../../../../provider/shared/errors";
 
 const at = (text: string, profile = "x") => findSection(text, profile, "/home/someone/.aws/config");
@@ -145,8 +145,8 @@ describe("a section that is there", () => {
 test("says its keys as written, with what is indented below them and what is repeated", () => {
     const text =
         "[profile x]\r\nRegion = r # no comment\r\n# c\r\ns3 =\r\n  a = b\r\n  c=d\r\nk=1=2\r\nk = 3\r\nbare\r\n";
-    expect(parseEntries(text)).toEqual({
-        Region: "r # no comment",
+    expect(parseSettings(text)).toEqual({
+        region: "r # no comment",
         s3: "\na = b\nc=d",
         k: "1=2\n3",
         bare: "",
