@@ -3,6 +3,7 @@
  * elsewhere, or as JSON lines. In the events, `tried` is the attempt's number and "resting" means awaiting a retry.
  */
 import * as liveText from "../../provider/shared/text/live-text";
+import { splitAccountLine } from "../../provider/shared/access/account-line";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import type { AccountReport, FleetEvent, FleetReport } from "./drive";
 import type { FleetOperation } from "./engine";
@@ -186,10 +187,23 @@ export function formatFleetSummary({ operation, accounts, halt }: FleetReport): 
         ...(halt === undefined ? [] : [HALT_MESSAGES[halt], `Left: ${skipped.join(", ")}.`]),
     ];
     const notes = [
-        formatMessages(accounts, ({ accessTables = [] }) => accessTables),
+        formatAccountLines(accounts, nameWidth),
+        formatMessages(accounts, ({ accessTables = [] }) =>
+            accessTables.map((text) => splitAccountLine(text).table),
+        ),
         formatMessages(accounts, ({ warnings = [] }) => warnings.map((warning) => `warning: ${warning}`)),
     ];
     return `\n${[header, ...rows].join("\n")}\n\n${notes.join("")}${failures.join("")}${footer.join("\n")}\n`;
+}
+
+/** Lists the accounts that the tables name. Inside the tables, they would keep equal ones apart. */
+function formatAccountLines(accounts: readonly AccountReport[], nameWidth: number): string {
+    const lines = accounts.flatMap(({ account: name, accessTables = [] }) =>
+        accessTables
+            .flatMap((text) => splitAccountLine(text).account ?? [])
+            .map((account) => `${name.padEnd(nameWidth)}  ${escapeMultiline(account)}\n`),
+    );
+    return lines.length === 0 ? "" : `${lines.join("")}\n`;
 }
 
 /** Formats each distinct message once, below the names of the accounts that have it. */

@@ -2,6 +2,8 @@
  * Implements the OUTSCALE API client, with signed calls, safe retries, cached reads and fallback certificates. An
  * "identity" is the client certificate that a call presents, or the absence of one.
  */
+import type { AccountOrigin } from "../../shared/access/account-line";
+import { describeKeySource } from "../settings/key-source";
 import type { OutscaleSettings } from "../settings/settings";
 import { AccountSession, getSharedSession } from "./account-session";
 import { classifyCall, type CallName, type Calls } from "./calls";
@@ -61,6 +63,9 @@ export interface OutscaleApi {
 
     /** The id of the access key that signs the calls. */
     readonly accessKeyId: string;
+
+    /** The region, and where the access key came from. */
+    readonly origin: AccountOrigin;
 
     /** Returns an independent client that signs with another access key and presents the same certificates. */
     withAccessKey(key: AccessKeyPair): OutscaleApi;
@@ -169,6 +174,10 @@ class ApiClient implements OutscaleApi {
 
     public get accessKeyId(): string {
         return this.#settings.accessKey;
+    }
+
+    public get origin(): AccountOrigin {
+        return { region: this.#settings.region, keySource: describeKeySource(this.#settings) };
     }
 
     public withAccessKey(key: AccessKeyPair): OutscaleApi {

@@ -162,6 +162,7 @@ function withVerification(
         claimedIds: api.claimedIds,
         hasCertificate: api.hasCertificate,
         accessKeyId: api.accessKeyId,
+        origin: api.origin,
     };
 }
 

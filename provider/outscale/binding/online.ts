@@ -33,7 +33,7 @@ export function isServiceFailure(error: unknown): error is PortcullisError {
 }
 
 /** Returns undefined if the `client` getter cannot create a client, for example because credentials are missing. */
-function connectIfPossible(context: Context<OutscaleApi>): OutscaleApi | undefined {
+export function connectIfPossible(context: Context<OutscaleApi>): OutscaleApi | undefined {
     try {
         return context.client;
     } catch (error) {

@@ -93,7 +93,7 @@ export async function isLiveAccount(api: OutscaleApi, evidence: readonly Evidenc
 }
 
 /** Returns the account's id, or a substitute derived from the access key if the caller may not read the id. */
-async function identifyAccount(api: OutscaleApi): Promise<string> {
+export async function identifyAccount(api: OutscaleApi): Promise<string> {
     const response = await ignorePermissionDenied(api.call("ReadAccounts", {}, CACHE_OPTIONS));
     const digest = createHash("sha256").update(api.accessKeyId).digest("hex");
     return response?.Accounts[0]?.AccountId ?? `${SUBSTITUTE_ID_PREFIX}${digest.slice(0, 16)}`;

@@ -4,6 +4,7 @@
  */
 import { toAccessRule, type ApiRule } from "../lockout/account-access";
 import { getAuthorityNames, joinNotes, toRuleSummary } from "../plan/api-access-plan";
+import { insertAccountLine } from "../../shared/access/account-line";
 import { formatSection } from "../../shared/access/table";
 import { describeRule, filterUnknownRules } from "../lockout/protection";
 import { toApiRule, matchesCriteria } from "../rule/recorded-rule";
@@ -40,6 +41,8 @@ export interface PlanSnapshot {
     readonly live: LiveAccount | undefined;
     /** The new fingerprints of renewed authorities, by old fingerprint. */
     readonly renewals: ReadonlyMap<string, string>;
+    /** The line that names the account below a heading. */
+    readonly accountLine: string | undefined;
     readonly footnote: string | undefined;
     readonly now: Date;
 }
@@ -75,8 +78,14 @@ export function describeAccessChange(snapshot: PlanSnapshot, managedIds: Readonl
     const table = formatAccessTable(after, before, planned.rules, lostCallers, unmanaged);
     const additions = formatSection("This update opens the account to:", findAddedAccess(after, before));
     return {
-        table: table && joinNotes(table, describeReturningHolders(snapshot, after), snapshot.footnote),
-        additions: joinNotes(...additions),
+        table:
+            table &&
+            joinNotes(
+                insertAccountLine(table, snapshot.accountLine),
+                describeReturningHolders(snapshot, after),
+                snapshot.footnote,
+            ),
+        additions: insertAccountLine(joinNotes(...additions), snapshot.accountLine),
     };
 }
 

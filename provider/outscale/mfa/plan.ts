@@ -21,8 +21,11 @@ import {
     type CheckedPlan,
 } from "../plan/api-access-plan";
 import { isRefusedByRules, type OutscaleApi } from "../api/client";
+import { insertAccountLine } from "../../shared/access/account-line";
+import { parseHeading } from "../../shared/access/table";
+import { describeAccount, lookUpAccount } from "../binding/account-heading";
 import { NO_EVIDENCE } from "../binding/evidence";
-import { runIfOnline } from "../binding/online";
+import { connectIfPossible, runIfOnline } from "../binding/online";
 import { chooseAccountIdToRecord, isRealAccountId, verifyAccount } from "../binding/verify-account";
 import { READ_CACHE_MS } from "../read-cache";
 import { getRunState } from "../run-state";
@@ -52,7 +55,7 @@ export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanIn
     checkInRun(inputs, oldInputs, context) {
         const hints = readHints(inputs);
         return hints?.plan === undefined
-            ? Promise.resolve(apiAccessPlan.check(inputs, context.now(), oldInputs))
+            ? checkPlainPlan(inputs, oldInputs, context)
             : checkPlan(inputs, revealSummary(oldInputs), { ...hints, plan: hints.plan }, context);
     },
     diff(state, inputs, now) {
@@ -63,7 +66,31 @@ export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanIn
             replaces: [],
         };
     },
+    create: (inputs, context) => apiAccessPlan.create(withRegion(inputs, context), context),
+    update: (id, state, inputs, context) =>
+        apiAccessPlan.update(id, state, withRegion(inputs, context), context),
 };
+
+/** Records the region for `portcullis status`. It is no input, because a preview may have no settings. */
+function withRegion(
+    inputs: AccountMfaPlanInputs,
+    context: ApiContext,
+): AccountMfaPlanInputs & { region?: string } {
+    const region = connectIfPossible(context)?.origin.region;
+    return region === undefined ? inputs : { ...inputs, region };
+}
+
+/** Checks a plan that a program declares without AccountMfa, and names the account if it prints a table. */
+async function checkPlainPlan(
+    inputs: UncheckedInputs,
+    oldInputs: UncheckedInputs,
+    context: ApiContext,
+): Promise<CheckResult<AccountMfaPlanInputs>> {
+    const result = apiAccessPlan.check(inputs, context.now(), oldInputs);
+    if (parseHeading(result.note?.split("\n")[0] ?? "") === undefined) return result;
+    await lookUpAccount(context, [inputs, oldInputs].flatMap(parseClientCertificates));
+    return { ...result, note: insertAccountLine(result.note, describeAccount(context)) };
+}
 
 async function checkPlan(
     { secretSummary, ...rawInputs }: UncheckedInputs,
@@ -121,6 +148,7 @@ async function checkPlan(
         savedOutputs,
         live: liveAccount,
         renewals,
+        accountLine: describeAccount(context),
         footnote: formatOperatorNote(planned, now),
         now,
     };

@@ -26,7 +26,8 @@ export interface Tables extends Readonly<Record<Section | "opens" | "noLonger", 
     readonly foreignRules: readonly string[];
 }
 
-export function parseTables(output: string): Tables {
+export function parseTables(printed: string): Tables {
+    const output = printed.replaceAll(/\n +\(account .*\)$/gm, "");
     const lines = output.split("\n");
     const table = [...output.matchAll(/Who gets in at the account: .*((?:\n[-+ ] .*)*)/g)].flatMap(
         ([, rows = ""]) => rows.split("\n"),

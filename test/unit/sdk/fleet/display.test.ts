@@ -173,6 +173,17 @@ test("the summary has each table of who gets in once, below the accounts that sh
     expect(text).not.toContain("\u001b");
 });
 
+test("tables that differ only in their account are shown once, below a list of the accounts", () => {
+    const accounts = ["a", "b"].map((name, id) =>
+        account(name, {
+            accessTables: [`Who gets in at x: 1 unchanged\n  (account ${id}, region r)\n  ada`],
+        }),
+    );
+    expect(formatFleetSummary({ operation: "preview", accounts, succeeded: true })).toMatch(
+        /\na +account 0, region r\nb +account 1, region r\n\na, b:\n {2}Who gets in at x: 1 unchanged\n {4}ada\n/,
+    );
+});
+
 test("the summary has each warning once, also of an account that failed", () => {
     const warnings = ["vault: This change might lock out ada.\u001b"];
     const accounts = [

@@ -51,6 +51,15 @@ describe("the drift checks", () => {
 });
 
 describe("the table of who gets in", () => {
+    it("names the account and the region in the first preview, and the state's account without credentials", async () => {
+        const heading = /^Who gets in at the account: .*\n {2}\(account (\d{12}), region eu-west-2\)\n- /m;
+        expect((await new AccountStack().preview()).printed).toMatch(heading);
+        const stack = await openDeployed();
+        const [, id] = heading.exec((await stack.preview(mfa(WITHOUT_CI))).printed) ?? [];
+        const { printed } = await stack.preview(mfa(WITHOUT_CI), NO_CREDENTIALS);
+        expect(printed).toContain(`(account ${id} according to the state)`);
+    });
+
     it("names a client who leaves until that has happened, with and without credentials", async () => {
         const [stack, program] = [await openDeployed(), mfa(WITHOUT_CI)];
         const losesClient = /- ci\s+with/;

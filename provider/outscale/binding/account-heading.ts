@@ -1,0 +1,32 @@
+/** Names the account of a run in the tables of who gets in. The key's source is only printed: colleagues' differ. */
+import { formatAccountLine } from "../../shared/access/account-line";
+import { withFallbackCertificates, type ApiContext } from "../lockout/account-access";
+import type { ClientCertificate } from "../api/client";
+import { getRunState } from "../run-state";
+import { connectIfPossible, isServiceFailure, runIfOnline } from "./online";
+import { identifyAccount, isRealAccountId } from "./verify-account";
+
+/** Describes the account as far as this run knows it. Returns undefined for a new stack without credentials. */
+export function describeAccount(context: ApiContext): string | undefined {
+    const { accountId, evidence } = getRunState(context);
+    const origin = connectIfPossible(context)?.origin;
+    if (isRealAccountId(accountId)) return formatAccountLine(accountId, origin);
+    const recordedId = evidence.map((each) => each.accountId).find(isRealAccountId);
+    if (recordedId !== undefined) return formatAccountLine(`${recordedId} according to the state`, origin);
+    return origin && formatAccountLine("unknown", origin);
+}
+
+/** Asks for the account's id. A failure is left to the resources that need the account. */
+export async function lookUpAccount(
+    context: ApiContext,
+    clientCertificates: readonly ClientCertificate[],
+): Promise<void> {
+    await runIfOnline(context, async ({ client }) => {
+        const api = withFallbackCertificates(client, { clientCertificates: [...clientCertificates] });
+        try {
+            getRunState(context).accountId ??= await identifyAccount(api);
+        } catch (error) {
+            if (!isServiceFailure(error)) throw error;
+        }
+    });
+}
