@@ -1,6 +1,7 @@
 /** Reads from a stack's resources who gets in at each component's gates, and what expires there. */
 import { z } from "zod";
 import { describeQuorumAccess } from "./cloudhsm/access";
+import { completeRecord } from "./complete-record";
 import { hasEncrypted } from "./engine/exported-state";
 import {
     filterByToken,
@@ -57,7 +58,7 @@ function readRecords(resources: readonly StoredResource[]): readonly AccessPart[
     const { parsed, unread } = parseResources(resources, "shared:AccessRecord", recordSchema);
     const parts = parsed.map(({ owner, state: { componentType, componentName, access, secretAccess } }) => ({
         owner: { id: owner.id, type: componentType, name: componentName },
-        ...(secretAccess ?? access),
+        ...completeRecord(secretAccess ?? access),
     }));
     return [...parts, ...unread];
 }

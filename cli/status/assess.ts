@@ -2,6 +2,7 @@
 import type { StateDetails } from "../../provider/engine/exported-state";
 import { isFullyKnown, listValidEntries, type Gate } from "../../provider/shared/access/gate";
 import { toRow } from "../../provider/shared/access/text";
+import { closeExpiredServers } from "./expired-servers";
 import { listExpiries } from "./expiries";
 import { listFindings } from "./findings";
 import { readPrintableAccess } from "./printable-access";
@@ -23,8 +24,8 @@ export function assessStack(
     const unsettled = findUnsettledGates(details);
     return createReport(details.state.stack ?? "(empty)", period, {
         expiries: listExpiries(components, period),
-        gates: addUnsettled(components, unsettled).flatMap(({ name, gates }) =>
-            gates.map((gate) => toGateReport(name, gate, period)),
+        gates: addUnsettled(closeExpiredServers(components, period.now), unsettled).flatMap(
+            ({ name, gates }) => gates.map((gate) => toGateReport(name, gate, period)),
         ),
         findings: [
             ...reportUnsettled(unsettled),

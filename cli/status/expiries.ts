@@ -18,7 +18,8 @@ export function listExpiries(
 ): readonly ExpiryReport[] {
     const expiries = components.flatMap((owner) =>
         owner.access.expiries.flatMap((expiry): OwnedExpiry[] => {
-            const time = Date.parse(expiry.at);
+            const earliestEnd = Date.parse(expiry.earliestEnd ?? "");
+            const time = earliestEnd > period.now.getTime() ? earliestEnd : Date.parse(expiry.at);
             const isExpired = time <= period.now.getTime();
             if (Number.isNaN(time) || (isExpired && expiry.kind === "replaced")) return [];
             const renewal = isExpired ? (expiry.afterExpiry ?? expiry.renewal) : expiry.renewal;

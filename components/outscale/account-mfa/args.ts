@@ -235,7 +235,7 @@ export interface AccountMfaArgs {
      */
     knownRules?: pulumi.Input<pulumi.Input<string>[]>;
     /** Access keys to create, by name; see `outscale.AccessKey`. Default: none. */
-    accessKeys?: Record<string, Omit<AccessKeyArgs, "clientCertificates" | "plan">>;
+    accessKeys?: Record<string, Omit<AccessKeyArgs, "clientCertificates" | "plan" | "inUse">>;
     /** Profiles to write, by name, after the last lock-out check (which covers clients in `protect`). Default: none. */
     profiles?: Record<string, ProfileArgs>;
     /** PKCS#12 bundles to create, by the name of the client, whose private key must be available. Default: none. */

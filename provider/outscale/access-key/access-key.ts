@@ -21,6 +21,13 @@ import {
     type PreviousKey,
 } from "./timing";
 import { createVerifiedKey } from "./creation";
+import {
+    announceRotation,
+    hasConfirmationChanged,
+    reportNewKey,
+    reportRotation,
+    trackHandover,
+} from "./handover";
 import { isCreationUnfinished, type AccessKeyState } from "./state";
 import {
     findKeyFailure,
@@ -76,7 +83,10 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         if (state.gone === true && !changed.includes("accessKeyId")) changed.push("accessKeyId");
         if (state.previous !== undefined && canRemovePreviousKey(state.previous, now))
             changed.push("previous");
-        return { changed, replaces: changed.filter((property) => property === "userName") };
+        if (hasConfirmationChanged(state, inputs)) changed.push("inUse");
+        const replaces = changed.filter((property) => property === "userName");
+        if (!changed.includes("accessKeyId") || replaces.length > 0) return { changed, replaces };
+        return { changed, replaces, note: announceRotation(state, inputs, now) };
     },
 
     async create(inputs, context) {
@@ -85,6 +95,7 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
             inputs.adoptId === undefined
                 ? await createVerifiedKey(api, inputs, context)
                 : await adoptKey(api, inputs, inputs.adoptId, context.now());
+        if (inputs.adoptId === undefined) context.log?.(reportNewKey(createdKey));
         return { id: createdKey.accessKeyId, state: createdKey };
     },
 
@@ -114,49 +125,12 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
     },
 
     async update(id, state, inputs, context) {
-        const api = getResourceApi(context, inputs, state);
-        const now = context.now();
-        const keys = await listUserKeys(api, inputs.userName);
-        const liveKey = findKey(keys, state.accessKeyId);
-        const rotateKey = async (previous: PreviousKey | undefined): Promise<AccessKeyState> => {
-            const previousField = previous === undefined ? {} : { previous };
-            try {
-                return { ...(await createVerifiedKey(api, inputs, context, state)), ...previousField };
-            } catch (error) {
-                if (!(error instanceof PartialFailure)) throw error;
-                const partialState = error.state as AccessKeyState;
-                throw new PartialFailure(id, { ...partialState, ...previousField }, error.reason);
-            }
-        };
-        if (liveKey === undefined) {
-            await refuseIfRootKeysHidden(api, inputs.userName);
-            // Only an adopted key has `found`, its original settings. An adopted key cannot be recreated.
-            if (state.found !== undefined) throw adoptedKeyGoneError(state.accessKeyId);
-            const survivingPrevious = findKey(keys, state.previous?.accessKeyId) && state.previous;
-            const retainedPrevious =
-                inputs.state === "ACTIVE"
-                    ? survivingPrevious
-                    : await removePreviousIfDue(api, { ...state, ...inputs }, survivingPrevious, context);
-            return rotateKey(retainedPrevious);
-        }
-        const nextState = await reconcileKey(api, liveKey, state, inputs, now);
-        const previousKey = state.previous;
-        if (isCreationUnfinished(state) && inputs.state === "ACTIVE") {
-            if (previousKey === undefined) return nextState;
-            // A failed run never output the current key's secret, so restart the previous key's overlap period.
-            return { ...nextState, previous: toPreviousKey(previousKey, inputs.overlap, now) };
-        }
-        const isExpiredAndDue = hasKeyExpired(liveKey, now) && shouldRotate(state, inputs, now);
-        if (isExpiredAndDue && previousKey !== undefined && !hasKeyExpired(previousKey, now)) {
-            // Only the previous key still works. Replace the expired current key, and restart the overlap period.
-            await removeKey(api, liveKey.accessKeyId, inputs.userName, now);
-            return rotateKey(toPreviousKey(previousKey, inputs.overlap, now));
-        }
-        const previous = await removePreviousIfDue(api, nextState, previousKey, context);
-        if (previous !== undefined) return { ...nextState, previous };
-        if (!shouldRotate(state, inputs, now)) return nextState;
-        // `toPreviousKey` records the current key as the previous key, with an overlap period that starts now.
-        return rotateKey(toPreviousKey(state, inputs.overlap, now));
+        const next = trackHandover(state, await advanceKey(id, state, inputs, context), context.now());
+        const isFinishedNow = isCreationUnfinished(state);
+        if (next.accessKeyId !== state.accessKeyId || (isFinishedNow && next.previous !== undefined))
+            context.log?.(reportRotation(next, context.now()));
+        else if (isFinishedNow) context.log?.(reportNewKey(next));
+        return next;
     },
 
     async delete(_id, state, context) {
@@ -187,6 +161,63 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         );
     },
 };
+
+/** Applies the inputs, removes the previous key if its time has come, and rotates the current one if it is due. */
+async function advanceKey(
+    id: string,
+    state: AccessKeyState,
+    inputs: AccessKeyInputs,
+    context: Context<OutscaleApi>,
+): Promise<AccessKeyState> {
+    const api = getResourceApi(context, inputs, state);
+    const now = context.now();
+    const keys = await listUserKeys(api, inputs.userName);
+    const liveKey = findKey(keys, state.accessKeyId);
+    const rotateKey = async (previous: PreviousKey | undefined): Promise<AccessKeyState> => {
+        const previousField = previous === undefined ? {} : { previous };
+        try {
+            return { ...(await createVerifiedKey(api, inputs, context, state)), ...previousField };
+        } catch (error) {
+            if (!(error instanceof PartialFailure)) throw error;
+            const partialState = error.state as AccessKeyState;
+            throw new PartialFailure(id, { ...partialState, ...previousField }, error.reason);
+        }
+    };
+    if (liveKey === undefined) {
+        await refuseIfRootKeysHidden(api, inputs.userName);
+        // Only an adopted key has `found`, its original settings. An adopted key cannot be recreated.
+        if (state.found !== undefined) throw adoptedKeyGoneError(state.accessKeyId);
+        const survivingPrevious = findKey(keys, state.previous?.accessKeyId) && state.previous;
+        const retainedPrevious =
+            inputs.state === "ACTIVE"
+                ? survivingPrevious
+                : await removePreviousIfDue(api, { ...state, ...inputs }, survivingPrevious, context);
+        return rotateKey(retainedPrevious);
+    }
+    const nextState = await reconcileKey(api, liveKey, state, inputs, now);
+    const previousKey = state.previous;
+    if (isCreationUnfinished(state) && inputs.state === "ACTIVE") {
+        if (previousKey === undefined) return nextState;
+        // A failed run never output the current key's secret, so restart the previous key's overlap period.
+        return { ...nextState, previous: toPreviousKey(previousKey, inputs.overlap, now) };
+    }
+    const isExpiredAndDue = hasKeyExpired(liveKey, now) && shouldRotate(state, inputs, now);
+    if (isExpiredAndDue && previousKey !== undefined && !hasKeyExpired(previousKey, now)) {
+        // Only the previous key still works. Replace the expired current key, and restart the overlap period.
+        await removeKey(api, liveKey.accessKeyId, inputs.userName, now);
+        return rotateKey(toPreviousKey(previousKey, inputs.overlap, now));
+    }
+    const previous = await removePreviousIfDue(api, nextState, previousKey, context);
+    if (previous !== undefined) return { ...nextState, previous };
+    if (!shouldRotate(state, inputs, now)) return nextState;
+    if (isExpiredAndDue && hasKeyExpired(nextState, now)) {
+        // An expired key needs no overlap.
+        await removeKey(api, liveKey.accessKeyId, inputs.userName, now);
+        return rotateKey(undefined);
+    }
+    // `toPreviousKey` records the current key as the previous key, with an overlap period that starts now.
+    return rotateKey(toPreviousKey(nextState, inputs.overlap, now));
+}
 
 function findKey(keys: readonly OwnedKey[], accessKeyId: string | undefined): OwnedKey | undefined {
     return keys.find((key) => key.accessKeyId === accessKeyId);

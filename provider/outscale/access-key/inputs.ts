@@ -31,6 +31,7 @@ export const accessKeySchema = z.object({
             `Tags that begin with "${PENDING_TAG_PREFIX}" are reserved for keys that are still being created. Choose another.`,
         )
         .default(""),
+    inUse: z.array(z.string()).optional(),
     adoptId: z.string().optional(),
     clientCertificates: protectionOrPlanFields.clientCertificates,
     plan: protectionOrPlanFields.plan,

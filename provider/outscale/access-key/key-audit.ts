@@ -193,7 +193,11 @@ async function applyKeyChanges(
     const plannedDates = planExpirationDates(api, keys, inputs, lastState, now);
     const changedDates = plannedDates.filter(({ key, date }) => !isSameInstant(key.expirationDate, date));
     const keysToRemove = keys.filter(({ accessKeyId }) => inputs.remove.includes(accessKeyId));
-    const dates: Record<string, string> = { ...lastState.dates };
+    // Forget a key that has ended and left `expire`: there is nothing to restore, or to report.
+    const isTracked = (id: string): boolean =>
+        Object.hasOwn(inputs.expire, id) ||
+        keys.some((key) => key.accessKeyId === id && !hasKeyExpired(key, now));
+    const dates = Object.fromEntries(Object.entries(lastState.dates).filter(([id]) => isTracked(id)));
     const expire: Record<string, string> = { ...lastState.expire };
     const isRecorded = ({ accessKeyId }: OwnedKey): boolean =>
         lastState.found.keys.some((key) => key.accessKeyId === accessKeyId);

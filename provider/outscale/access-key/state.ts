@@ -12,6 +12,8 @@ export interface AccessKeyState extends AccessKeyInputs {
     readonly since: string;
     /** The key that the last rotation replaced. Present only while that key is still valid. */
     readonly previous?: PreviousKey | undefined;
+    /** The earlier key, if it ended before `inUse` named the current one. Its holder may be locked out. */
+    readonly missedHandover?: { readonly accessKeyId: string; readonly endedAt: string } | undefined;
     /** Set by a refresh if the current key was deleted but the previous key still exists. */
     readonly gone?: true | undefined;
     /** The original settings of an adopted key. Destroy restores them instead of deleting the key. */

@@ -3,6 +3,14 @@ import { z } from "zod";
 import { parseResources, type AccessPart, type StoredResource } from "../../engine/stored-resources";
 import type { Expiry } from "../../shared/access/gate";
 import { tryParseDuration } from "../../shared/duration";
+import {
+    describeConfirmation,
+    describeDeadline,
+    describeHandover,
+    formatMinute,
+    getDeadline,
+    isKeyConfirmed,
+} from "../access-key/handover";
 
 const optionalText = z.string().optional().catch(undefined);
 const keySchema = z.object({
@@ -11,12 +19,20 @@ const keySchema = z.object({
     expirationDate: z.string().optional(),
     lifetime: optionalText,
     rotateBefore: optionalText,
+    userName: optionalText,
+    inUse: z.array(z.string()).optional(),
+    previous: z
+        .object({ accessKeyId: z.string(), retiresAt: z.string(), expirationDate: z.string().optional() })
+        .optional(),
+    missedHandover: z.object({ accessKeyId: z.string(), endedAt: z.string() }).optional(),
 });
+type StoredKey = z.output<typeof keySchema>;
 const auditSchema = z.object({
     /** The expiration dates that the KeyAudit set, by key id. */
     dates: z.record(z.string(), z.string()).default({}),
     /** The dates or durations that the program asks for, by key id. */
     expire: z.record(z.string(), z.string()).catch({}),
+    remove: z.array(z.string()).catch([]),
     /** When the key expires that Pulumi itself uses. */
     ownEnd: z.string().optional(),
 });
@@ -24,6 +40,10 @@ const auditSchema = z.object({
 const DAY_MS = 86_400_000;
 const OWN_KEY_RENEWAL =
     "Set a later date in OUTSCALE, or give the stack a new key. Then run `pulumi up --refresh --run-program`.";
+const OWN_KEY_RECOVERY =
+    'give the stack a new key of the root user, which Pulumi cannot create: see "After a key has expired" in docs/outscale-operations.md.';
+/** Stands for the end of a key without an expiration date, as in a certificate. */
+const NEVER = "9999-12-31T23:59:59Z";
 
 /** @param resources the OUTSCALE resources of one account */
 export function readKeyExpiries(resources: readonly StoredResource[]): readonly Omit<AccessPart, "owner">[] {
@@ -31,40 +51,89 @@ export function readKeyExpiries(resources: readonly StoredResource[]): readonly 
     const keys = parseResources(current, "outscale:AccessKey", keySchema);
     const audits = parseResources(current, "outscale:KeyAudit", auditSchema);
     const managed = keys.parsed.flatMap(({ resource: { name }, owner, state }) => {
-        if (state.expirationDate === undefined || state.state === "INACTIVE") return [];
+        if (state.state === "INACTIVE") return [];
         const prefix = `${owner.name}-key-`;
-        const label = name.startsWith(prefix) ? name.slice(prefix.length) : name;
-        const id = state.accessKeyId === undefined ? "" : ` (${state.accessKeyId})`;
-        return {
-            what: `the access key "${label}"${id}`,
-            at: state.expirationDate,
-            renewal: describeRenewal(state),
-        };
+        const label = name.startsWith(prefix) ? name.slice(prefix.length) : undefined;
+        const delivery = describeHandover(state.userName, label);
+        return [...listCurrentKey(label ?? name, state), ...listEarlierKey(label ?? name, state, delivery)];
     });
     const dated = audits.parsed.flatMap(({ state }) => listDatedKeys(state));
     // An AccountMfa audits the account twice. The later audit, which comes last in the state, has set the dates.
     const ownEnd = audits.parsed.at(-1)?.state.ownEnd;
-    const expiries = [...managed, ...dated];
-    if (ownEnd !== undefined && !expiries.some(({ at }) => at === ownEnd))
-        expiries.push({ what: "the access key that Pulumi uses", at: ownEnd, renewal: OWN_KEY_RENEWAL });
-    return [{ expiries }, ...keys.unread, ...audits.unread];
+    return [{ expiries: addOwnKey([...managed, ...dated], ownEnd) }, ...keys.unread, ...audits.unread];
 }
 
-function describeRenewal({ lifetime, rotateBefore }: z.output<typeof keySchema>): string {
+/** The state has only the end of Pulumi's own key, so it may be any key that ends then. */
+function addOwnKey(expiries: readonly Expiry[], ownEnd: string | undefined): readonly Expiry[] {
+    if (ownEnd === undefined) return expiries;
+    const mayBeOwn = ({ at, kind }: Expiry): boolean => at === ownEnd && kind === undefined;
+    if (!expiries.some(mayBeOwn)) {
+        const afterExpiry = `First ${OWN_KEY_RECOVERY} Then run \`pulumi up --refresh --run-program\`.`;
+        return [
+            ...expiries,
+            { what: "the access key that Pulumi uses", at: ownEnd, renewal: OWN_KEY_RENEWAL, afterExpiry },
+        ];
+    }
+    return expiries.map((expiry) => {
+        const afterExpiry = `If Pulumi itself uses it, first ${OWN_KEY_RECOVERY} ${expiry.afterExpiry ?? expiry.renewal}`;
+        return mayBeOwn(expiry) ? { ...expiry, afterExpiry } : expiry;
+    });
+}
+
+function listCurrentKey(name: string, key: StoredKey): readonly Expiry[] {
+    if (key.expirationDate === undefined) return [];
+    const id = key.accessKeyId === undefined ? "" : ` (${key.accessKeyId})`;
+    return [{ what: `the access key "${name}"${id}`, at: key.expirationDate, ...describeSteps(key) }];
+}
+
+function describeSteps({ lifetime, rotateBefore }: StoredKey): Pick<Expiry, "renewal" | "afterExpiry"> {
     const rotateBeforeMs = tryParseDuration(rotateBefore ?? "");
-    if (rotateBeforeMs === undefined)
-        return `${lifetime === undefined ? "Set a later `expirationDate`" : "Raise its `lifetime`"}, and run \`pulumi up\`.`;
+    if (rotateBeforeMs === undefined) {
+        const renewal = `${lifetime === undefined ? "Set a later `expirationDate`" : "Raise its `lifetime`"}, and run \`pulumi up\`.`;
+        return {
+            renewal,
+            afterExpiry: `${renewal} Every copy of the key then works again. To avoid that, declare a key under another name instead.`,
+        };
+    }
     const period = rotateBeforeMs < DAY_MS ? rotateBefore : `${Math.floor(rotateBeforeMs / DAY_MS)}d`;
-    return `Run \`pulumi up\` in the last ${String(period)} of its lifetime, and hand out the new key.`;
+    return {
+        renewal: `Run \`pulumi up\` in the last ${String(period)} of its lifetime, and hand out the new key.`,
+        afterExpiry: "Run `pulumi up`, and hand out the new key.",
+    };
 }
 
-function listDatedKeys({ dates, expire }: z.output<typeof auditSchema>): readonly Expiry[] {
-    return Object.entries(dates).map(([id, at]) => ({
-        what: `the access key ${id}`,
-        at,
-        renewal:
-            tryParseDuration(expire[id] ?? "") === undefined
-                ? "Set a later date for it in `expire`, and run `pulumi up`."
-                : "Run `pulumi up` in the last third of its duration in `expire`.",
-    }));
+function listEarlierKey(name: string, key: StoredKey, delivery: string): readonly Expiry[] {
+    const { accessKeyId = "<its id>", previous, missedHandover, inUse } = key;
+    const confirmation = describeConfirmation(accessKeyId);
+    const afterExpiry = `${delivery} ${confirmation}`;
+    const what = `the earlier access key "${name}" (${(previous ?? missedHandover)?.accessKeyId ?? ""})`;
+    if (previous === undefined)
+        return missedHandover === undefined
+            ? []
+            : [{ what, kind: "handover", at: missedHandover.endedAt, renewal: afterExpiry }];
+    // The key outlives its overlap until a deployment deletes it.
+    const [at, earliestEnd] = [previous.expirationDate ?? NEVER, getDeadline(previous)];
+    if (!isKeyConfirmed(accessKeyId, inUse)) {
+        const renewal = `${delivery} ${describeDeadline(previous)} ${confirmation}`;
+        return [{ what, kind: "handover", at, earliestEnd, renewal, afterExpiry }];
+    }
+    const renewal =
+        `Run \`pulumi up\` after ${formatMinute(earliestEnd)}, which deletes it. To end it sooner, ` +
+        "deactivate and delete it in OUTSCALE, and run `pulumi up --refresh --run-program`.";
+    return [{ what, kind: "replaced", at, renewal }];
+}
+
+function listDatedKeys({ dates, expire, remove }: z.output<typeof auditSchema>): readonly Expiry[] {
+    return Object.entries(dates)
+        .filter(([id]) => !remove.includes(id))
+        .map(([id, at]) => ({
+            what: `the access key ${id}`,
+            at,
+            renewal:
+                tryParseDuration(expire[id] ?? "") === undefined
+                    ? "Set a later date for it in `expire`, and run `pulumi up`."
+                    : "Run `pulumi up` in the last third of its duration in `expire`.",
+            afterExpiry:
+                "Give its holder another key: an expired one is not extended. Move its id from `expire` to `remove`, and run `pulumi up`.",
+        }));
 }

@@ -69,6 +69,8 @@ const expirySchema = z.object({
     what: z.string(),
     /** When it stops working, ISO 8601. */
     at: z.string(),
+    /** From when a deployment ends it, if that is before `at`, ISO 8601. Until then, this is the date to show. */
+    earliestEnd: z.string().optional(),
     /** The step that renews it: a sentence that begins with a verb. */
     renewal: z.string(),
     /** The step that works once it has expired. Default: `renewal`. */

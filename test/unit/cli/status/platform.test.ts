@@ -22,8 +22,7 @@ const LIMIT = 120_000;
 
 const inDays = (days: number) => ({ notAfter: new Date(Date.now() + days * DAY) });
 
-function assess(state: string, days = 30): StackReport {
-    const now = new Date();
+function assess(state: string, days = 30, now = new Date()): StackReport {
     const until = new Date(now.getTime() + days * DAY);
     return assessStack(parseStateDetails(state, "state.json"), { now, until });
 }
@@ -101,6 +100,21 @@ describe("the Vault example with SSH and federation", () => {
             expect(screen).toContain('The administration of Vault "example-vault" opens to platform.');
         },
     );
+
+    test("a year on, opens no gate of Vault, whose server's certificate has expired", () => {
+        const listOpen = (text: string, days: number) =>
+            assess(text, 30, inDays(days).notAfter).gates.flatMap(({ title, entries }) =>
+                entries.length > 0 && title.includes("Vault") ? title : [],
+            );
+        expect(listOpen(state, 364)).toHaveLength(3);
+        expect(listOpen(state, 366)).toEqual([]);
+        // Without a cluster, only the authority knows the nodes' certificate.
+        const withoutCluster = state.replaceAll("VaultCluster", "OwnCluster");
+        expect([364, 366].map((days) => listOpen(withoutCluster, days).join().includes("nodes"))).toEqual([
+            true,
+            false,
+        ]);
+    });
 
     test("has everything else in --details", () => {
         const report = assess(state);

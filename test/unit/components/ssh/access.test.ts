@@ -13,6 +13,7 @@ import {
     type SshCertificatesArgs,
     type SshKeyRotationArgs,
 } from "../../../../sdk/aws";
+import { assessResources } from "../../../support/status/assess-resources";
 import { simulate, type RunOptions, type State } from "../../../support/shared/ordinary/simulate";
 import { describeSteps } from "../../../support/shared/ordinary/rules";
 
@@ -404,6 +405,25 @@ describe("`portcullis status`", () => {
             ...report.expiries.map(({ at }) => at),
         ];
     }
+
+    test.each(['expiry-time="21000101"', "pty"])(
+        "has a step that works after the expiry: %s",
+        async (keyOptions) => {
+            const report = (state: State) => {
+                const record = [...state.values()].find(({ name }) => name === "ssh-access");
+                return assessResources([["shared:AccessRecord", "ssh", record?.outputs]], new Date());
+            };
+            // A past date is refused, so it is put into the state afterwards.
+            const text = JSON.stringify([...(await deploy(keys({ keyOptions: 'expiry-time="20990101"' })))]);
+            const expired: State = new Map(JSON.parse(text.replaceAll(/2099(?=-?01-?01)/g, "2021")) as State);
+            expect(report(expired).expiries[0]?.renewal).toMatch(
+                /later `expiry-time`.* or remove it.* needs no SSH/,
+            );
+            expect(report(expired).gates.at(-1)?.entries).toEqual([]);
+            const { refusal, state } = await run(expired, keys({ keyOptions }));
+            expect([refusal, report(state).state]).toEqual([undefined, "ok"]);
+        },
+    );
 
     test("reports the earliest `expiry-time`, and then that nobody gets in", async () => {
         const [keyOptions, at] = [

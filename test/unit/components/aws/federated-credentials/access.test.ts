@@ -8,6 +8,7 @@ import { FederatedCredentials } from "../../../../../components/aws/federated-cr
 import { setWarningFormatter } from "../../../../../components/shared/warn";
 import { metadataOf } from "../../../../support/aws/sign-in/saml-metadata";
 import { authority, pairOf, rsaKey, type Pair } from "../../../../support/pki/certificates";
+import { assessResources } from "../../../../support/status/assess-resources";
 import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 
 type Args = FederatedCredentialsArgs;
@@ -263,6 +264,25 @@ test("long lists of one role are not multiplied, and are named as unchecked", ()
     );
     expect(entries.map(({ who }) => who)).toEqual([...names].sort());
     expect(unchecked).toContainEqual(expect.stringMatching(/session names .* of the role admin/));
+});
+
+test("the steps that `status` prints after a signing certificate has expired lead to the new key", async () => {
+    let state = await deployFirst(signedBy("expired"));
+    const listSteps = () => {
+        const record = [...state.values()].find(({ name }) => name === "sso-access");
+        const { expiries } = assessResources([["shared:AccessRecord", "sso", record?.outputs]], EXPIRED_AT);
+        return expiries.flatMap(({ isExpired, renewal }) => (isExpired ? renewal : []));
+    };
+    for (const [step, program] of [
+        ["with the old in `saml.formerMetadata`. AWS goes on accepting", signedBy("new", "expired")],
+        ["remove `saml.formerMetadata`", signedBy("new")],
+    ] as const) {
+        expect(listSteps()).toEqual([expect.stringContaining(step)]);
+        const run = await deploy(state, program);
+        expect(run.refusal).toBeUndefined();
+        ({ state } = run);
+    }
+    expect(listSteps()).toEqual([]);
 });
 
 test("the expiries are those of each key's certificate, and the metadata's own", () => {

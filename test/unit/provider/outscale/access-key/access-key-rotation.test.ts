@@ -20,7 +20,11 @@ describe("rotating a key", () => {
         at(59);
         expect(isChanged(first.state, wanted, now()).changed).toEqual([]);
         at(60);
-        expect(isChanged(first.state, wanted, now())).toEqual({ changed: ["accessKeyId"], replaces: [] });
+        expect(isChanged(first.state, wanted, now())).toEqual({
+            changed: ["accessKeyId"],
+            replaces: [],
+            note: expect.stringContaining(`by ${dateAfter(67).slice(0, 10)}`),
+        });
         const rotated = await accessKey.update(
             first.id,
             first.state,
