@@ -8,6 +8,8 @@ import type { RecordedRule } from "./rule/recorded-rule";
 export interface RunState {
     /** More client certificates to try if a call is refused, collected from resources' inputs and states. */
     readonly certificates: ClientCertificate[];
+    /** The certificate for Pulumi's configured key that AccountMfa's rules admit. It may be newer than the configured one. */
+    ownCertificate?: ClientCertificate;
     /** Ids of the account and its objects in the last deployment, used to detect another account's credentials. */
     readonly evidence: Evidence[];
     /** The default access rules that each AccountMfa has deleted and will restore on destroy, by component name. */

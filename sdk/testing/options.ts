@@ -19,6 +19,8 @@ export interface MockOptions {
     readonly mocks?: OwnMocks;
     /** The IP address from which Pulumi calls the emulated OUTSCALE account. Default: `203.0.113.9`. */
     readonly sourceAddress?: string;
+    /** The certificate and key in Pulumi's own settings, for a stack that has no client's private key. Default: none. */
+    readonly clientCertificate?: { readonly certificatePem: string; readonly privateKeyPem: string };
 }
 
 export interface DeployOptions extends MockOptions {

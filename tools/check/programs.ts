@@ -93,6 +93,7 @@ const FOR_CI: readonly Entry[] = [
     ...SDK_VERSIONS.map((version) => download(`Pulumi's SDK ${version}`, () => findSdk(version), "shared")),
     download("OpenSSH", findOpenSsh, "ssh"),
     download("SoftHSM", findSoftHsm, "outscale", "pki", "cloudhsm", "shared"),
+    fromDebian("libfaketime", "outscale"),
     download("NSS", findNss, "pki"),
     download("pkilint", findPkilint, "pki", "vault"),
     download("HAProxy", findHaproxy, "vault"),

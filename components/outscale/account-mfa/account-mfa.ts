@@ -12,7 +12,7 @@ import { withMaskedSecrets } from "./secrets";
 import { createAccessKeys, prepareTrustedSession, requireTrustedSession } from "./session";
 import { createCertificates } from "./setup";
 import { createAccessRules, createFinalProof, createFirstProof, retireDefaultRules } from "./close-account";
-import { trackActiveKeys, warnAboutOtherRules, warnAboutSettings } from "./warnings";
+import { trackActiveKeys, trackExposedAuthorities, warnAboutOtherRules, warnAboutSettings } from "./warnings";
 import { Component } from "../../shared/component";
 import { isObject } from "../../shared/arguments/type-guards";
 import { accountSchema } from "./schema";
@@ -99,7 +99,15 @@ export class AccountMfa extends Component {
         // The secret outputs are not registered: the children's states already contain them.
         const { authorityPems, ruleIds, otherRules } = this;
         const activeKeys = trackActiveKeys(settings, savedOutputs, this);
-        const outputs = { activeKeys, authorityPems, caIds: this.caIds, ruleIds, otherRules };
+        const exposedAuthorities = trackExposedAuthorities(setup, savedOutputs);
+        const outputs = {
+            activeKeys,
+            exposedAuthorities,
+            authorityPems,
+            caIds: this.caIds,
+            ruleIds,
+            otherRules,
+        };
         this.registerOutputs(buildOutputsToSave(outputs, setup, finalProof, savedOutputs));
     }
 }

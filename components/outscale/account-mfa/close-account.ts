@@ -74,8 +74,9 @@ export function retireDefaultRules(
         // Depend on the keys, so that destroy restores the rules first and can delete the keys without a certificate.
         dependsOn: [...childOpts.dependsOn, ...accessKeys.values()],
         // On destroy, the final proof restores the retired rules, using current certificates. This resource's own
-        // certificates are only needed if the first deployment failed before the final proof.
-        ignoreChanges: ["clientCertificates"],
+        // certificates are only needed if the first deployment failed before the final proof. They are removed when the
+        // last private key leaves the stack.
+        ignoreChanges: operator.credentials === undefined ? [] : ["clientCertificates"],
     };
     const sharedInputs = {
         ...(args.knownRules === undefined ? {} : { knownRules: args.knownRules }),

@@ -67,7 +67,11 @@ export function createPlan(setup: Setup, componentHints: HintArgs): Plan {
         // Pulumi encrypts what the provider stores under the name of a secret input.
         ...(canRunProviders() && { secretSummary: pulumi.secret(readQuotableValues(args)) }),
     };
-    const planHints = { ...hints, plan: buildPlanHints(args, managedRules) };
+    const keylessClients =
+        credentials === undefined
+            ? clients.map(({ commonName, certificatePem }) => ({ commonName, certificatePem }))
+            : undefined;
+    const planHints = { ...hints, plan: { ...buildPlanHints(args, managedRules), keylessClients } };
     const resource = new ApiAccessPlan(`${name}-plan`, withHints(inputs, planHints), { parent });
     const childOpts = { parent, dependsOn: [resource] };
     return {

@@ -1,15 +1,20 @@
-/** Prints AccountMfa's warnings about provider settings, unexpectedly wide address ranges and unmanaged rules. */
+/** Prints AccountMfa's warnings about settings, wide address ranges, unmanaged rules and keys. */
 import { hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { readStackSetting } from "../../../provider/engine/classes/plugin";
 import * as pulumi from "@pulumi/pulumi";
 import { filterUnknownRules } from "../../../provider/outscale/lockout/protection";
 import { findRangeWarnings, collectSettingsWarnings } from "../../../provider/outscale/settings";
+import { computeKeyIdentifier } from "../../../provider/pki/x509/certificates";
+import { tryParseCertificate } from "../../../provider/pki/x509/parsed-certificate";
+import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { maskArguments } from "../../../provider/shared/text/mask-arguments";
 import { listResolvedSecrets } from "../../shared/arguments/secret-values";
 import { warn } from "../../shared/warn";
 import type { AccountMfaArgs } from "./args";
 import type { RawSavedOutputs } from "./saved-outputs";
+import { isAuthorityManaged } from "./rules";
 import type { AccountSettings } from "./schema";
+import type { Setup } from "./setup";
 
 /** Warns in previews about problems that can be found without credentials or API calls. */
 export function warnAboutSettings(
@@ -65,4 +70,61 @@ export function trackActiveKeys(
             warn(`The access key "${name}" stops working. No check can know who still uses it.`, component);
         return active.sort();
     });
+}
+
+/**
+ * Warns in previews if a client keeps its own key, as on a card, while an accepted authority's key is or was in the
+ * stack. Such an authority stays exposed after its key has moved to a file, because earlier states keep the key.
+ * @returns the exposed authorities, to save for the next run: generations by number, others by key identifier
+ */
+export function trackExposedAuthorities(
+    { args, authorities: { accepted, issuer }, clients, parent }: Setup,
+    savedOutputs: Promise<RawSavedOutputs | undefined>,
+): pulumi.Output<string[]> {
+    const isMade = isAuthorityManaged(args);
+    const ids = accepted.map(({ label, certificatePem }) =>
+        isMade ? label : certificatePem.apply(readKeyId),
+    );
+    const idsWithKey = isMade ? ids : [issuer.certificatePem.apply(readKeyId)];
+    const isInStack = issuer.privateKeyPem !== undefined;
+    const holders = clients
+        .filter(({ privateKeyPem }) => privateKeyPem === undefined)
+        .map(({ name }) => name);
+    const warnHolders = (problem: string, remedy: string): void => {
+        if (holders.length === 0 || !pulumi.runtime.isDryRun()) return;
+        const risk = `can issue a certificate for ${joinNamesTruncated(holders, 5)}, and needs no card or key of theirs`;
+        warn(`${problem} ${risk}. ${remedy} See docs/outscale-production.md.`, parent);
+    };
+    if (isInStack)
+        warnHolders(
+            `The authority's private key is in the state${isMade ? "" : " or the configuration"}. Anyone who can decrypt it`,
+            isMade
+                ? "Set `authority.privateKeyFile`. On a deployed stack, also raise `authority.generation`."
+                : "Replace `authority.privateKeyPem` with `authority.privateKeyFile`. On a deployed stack, do so with a new authority.",
+        );
+    return pulumi
+        .output({ all: ids, inStack: isInStack ? idsWithKey : [] })
+        .apply(async ({ all, inStack }) => {
+            const saved = [(await savedOutputs)?.exposedAuthorities ?? []].flat();
+            const exposed = all.filter((id) => inStack.includes(id) || saved.includes(id));
+            for (const [index, { label }] of accepted.entries()) {
+                if (isInStack || !saved.includes(all[index])) continue;
+                const begin =
+                    index > 0 ? "" : isMade ? "Raise `authority.generation`. " : "Add a new authority. ";
+                const end = isMade
+                    ? "set `authority.keepPrevious: false`"
+                    : `remove "${label}" from \`authority.certificates\``;
+                warnHolders(
+                    `The authority "${label}" is still accepted, and its private key was in the state${isMade ? "" : " or the configuration"}. Anyone who can decrypt an earlier copy`,
+                    `${begin}Once everyone uses a certificate of the new authority, ${end}.`,
+                );
+            }
+            return exposed.sort();
+        });
+}
+
+/** Returns "" for an invalid certificate, which the provider reports. */
+function readKeyId(pem: unknown): string {
+    const certificate = typeof pem === "string" ? tryParseCertificate(pem) : undefined;
+    return certificate === undefined ? "" : computeKeyIdentifier(certificate.publicKey);
 }

@@ -61,6 +61,9 @@ export interface OutscaleApi {
     /** Whether this client has any client certificate to present. */
     readonly hasCertificate: boolean;
 
+    /** The client certificate in the settings, if any. */
+    readonly configuredCertificate: ClientCertificate | undefined;
+
     /** The id of the access key that signs the calls. */
     readonly accessKeyId: string;
 
@@ -166,6 +169,10 @@ class ApiClient implements OutscaleApi {
         const retry = { ...this.#delivery.retry, retries: 0 };
         const delivery = { ...this.#delivery, retry, timeoutMs: SHORT_TIMEOUT_MS };
         return new ApiClient(this.#settings, delivery, this.#session, this.#identities, this.#mayFallBack);
+    }
+
+    public get configuredCertificate(): ClientCertificate | undefined {
+        return this.#settings.certificate;
     }
 
     public get hasCertificate(): boolean {

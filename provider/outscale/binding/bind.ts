@@ -161,6 +161,7 @@ function withVerification(
         runExclusively: (work) => api.runExclusively(work),
         claimedIds: api.claimedIds,
         hasCertificate: api.hasCertificate,
+        configuredCertificate: api.configuredCertificate,
         accessKeyId: api.accessKeyId,
         origin: api.origin,
     };

@@ -19,7 +19,8 @@ type ApiInputs = Pick<ProtectionOrPlanInputs, "clientCertificates" | "plan">;
 export function getResourceApi(context: ApiContext, ...inputs: readonly ApiInputs[]): OutscaleApi {
     const usesPlan = inputs.some(({ plan }) => plan !== undefined);
     const fromPlans = usesPlan ? [{ clientCertificates: listPlanCertificates(context) }] : [];
-    return withFallbackCertificates(context.client, ...fromPlans, ...inputs);
+    const client = context.client.withFallbackCertificate(getRunState(context).ownCertificate);
+    return withFallbackCertificates(client, ...fromPlans, ...inputs);
 }
 
 /** Returns the API client for a refresh. No program runs then, so the certificates come from the plan's state. */

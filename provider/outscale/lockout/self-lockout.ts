@@ -42,7 +42,7 @@ export async function guardSelfLockout(change: RuleChange, context: ApiContext):
     if (!getRunState(context).preventsSelfLockout) return change.execute(client);
     const access = await readAccess(client, listDeclaredAuthorities(context), READ_CACHE_MS);
     const stackCertificates = listPlanCertificates(context);
-    // A certificate from the provider's configuration cannot be checked against the rules, so it always needs a trial.
+    // The plan lists a configured certificate only if its rules admit it. Any other one always needs a trial.
     const usesConfiguredCertificate = stackCertificates.length === 0 && client.hasCertificate;
     const changedRules = access.rules.filter(({ id }) => id === change.id);
     const isSafe = keepsEveryAddress(changedRules, change.simulate(access), stackCertificates, context.now());
@@ -109,7 +109,9 @@ async function changeAfterTrial(
         await context.sleep(ENFORCEMENT_DELAY_MS);
         const pulumiApi = certificate ? client.withOnlyCertificate(certificate) : client;
         await pulumiApi.call("ReadApiAccessRules", {}).catch((error: unknown) => {
-            throw isRefusedByRules(error) ? selfLockoutError(rule, certificate !== undefined, error) : error;
+            const configuredKey = client.configuredCertificate?.privateKeyPem;
+            const isOperator = certificate !== undefined && certificate.privateKeyPem !== configuredKey;
+            throw isRefusedByRules(error) ? selfLockoutError(rule, isOperator, error) : error;
         });
     } catch (error) {
         await overwriteRule(rescueApi, id, toCriteria(rule));
@@ -142,8 +144,8 @@ async function createRescueCertificate(now: Date): Promise<ClientCertificate & {
     return { authorityPem, certificatePem: issued.certificatePem, privateKeyPem: issued.privateKeyPem ?? "" };
 }
 
-function selfLockoutError(rule: ApiRule, hasCertificate: boolean, cause: unknown): PortcullisError {
-    const remedy = hasCertificate
+function selfLockoutError(rule: ApiRule, isOperator: boolean, cause: unknown): PortcullisError {
+    const remedy = isOperator
         ? "Set `operator` to a client that a rule admits from this address"
         : "Add a client whose private key Pulumi has, or configure a certificate that a rule admits (`outscale:x509CertPath`, `outscale:x509KeyPath`)";
     return new PortcullisError({

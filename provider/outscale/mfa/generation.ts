@@ -51,8 +51,13 @@ export const authorityGeneration: ResourceType<
         return { ...result, inputs: { ...result.inputs, recoveredPem } };
     },
 
-    diff: (state, inputs, now) =>
-        state.recoveredPem === undefined ? certificateAuthority.diff(state, inputs, now) : NOTHING_CHANGED,
+    diff(state, inputs, now) {
+        if (state.recoveredPem !== undefined) return NOTHING_CHANGED;
+        const diff = certificateAuthority.diff(state, inputs, now);
+        if (state.privateKeyPem === undefined || inputs.privateKeyFile === undefined) return diff;
+        const note = `The key of the authority "${state.commonName}" leaves the state. The state's history and backups keep it, so stop accepting this authority once its clients have certificates of a new one.`;
+        return { ...diff, note };
+    },
 
     create(inputs, context) {
         if (inputs.recoveredPem === undefined) return certificateAuthority.create(inputs, context);

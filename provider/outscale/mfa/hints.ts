@@ -30,6 +30,10 @@ const planHintsSchema = z.object({
         }),
     ),
     knownRules: z.array(z.string()).catch([]),
+    /** All clients, if the stack has no private key for Pulumi to present. In a preview, values may be unknown. */
+    keylessClients: z
+        .array(z.object({ commonName: z.unknown().optional(), certificatePem: z.unknown().optional() }))
+        .optional(),
 });
 export type PlanHints = z.output<typeof planHintsSchema>;
 

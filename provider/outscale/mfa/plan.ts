@@ -7,11 +7,18 @@
 import { fingerprintSha1 } from "../../pki/x509/pem";
 import { findChangedProperties } from "../../engine/changes";
 import { hasUnknown } from "../../engine/inputs";
-import { UNKNOWN, type CheckResult, type ResourceType, type UncheckedInputs } from "../../engine/resource";
+import {
+    NOTHING_CHANGED,
+    UNKNOWN,
+    type CheckResult,
+    type ResourceType,
+    type UncheckedInputs,
+} from "../../engine/resource";
 import { withFallbackCertificates, type ApiContext } from "../lockout/account-access";
 import {
     apiAccessPlan,
     formatOperatorNote,
+    joinNotes,
     asArray,
     getAccessSources,
     buildStoredSummary,
@@ -20,10 +27,10 @@ import {
     type ApiAccessPlanInputs,
     type CheckedPlan,
 } from "../plan/api-access-plan";
-import { isRefusedByRules, type OutscaleApi } from "../api/client";
 import { insertAccountLine } from "../../shared/access/account-line";
 import { parseHeading } from "../../shared/access/table";
 import { describeAccount, lookUpAccount } from "../binding/account-heading";
+import { isRefusedByRules, type ClientCertificate, type OutscaleApi } from "../api/client";
 import { NO_EVIDENCE } from "../binding/evidence";
 import { connectIfPossible, runIfOnline } from "../binding/online";
 import { chooseAccountIdToRecord, isRealAccountId, verifyAccount } from "../binding/verify-account";
@@ -36,6 +43,7 @@ import { findRemovedHolders, checkPreviousCertificates, checkRemovedHolders } fr
 import { readHints, type Hints, type PlanHints } from "./hints";
 import { findGenerationPem, hasSameKey, type SavedOutputs } from "./saved-outputs";
 import { keepPreviousOperator, parseClientCertificates } from "./operator";
+import { canForgetFormerKeys, checkOwnAccess, findOwnCertificates, listOtherRules } from "./own-certificate";
 import { concealSummary, listSecretValues, revealSummary } from "./secret-summary";
 
 interface AccountMfaPlanInputs extends ApiAccessPlanInputs {
@@ -67,8 +75,15 @@ export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanIn
         };
     },
     create: (inputs, context) => apiAccessPlan.create(withRegion(inputs, context), context),
-    update: (id, state, inputs, context) =>
-        apiAccessPlan.update(id, state, withRegion(inputs, context), context),
+    async drift(_id, state, _inputs, context) {
+        const canForget = await canForgetFormerKeys(state, context);
+        return canForget ? { changed: ["formerCertificates"], replaces: [] } : NOTHING_CHANGED;
+    },
+    async update(id, state, inputs, context) {
+        const current = withRegion(inputs, context);
+        const next = await apiAccessPlan.update(id, state, current, context);
+        return (await canForgetFormerKeys(next, context)) ? current : next;
+    },
 };
 
 /** Records the region for `portcullis status`. It is no input, because a preview may have no settings. */
@@ -125,7 +140,9 @@ async function checkPlan(
     const runState = getRunState(context);
     runState.certificates.push(...[inputs, rawInputs, oldInputs].flatMap(parseClientCertificates));
     runState.preventsSelfLockout = true;
-    const liveAccount = await readAccount(oldInputs, hasUnknown(planned.clientCertificates), context);
+    const own = findOwnCertificates(hints.plan, context);
+    const mayBeRenewed = own?.mayBeRenewed ?? hasUnknown(planned.clientCertificates);
+    const liveAccount = await readAccount(oldInputs, own?.certificates ?? [], mayBeRenewed, context);
 
     const renewedPlan = assumeRenewals(planned, hints.plan, savedOutputs);
     const refusals = [
@@ -137,6 +154,13 @@ async function checkPlan(
         ),
     ];
     if (refusals.length > 0) return { inputs: {}, failures: refusals, declaredInputs: planned };
+    const otherRules = listOtherRules(liveAccount, hints.plan, componentRun.ruleIds, context);
+    const { probe, warning, failure } = own ? checkOwnAccess(own, renewedPlan, otherRules, now) : {};
+    if (failure !== undefined) return { inputs: {}, failures: [failure], declaredInputs: planned };
+    if (probe !== undefined) {
+        runState.certificates.push(probe);
+        runState.ownCertificate = probe;
+    }
 
     const renewals = findRenewals(renewedPlan, savedOutputs);
     const summaryInState = accessSummarySchema.safeParse(oldInputs).data;
@@ -157,7 +181,7 @@ async function checkPlan(
     // check, which a failing deployment may never reach.
     const note = context.declared.isDeployment
         ? describeAccessChange(snapshot, componentRun.ruleIds).additions
-        : formatEmptyProtectNote(planned, oldInputs);
+        : joinNotes(formatEmptyProtectNote(planned, oldInputs), warning && `warning: ${warning}`);
     const summary = buildStoredSummary(planned, storedSummary, inputs);
     const toStore: CheckResult<AccountMfaPlanInputs>["inputs"] = {
         clientCertificates: planned.clientCertificates,
@@ -165,7 +189,9 @@ async function checkPlan(
         onlyClients,
         accountId: getAccountIdToStore(oldInputs, context),
     };
-    return { inputs: toStore, failures: [], declaredInputs: planned, note };
+    // The other resources of this run test the rules with Pulumi's own certificate. It is not stored.
+    const declaredInputs = probe === undefined ? planned : { ...planned, clientCertificates: [probe] };
+    return { inputs: toStore, failures: [], declaredInputs, note };
 }
 
 /**
@@ -174,12 +200,13 @@ async function checkPlan(
  */
 function readAccount(
     oldInputs: UncheckedInputs,
+    ownCertificates: readonly ClientCertificate[],
     mayBeRenewed: boolean,
     context: ApiContext,
 ): Promise<LiveAccount | undefined> {
     const accountId = typeof oldInputs.accountId === "string" ? oldInputs.accountId : undefined;
     const read = async (online: ApiContext): Promise<LiveAccount | undefined> => {
-        const clientCertificates = getRunState(online).certificates;
+        const clientCertificates = [...getRunState(online).certificates, ...ownCertificates];
         const api = withFallbackCertificates(online.client, { clientCertificates });
         try {
             await verifyAccount(api, { ...NO_EVIDENCE, accountId }, false, online);

@@ -1,5 +1,6 @@
 /** Loads and validates the client certificate and the endpoint's CA certificates that the OUTSCALE settings name. */
 import { createPrivateKey, X509Certificate, type KeyObject } from "node:crypto";
+import { isTokenUri, TOKEN_KEY_PROBLEM, TOKEN_KEY_REMEDY } from "../../pki/x509/keys";
 import { detectOtherFormat } from "../../pki/x509/other-formats";
 import { decodeBytes } from "../../shared/input/file-text";
 import { resolveSettingPath, readSettingFile } from "../../shared/settings/files";
@@ -25,6 +26,7 @@ export function hasCertificateSetting({ certificate, privateKey }: Layer): boole
 
 /** Loads the client certificate and its private key, which must both be set in the same source. */
 export function loadClientCertificate(layer: Layer, sources: SettingSources): ClientCertificate {
+    for (const { file, base64 } of [layer.privateKey, layer.certificate]) refuseTokenUri(file ?? base64);
     const certificate = readPemSetting(layer.certificate, layer.privateKey, sources);
     const privateKey = readPemSetting(layer.privateKey, layer.certificate, sources);
     const certificatePem = extractPemBlocks(certificate.value, CERTIFICATE_BLOCKS).join("");
@@ -48,6 +50,12 @@ export function loadCaCertificates(caFile: NamedSetting, sources: SettingSources
     if (blocks.length === 0) parseCertificate("", pemText);
     for (const block of blocks) parseCertificate(block, pemText);
     return blocks.join("");
+}
+
+/** The error does not quote the URI, which may contain a PIN. */
+function refuseTokenUri(setting: NamedSetting | undefined): void {
+    if (setting === undefined || !isTokenUri(setting.value)) return;
+    rejectSetting(setting.name, `${setting.name} is a PKCS#11 URI. ${TOKEN_KEY_PROBLEM}`, TOKEN_KEY_REMEDY);
 }
 
 /** Reads the certificate or the private key. The setting is required, because its counterpart is set. */
@@ -105,8 +113,10 @@ function parseKey(pem: string, { name, value, file }: PemText): KeyObject {
         if (pem.includes("ENCRYPTED")) {
             return rejectSetting(
                 name,
-                `The private key of ${name} is encrypted.`,
-                "Decrypt it to a file that only you can read (`openssl pkey -in encrypted.pem -out key.pem`).",
+                `The private key of ${name} is encrypted, and Portcullis cannot ask for its passphrase.`,
+                "Decrypt it to a file that only you can read (`openssl pkey -in encrypted.pem -out key.pem`). To keep it off the disk, " +
+                    "remove the settings of both files, and run " +
+                    '`export OSC_X509_CLIENT_KEY_B64="$(openssl pkey -in encrypted.pem | base64)" OSC_X509_CLIENT_CERT=certificate.pem`.',
             );
         }
         const wrongFormat = detectOtherFormat(value, "key", file);

@@ -9,10 +9,10 @@ import { PackageProviders } from "./package-providers";
 /** Creates the providers for one run. They work on a copy of `before`. */
 export function createProviders(
     before: StackState,
-    { mocks, sourceAddress }: MockOptions,
+    { mocks, ...caller }: MockOptions,
     isPreview = false,
 ): Providers {
-    const own = new PackageProviders(before, sourceAddress, isPreview);
+    const own = new PackageProviders(before, caller, isPreview);
     const others = new OtherProviders(isPreview, mocks);
     return {
         apply(resource, old) {

@@ -6,6 +6,7 @@ import { createProvider, type ResourceProvider } from "../../../provider/engine/
 import { RESOURCE_TYPES, type TypeDeclaration, type TypeToken } from "../../../provider/catalogue";
 import { getRunState } from "../../../provider/outscale/run-state";
 import { keyFilesInMemory } from "../../../provider/pki/key-file";
+import type { MockOptions } from "../options";
 import { getOfflineType } from "../resource-types";
 import { openAccount, type EmulatedAccount } from "../services/outscale";
 import { exportResources, parseProviderName } from "../state";
@@ -26,7 +27,7 @@ export class PackageProviders {
 
     constructor(
         private readonly before: StackState,
-        private readonly sourceAddress: string | undefined,
+        private readonly caller: Pick<MockOptions, "sourceAddress" | "clientCertificate">,
         private readonly isPreview: boolean,
     ) {
         this.#keyFiles = new Map(before.keyFiles);
@@ -112,7 +113,11 @@ export class PackageProviders {
         getRunState({ declared }).stackState = Promise.resolve(exportResources(this.before.resources));
         const started = {
             declared,
-            account: openAccount(this.before.accounts.get(name), this.sourceAddress),
+            account: openAccount(
+                this.before.accounts.get(name),
+                this.caller.sourceAddress,
+                this.caller.clientCertificate,
+            ),
         };
         this.#processes.set(name, started);
         return started;

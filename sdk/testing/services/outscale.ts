@@ -1,7 +1,12 @@
 /** Connects the real OUTSCALE client to an emulated account in this process, without HTTP. */
 import { OutscaleAccount } from "../../../emulators/outscale/account";
 import type { AccountState } from "../../../emulators/outscale/state";
-import { createOutscaleApi, type OutscaleApi, type Transport } from "../../../provider/outscale/api/client";
+import {
+    createOutscaleApi,
+    type ClientCertificate,
+    type OutscaleApi,
+    type Transport,
+} from "../../../provider/outscale/api/client";
 import { decodeCertificatePem } from "../../../provider/pki/x509/pem";
 
 export type { AccountState };
@@ -18,6 +23,7 @@ const DEFAULT_SOURCE_ADDRESS = "203.0.113.9";
 export function openAccount(
     state: AccountState | undefined,
     sourceAddress = DEFAULT_SOURCE_ADDRESS,
+    ownCertificate?: ClientCertificate,
 ): EmulatedAccount {
     const account = new OutscaleAccount();
     if (state !== undefined) account.restore(state);
@@ -34,6 +40,9 @@ export function openAccount(
     const { accessKey, region } = account;
     const secretKey = account.findSecretKey(accessKey) ?? "";
     const settings = { accessKey, secretKey, region, endpoint: "https://outscale.invalid/api/v1" };
-    const api = createOutscaleApi(settings, { transport, sleep: () => Promise.resolve() });
+    const api = createOutscaleApi(
+        { ...settings, ...(ownCertificate && { certificate: ownCertificate }) },
+        { transport, sleep: () => Promise.resolve() },
+    );
     return { api, snapshot: () => account.snapshot() };
 }

@@ -222,7 +222,7 @@ describe("refused at construction", () => {
             {
                 property: "operator",
                 problem: 'The client "card" cannot be the operator: its private key is not available.',
-                remedy: "Use a client whose private key is available, or configure the certificate for the provider.",
+                remedy: "Use a client whose private key is available. Or remove `operator`, and set OSC_X509_CLIENT_CERT and OSC_X509_CLIENT_KEY to this client's files. Pulumi cannot use a key on a card.",
             },
         ],
         [

@@ -154,6 +154,13 @@ describe("refusals", () => {
             "x509KeyPath",
             "does not belong to the certificate",
         ],
+        ["a key on a card", () => args("/alice.pem", "pkcs11:id=%01"), "x509KeyPath", "is a PKCS#11 URI"],
+        [
+            "a certificate on a card",
+            () => args("PKCS11:id=%01", "/alice.key"),
+            "x509CertPath",
+            "is a PKCS#11 URI",
+        ],
         ["an encrypted key", () => args("/alice.pem", "/encrypted.key"), "x509KeyPath", "is encrypted"],
         [
             "a key that is none",

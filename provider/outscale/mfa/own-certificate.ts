@@ -1,0 +1,155 @@
+/**
+ * Checks how Pulumi itself gets in when AccountMfa has no client's private key. Pulumi then presents the certificate in
+ * its settings, which is never stored (docs/adr/0058).
+ */
+import { z } from "zod";
+import { UNKNOWN, type CheckFailure } from "../../engine/resource";
+import { readCommonName, readValidityPeriod } from "../../pki/x509/chain";
+import { findKeyPairProblem } from "../../pki/x509/keys";
+import { findCertificateBlocks } from "../../pki/x509/pem";
+import { isRefusedByRules, type ClientCertificate } from "../api/client";
+import { connectIfPossible, runIfOnline } from "../binding/online";
+import { decideAccess, type AccessRule } from "../lockout/access-decision";
+import { toAccessRule, type ApiContext } from "../lockout/account-access";
+import { parsePlannedRule } from "../lockout/planned-access";
+import { asArray, type CheckedPlan } from "../plan/api-access-plan";
+import { matchesCriteria } from "../rule/recorded-rule";
+import { pemSchema } from "../schemas";
+import type { LiveAccount } from "./access-change";
+import type { PlanHints } from "./hints";
+
+/** What Pulumi can present with the key in its settings. */
+export interface OwnCertificates {
+    /** False if the settings are missing or invalid, as in a preview without credentials. */
+    readonly hasSettings: boolean;
+    /** The configured certificate, followed by the stack's current one for the same name and key. */
+    readonly certificates: readonly ClientCertificate[];
+    /** Whether the previewed update may issue a certificate for the configured one's name. */
+    readonly mayBeRenewed: boolean;
+}
+
+export interface OwnAccess {
+    /** The certificate with which to test the rules: the first that a planned rule for certificates may admit. */
+    readonly probe?: ClientCertificate;
+    readonly warning?: string;
+    readonly failure?: CheckFailure;
+}
+
+const SET_CERTIFICATE =
+    "set OSC_X509_CLIENT_CERT and OSC_X509_CLIENT_KEY (or `outscale:x509CertPath` and `outscale:x509KeyPath`) to the files of a client that a rule admits";
+const GUIDE = "See docs/outscale-production.md.";
+
+/** Returns undefined if Pulumi presents a certificate whose key is in the stack. */
+export function findOwnCertificates(
+    { keylessClients }: PlanHints,
+    context: ApiContext,
+): OwnCertificates | undefined {
+    if (keylessClients === undefined) return undefined;
+    const client = connectIfPossible(context);
+    const configured = client?.configuredCertificate;
+    const [leaf] = findCertificateBlocks(configured?.certificatePem ?? "");
+    if (configured === undefined || leaf === undefined)
+        return { hasSettings: client !== undefined, certificates: [], mayBeRenewed: false };
+    const { privateKeyPem } = configured;
+    const ownName = readCommonName(leaf);
+    const namesakes = keylessClients.filter(({ commonName }) => commonName === ownName);
+    const current = namesakes
+        .flatMap(({ certificatePem }) => pemSchema.safeParse(certificatePem).data ?? [])
+        .filter((pem) => findKeyPairProblem(privateKeyPem, pem) === undefined);
+    return {
+        hasSettings: true,
+        certificates: [`${leaf}\n`, ...current].map((certificatePem) => ({ certificatePem, privateKeyPem })),
+        mayBeRenewed: namesakes.some(({ certificatePem }) => certificatePem === UNKNOWN),
+    };
+}
+
+/** Lists the rules outside the component that the account has after the update. Undefined if they are not known. */
+export function listOtherRules(
+    live: LiveAccount | undefined,
+    { defaultRules, knownRules }: PlanHints,
+    managedIds: ReadonlySet<string>,
+    { declared }: ApiContext,
+): readonly AccessRule[] | undefined {
+    // The component's own rules wait for this check, so a rule that is declared already is somebody else's.
+    if (declared.list("outscale:ApiAccessRule").length > 0) return undefined;
+    const retired = defaultRules.flatMap(({ isKept, criteria }) => (isKept ? [] : (criteria ?? [])));
+    return live?.rules
+        .filter((rule) => {
+            if (knownRules.includes(rule.ApiAccessRuleId)) return true;
+            const isRetired = retired.some((criteria) => matchesCriteria(rule, criteria));
+            return !isRetired && !managedIds.has(rule.ApiAccessRuleId);
+        })
+        .map((rule) => toAccessRule(rule, (id) => ({ id })));
+}
+
+/** Fails only if no rule can admit Pulumi. Its address is not known, so a rule for an address leads to a warning. */
+export function checkOwnAccess(
+    { hasSettings, certificates, mayBeRenewed }: OwnCertificates,
+    plan: CheckedPlan,
+    otherRules: readonly AccessRule[] | undefined,
+    now: Date,
+): OwnAccess {
+    if (!hasSettings) {
+        return {
+            warning: `Pulumi has no certificate in the stack, and this preview has no usable settings for the account, so Pulumi's own access was not checked. For \`pulumi up\`, ${SET_CERTIFICATE}.`,
+        };
+    }
+    const rules = asArray(plan.rules).map(parsePlannedRule);
+    const mayAdmit = (list: readonly AccessRule[], certificate: ClientCertificate | undefined): boolean => {
+        const identity = { name: "Pulumi", certificatePem: certificate?.certificatePem };
+        return decideAccess(list, identity, now).possible.length > 0;
+    };
+    const certificateRules = rules.filter(({ authorities, pending }) => authorities.length > 0 || pending);
+    const [configured] = certificates;
+    const probe = certificates.find((certificate) => mayAdmit(certificateRules, certificate));
+    if (probe !== undefined && probe === configured) return { probe };
+    const problem = describeProblem(configured, now);
+    if (probe !== undefined || mayBeRenewed) {
+        const warning = `${problem} This update tries the stack's newest certificate for the same key. Afterwards, save that one from the output \`certificates\` in its place.`;
+        return { ...(probe && { probe }), warning };
+    }
+    if (otherRules === undefined || mayAdmit([...rules, ...otherRules], configured)) {
+        return {
+            warning: `${problem} Once the account is closed, Pulumi only works where another rule admits it, such as from \`backupIpRanges\`. To deploy from elsewhere, ${SET_CERTIFICATE}. On a new stack, set \`keepDefaultRule: true\` until you have these files. ${GUIDE}`,
+        };
+    }
+    const reason = [
+        `This change would lock out Pulumi itself. ${problem} The account was not changed.`,
+        `  To fix it:          ${SET_CERTIFICATE}`,
+        "  On a new stack:     deploy with `keepDefaultRule: true` first, to have that certificate issued",
+        "  Or:                 add a client without `csrPem`, whose key is then kept in the state",
+        GUIDE,
+    ].join("\n");
+    return { failure: { property: "clients", reason } };
+}
+
+function describeProblem(configured: ClientCertificate | undefined, now: Date): string {
+    if (configured === undefined)
+        return "Pulumi has no certificate: no client's private key is in the stack, and its settings name none.";
+    const subject = `Pulumi's configured certificate (CN ${readCommonName(configured.certificatePem) ?? "missing"})`;
+    const { notAfter } = readValidityPeriod(configured.certificatePem);
+    return notAfter < now
+        ? `${subject} expired on ${notAfter.toISOString().slice(0, 10)}.`
+        : `No rule in \`rules\` admits ${subject}.`;
+}
+
+const onlyFormerKeysSchema = z.object({
+    clientCertificates: z.array(z.unknown()).length(0),
+    formerCertificates: z.array(z.unknown()).min(1),
+});
+
+/** Checks whether the plan's state has only keys of former operators, and Pulumi gets in with its own certificate. */
+export async function canForgetFormerKeys(state: object, context: ApiContext): Promise<boolean> {
+    if (!onlyFormerKeysSchema.safeParse(state).success) return false;
+    const isAdmitted = await runIfOnline(context, async ({ client }) => {
+        if (client.configuredCertificate === undefined) return false;
+        try {
+            await client.withOnlyCertificate(client.configuredCertificate).call("ReadApiAccessRules", {});
+            return true;
+        } catch (error) {
+            if (isRefusedByRules(error)) return false;
+            throw error;
+        }
+    });
+    return isAdmitted === true;
+}
