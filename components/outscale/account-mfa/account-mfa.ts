@@ -12,7 +12,13 @@ import { withMaskedSecrets } from "./secrets";
 import { createAccessKeys, prepareTrustedSession, requireTrustedSession } from "./session";
 import { createCertificates } from "./setup";
 import { createAccessRules, createFinalProof, createFirstProof, retireDefaultRules } from "./close-account";
-import { trackActiveKeys, trackExposedAuthorities, warnAboutOtherRules, warnAboutSettings } from "./warnings";
+import {
+    trackActiveKeys,
+    trackExposedAuthorities,
+    warnAboutOperator,
+    warnAboutOtherRules,
+    warnAboutSettings,
+} from "./warnings";
 import { Component } from "../../shared/component";
 import { isObject } from "../../shared/arguments/type-guards";
 import { accountSchema } from "./schema";
@@ -96,6 +102,7 @@ export class AccountMfa extends Component {
         this.otherRules = finalProof.otherRules;
         warnAboutOtherRules(this.otherRules, settings.knownRules ?? [], this);
         warnAboutSettings(settings, this);
+        warnAboutOperator(setup, savedOutputs);
         // The secret outputs are not registered: the children's states already contain them.
         const { authorityPems, ruleIds, otherRules } = this;
         const activeKeys = trackActiveKeys(settings, savedOutputs, this);

@@ -14,6 +14,8 @@ export interface Operator {
     readonly credentials: Client["credentials"];
     /** The certificates of all clients that tie for the best rank. Absent if the user has set `operator`. */
     readonly alternatives?: readonly pulumi.Output<string>[];
+    /** The operator's name, if every rule lists only other common names. */
+    readonly refusedName?: string;
 }
 
 /** How widely the rules admit a client. Lower is better. */
@@ -28,7 +30,13 @@ export function chooseOperator(
     const { operator } = args;
     if (operator === undefined) return chooseDefaultOperator(args, clients, savedOutputs);
     if (typeof operator === "object") return { credentials: [operator] };
-    return { credentials: findOperator(operator, clients).credentials };
+    const client = findOperator(operator, clients);
+    const isRefused = rankClient(client, args.rules) === RANK.fromNowhere;
+    return { credentials: client.credentials, ...(isRefused && { refusedName: operator }) };
+}
+
+function rankClient(client: Client, rules: AccountSettings["rules"]): number {
+    return Math.min(RANK.fromNowhere, ...Object.values(rules).map((rule) => rankAdmission(rule, client)));
 }
 
 /** Picks the most widely admitted client. Ignores the order of `clients`, which not every Pulumi language preserves. */
@@ -37,13 +45,11 @@ function chooseDefaultOperator(
     clients: readonly Client[],
     savedOutputs: Promise<RawSavedOutputs | undefined>,
 ): Operator {
-    const rankClient = (client: Client): number =>
-        Math.min(RANK.fromNowhere, ...Object.values(rules).map((rule) => rankAdmission(rule, client)));
     const candidates = clients
         .filter(({ credentials }) => credentials !== undefined)
         .map((client) => ({
             client,
-            rank: rankClient(client),
+            rank: rankClient(client, rules),
             isProtected: isProtectedClient(client.name, protect),
         }))
         .sort(
@@ -57,14 +63,15 @@ function chooseDefaultOperator(
     if (best === undefined) return { credentials: undefined };
     const tiedClients = candidates.filter(({ rank }) => rank === best.rank).map(({ client }) => client);
     const alternatives = tiedClients.map(({ certificatePem }) => certificatePem);
+    const refusal = best.rank === RANK.fromNowhere && { refusedName: best.client.name };
     if (tiedClients.length === 1 || !canRunProviders())
-        return { credentials: best.client.credentials, alternatives };
+        return { credentials: best.client.credentials, alternatives, ...refusal };
     // Among tied clients, keep the operator of the last deployment.
     const chosenCredentials = savedOutputs.then((outputs) => {
         const previousName = findLastOperator(outputs);
         return (tiedClients.find(({ name }) => name === previousName) ?? best.client).credentials ?? [];
     });
-    return { credentials: pulumi.output(chosenCredentials), alternatives };
+    return { credentials: pulumi.output(chosenCredentials), alternatives, ...refusal };
 }
 
 function rankAdmission({ cns, ipRanges }: CertificateRuleArgs, { commonName }: Client): number {

@@ -33,6 +33,18 @@ export function warnAboutSettings(
     });
 }
 
+/** Warns in a first preview if no rule names the operator. Later, its certificate exists, and the plan checks that. */
+export function warnAboutOperator(
+    { operator: { refusedName }, parent }: Setup,
+    savedOutputs: Promise<RawSavedOutputs | undefined>,
+): void {
+    if (refusedName === undefined || !pulumi.runtime.isDryRun()) return;
+    const message = `Pulumi would present the certificate of "${refusedName}", which no rule admits. Add its common name to a rule's \`cns\`, or \`pulumi up\` only works from an address that needs no certificate.`;
+    pulumi.output(savedOutputs.then((outputs) => outputs === undefined)).apply((isNew) => {
+        if (isNew) warn(message, parent);
+    });
+}
+
 /** Warns about API access rules that the program does not manage, except those in `knownRules`. */
 export function warnAboutOtherRules(
     otherRules: pulumi.Output<unknown>,

@@ -100,6 +100,17 @@ describe("the examples in Pulumi's template", function () {
                 return { ...configFor(emulator), backupIpRange: "192.0.2.10/32" };
             case "outscale":
                 return configFor(emulator);
+            case "outscale-production":
+                for (const group of ["people", "runners"]) {
+                    mkdirSync(join(folder, group));
+                    const args = `req -new -newkey rsa:2048 -nodes -keyout ${group}.key -subj /CN=any -out ${group}/${group}.csr`;
+                    execFileSync("openssl", args.split(" "), { cwd: folder, stdio: "pipe" });
+                }
+                return {
+                    ...configFor(emulator),
+                    runnerIpRange: `${OUTSIDE}/32`,
+                    backupIpRange: "192.0.2.10/32",
+                };
             case "ssh":
                 return {
                     masterRole: "cluster-master",
