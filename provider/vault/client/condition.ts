@@ -1,7 +1,7 @@
 /** Reads a Vault node's status endpoints, and derives the cluster's condition from the responses. */
 import { z } from "zod";
 import { PortcullisError, type ErrorParts } from "../../shared/errors";
-import { VaultRefusal, VaultUnreachable } from "./errors";
+import { reportsInvalidCertificate, VaultRefusal, VaultUnreachable } from "./errors";
 import type { CallOptions, VaultServer } from "./client";
 
 /**
@@ -173,6 +173,7 @@ export async function waitForReplication(
 
 /** Checks whether a login failed because no node could process it, rather than because it was rejected. */
 export function isClusterUnavailable(error: unknown): boolean {
+    if (error instanceof VaultRefusal && reportsInvalidCertificate(error.serverMessages)) return false;
     // 307 is a standby's redirect. Vault uses the statuses from 472 upwards for nodes that cannot serve requests.
     if (error instanceof VaultRefusal) return error.status === 307 || error.status >= 472;
     return error instanceof VaultUnreachable;

@@ -13,6 +13,16 @@ abstract class VaultCallError extends PortcullisError {
     }
 }
 
+const INVALID_CERTIFICATE_REMEDY =
+    'Set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY to a certificate that is valid today, and its key. If no administrator has one, see "Nobody can sign in" in docs/vault-recovery.md.';
+const EXPIRED_SERVER_REMEDY =
+    "That certificate, or one above it, has expired. Renew it, as `portcullis status` says, and run `pulumi up`. The nodes of a VaultCluster load it within ten minutes, even if that update fails here. Then run again.";
+
+/** The `cert` auth method answers an expired or otherwise invalid certificate with HTTP 500, as if it had failed itself. */
+export function reportsInvalidCertificate(serverMessages: readonly string[]): boolean {
+    return serverMessages.some((text) => text.includes("failed to verify client's certificate"));
+}
+
 /** The server responded with an HTTP error status. */
 export class VaultRefusal extends VaultCallError {
     public readonly status: number;
@@ -24,7 +34,9 @@ export class VaultRefusal extends VaultCallError {
             code: "ServiceError",
             call,
             problem: `The Vault server refused ${call}: HTTP ${status}${formatMessages(serverMessages)}.`,
-            remedy: getStatusRemedy(status),
+            remedy: reportsInvalidCertificate(serverMessages)
+                ? INVALID_CERTIFICATE_REMEDY
+                : getStatusRemedy(status),
         });
         this.name = "VaultRefusal";
         this.status = status;
@@ -52,7 +64,10 @@ export class VaultUnreachable extends VaultCallError {
         const failure = details.failure ?? new TransportFailure(reason, mayHaveSent);
         const { why, remedy } = explainFailure(failure, host, (clientReason) => ({
             why: describeReason(clientReason, host),
-            remedy: getUnreachableRemedy(clientReason),
+            remedy:
+                failure.systemCode === "CERT_HAS_EXPIRED"
+                    ? EXPIRED_SERVER_REMEDY
+                    : getUnreachableRemedy(clientReason),
             isPinned,
         }));
         super({ code: "Unreachable", call, problem: `No answer to ${call}: ${why}.`, remedy });

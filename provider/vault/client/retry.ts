@@ -1,5 +1,6 @@
 /** Decides whether and when to retry a failed call to a Vault server. */
 import { isPermanentFailure, type TransportFailure, type TransportReason } from "../../shared/https/failure";
+import { reportsInvalidCertificate } from "./errors";
 
 /** A failed attempt of a call: an HTTP error status, or no complete response. */
 export type FailedAttempt =
@@ -26,7 +27,8 @@ export function canRetry(failure: FailedAttempt, { atMostOnce, retryStatuses }: 
         if (isPermanentFailure(failure.reason)) return false;
         return !(atMostOnce && failure.mayHaveSent);
     }
-    const { status } = failure;
+    const { status, serverMessages } = failure;
+    if (reportsInvalidCertificate(serverMessages)) return false;
     if (retryStatuses.includes(status)) return true;
     // A 5xx does not reveal whether the server executed the call, so retry only calls that are safe to repeat.
     if (status >= 500) return !atMostOnce;

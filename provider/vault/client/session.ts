@@ -4,7 +4,7 @@ import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
 import { anySchema, type ClientIdentity, type VaultServer } from "./client";
 import { matchAdministrator, getRoleName, type Administrator } from "../initialization/administrators";
-import { VaultRefusal } from "./errors";
+import { reportsInvalidCertificate, VaultRefusal } from "./errors";
 import { findMissingPermissions, REQUIRED_PERMISSIONS, RECORD_MOUNT } from "../initialization/policies";
 
 /** A Vault client, with an administrator's token or the root token. */
@@ -75,7 +75,8 @@ export async function signIn(
 
 /** Checks whether the server rejected the certificate or the role. */
 export function isLoginRejected(error: unknown): boolean {
-    return error instanceof VaultRefusal && [400, 403, 404].includes(error.status);
+    if (!(error instanceof VaultRefusal)) return false;
+    return [400, 403, 404].includes(error.status) || reportsInvalidCertificate(error.serverMessages);
 }
 
 /** Lists the roles for `signIn` to try: those of the given administrators, then any role that the server matches. */

@@ -7,6 +7,7 @@ import { RESOURCE_TYPES, type TypeDeclaration, type TypeToken } from "../../../p
 import { getRunState } from "../../../provider/outscale/run-state";
 import { keyFilesInMemory } from "../../../provider/pki/key-file";
 import type { MockOptions } from "../options";
+import { REGISTRY } from "../../../provider/registry";
 import { getOfflineType } from "../resource-types";
 import { openAccount, type EmulatedAccount } from "../services/outscale";
 import { exportResources, parseProviderName } from "../state";
@@ -29,6 +30,8 @@ export class PackageProviders {
         private readonly before: StackState,
         private readonly caller: Pick<MockOptions, "sourceAddress" | "clientCertificate">,
         private readonly isPreview: boolean,
+        /** The types that run unadapted and with real key files, each with its client. For this package's own tests. */
+        private readonly realTypes: ReadonlyMap<TypeToken, unknown> = new Map(),
     ) {
         this.#keyFiles = new Map(before.keyFiles);
     }
@@ -38,7 +41,7 @@ export class PackageProviders {
         resource: Registration,
         old: StoredResource | undefined,
     ): Promise<ProviderResult> {
-        return keyFilesInMemory.run(this.#keyFiles, async (): Promise<ProviderResult> => {
+        return this.#withKeyFiles(token, async (): Promise<ProviderResult> => {
             const provider = this.#createProvider(token, resource);
             // Given the stack's name, a provider would run the Pulumi CLI to read the state.
             const { [STACK_INPUT]: _stack, ...programInputs } = revealSecrets(resource.inputs);
@@ -86,9 +89,7 @@ export class PackageProviders {
 
     delete(token: TypeToken, resource: StoredResource): Promise<void> {
         const provider = this.#createProvider(token, resource);
-        return keyFilesInMemory.run(this.#keyFiles, () =>
-            provider.delete(resource.id, revealSecrets(resource.outputs)),
-        );
+        return this.#withKeyFiles(token, () => provider.delete(resource.id, revealSecrets(resource.outputs)));
     }
 
     snapshot(): Omit<StackState, "resources"> {
@@ -97,12 +98,18 @@ export class PackageProviders {
         return { accounts, keyFiles: this.#keyFiles };
     }
 
+    #withKeyFiles<T>(token: TypeToken, work: () => T): T {
+        return this.realTypes.has(token) ? work() : keyFilesInMemory.run(this.#keyFiles, work);
+    }
+
     #createProvider(token: TypeToken, { provider }: Registration): ResourceProvider {
         const name = explicitProviderName(parseProviderName(provider)) ?? "";
         const { declared, account } = this.#processes.get(name) ?? this.#startProcess(name);
         // The emulated account enforces a change at once, so there is nothing to wait for.
         const skipWait = (): Promise<void> => Promise.resolve();
-        return createProvider(getOfflineType(token), () => account.api, declared, undefined, print, skipWait);
+        const type = this.realTypes.has(token) ? REGISTRY[token].type : getOfflineType(token);
+        const connect = () => this.realTypes.get(token) ?? account.api;
+        return createProvider(type, connect, declared, undefined, print, skipWait);
     }
 
     #startProcess(name: string): ProviderProcess {

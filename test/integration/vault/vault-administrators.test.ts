@@ -9,6 +9,7 @@ import { vaultInitialization } from "../../../provider/vault/initialization/init
 import { signIn } from "../../../provider/vault/client/session";
 import { callVaultApi } from "../../../tools/services/vault/vault-calls";
 import type { IssuedKeyPair } from "../../../tools/services/pki/openssl-authority";
+import { currentAuthority, DAY, type Pair } from "../../support/pki/certificates";
 import { checkedInputs, contextOf, type State } from "../../support/vault/initialization-context";
 import { rootFromShares, signedIn } from "../../support/vault/vault-root";
 import { useVaultScene, type VaultScene } from "../../support/vault/vault-scene";
@@ -91,6 +92,38 @@ describe("administrators of a cluster that VaultInitialization made", function (
             data: { allowed_common_names: string[] };
         };
         assert.deepEqual(role.data.allowed_common_names, ["alice"]);
+    });
+
+    it("are sent to the recovery shares once the last one has expired, and come back with a new certificate", async () => {
+        const { server, backDoor } = await scene.emptyNode();
+        const address = server.url;
+        const authority = await currentAuthority();
+        const expired = await authority.issue("alice", { notAfter: new Date(Date.now() - DAY) });
+        const admit = ({ certificatePem }: Pair) => ({ administrators: [{ name: "alice", certificatePem }] });
+        // The server's clock cannot be moved, so role and state get a certificate that has already ended.
+        const state = { ...(await scene.initialised(address, admit(scene.alice))), ...admit(expired) };
+        await callVaultApi(address, "POST", "auth/cert/certs/administrator-alice", {
+            token: await signedIn(address, scene.authority, scene.alice, "administrator-alice"),
+            body: { certificate: expired.certificatePem },
+        });
+        const asExpired = { ...scene.alice, ...expired };
+        await assert.rejects(
+            signedIn(address, scene.authority, asExpired, "administrator-alice"),
+            /HTTP 500 \(failed to verify client's certificate: x509: certificate has expired/,
+        );
+        const found = await vaultInitialization.read(address, state, contextOf(asExpired));
+        assert.equal(found?.state.condition, "shut");
+
+        const inputs = checkedInputs(scene.given(address, admit(scene.bob)));
+        for (const identity of [asExpired, scene.bob])
+            await assert.rejects(
+                vaultInitialization.update(address, state, inputs, contextOf(identity)),
+                /portcullis-recover root-token/,
+            );
+        const recoveryToken = await rootFromShares(backDoor, await scene.sharesOf(state));
+        assert.ok(recoveryToken);
+        await vaultInitialization.update(address, state, inputs, contextOf(scene.bob, { recoveryToken }));
+        await signedIn(address, scene.authority, scene.bob, "administrator-alice");
     });
 
     it("are let in again by a root token that the holders made, which is revoked", async () => {

@@ -8,8 +8,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "node:tls";
 import { after, before, describe, it } from "mocha";
 import { PORTS } from "../../../../components/vault/vault-cluster/node/settings";
+import { createVaultClient } from "../../../../provider/vault/client/client";
+import { readSealStatus } from "../../../../provider/vault/client/condition";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { createClusterTls } from "../../../../tools/services/vault/vault-tls";
+import {
+    alternativeNames,
+    CLIENT_AUTH,
+    currentAuthority,
+    DAY,
+    SERVER_AUTH,
+} from "../../../support/pki/certificates";
+import { runOnNode } from "../../../support/vault/cluster/node-shell";
 import {
     agentClusterOrSkip,
     type AgentCluster,
@@ -167,6 +177,36 @@ describe("the node service and the TLS files", function () {
         await pollUntil("it has reloaded for the chain", 20_000, () => reloads() === count + 2);
         await sleep(6_000);
         assert.equal(reloads(), count + 2);
+    });
+
+    it("renews a certificate that has expired, as the client's error promises", async () => {
+        const { serverName, install } = agents.cluster.tls;
+        const authority = await currentAuthority();
+        const expired = await authority.issue(serverName, {
+            notAfter: new Date(Date.now() - DAY),
+            extendedKeyUsage: [SERVER_AUTH, CLIENT_AUTH],
+            extra: [alternativeNames(serverName)],
+        });
+        const { certificatePem: certificate, privateKeyPem: privateKey } = expired;
+        const ended = { certificate, privateKey, authorities: authority.certificatePem };
+        const logged = served.log().length;
+        await put(ended);
+        await pollUntil("the service has read the secret", 20_000, () =>
+            served.log().slice(logged).includes("certificate has expired"),
+        );
+        install(JSON.stringify(ended));
+        await runOnNode(agents, served, "systemctl reload openbao");
+        const caCertificatePem = ended.authorities + agents.cluster.tls.authorities;
+        const client = createVaultClient(
+            { address: served.node.url, serverName, caCertificatePem },
+            undefined,
+        );
+        const ask = () => readSealStatus(client, true).then(() => "answered", String);
+        await pollUntil("the client names the expiry", 20_000, async () =>
+            (await ask()).includes("has expired. Renew it"),
+        );
+        await put(issue());
+        await pollUntil("the client is answered", 20_000, async () => (await ask()) === "answered");
     });
 
     it("goes on in a new session where the metadata service has ended the last one", async () => {

@@ -100,3 +100,11 @@ test.each([
 ])("%s is a login that nobody carried out: %j", (error, unanswered) => {
     expect(isClusterUnavailable(error)).toBe(unanswered);
 });
+
+test("an expired client certificate is not taken for a lost quorum, although its status is 500", () => {
+    const message =
+        "failed to verify client's certificate: x509: certificate has expired or is not yet valid";
+    const refusal = new VaultRefusal("POST auth/cert/login", 500, [message]);
+    expect(isClusterUnavailable(refusal)).toBe(false);
+    expect(refusal.remedy).toContain('"Nobody can sign in"');
+});

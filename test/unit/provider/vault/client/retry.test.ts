@@ -23,6 +23,7 @@ test.each([
     [answer(472), true, true],
     [answer(473), true, true],
     [answer(500), true, false],
+    [{ ...answer(500), serverMessages: ["failed to verify client's certificate: x509"] }, false, false],
     [answer(502), true, false],
     [answer(503), true, false],
     [silence("reset", true), true, false],
