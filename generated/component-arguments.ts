@@ -1045,6 +1045,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         trustedRoots: { plain: true, kind: "list", each: { kind: "text", plain: true } },
         allowOutage: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+        inUse: { plain: true, kind: "list", each: { kind: "text", plain: true } },
         organization: { plain: true, kind: "text" },
         country: { plain: true, kind: "text" },
     },

@@ -45,6 +45,7 @@ export type {
     VaultWorkloadsArgs,
 } from "../components/vault/vault-access/args";
 export { OfflineAuthority, type AuthorityStage } from "../components/pki/offline-authority/offline-authority";
+export type { AuthorityCertificate } from "../components/pki/offline-authority/valid-certificates";
 export type { AuthorityFiles, AuthorityTls } from "../components/pki/offline-authority/files";
 export type {
     IntermediateArgs,

@@ -15,12 +15,25 @@ export function findUnfinishedComponents(
     const proven = filterByToken(state.resources, "outscale:ApiAccessProof")
         .filter(({ outputs }) => outputs.protectPrevious !== false)
         .map(({ parent }) => parent);
+    const trustOwners = filterByToken(state.resources, "pki:TrustRecord").map(({ parent }) => parent);
     return components.flatMap((urn): Finding[] => {
         const { type = "", name = "" } = parseComponentUrn(urn) ?? {};
         const base = { component: name, topic: "deployment", state: "attention", remedy: REMEDY } as const;
         // Every release has given outputs to the components without a gate.
         if (COMPONENTS.has(type) && !GATE_TYPES.has(type) && componentsWithoutOutputs.includes(urn))
             return [{ ...base, text: `No deployment of this ${type} has finished.` }];
+        // The record before a change is deleted last (docs/adr/0056).
+        if (trustOwners.indexOf(urn) !== trustOwners.lastIndexOf(urn)) {
+            const text =
+                "The last change of roots or revocation lists has not finished: some clients and servers may still have the earlier ones.";
+            return [
+                {
+                    ...base,
+                    text,
+                    remedy: "Run `pulumi up` without `--target` or `--exclude`, until it succeeds.",
+                },
+            ];
+        }
         if (type !== "AccountMfa") return [];
         if (!proven.includes(urn)) {
             const text =

@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import { z } from "zod";
 import { toExportedState, type ExportedResource } from "./exported-state";
 import { tryParseJson } from "../shared/json";
-import { listStackNames } from "./engine-names";
+import { listStackNames, parseUrn, toEngineTypes } from "./engine-names";
 
 const EXEC_LIMITS = { timeout: 60_000, maxBuffer: 512 * 1024 * 1024 };
 const stackListSchema = z.array(z.object({ name: z.string() })).catch([]);
@@ -13,17 +13,54 @@ const stackListSchema = z.array(z.object({ name: z.string() })).catch([]);
  * Returns a stack's custom resources, or undefined if the CLI is not on PATH or cannot read the stack.
  * @param stack `<organization>/<project>/<stack>`, or only `<stack>`
  */
-export async function exportStack(
+export function exportStack(
     stack: string,
     { showSecrets = false } = {},
 ): Promise<readonly ExportedResource[] | undefined> {
+    return readExport(
+        stack,
+        showSecrets ? ["--show-secrets"] : [],
+        (json, name) => toExportedState(json, name).resources,
+    );
+}
+
+const nodeSchema = z.object({
+    urn: z.string(),
+    type: z.string(),
+    dependencies: z.array(z.string()).nullish(),
+});
+const graphSchema = z.object({
+    deployment: z.object({
+        resources: z.array(nodeSchema),
+        pending_operations: z.array(z.object({ type: z.string(), resource: nodeSchema })),
+    }),
+});
+
+/**
+ * Names the resources that still depend on a resource of this type that the running update is deleting. Returns none
+ * if the checkpoint cannot be read, or does not show the deletion.
+ */
+export async function listDependentsOfDeleted(stack: string, token: string): Promise<readonly string[]> {
+    const { resources = [], pending_operations: operations = [] } =
+        (await readExport(stack, [], (json) => graphSchema.parse(json).deployment)) ?? {};
+    const deleted = operations
+        .filter(({ type, resource }) => type === "deleting" && toEngineTypes(token).includes(resource.type))
+        .map(({ resource }) => resource.urn);
+    return resources
+        .filter(({ dependencies }) => (dependencies ?? []).some((urn) => deleted.includes(urn)))
+        .map(({ urn }) => parseUrn(urn).name);
+}
+
+async function readExport<T>(
+    stack: string,
+    flags: readonly string[],
+    parse: (json: unknown, name: string) => T,
+): Promise<T | undefined> {
     for (const name of listStackNames(stack)) {
-        const args = ["stack", "export", `--stack=${name}`, "--non-interactive"];
-        if (showSecrets) args.push("--show-secrets");
-        const resources = await runPulumi(args)
-            .then((json) => toExportedState(json, name).resources)
+        const result = await runPulumi(["stack", "export", `--stack=${name}`, "--non-interactive", ...flags])
+            .then((json) => parse(json, name))
             .catch(() => undefined);
-        if (resources !== undefined) return resources;
+        if (result !== undefined) return result;
     }
     return undefined;
 }

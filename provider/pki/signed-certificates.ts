@@ -5,9 +5,14 @@ import { checkInputs, hasUnknown } from "../engine/inputs";
 import type { CheckFailure, PlannedInputs, ResourceType } from "../engine/resource";
 import { durationField } from "../shared/duration";
 import { pemSchema } from "./fields";
-import { checkSignedCertificates, throwIfProblems, type ExpectedCertificate } from "./offline/check-signed";
+import {
+    checkSignedCertificates,
+    throwIfProblems,
+    type ExpectedCertificate,
+    type SignedCheckResult,
+} from "./offline/check-signed";
 import { TIERS, type Tier } from "./offline/tiers";
-import { joinChain, listReplacedChains, type ReplacedChain } from "./replaced-chains";
+import { findChainEnd, joinChain, listReplacedChains, type ReplacedChain } from "./replaced-chains";
 import { decodeCertificates } from "./x509/file-formats";
 import { parseBundle } from "./x509/issuance";
 import { normaliseRequest } from "./x509/request";
@@ -44,7 +49,7 @@ export interface SignedCertificatesState extends SignedCertificatesInputs {
     readonly answered: ByTier<number>;
     /** The earliest expiry of the certificates, ISO 8601 in UTC. */
     readonly notAfter: string;
-    /** The chains that were replaced, and were still in use at the last update. Absent if there are none. */
+    /** The chains that were replaced, while their certificates matter. Absent if there are none. */
     readonly replaced?: readonly ReplacedChain[];
 }
 
@@ -66,13 +71,16 @@ const inputsSchema = z.object({
     overlap: durationField().optional(),
 });
 
+const lastInputsSchema = inputsSchema.pick({ signed: true });
+
 const PROPERTIES = ["signed", "requests", "permittedDnsDomains", "issuesFor"] as const;
 
 export const signedCertificates: ResourceType<SignedCertificatesInputs, SignedCertificatesState, unknown> = {
     token: "pki:SignedCertificates",
     schema: inputsSchema,
 
-    check: (inputs, now) => checkInputs(inputsSchema, inputs, (planned) => findFailures(planned, now)),
+    check: (inputs, now, lastInputs) =>
+        checkInputs(inputsSchema, inputs, (planned) => findFailures(planned, now, lastInputs)),
 
     diff: (state, inputs) => ({ changed: findChangedProperties(state, inputs, PROPERTIES), replaces: [] }),
 
@@ -84,7 +92,7 @@ export const signedCertificates: ResourceType<SignedCertificatesInputs, SignedCe
 
     update: (_id, before, inputs, context) =>
         Promise.resolve().then(() => {
-            const after = validateAndBuildState(inputs, context.now());
+            const after = validateAndBuildState(inputs, context.now(), before);
             const replaced = listReplacedChains(before, after, context.now());
             return replaced.length === 0 ? after : { ...after, replaced };
         }),
@@ -93,9 +101,29 @@ export const signedCertificates: ResourceType<SignedCertificatesInputs, SignedCe
     delete: () => Promise.resolve(),
 };
 
-function findFailures(planned: PlannedInputs<SignedCertificatesInputs>, now: Date): readonly CheckFailure[] {
-    const { problems } = checkSignedCertificates(listCertificates(planned), now);
+function findFailures(
+    planned: PlannedInputs<SignedCertificatesInputs>,
+    now: Date,
+    last: unknown,
+): readonly CheckFailure[] {
+    const { problems } = checkChange(planned, now, last);
     return problems.map(({ property, problem, remedy }) => ({ property, reason: `${problem} ${remedy}` }));
+}
+
+/** A deployed certificate may stay after its expiry: its renewal, and that of others, may need a deployment first. */
+function checkChange(
+    planned: PlannedInputs<SignedCertificatesInputs>,
+    now: Date,
+    last: unknown,
+): SignedCheckResult {
+    const result = checkSignedCertificates(listCertificates(planned), now);
+    const deployed = lastInputsSchema.safeParse(last).data?.signed;
+    const isDeployed = (tier: Tier): boolean =>
+        deployed?.[tier] !== undefined && deployed[tier] === getKnownValue(planned.signed, tier);
+    return {
+        ...result,
+        problems: result.problems.filter(({ tier, isExpired }) => isExpired !== true || !isDeployed(tier)),
+    };
 }
 
 /** Lists each certificate with its requirements. Values unknown during a preview are checked on deploy. */
@@ -123,10 +151,18 @@ function getKnownValue(byTier: unknown, tier: Tier): unknown {
     return hasUnknown(value) ? undefined : value;
 }
 
-function validateAndBuildState(inputs: SignedCertificatesInputs, now: Date): SignedCertificatesState {
-    const result = checkSignedCertificates(listCertificates(inputs), now);
+function validateAndBuildState(
+    inputs: SignedCertificatesInputs,
+    now: Date,
+    last?: unknown,
+): SignedCertificatesState {
+    const result = checkChange(inputs, now, last);
     throwIfProblems(result);
     const { certificates, answered } = result;
-    const expiries = parseBundle(joinChain(certificates)).map(({ notAfter }) => notAfter.getTime());
-    return { ...inputs, certificates, answered, notAfter: new Date(Math.min(...expiries)).toISOString() };
+    return {
+        ...inputs,
+        certificates,
+        answered,
+        notAfter: findChainEnd(parseBundle(joinChain(certificates))).toISOString(),
+    };
 }

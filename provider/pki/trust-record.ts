@@ -3,6 +3,12 @@ import { z } from "zod";
 import { storeInputs } from "../shared/stored-inputs";
 import { checkInputs } from "../engine/inputs";
 import type { ResourceType } from "../engine/resource";
+import { listDependentsOfDeleted } from "../engine/stack-export";
+import { PortcullisError } from "../shared/errors";
+import { joinNamesTruncated } from "../shared/text/join-names";
+import { isSameAuthority, parseBundle } from "./x509/issuance";
+import type { ParsedCertificate } from "./x509/parsed-certificate";
+import { parseRevocationList, type RevocationList } from "./x509/revocation-list";
 
 /** A revocation list, and where clients fetch it. */
 export interface PublishedList {
@@ -21,6 +27,9 @@ export const trustRecordSchema = z.object({
     roots: z.string(),
     lists: z.array(z.object({ label: z.string(), url: z.string(), der: z.string(), nextUpdate: z.string() })),
     bucketName: z.string().optional(),
+    inUse: z.array(z.string()).optional(),
+    /** Rises with each change of roots or lists. The first record has none. */
+    revision: z.number().optional(),
 });
 export type RecordedTrust = z.output<typeof trustRecordSchema>;
 const PROPERTIES = trustRecordSchema.keyof().options;
@@ -34,4 +43,59 @@ export const trustRecord: ResourceType<RecordedTrust, RecordedTrust, undefined> 
     schema: trustRecordSchema,
     check: (inputs) => checkInputs(trustRecordSchema, inputs),
     ...storeInputs<RecordedTrust>("trust", PROPERTIES),
+
+    /** With `--continue-on-error`, Pulumi would delete the record of a resource that it has skipped. */
+    async delete(_id, _state, { declared }) {
+        const running = await declared.findRunningStack();
+        if (running === undefined) return;
+        const skipped = await listDependentsOfDeleted(declared.stack ?? running, trustRecord.token);
+        if (skipped.length > 0)
+            throw new PortcullisError({
+                code: "InvalidConfiguration",
+                problem: `The change of roots or revocation lists has not reached ${joinNamesTruncated(skipped, 3)}.`,
+                remedy: "Correct the other errors of this run, and run `pulumi up` again.",
+            });
+    },
 };
+
+export interface AddressedList extends RevocationList, Pick<PublishedList, "label" | "url"> {}
+
+export function parsePublishedList({ label, url, der }: PublishedList): AddressedList {
+    return { label, url, ...parseRevocationList(der, label) };
+}
+
+export interface TrustSummary {
+    /** What the last deployment declared, finished or not. */
+    readonly latest: RecordedTrust | undefined;
+    readonly isFinished: boolean;
+    /** The roots that all clients were given. */
+    readonly roots: readonly ParsedCertificate[];
+    /** The roots that some client may have. */
+    readonly possibleRoots: readonly ParsedCertificate[];
+    /** The roots that were `signed.root` before a move that has not finished. */
+    readonly leftRoots: readonly ParsedCertificate[];
+    /** The lists of the last finished deployment. */
+    readonly lists: readonly AddressedList[];
+}
+
+/**
+ * Sums up the records of one component. Each change has a new record, and Pulumi only deletes the earlier ones once
+ * everything else is deployed. Until then, a client may have what any of them says (docs/adr/0056).
+ */
+export function summarizeTrust(records: readonly RecordedTrust[]): TrustSummary {
+    const sorted = records.toSorted((a, b) => (a.revision ?? 0) - (b.revision ?? 0));
+    const bundles = sorted.map(({ roots }) => parseBundle(roots));
+    const latestRoots = bundles.at(-1) ?? [];
+    const includes = (roots: readonly ParsedCertificate[], root: ParsedCertificate): boolean =>
+        roots.some((other) => isSameAuthority(other, root));
+    return {
+        latest: sorted.at(-1),
+        isFinished: sorted.length <= 1,
+        roots: latestRoots.filter((root) => bundles.every((bundle) => includes(bundle, root))),
+        possibleRoots: bundles.flat(),
+        leftRoots: bundles
+            .flatMap((bundle) => bundle.slice(0, 1))
+            .filter((root) => !includes(latestRoots.slice(0, 1), root)),
+        lists: (sorted[0]?.lists ?? []).map(parsePublishedList),
+    };
+}

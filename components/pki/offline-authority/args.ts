@@ -155,4 +155,9 @@ export interface OfflineAuthorityArgs extends SubjectArgs {
      * value that confirms that one change. Not allowed in development mode. Default: none.
      */
     allowOutage?: string[];
+    /**
+     * Confirms that the server presents its new chain: the serial number, or its last 8 digits, that the update and
+     * `portcullis status` print. A VaultCluster of the same stack needs none. Not allowed in development mode. Default: none.
+     */
+    inUse?: string[];
 }

@@ -42,11 +42,10 @@ export interface AuthorityTls {
 export function buildAuthorityFiles(
     signed: SignedCertificates,
     privateKey: pulumi.Output<string>,
+    validated = withMockFallback(signed.certificates, {}),
 ): AuthorityFiles {
     const joinCertificates = (...tiers: readonly ("root" | "intermediate" | "server")[]) =>
-        withMockFallback(signed.certificates, {}).apply((certificates) =>
-            tiers.map((tier) => certificates[tier] ?? "").join(""),
-        );
+        validated.apply((certificates) => tiers.map((tier) => certificates[tier] ?? "").join(""));
     return {
         "root-ca.pem": joinCertificates("root"),
         "intermediate-ca.pem": joinCertificates("intermediate"),

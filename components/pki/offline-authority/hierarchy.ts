@@ -10,6 +10,7 @@ import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { normaliseRequest } from "../../../provider/pki/x509/request";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 import { selectServerKey } from "./files";
+import { SERVER_OVERLAP } from "./trust/deployed-trust";
 import type { InputGate } from "../../shared/guard";
 import { withMockFallback } from "../../shared/mock-fallback";
 
@@ -70,8 +71,7 @@ export function createOfflineHierarchy(
                 Object.entries({ ...certificates }).map(([tier, pem]) => [tier, afterCheck(pem)]),
             ),
             requests: { intermediate: intermediate.all, server: serverRequestPems },
-            // The nodes of a VaultCluster load new TLS files every ten minutes.
-            overlap: "15m",
+            overlap: SERVER_OVERLAP,
             ...(permittedDnsDomains === undefined
                 ? {}
                 : { permittedDnsDomains: { intermediate: permittedDnsDomains } }),

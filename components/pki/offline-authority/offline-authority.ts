@@ -13,6 +13,8 @@ import {
 import { formatSigningSteps, findUnsignedTiers, SIGNED_TIERS } from "./signing-steps";
 import { createOfflineHierarchy, type Hierarchy } from "./hierarchy";
 import { parseDeclaredTrust, withoutUnsignedLists } from "./trust/declared-trust";
+import { planHistory } from "./trust/deployed-trust";
+import { listValidCertificates, type AuthorityCertificate } from "./valid-certificates";
 import { publishTrust } from "./trust/publish-trust";
 import { findExhaustedAuthority } from "../../../provider/pki/offline/chain-rules";
 import type { PublishedList } from "../../../provider/pki/trust-record";
@@ -50,6 +52,8 @@ export class OfflineAuthority extends Component {
     public readonly roots: pulumi.Output<string>;
     /** The checked lists of `revocation`, for a web server of your own. */
     public readonly revocationLists: pulumi.Output<PublishedList[]>;
+    /** Every certificate that was deployed and has not expired, including replaced and revoked ones. Not secret. */
+    public readonly validCertificates: pulumi.Output<AuthorityCertificate[]>;
 
     constructor(name: string, args: OfflineAuthorityArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:OfflineAuthority" }, name, opts);
@@ -74,16 +78,29 @@ export class OfflineAuthority extends Component {
             ? this.createForDevelopment(name, args)
             : createOfflineHierarchy(name, args, certificates, { parent: this, afterCheck, dependsOn });
 
+        // What takes an output depends on the record, which Pulumi then keeps for as long as that resource is behind.
+        const recorded = pulumi.output(dependsOn.then((records) => records.map(({ urn }) => urn)));
+        const afterRecord = <T>(output: pulumi.Output<T>) => recorded.apply(() => output);
         const { signed, privateKey, requests } = hierarchy;
         const current =
             signed &&
             (isDevelopment
                 ? withMockFallback(signed.certificates, {})
-                : predictCertificates(signed, certificates));
+                : afterRecord(predictCertificates(signed, certificates)));
         this.roots = current?.apply(({ root = "" }) => root + trust.otherRoots) ?? pulumi.output("");
-        this.revocationLists = pulumi.output(published.then(({ lists }) => lists));
+        this.revocationLists = afterRecord(pulumi.output(published.then(({ lists }) => lists)));
+        this.validCertificates = pulumi.unsecret(
+            pulumi.output(current ?? {}).apply(async (chain) => {
+                const now = new Date();
+                return listValidCertificates(planHistory((await published).history, chain, now), trust, now);
+            }),
+        );
         if (this.stage === "signed" && signed !== undefined && privateKey !== undefined) {
-            this.files = buildAuthorityFiles(signed, privateKey);
+            this.files = buildAuthorityFiles(
+                signed,
+                privateKey,
+                afterRecord(withMockFallback(signed.certificates, {})),
+            );
             this.tls = buildAuthorityTls(signed, this.files, this.roots, current);
         }
         this.notAfter = signed?.notAfter;
@@ -106,6 +123,7 @@ export class OfflineAuthority extends Component {
             files: this.files,
             notAfter: this.notAfter,
             roots: this.roots,
+            validCertificates: this.validCertificates,
         });
     }
 
@@ -121,7 +139,8 @@ export class OfflineAuthority extends Component {
     /** Logs warnings about the signed certificates, and returns the certificates as normalised PEM. */
     private normaliseSigned(signed: SignedArgs): SignedArgs {
         const result = checkSignedArgs(signed);
-        for (const { property, problem, remedy } of result.warnings) {
+        const expired = result.problems.filter(({ isExpired }) => isExpired === true);
+        for (const { property, problem, remedy } of [...expired, ...result.warnings]) {
             warn(`${property}: ${problem} ${remedy}`, this);
         }
         const { intermediate = "", root = "" } = result.certificates;

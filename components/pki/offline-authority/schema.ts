@@ -123,7 +123,14 @@ function checkDevelopment(args: Values, refuse: Refuse): void {
     const listGiven = <Value extends object>(prefix: string, value: Value, keys: (keyof Value & string)[]) =>
         keys.filter((key) => isGiven(value, key) && ifKnown(value, key) !== false).map((key) => prefix + key);
     const ignored = [
-        ...listGiven("", args, ["signed", "revocation", "trustedRoots", "allowOutage", "keepSigned"]),
+        ...listGiven("", args, [
+            "signed",
+            "revocation",
+            "trustedRoots",
+            "allowOutage",
+            "keepSigned",
+            "inUse",
+        ]),
         ...listGiven("intermediate.", args.intermediate, [
             "request",
             "privateKeyFile",

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
+import { describeRenewal, formatIssuerRenewal } from "../../../provider/pki/history/steps";
 import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import type { Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
@@ -142,7 +143,11 @@ export function listIssuerExpiries(
         {
             what: `the issuer of VaultPki "${name}", for leaves of ${limits.leafLifetime}`,
             at: getSigningEnd(parseCertificate(certificate).notAfter, leafLifetime).toISOString(),
-            renewal: `Set \`generation: ${generation + 1}\` and run \`pulumi up\`. Have the output \`request\` signed, and deploy the certificate as \`signed.issuer\`.`,
+            ...describeRenewal(
+                "issuer",
+                parseBundle(certificate + parents.intermediate + parents.root),
+                formatIssuerRenewal(generation + 1),
+            ),
         },
         ...(["intermediate", "root"] as const).flatMap((tier) =>
             parseBundle(parents[tier]).map((authority, index) => ({

@@ -10,6 +10,10 @@ export interface TrustRecordArgs {
     lists: PublishedList[];
     /** The bucket that serves them, if any. */
     bucketName?: string | undefined;
+    /** The serial numbers of the certificates that servers are known to present. */
+    inUse?: string[] | undefined;
+    /** Rises with each change of roots or lists. */
+    revision?: number | undefined;
 }
 
 /** Stores the deployed roots and revocation lists, for later previews and for `portcullis status`. */

@@ -44,6 +44,8 @@ export interface ExpectedCertificate {
 export interface SignedFinding extends Finding {
     readonly tier: Tier;
     readonly property: string;
+    /** Marks the problem that the certificate has expired. */
+    readonly isExpired?: boolean;
 }
 
 export interface SignedCheckResult {
@@ -237,7 +239,8 @@ function findValidityProblems(certificate: ParsedCertificate, tier: Tier, now: D
     }
     if (now < notAfter) return [];
     const problem = `It expired on ${formatTime(notAfter)} (it is ${formatTime(now)}).`;
-    return [{ problem, remedy: reissueRemedy(tier) }];
+    const finding = { problem, remedy: reissueRemedy(tier), isExpired: true };
+    return [finding];
 }
 
 /** Returns a warning if the certificate expires soon. */

@@ -1,16 +1,18 @@
 /** Compares who can sign in to a cluster with the last finished deployment, and refuses a lock-out (docs/adr/0043). */
+import { isSameJson } from "../../engine/changes";
 import { hasUnknown, isKnown } from "../../engine/inputs";
 import type { Context, PlannedInputs } from "../../engine/resource";
 import { hideSecretInputs } from "../../engine/secret-gates";
 import { isSecretInput } from "../../engine/secret-inputs";
 import { compareGates, losesEverybody } from "../../shared/access/compare";
-import type { Gate } from "../../shared/access/gate";
+import { readCondition, type Gate } from "../../shared/access/gate";
 import { reviewAccess, UNKNOWN_ITEM_WARNING, type AccessReview } from "../../shared/access/review";
 import { markWarnings } from "../../shared/access/text";
 import { PortcullisError } from "../../shared/errors";
 import { RECOVERY_TOKEN_VARIABLE, type VaultAccess } from "../client/connect";
 import { ADMINISTRATORS_GATE, describeInitializationAccess } from "./access";
 import { matchAdministrator, type Administrator } from "./administrators";
+import { formatHandover, parseCredential } from "./expiries";
 import type { VaultInitializationInputs } from "./inputs";
 import type { VaultInitializationState } from "./state";
 import { advancePrevious } from "../../shared/access/confirmation";
@@ -50,7 +52,7 @@ export function verifyAccess(
         notes.push(`${RECOVERY_TOKEN_VARIABLE} is set, so today's administrators may all be replaced.`);
     }
     if (review.refusal !== undefined) throw review.refusal;
-    notes.push(...warnAboutRenames(state, inputs));
+    notes.push(...warnAboutRenames(state, inputs), ...warnAboutEarlierCredentials(state, inputs, now));
     if (identity !== undefined)
         notes.push(...warnAboutOwnAccess(state, inputs, identity.certificatePem, now));
     for (const text of [...review.tables, ...markWarnings([...review.warnings, ...notes])])
@@ -103,13 +105,59 @@ function reviewGates(
     const change = {
         ...gates,
         previous: state?.previousAccess,
-        protect: items.filter((item) => typeof item === "string"),
+        protect: items
+            .filter((item) => typeof item === "string")
+            .filter((item) => !staysExpired(item, gates, now)),
         allowLockout: typeof allowLockout === "string" ? allowLockout : undefined,
         now,
     };
     const getInputName = ({ id }: Gate) => (id === ADMINISTRATORS_GATE ? "administrators" : "node");
     const review = reviewAccess(hideSecretInputs(change, getInputName, inputs, state));
     return hasUnknown(protect) ? { ...review, warnings: [...review.warnings, UNKNOWN_ITEM_WARNING] } : review;
+}
+
+/** A protected caller who has expired must not block the deployments that renew the server, or another caller. */
+function staysExpired(item: string, { deployed, planned }: Gates, now: Date): boolean {
+    return [deployed, planned].every((gates) => {
+        const named = gates
+            .flatMap(({ entries }) => entries)
+            .filter(({ who, groups = [], conditions }) =>
+                [who, ...groups, readCondition(conditions.subject)].includes(item),
+            );
+        return (
+            named.length > 0 &&
+            named.every(({ notAfter }) => notAfter !== undefined && new Date(notAfter) <= now)
+        );
+    });
+}
+
+/** Names the hand-overs that this change starts, and the certificates that it removes but an authority still admits. */
+function warnAboutEarlierCredentials(
+    state: VaultInitializationState,
+    inputs: Planned,
+    now: Date,
+): readonly string[] {
+    const { administrators } = inputs;
+    if (!isKnown<readonly Administrator[]>(administrators) || isSecretInput("administrators", inputs, state))
+        return [];
+    return state.administrators.flatMap((before) => {
+        const { name, certificatePem } = before;
+        const end = parseCredential(before).notAfter.toISOString().slice(0, 10);
+        if (administrators.some((other) => isSameJson(other, before))) {
+            const step = formatHandover(before, administrators);
+            const isNew = step !== undefined && formatHandover(before, state.administrators) === undefined;
+            return isNew ? `The administrator "${name}" must change over by ${end}. ${step}` : [];
+        }
+        if (
+            certificatePem === undefined ||
+            administrators.some((other) => other.certificatePem === certificatePem)
+        )
+            return [];
+        const match = matchAdministrator(administrators, certificatePem, now);
+        return "refusal" in match
+            ? []
+            : `The former certificate of "${name}" still gets in until ${end}, through the authority of "${match.name}". To end that, remove its name from \`commonNames\`.`;
+    });
 }
 
 /** A preview works without credentials. If they are unusable, the step that needs them reports it. */

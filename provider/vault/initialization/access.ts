@@ -9,12 +9,10 @@ import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-
 import type { Access, Entry, Expiry, Gate } from "../../shared/access/gate";
 import { administratorSchema, isIssuedBy, type Administrator } from "./administrators";
 import { DEVELOPMENT_RECOVERY } from "./development";
+import { describeAdministratorExpiry, NEXT_SUFFIX } from "./expiries";
 import { initializationSchema, withShareDefaults } from "./inputs";
 
 export const ADMINISTRATORS_GATE = "administrators";
-
-/** The administrator `<name>-next` holds the next certificate of `<name>`, and counts as `<name>` in `protect`. */
-const NEXT_SUFFIX = "-next";
 
 /** Any value may be unknown in a preview, or encrypted in an exported state, so each is parsed separately. */
 const stateSchema = z.looseObject({ administrators: z.unknown().refine((value) => value !== undefined) });
@@ -51,7 +49,10 @@ export function describeInitializationAccess(
     };
     return {
         gates: [gate, ...nodes.gates],
-        expiries: [...administrators.map((admin) => describeExpiry(vault, admin)), ...nodes.expiries],
+        expiries: [
+            ...administrators.map((admin) => describeAdministratorExpiry(vault, admin, administrators)),
+            ...nodes.expiries,
+        ],
     };
 }
 
@@ -136,20 +137,6 @@ function describeRecovery(state: LooseState): Pick<Gate, "recovery" | "briefReco
     };
 }
 
-function describeExpiry(vault: string, { name, certificatePem, authorityPem }: Administrator): Expiry {
-    const kind = certificatePem === undefined ? "authority" : "certificate";
-    const { notAfter, x509 } = parseCertificate(certificatePem ?? authorityPem ?? "");
-    // `protect` refuses to lose an administrator, unless the successor has one of these two names.
-    const successor = name.endsWith(NEXT_SUFFIX) ? name.slice(0, -NEXT_SUFFIX.length) : name + NEXT_SUFFIX;
-    return {
-        what: `the ${kind} of the administrator "${name}" of ${vault}`,
-        at: notAfter.toISOString(),
-        renewal: `Add the new ${kind} to \`administrators\` as "${successor}", and run \`pulumi up\` while the old one works. Then sign in with the new one, and remove the old one.`,
-        fingerprint: x509.fingerprint256,
-        hasOwnStep: true,
-    };
-}
-
 function describeNodes(vault: string, value: unknown): Access {
     if (value === undefined) return { gates: [], expiries: [] };
     const gate: Gate = {
@@ -171,12 +158,18 @@ function describeNodes(vault: string, value: unknown): Access {
             conditions: { authority: { equals: identifyAuthority(authority) }, dnsName: { equals: dnsName } },
         })),
     );
-    const expiries = authorities.map((authority, index) => ({
+    const expiries = authorities.map((authority, index): Expiry => ({
         what: `the authority ${index === 0 ? "" : `${formatAuthority(authority)} `}with which the nodes sign in to ${vault}`,
         at: authority.notAfter.toISOString(),
         renewal:
             "Set `node.authorityPem` to the renewed root of the nodes' certificate, and run `pulumi up`.",
         fingerprint: authority.x509.fingerprint256,
+        // The output `roots` has the current root first. One that ends before it needs no renewal.
+        ...(authority.notAfter < (authorities[0] ?? authority).notAfter && {
+            kind: "replaced",
+            renewal:
+                "Remove it from `node.authorityPem` once the nodes' certificate is below another root, and run `pulumi up`.",
+        }),
     }));
     return { gates: [{ ...gate, entries, unchecked: ["which certificate the nodes have"] }], expiries };
 }

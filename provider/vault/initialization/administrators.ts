@@ -135,6 +135,8 @@ export function findExpiryProblem(
     return findValidityProblem(parseCertificate(certificatePem ?? authorityPem ?? ""), now);
 }
 
+const EXPIRED_STEP =
+    '. Replace it, and deploy as another administrator, or see "Nobody can sign in" in docs/vault-recovery.md.';
 const EXPIRY_WARNING_MS = 30 * 86_400_000;
 
 /** Builds the preview warning about administrator certificates that expire soon or have expired, if there are any. */
@@ -143,11 +145,13 @@ export function buildExpiryWarning(administrators: readonly Administrator[], now
         const { notAfter } = parseCertificate(certificatePem ?? authorityPem ?? "");
         if (notAfter.getTime() - now.getTime() > EXPIRY_WARNING_MS) return [];
         const day = notAfter.toISOString().slice(0, 10);
-        return [`  "${name}": ${notAfter > now ? "expires" : "expired"} on ${day}`];
+        return [
+            `  "${name}": ${notAfter > now ? "expires" : "expired"} on ${day}${notAfter > now ? "" : EXPIRED_STEP}`,
+        ];
     });
     if (lines.length === 0) return undefined;
     return [
-        "Administrator certificates that must be renewed. Declare each new one in addition to the old one, under another name, and run `pulumi up` while the old one still works:",
+        "Administrator certificates that must be renewed. Declare each new one in addition to the old one, as <name>-next, and run `pulumi up` while the old one still works:",
         ...lines,
     ].join("\n");
 }

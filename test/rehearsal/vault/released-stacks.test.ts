@@ -131,7 +131,7 @@ describe("a Vault stack of commit 35dc2186", function () {
         const signed = await signBoth(request);
         const { outputs } = await old.up({ program: program(released, { signed }) });
         const stack = await upgrade(old, program(current, { signed }), { awsMock });
-        assert.deepEqual(changesOf(await stack.up()), {});
+        assert.deepEqual(changesOf(await stack.up()), { create: 1 }, "only the record of its root is new");
 
         const lists: Record<string, string> = {};
         for (const name of ["root", "intermediate"]) {

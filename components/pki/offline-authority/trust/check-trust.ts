@@ -1,26 +1,26 @@
 /** Compares an OfflineAuthority's roots and lists with the last deployment, and refuses what would cause an outage. */
 import type * as pulumi from "@pulumi/pulumi";
 import type { PublishedList } from "../../../../provider/pki/trust-record";
-import { formatCertificate, parseBundle } from "../../../../provider/pki/x509/issuance";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import type { DeployedContext } from "../../../shared/labels";
 import { inform, warn } from "../../../shared/warn";
 import { listRegisteredTrust } from "../../stack-trust";
 import type { DeclaredTrust } from "./declared-trust";
-import { readDeployedTrust } from "./deployed-trust";
+import { planHistory, type DeployedTrust } from "./deployed-trust";
 import { checkLists, findConflicts } from "./lists";
+import { listNotices } from "./notices";
 import { findOutages } from "./outages";
 
 /** Resolves to the lists to publish, once the change has passed. */
 export function checkTrust(
     component: pulumi.Resource,
-    { kind, name, guard, ...readers }: DeployedContext,
+    { kind, name, guard }: DeployedContext,
     declared: DeclaredTrust,
+    deployed: DeployedTrust,
     allowOutage: readonly string[],
 ): Promise<PublishedList[]> {
-    return guard(async () => {
+    return guard(() => {
         const now = new Date();
-        const deployed = await readDeployedTrust(readers, now);
         const others = listRegisteredTrust().filter((other) => other.lists !== declared.lists);
         const { lists, failures, warnings } = checkLists(declared, deployed, now);
         throwIfFailures(kind, name, [...failures, ...findConflicts(lists, others)]);
@@ -43,11 +43,10 @@ export function checkTrust(
                 `allowOutage: ${JSON.stringify(unused)} confirms no change of this component. Remove it after this deployment.`,
                 component,
             );
-        for (const root of parseBundle(declared.otherRoots))
-            inform(
-                `The root ${formatCertificate(root)} is trusted too. For the next step, see "A new root" in docs/authority.md.`,
-                component,
-            );
+        const history = planHistory(deployed.history, declared.certificates, now);
+        const notices = listNotices({ declared, deployed, history, now });
+        for (const warning of notices.warnings) warn(warning, component);
+        for (const note of notices.notes) inform(note, component);
         return lists.map(({ label, url, der, nextUpdate }) => ({
             label,
             url,

@@ -15,6 +15,9 @@ export interface LabelledList extends RevocationList {
 }
 
 export interface DeclaredTrust {
+    /** The argument `signed`, as normalised PEM. */
+    readonly certificates: SignedArgs;
+    readonly inUse: readonly string[];
     /** The certificates in `signed`, from the lowest to the root. */
     readonly chain: readonly ParsedCertificate[];
     readonly root: ParsedCertificate | undefined;
@@ -38,12 +41,14 @@ export function withoutUnsignedLists(args: OfflineAuthorityArgs): OfflineAuthori
 
 /** @param certificates the argument `signed`, as normalised PEM */
 export function parseDeclaredTrust(
-    { trustedRoots = [], revocation }: OfflineAuthorityArgs,
+    { trustedRoots = [], revocation, inUse = [] }: OfflineAuthorityArgs,
     certificates: SignedArgs,
 ): DeclaredTrust {
     const { root = "" } = certificates;
     const otherRoots = [...new Set(trustedRoots.flatMap(parseRoots))].filter((pem) => pem !== root).join("");
     return {
+        certificates,
+        inUse,
         chain: parseBundle(joinChain(certificates)),
         root: parseBundle(root)[0],
         otherRoots,

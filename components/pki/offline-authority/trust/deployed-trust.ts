@@ -1,16 +1,27 @@
 /** Reads from the stack's state which roots and lists an OfflineAuthority has deployed, and which chains are in use. */
-import { joinChain, storedChainSchema } from "../../../../provider/pki/replaced-chains";
-import { trustRecordSchema } from "../../../../provider/pki/trust-record";
-import { isSameCertificate, parseBundle } from "../../../../provider/pki/x509/issuance";
+import {
+    chainHistorySchema,
+    findChainEnd,
+    joinChain,
+    listReplacedChains,
+    type ChainHistory,
+} from "../../../../provider/pki/replaced-chains";
+import {
+    parsePublishedList,
+    summarizeTrust,
+    trustRecordSchema,
+    type AddressedList,
+    type TrustSummary,
+} from "../../../../provider/pki/trust-record";
+import { isSameAuthority, isSameCertificate, parseBundle } from "../../../../provider/pki/x509/issuance";
 import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
-import { parseRevocationList } from "../../../../provider/pki/x509/revocation-list";
-import type { LabelledList } from "./declared-trust";
 import { parseUrn } from "../../../../provider/engine/engine-names";
 import type { DeployedContext } from "../../../shared/labels";
 
-export interface AddressedList extends LabelledList {
-    readonly url: string;
-}
+export type { AddressedList };
+
+/** The nodes of a VaultCluster load new TLS files every ten minutes. */
+export const SERVER_OVERLAP = "15m";
 
 export interface ChainInUse {
     /** From the lowest to the root. */
@@ -24,10 +35,18 @@ export interface ChainInUse {
 }
 
 export interface DeployedTrust {
+    /** The roots, lists and bucket are those of the last deployment, finished or not. */
     readonly roots: readonly ParsedCertificate[];
     readonly lists: readonly AddressedList[];
     readonly bucketName: string | undefined;
+    /** What of those has reached every client. */
+    readonly settled: TrustSummary;
     readonly chains: readonly ChainInUse[];
+    readonly history: ChainHistory | undefined;
+    /** The chains of the stack's other components. */
+    readonly otherHistories: readonly ChainHistory[];
+    /** Whether a VaultCluster of the stack has the server's certificate. */
+    readonly isServedByCluster: boolean;
 }
 
 export async function readDeployedTrust(
@@ -35,50 +54,68 @@ export async function readDeployedTrust(
     now: Date,
 ): Promise<DeployedTrust> {
     const children = await readChildren();
-    const ownSigned = children.find(({ suffix }) => suffix === "signed");
-    const record = trustRecordSchema.safeParse(
-        children.find(({ suffix }) => suffix === "trust")?.outputs,
-    ).data;
-    const root = storedChainSchema.safeParse(ownSigned?.outputs).data?.certificates.root;
-    const chains = (await readResources("pki:SignedCertificates")).flatMap(({ urn, outputs }) =>
-        listChainsInUse(urn, outputs, urn === ownSigned?.urn, now),
+    const ownUrn = children.find(({ suffix }) => suffix === "signed")?.urn;
+    const settled = summarizeTrust(
+        children
+            .filter(({ type }) => type.endsWith("pki:TrustRecord"))
+            .flatMap(({ outputs }) => trustRecordSchema.safeParse(outputs).data ?? []),
     );
+    const histories = (await readResources("pki:SignedCertificates")).flatMap(({ urn, outputs }) => {
+        const state = chainHistorySchema.safeParse(outputs).data;
+        return state === undefined ? [] : { ...state, urn, isOwn: urn === ownUrn };
+    });
+    const history = histories.find(({ isOwn }) => isOwn);
+    const chains = histories.flatMap((item) => listChainsInUse(item, settled, now));
     const clusters = await readResources("vault:TlsFilesCheck");
     const nodeChains = clusters.flatMap(({ outputs }) => describeNodes(outputs, chains));
+    const [server] = parseBundle(history?.certificates.server ?? "");
     return {
-        roots: parseBundle((root ?? "") + (record?.roots ?? "")),
-        lists: (record?.lists ?? []).map(({ label, url, der }) => ({
-            label,
-            url,
-            ...parseRevocationList(der, label),
-        })),
-        bucketName: record?.bucketName,
+        roots: parseBundle((history?.certificates.root ?? "") + (settled.latest?.roots ?? "")),
+        lists: (settled.latest?.lists ?? []).map(parsePublishedList),
+        bucketName: settled.latest?.bucketName,
+        settled,
         // Only the nodes of a VaultCluster are known to present a server's certificate after it was replaced.
         chains: [
             ...chains.filter(({ isOwn, until }) => !isOwn || until === undefined || clusters.length > 0),
             ...nodeChains,
-        ],
+        ].filter(({ certificates }) => findChainEnd(certificates) > now),
+        history,
+        otherHistories: histories.filter(({ isOwn }) => !isOwn),
+        isServedByCluster: clusters
+            .flatMap(({ outputs }) => parseBundle(String(outputs.certificate)))
+            .some((certificate) => server !== undefined && isSameCertificate(certificate, server)),
     };
 }
 
-function listChainsInUse(urn: string, outputs: unknown, isOwn: boolean, now: Date): readonly ChainInUse[] {
-    const state = storedChainSchema.safeParse(outputs).data;
-    if (state === undefined) return [];
-    const { certificates, notAfter, replaced } = state;
+/** Returns what the component's SignedCertificates stores once it has these certificates. */
+export function planHistory(
+    deployed: ChainHistory | undefined,
+    certificates: ChainHistory["certificates"],
+    now: Date,
+): ChainHistory {
+    return {
+        certificates,
+        replaced: deployed && listReplacedChains(deployed, { certificates, overlap: SERVER_OVERLAP }, now),
+    };
+}
+
+function listChainsInUse(
+    { urn, isOwn, certificates, replaced = [] }: ChainHistory & { urn: string; isOwn: boolean },
+    { leftRoots }: TrustSummary,
+    now: Date,
+): readonly ChainInUse[] {
     const name = JSON.stringify(parseUrn(urn).name.replace(/-(?:certificates|signed)$/, ""));
     const user =
         certificates.issuer === undefined ? `the server of ${name}` : `the leaves of VaultPki ${name}`;
-    const isServing = (certificates.issuer ?? certificates.server) !== undefined && new Date(notAfter) > now;
+    const isServing = (certificates.issuer ?? certificates.server) !== undefined;
     return [
         ...(isServing ? [{ certificates: parseBundle(joinChain(certificates)), user, isOwn }] : []),
-        ...replaced
-            .filter(({ inUseUntil }) => new Date(inUseUntil) > now)
-            .map(({ chain, inUseUntil }) => ({
-                certificates: parseBundle(chain),
-                user,
-                isOwn,
-                until: inUseUntil,
-            })),
+        ...replaced.flatMap(({ chain, inUseUntil }) => {
+            const item = { certificates: parseBundle(chain), user, isOwn };
+            if (leftRoots.some((root) => item.certificates.some((other) => isSameAuthority(other, root))))
+                return item;
+            return new Date(inUseUntil) > now ? { ...item, until: inUseUntil } : [];
+        }),
     ];
 }
 

@@ -9,12 +9,15 @@ import {
 import { LIST_RENEWAL } from "../../../../provider/pki/trust-record";
 import { getIssuerKeyIdentifier } from "../../../../provider/pki/x509/certificates";
 import { formatTime } from "../../../../provider/pki/x509/chain";
-import { formatCertificate, isIssuedBy, isSelfSigned } from "../../../../provider/pki/x509/issuance";
-import { exportPublicKeyDer } from "../../../../provider/pki/offline/match-request";
+import {
+    formatCertificate,
+    isIssuedBy,
+    isSelfSigned,
+    parseBundle,
+} from "../../../../provider/pki/x509/issuance";
 import { sequence } from "../../../../provider/pki/x509/der-writer";
-import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import type { RegisteredTrust } from "../../stack-trust";
-import { isRevoked, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
+import { isSignedBy } from "../../../../provider/pki/x509/revocation-list";
 import { formatListProperty, type DeclaredTrust, type LabelledList } from "./declared-trust";
 import type { AddressedList, DeployedTrust } from "./deployed-trust";
 
@@ -66,7 +69,7 @@ export function checkLists(declared: DeclaredTrust, deployed: DeployedTrust, now
         warnings: [
             ...expiryWarnings,
             ...findCoverageWarnings(declared, lists),
-            ...findRevokedKeys(declared, deployed),
+            ...findBackdatedLists(lists, deployed),
         ],
     };
 }
@@ -98,23 +101,14 @@ function coversAddress({ extensions }: LabelledList, url: string): boolean {
     );
 }
 
-/** Warns of a revoked certificate's key that was signed again. That is fine after a renewal, but not after a leak. */
-function findRevokedKeys({ chain, lists }: DeclaredTrust, deployed: DeployedTrust): readonly string[] {
-    const isListed = (certificate: ParsedCertificate): boolean =>
-        lists.some((list) => isRevoked(certificate, list));
-    const revokedKeys = deployed.chains
-        .flatMap(({ certificates }) => certificates)
-        .filter(isListed)
-        .map(exportPublicKeyDer);
-    return chain
-        .filter(
-            (certificate) =>
-                !isListed(certificate) &&
-                revokedKeys.some((key) => key.equals(exportPublicKeyDer(certificate))),
+function findBackdatedLists(lists: readonly AddressedList[], deployed: DeployedTrust): readonly string[] {
+    return lists
+        .filter((list) =>
+            deployed.lists.some(({ url, thisUpdate }) => url === list.url && thisUpdate > list.thisUpdate),
         )
         .map(
-            (certificate) =>
-                `${formatCertificate(certificate)} has the key of a revoked certificate. If that key has leaked, raise \`generation\`, sign the new request, and revoke this certificate too.`,
+            (list) =>
+                `${formatListProperty(list)}: It is dated ${formatTime(list.thisUpdate)}, before the deployed list, so clients that have both may prefer that one. Correct the clock of the machine that signed it, and sign the next list.`,
         );
 }
 
@@ -123,7 +117,13 @@ function findAddress(
     { chain, roots, folder = "" }: DeclaredTrust,
     deployed: DeployedTrust,
 ): string | undefined {
-    const known = [...chain, ...roots, ...deployed.chains.flatMap(({ certificates }) => certificates)];
+    const former = (deployed.history?.replaced ?? []).flatMap((replaced) => parseBundle(replaced.chain));
+    const known = [
+        ...chain,
+        ...roots,
+        ...former,
+        ...deployed.chains.flatMap(({ certificates }) => certificates),
+    ];
     const authority = known.find((certificate) => isSignedBy(list, certificate));
     if (authority !== undefined) return getListAddress(folder, authority);
     if (known.some((certificate) => getIssuerKeyIdentifier(certificate) === list.keyId)) return undefined;

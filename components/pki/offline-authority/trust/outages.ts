@@ -7,6 +7,7 @@ import {
     isIssuedBy,
     isSameAuthority,
     isSameCertificate,
+    parseBundle,
 } from "../../../../provider/pki/x509/issuance";
 import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { formatSerialNumber, isRevoked, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
@@ -14,6 +15,8 @@ import { joinNames } from "../../../../provider/shared/text/join-names";
 import { formatListProperty, type DeclaredTrust } from "./declared-trust";
 import type { AddressedList, ChainInUse, DeployedTrust } from "./deployed-trust";
 import { getFileName } from "./lists";
+
+const FINISH = "run `pulumi up` without `--target` or `--exclude`, until it succeeds";
 
 export interface Outage {
     readonly property: string;
@@ -47,13 +50,17 @@ export function findOutages(change: TrustChange): readonly Outage[] {
 
 function findUntrustedRoot({ declared: { root }, deployed }: TrustChange): readonly Outage[] {
     const isServing = deployed.chains.some(({ isOwn }) => isOwn);
-    if (root === undefined || !isServing || deployed.roots.some((trusted) => isSameAuthority(trusted, root)))
+    const settled = [...parseBundle(deployed.history?.certificates.root ?? ""), ...deployed.settled.roots];
+    if (root === undefined || !isServing || settled.some((trusted) => isSameAuthority(trusted, root)))
         return [];
+    const isStarted = deployed.roots.some((trusted) => isSameAuthority(trusted, root));
     return [
         {
             property: "signed.root",
             problem: `Clients do not trust the new root ${formatCertificate(root)} yet.`,
-            remedy: 'Keep `signed` as it was, add the new root to `trustedRoots`, and deploy that first ("A new root" in docs/authority.md).',
+            remedy: isStarted
+                ? `The deployment that added it has not finished. Keep \`signed\` as it was, and ${FINISH}.`
+                : 'Keep `signed` as it was, add the new root to `trustedRoots`, and deploy that first ("A new root" in docs/authority.md).',
             token: `switch-${getShortFingerprint(root)}`,
         },
     ];
@@ -69,7 +76,10 @@ function findDroppedRoots({ declared, deployed }: TrustChange): readonly Outage[
         return {
             property: "trustedRoots",
             problem: `The root ${formatCertificate(root)} would no longer be trusted, but is still used by ${formatUsers(chains)}.`,
-            remedy: "Keep it in `trustedRoots` until they have moved to the new root.",
+            remedy:
+                deployed.settled.leftRoots.length > 0
+                    ? `The move to the new root has not finished. Keep the old one in \`trustedRoots\`, and ${FINISH}.`
+                    : "Keep it in `trustedRoots` until they have moved to the new root.",
             token: `drop-${getShortFingerprint(root)}`,
         };
     });

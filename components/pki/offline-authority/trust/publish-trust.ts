@@ -1,32 +1,67 @@
 /** Publishes an OfflineAuthority's lists once they have passed the checks, and records them and the roots. */
 import type * as pulumi from "@pulumi/pulumi";
 import { TrustRecord } from "../../../../provider/pki/classes/trust-record";
-import type { PublishedList } from "../../../../provider/pki/trust-record";
+import type { ChainHistory } from "../../../../provider/pki/replaced-chains";
+import type { PublishedList, RecordedTrust } from "../../../../provider/pki/trust-record";
 import type { DeployedContext } from "../../../shared/labels";
 import type { OfflineAuthorityArgs } from "../args";
 import { checkTrust } from "./check-trust";
 import type { DeclaredTrust } from "./declared-trust";
+import { readDeployedTrust, type DeployedTrust } from "./deployed-trust";
 import { declareListBucket } from "./list-bucket";
 
 export interface PublishedTrust {
     readonly lists: PublishedList[];
-    /** The record, which depends on all the rest. There is none without `revocation` and other roots. */
+    /** The record, which depends on all the rest. There is none without `revocation` and a root. */
     readonly resources: pulumi.Resource[];
+    /** The chains of the last deployment. */
+    readonly history: ChainHistory | undefined;
 }
 
 export async function publishTrust(
     parent: pulumi.Resource,
-    deployed: DeployedContext,
+    context: DeployedContext,
     { mode, revocation, allowOutage = [] }: OfflineAuthorityArgs,
     trust: DeclaredTrust,
 ): Promise<PublishedTrust> {
-    const { name, guard } = deployed;
-    const lists = mode === "development" ? [] : await checkTrust(parent, deployed, trust, allowOutage);
-    if (revocation === undefined && trust.otherRoots === "") return { lists, resources: [] };
+    const { name, guard } = context;
+    const deployed = await guard(() => readDeployedTrust(context, new Date()));
+    const { history } = deployed;
+    const lists =
+        mode === "development" ? [] : await checkTrust(parent, context, trust, deployed, allowOutage);
+    if (revocation === undefined && trust.roots.length === 0) return { lists, history, resources: [] };
     const dependsOn = await guard(() =>
         revocation ? declareListBucket(name, revocation, lists, parent) : [],
     );
-    const roots = trust.roots.map(({ x509 }) => x509.toString()).join("");
-    const record = { roots, lists, bucketName: trust.bucketName };
-    return { lists, resources: [new TrustRecord(`${name}-trust`, record, { parent, dependsOn })] };
+    const inUse = trust.inUse.length === 0 ? undefined : [...trust.inUse];
+    const planned = { roots: joinRoots(trust.roots), lists, bucketName: trust.bucketName, inUse };
+    // Deleting a record is part of every change, whatever options the component has.
+    const options = { parent, dependsOn, protect: false, retainOnDelete: false };
+    const resources = planRecords(planned, deployed).map((record) => {
+        const suffix = record.revision === undefined ? "" : `-${record.revision}`;
+        return new TrustRecord(`${name}-trust${suffix}`, record, options);
+    });
+    return { lists, history, resources };
+}
+
+/** Gives a change a new record, so that the earlier one stays until the deployment has finished (docs/adr/0056). */
+function planRecords(
+    planned: RecordedTrust,
+    { settled: { latest }, roots }: DeployedTrust,
+): readonly RecordedTrust[] {
+    if (latest === undefined) {
+        // Earlier releases had no record for a single root. It is made up for, and the next deployment deletes it.
+        const unrecorded = { roots: joinRoots(roots), lists: [] };
+        return ["", planned.roots].includes(unrecorded.roots)
+            ? [planned]
+            : [unrecorded, { ...planned, revision: 2 }];
+    }
+    const identify = (record: RecordedTrust): string =>
+        [record.roots, ...record.lists.map(({ url, der }) => url + der).sort()].join();
+    const isChanged = latest.roots !== "" && identify(latest) !== identify(planned);
+    return [{ ...planned, revision: isChanged ? (latest.revision ?? 1) + 1 : latest.revision }];
+}
+
+function joinRoots(roots: DeclaredTrust["roots"]): string {
+    return roots.map(({ x509 }) => x509.toString()).join("");
 }

@@ -3,8 +3,8 @@
  * not trust. OfflineAuthority checks the chain that is deployed already.
  */
 import type * as pulumi from "@pulumi/pulumi";
-import { joinChain, storedChainSchema } from "../../../../provider/pki/replaced-chains";
-import { trustRecordSchema, type RecordedTrust } from "../../../../provider/pki/trust-record";
+import { chainHistorySchema, joinChain } from "../../../../provider/pki/replaced-chains";
+import { summarizeTrust, trustRecordSchema, type RecordedTrust } from "../../../../provider/pki/trust-record";
 import {
     formatCertificate,
     getShortFingerprint,
@@ -15,10 +15,12 @@ import {
 import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { isRevoked, parseRevocationList } from "../../../../provider/pki/x509/revocation-list";
 import type { CheckFailure } from "../../../../provider/engine/resource";
+import { hasSameKey } from "../../../../provider/pki/history/known-certificates";
+import { formatTime } from "../../../../provider/pki/x509/chain";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { listRegisteredTrust } from "../../../pki/stack-trust";
 import type { DeployedContext } from "../../../shared/labels";
-import { warn } from "../../../shared/warn";
+import { inform, warn } from "../../../shared/warn";
 import type { ValidatedIssuer } from "./issuer";
 
 export function checkNewChain(
@@ -27,28 +29,49 @@ export function checkNewChain(
     { certificate, parents }: ValidatedIssuer,
 ): Promise<void> {
     return guard(async () => {
-        const records = (await readResources("pki:TrustRecord")).flatMap(
-            ({ outputs }) => trustRecordSchema.safeParse(outputs).data ?? [],
-        );
+        const records = (await readResources("pki:TrustRecord")).flatMap(({ urn, outputs }) => {
+            const record = trustRecordSchema.safeParse(outputs).data;
+            return record === undefined ? [] : { ...record, owner: urn.replace(/-\d+$/, "") };
+        });
         const child = (await readChildren()).find(({ suffix }) => suffix === "certificates");
         const deployed = parseBundle(
-            joinChain(storedChainSchema.safeParse(child?.outputs).data?.certificates ?? {}),
+            joinChain(chainHistorySchema.safeParse(child?.outputs).data?.certificates ?? {}),
         );
         const added = parseBundle(certificate + parents.intermediate).filter(
             (candidate) => !deployed.some((other) => isSameCertificate(candidate, other)),
         );
         throwIfFailures(kind, name, findRevoked(added, records));
+        const note = describeNewIssuer(deployed[0], parseCertificate(certificate));
+        if (note !== undefined) inform(`${name}: ${note}`, component);
 
         const [oldRoot, root] = [deployed.at(-1), parseCertificate(parents.root)];
         if (oldRoot === undefined || isSameAuthority(oldRoot, root)) return;
-        const wasTrusted = records.some(({ roots }) => includesAuthority(parseBundle(roots), root));
-        throwIfFailures(kind, name, findUntrusted(oldRoot, root, wasTrusted));
+        const wasTrusted = records.some(({ owner }) =>
+            includesAuthority(summarizeTrust(records.filter((record) => record.owner === owner)).roots, root),
+        );
+        // Below an expired root, there is nothing left to break.
+        if (oldRoot.notAfter > new Date())
+            throwIfFailures(kind, name, findUntrusted(oldRoot, root, wasTrusted));
         if (!wasTrusted)
             warn(
                 `${name}: signed.root is a new root. Clients refuse new leaves until they trust it.`,
                 component,
             );
     });
+}
+
+function describeNewIssuer(
+    before: ParsedCertificate | undefined,
+    issuer: ParsedCertificate,
+): string | undefined {
+    if (before === undefined || isSameCertificate(before, issuer)) return undefined;
+    if (before.notAfter <= new Date())
+        return "The earlier issuer has expired, so every server must renew its leaf now.";
+    const end = formatTime(before.notAfter);
+    const handover = `Servers get the new issuer with their next leaf, which is due before ${end}.`;
+    return hasSameKey(before, issuer)
+        ? handover
+        : `${handover} Unless it is revoked, the replaced key works until then: \`portcullis status\` shows how to end it.`;
 }
 
 function findRevoked(
@@ -82,7 +105,7 @@ function findUntrusted(
         .filter(({ roots }) => !wasTrusted || !includesAuthority(roots, root))
         .map(({ name }) => ({
             property: "signed.root",
-            reason: `Clients do not trust the new root ${formatCertificate(root)} yet. Add it to \`trustedRoots\` of OfflineAuthority "${name}", and deploy that first. If you mean it, add "${token}" to \`allowOutage\` there.`,
+            reason: `Clients do not trust the new root ${formatCertificate(root)} yet. Add it to \`trustedRoots\` of OfflineAuthority "${name}", and finish that deployment first. If you mean it, add "${token}" to \`allowOutage\` there.`,
         }));
 }
 

@@ -47,7 +47,8 @@ export function validateIssuer(
             })),
         now,
     );
-    throwIfProblems(result);
+    // SignedCertificates refuses an expired certificate, unless it is deployed already.
+    throwIfProblems({ problems: result.problems.filter(({ isExpired }) => isExpired !== true) });
     const { issuer, intermediate = "", root } = result.certificates;
     // Unreachable: a certificate that cannot be parsed was already rejected.
     if (issuer === undefined || root === undefined) throw new Error("a valid certificate was not parsed");
@@ -58,7 +59,7 @@ export function validateIssuer(
             "It is missing, and signed.root did not issue signed.issuer.",
             "Give the certificates of the authorities between the two.",
         );
-    const warnings = result.warnings.map(
+    const warnings = [...result.problems, ...result.warnings].map(
         ({ property, problem, remedy }) => `${property}: ${problem} ${remedy}`,
     );
     return {
@@ -124,7 +125,7 @@ export function getSigningEnd(expiry: Date, leafLifetimeSeconds: number): Date {
 /** Warns when the issuer is about to stop signing. */
 function listExpiryWarnings(expiry: Date, leafLifetimeSeconds: number, now: Date): readonly string[] {
     const signsUntil = getSigningEnd(expiry, leafLifetimeSeconds);
-    if (signsUntil.getTime() - now.getTime() >= WARNING_DAYS * 86_400_000) return [];
+    if (expiry <= now || signsUntil.getTime() - now.getTime() >= WARNING_DAYS * 86_400_000) return [];
     const status =
         signsUntil > now ? `It stops signing at ${signsUntil.toISOString()}` : "It no longer signs";
     return [

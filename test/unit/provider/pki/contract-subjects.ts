@@ -61,6 +61,8 @@ export const pkiSubjects = (
             roots: given().tiers.root.pem,
             lists: [{ label: "root", url: "http://pki.example.org/00.crl", der: "MAA=", nextUpdate: NEVER }],
             bucketName: "pki.example.org",
+            inUse: ["3F9A12C4"],
+            revision: 2,
         }),
         outputs: () => ({}),
         ignored: [],

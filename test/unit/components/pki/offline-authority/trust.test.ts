@@ -5,15 +5,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { addSignature } from "../../../../../cli/pki/sign/create-certificate";
 import { parseChildren, requireElement } from "../../../../../provider/pki/x509/der";
 import { explicit, sequence } from "../../../../../provider/pki/x509/der-writer";
-import { buildListTemplate, createList } from "../../../../../cli/pki/sign/list-template";
 import { getListAddress } from "../../../../../provider/pki/offline/list-address";
 import { parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
-import { parseRevocationList, readSerialNumber } from "../../../../../provider/pki/x509/revocation-list";
 import { readAccess } from "../../../../../provider/read-access";
 import { VaultMonitoring } from "../../../../../sdk/kubernetes";
 import { deploy } from "../../../../../sdk/testing";
 import { OfflineAuthority, VaultPki, type OfflineAuthorityArgs } from "../../../../../sdk/vault";
 import { daysFromNow, NOW } from "../../../../support/pki/certificates";
+import { signList } from "../../../../support/pki/lists";
 import { certified, makeTiers, SERVER_NAMES, signerOf, type Rung } from "../../../../support/pki/tiers";
 
 const url = "http://pki.example.org/";
@@ -30,21 +29,6 @@ afterEach(() => {
     mock.timers.reset();
     jest.restoreAllMocks();
 });
-
-async function signList(
-    authority: Rung,
-    revoke: readonly string[] = [],
-    previous?: string,
-    now = new Date(),
-): Promise<string> {
-    const template = buildListTemplate({
-        authority: parseCertificate(authority.pem),
-        previous: previous === undefined ? undefined : parseRevocationList(previous, "list"),
-        revoke: revoke.map((pem) => readSerialNumber(parseCertificate(pem))),
-        now,
-    });
-    return (await createList(template, signerOf(authority.key))).toString("base64");
-}
 
 /** Signs a list whose issuingDistributionPoint says that it covers no authorities. */
 async function signPartialList(authority: Rung): Promise<string> {

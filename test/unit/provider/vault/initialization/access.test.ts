@@ -159,3 +159,34 @@ describe("the description of a state", () => {
         expect(describeInitializationAccess("main", { address: "x" })).toBeUndefined();
     });
 });
+
+describe("an administrator's earlier certificate", () => {
+    const protect = ["ada"];
+
+    test("is a hand-over while its successor is declared, with a step that `protect` accepts", () => {
+        const both = { ada: "nextAda", "ada-next": "ada" } as const;
+        const step = /remove "ada" from `administrators`, rename "ada-next" to "ada"/;
+        expect(preview(deploy({ ada: "nextAda" }), given(both, { protect }))).toMatch(step);
+        expect(preview(deploy(both), given(both, { protect }))).toBe("");
+        const [earlier, successor] = describeInitializationAccess("main", deploy(both))?.expiries ?? [];
+        expect([earlier?.kind, successor?.kind]).toEqual(["handover", undefined]);
+        expect(earlier?.renewal).toMatch(step);
+        expect(() => preview(deploy(both), given({ ada: "ada" }, { protect }))).not.toThrow();
+    });
+
+    test("is named if an authority still admits it", () => {
+        const team = { name: "team", authorityPem: authority.certificatePem, commonNames: ["bob"] };
+        const administrators = [...given({ ada: "ada" }).administrators, team];
+        expect(preview(deploy({ ada: "ada", bob: "bob" }), given({}, { administrators }))).toMatch(
+            /former certificate of "bob" still gets in .+ "team"/,
+        );
+    });
+
+    test("blocks no deployment once it has expired, although it is protected", () => {
+        const state = deploy({ ada: "expired", eve: "expired" });
+        const more = { protect: ["ada", "eve"] };
+        expect(() => preview(state, given({ ada: "expired", eve: "expired" }, more))).not.toThrow();
+        expect(() => preview(state, given({ ada: "ada", eve: "expired" }, more))).not.toThrow();
+        expect(() => preview(state, given({ ada: "ada" }, more))).toThrow(/`protect` lists .*eve/);
+    });
+});

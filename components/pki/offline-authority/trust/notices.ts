@@ -1,0 +1,157 @@
+/** Words what a deployment of an OfflineAuthority leaves to do: hand-overs, replaced keys, and the steps to a new root. */
+import { findHandover } from "../../../../provider/pki/history/handover";
+import {
+    hasSameKey,
+    isAccepted,
+    isListed,
+    listKnownCertificates,
+    type KnownCertificate,
+    type TrustView,
+} from "../../../../provider/pki/history/known-certificates";
+import {
+    formatHandoverStep,
+    formatKeyEnding,
+    formatRevokeCommands,
+    formatRootDrop,
+    ROOT_MOVE,
+} from "../../../../provider/pki/history/steps";
+import { joinChain, type ChainHistory } from "../../../../provider/pki/replaced-chains";
+import { formatTime } from "../../../../provider/pki/x509/chain";
+import {
+    formatCertificate,
+    isSameAuthority,
+    isSameCertificate,
+    parseBundle,
+} from "../../../../provider/pki/x509/issuance";
+import type { DeclaredTrust } from "./declared-trust";
+import type { DeployedTrust } from "./deployed-trust";
+
+export interface PlannedChange {
+    readonly declared: DeclaredTrust;
+    readonly deployed: DeployedTrust;
+    /** The component's chains after this deployment. */
+    readonly history: ChainHistory;
+    readonly now: Date;
+}
+
+export function listNotices(
+    change: PlannedChange,
+): Readonly<Record<"notes" | "warnings", readonly string[]>> {
+    const { declared, deployed, history, now } = change;
+    const view = { ...declared, known: listKnownCertificates([history, ...deployed.otherHistories]) };
+    const working = view.known.filter((item) => item.certificate.notAfter > now && isAccepted(item, view));
+    return {
+        notes: [
+            ...describeHandover(change),
+            ...describeReplacedKeys(change, working, view),
+            ...describeRoots(change, view),
+        ],
+        warnings: describeRevokedKeys(change, working, view),
+    };
+}
+
+function describeHandover({ declared, deployed, history, now }: PlannedChange): readonly string[] {
+    const handover = findHandover(history, declared.inUse);
+    if (
+        handover === undefined ||
+        joinChain(history.certificates) === joinChain(deployed.history?.certificates ?? {})
+    )
+        return [];
+    const ends = handover.ends.filter((end) => end > now).map((end) => end.getTime());
+    const deadline =
+        ends.length === 0
+            ? "at once: the earlier one has expired"
+            : `by ${formatTime(new Date(Math.min(...ends)))}, when the earlier one ends`;
+    const step = deployed.isServedByCluster
+        ? "The nodes of a VaultCluster that takes the output `tls` load it within ten minutes of the deployment. Give it to any other server yourself."
+        : formatHandoverStep(handover.serialNumber);
+    return [`The server must get its new certificate chain ${deadline}. ${step}`];
+}
+
+function describeReplacedKeys(
+    { declared, deployed }: PlannedChange,
+    working: readonly KnownCertificate[],
+    view: TrustView,
+): readonly string[] {
+    const before = parseBundle(joinChain(deployed.history?.certificates ?? {}));
+    return working
+        .filter(
+            ({ tier, certificate }) =>
+                tier !== "root" && before.some((old) => isSameCertificate(old, certificate)),
+        )
+        .filter(({ certificate }) => !declared.chain.some((other) => hasSameKey(other, certificate)))
+        .map((item) => {
+            // VaultPki may move in this same deployment, so it is not known yet for how long its leaves need the key.
+            const step = item.isCurrent
+                ? "`portcullis status` shows how to end it, once VaultPki has moved too."
+                : formatKeyEnding(item, view);
+            return `The ${item.tier}'s replaced key still works, until ${formatTime(item.certificate.notAfter)}. ${step}`;
+        });
+}
+
+/** Names the certificates that keep the key of a revoked one working. */
+function describeRevokedKeys(
+    { declared, deployed }: PlannedChange,
+    working: readonly KnownCertificate[],
+    view: TrustView,
+): readonly string[] {
+    const warnings = view.known
+        .filter(({ certificate }) => isListed(certificate, view.lists))
+        .flatMap(({ certificate, tier }) => {
+            const others = working.filter((other) => hasSameKey(other.certificate, certificate));
+            if (others.length === 0) return [];
+            const revoke = `run ${formatRevokeCommands(others, view)}, and deploy the list.`;
+            const current = others.find(({ isCurrent }) => isCurrent);
+            if (current === undefined)
+                return `A certificate of the ${tier} is revoked, but its key still works with ${others.length === 1 ? "another one" : `${others.length} others`}. To end it, ${revoke}`;
+            // Revoking a certificate after its renewal is fine, so this is only printed for the change itself.
+            const isNew =
+                !isListed(certificate, deployed.settled.lists) || isAdded(current, declared, deployed);
+            return isNew
+                ? `${formatCertificate(current.certificate)} has the key of a revoked certificate. If that key has leaked, raise \`generation\`, sign the new request, ${revoke}`
+                : [];
+        });
+    return [...new Set(warnings)];
+}
+
+function isAdded(
+    { certificate }: KnownCertificate,
+    { chain }: DeclaredTrust,
+    { history }: DeployedTrust,
+): boolean {
+    const before = parseBundle(joinChain(history?.certificates ?? {}));
+    return (
+        chain.some((each) => isSameCertificate(each, certificate)) &&
+        !before.some((each) => isSameCertificate(each, certificate))
+    );
+}
+
+/** A run cannot know that it will finish, so it only names the step after those of earlier runs. */
+function describeRoots({ declared, deployed }: PlannedChange, { known }: TrustView): readonly string[] {
+    const { latest, isFinished } = deployed.settled;
+    if (latest === undefined && deployed.history?.certificates.root === undefined) return [];
+    const before = latest === undefined ? deployed.roots : parseBundle(latest.roots);
+    const identify = (roots: DeclaredTrust["roots"]): string =>
+        roots.map(({ x509 }) => x509.fingerprint256).join();
+    if (identify(before) !== identify(declared.roots)) {
+        const added = declared.roots.filter((root) => !before.some((old) => isSameCertificate(old, root)));
+        const deadline =
+            before[0] === undefined ? "" : `, and by ${formatTime(before[0].notAfter)} at the latest`;
+        return [
+            ...added.map(
+                (root) =>
+                    `Every client must get the root ${formatCertificate(root)} from the output \`roots\` before a server presents a chain below it${deadline}.`,
+            ),
+            "This change of roots only counts once `pulumi up` has finished without an error, and without `--target` or `--exclude`. Run `pulumi preview` after that, to see what is left to do.",
+        ];
+    }
+    if (!isFinished) return ["An earlier change of roots or lists has not finished. This update repeats it."];
+    return parseBundle(declared.otherRoots).map((root) => {
+        const former = known.find(
+            ({ certificate, inUseUntil }) => inUseUntil !== "" && isSameAuthority(certificate, root),
+        );
+        const isNext = declared.root !== undefined && root.notAfter >= declared.root.notAfter;
+        const otherStep = isNext ? ROOT_MOVE : "Remove it from `trustedRoots` once nothing depends on it.";
+        return `The root ${formatCertificate(root)} is trusted too. For the next step: ${former === undefined ? otherStep : formatRootDrop(former.inUseUntil)}`;
+    });
+}

@@ -1,0 +1,257 @@
+/** Describes the offline-signed certificates and revocation lists of a stack for `portcullis status`. */
+import {
+    parseResources,
+    toUnreadPart,
+    type AccessPart,
+    type ParsedResource,
+    type StoredResource,
+} from "../../engine/stored-resources";
+import type { Expiry } from "../../shared/access/gate";
+import { PortcullisError } from "../../shared/errors";
+import { readListAddresses } from "../offline/list-address";
+import { TIERS } from "../offline/tiers";
+import { chainHistorySchema, type ChainHistory } from "../replaced-chains";
+import {
+    LIST_RENEWAL,
+    summarizeTrust,
+    trustRecordSchema,
+    type AddressedList,
+    type TrustSummary,
+} from "../trust-record";
+import { shortenSerial } from "../valid-certificates";
+import { formatCertificate, isSameAuthority, isSameCertificate, parseBundle } from "../x509/issuance";
+import { tryParseCertificate } from "../x509/parsed-certificate";
+import { findCertificateBlocks } from "../x509/pem";
+import { isSignedBy } from "../x509/revocation-list";
+import { findHandover } from "./handover";
+import {
+    hasSameKey,
+    isAccepted,
+    listKnownCertificates,
+    type KnownCertificate,
+    type TrustView,
+} from "./known-certificates";
+import { describeRenewal, formatHandoverStep, formatKeyEnding, formatRootDrop, ROOT_MOVE } from "./steps";
+
+/** In DevelopmentVault and OfflineAuthority's development mode, @pulumi/tls issues the certificates. */
+const DEVELOPMENT_STEPS = {
+    renewal: "Run `pulumi up --refresh` in its last 30 days.",
+    afterExpiry: "Run `pulumi up --refresh`.",
+};
+const LIST_AFTER_EXPIRY =
+    "Sign the next list with `portcullis sign crl --ca CA --key KEY --out LIST`, and run `pulumi up`. If its authority has expired too, renew that first; if it was replaced, remove the list from `revocation.lists`.";
+
+type Signed = ParsedResource<ChainHistory>;
+
+/** @param records what components have recorded themselves, whose current certificates are not read again */
+export function readSignedExpiries(
+    resources: readonly StoredResource[],
+    records: readonly AccessPart[],
+): readonly AccessPart[] {
+    const signed = parseResources(resources, "pki:SignedCertificates", chainHistorySchema.refine(isReadable));
+    const known = listKnownCertificates(signed.parsed.map(({ state }) => state));
+    const { trustByOwner, parts } = readTrust(resources, known);
+    const withRequests = new Set(
+        resources.filter(({ type }) => type.endsWith("pki:CertificateRequest")).map(({ parent }) => parent),
+    );
+    const isDevelopment = ({ owner }: Signed): boolean =>
+        owner.type === "DevelopmentVault" ||
+        (owner.type === "OfflineAuthority" && !withRequests.has(owner.id));
+    const offline = signed.parsed.filter((item) => !isDevelopment(item));
+    // VaultPki records the day when its issuer stops signing, which comes before the day when it expires.
+    const unrecorded = signed.parsed.filter(
+        ({ owner }) => !records.some((record) => record.owner.id === owner.id),
+    );
+    return [
+        ...unrecorded.map((item) => ({
+            owner: item.owner,
+            expiries: describeCurrent(item.state, trustByOwner.get(item.owner.id)).map((expiry) =>
+                isDevelopment(item) ? { ...expiry, ...DEVELOPMENT_STEPS } : expiry,
+            ),
+        })),
+        ...offline
+            .filter(({ owner }) => owner.type === "OfflineAuthority")
+            .map(({ owner, state }) => ({
+                owner,
+                expiries: describeHandover(state, trustByOwner.get(owner.id)?.latest?.inUse ?? [], records),
+            })),
+        ...describeReplaced(offline, [...trustByOwner.values()], known),
+        ...parts,
+        ...signed.unread,
+    ];
+}
+
+function isReadable({ certificates, replaced = [] }: ChainHistory): boolean {
+    return [...Object.values(certificates), ...replaced.map(({ chain }) => chain)]
+        .map((pem = "") => findCertificateBlocks(pem))
+        .every(
+            (blocks) => blocks.length > 0 && blocks.every((pem) => tryParseCertificate(pem) !== undefined),
+        );
+}
+
+function readTrust(resources: readonly StoredResource[], known: readonly KnownCertificate[]) {
+    const { parsed, unread } = parseResources(resources, "pki:TrustRecord", trustRecordSchema);
+    const trustByOwner = new Map<string, TrustSummary>();
+    const parts = [...new Map(parsed.map((item) => [item.owner.id, item])).values()].map(
+        ({ owner, resource }) => {
+            const own = parsed.filter((item) => item.owner.id === owner.id).map(({ state }) => state);
+            try {
+                const trust = summarizeTrust(own);
+                trustByOwner.set(owner.id, trust);
+                return { owner, expiries: trust.lists.map((list) => describeList(list, trust, known)) };
+            } catch (error) {
+                if (error instanceof PortcullisError) return toUnreadPart(resource, false);
+                throw error;
+            }
+        },
+    );
+    return { trustByOwner, parts: [...parts, ...unread] };
+}
+
+function describeList(
+    list: AddressedList,
+    { roots }: TrustSummary,
+    known: readonly KnownCertificate[],
+): Expiry {
+    const shared = { what: `the revocation list "${list.label}"`, at: list.nextUpdate.toISOString() };
+    const signers = known.filter(({ certificate }) => isSignedBy(list, certificate));
+    const isNeeded =
+        roots.some((root) => isSignedBy(list, root) && root.notAfter > list.nextUpdate) ||
+        signers.some(({ isCurrent, inUseUntil }) => isCurrent || inUseUntil > shared.at);
+    if (isNeeded) return { ...shared, renewal: LIST_RENEWAL, afterExpiry: LIST_AFTER_EXPIRY };
+    const renewal =
+        "Remove it from `revocation.lists` once nothing is in use below its authority, which was replaced. If another stack needs it for longer, sign the next one.";
+    return { ...shared, kind: "replaced", renewal };
+}
+
+function describeCurrent({ certificates }: ChainHistory, trust: TrustSummary | undefined): readonly Expiry[] {
+    const { intermediate = "", root = "" } = certificates;
+    const parents = {
+        root: "",
+        intermediate: root,
+        issuer: intermediate + root,
+        server: intermediate + root,
+    };
+    return TIERS.flatMap((tier) =>
+        parseBundle(certificates[tier] ?? "").map((certificate, index, own) => {
+            const shared = {
+                at: certificate.notAfter.toISOString(),
+                fingerprint: certificate.x509.fingerprint256,
+            };
+            if (index > 0)
+                return {
+                    ...shared,
+                    what: `the authority ${formatCertificate(certificate)} above the ${tier}`,
+                    renewal: `Have its owner renew it for the same key, replace it in \`signed.${tier}\`, and run \`pulumi up\`.`,
+                };
+            const hasNextRoot =
+                tier === "root" &&
+                trust?.roots.some(({ notAfter }) => notAfter > certificate.notAfter) === true;
+            const chain = [...own, ...parseBundle(parents[tier])];
+            return {
+                ...shared,
+                what: `the ${tier}'s certificate`,
+                ...describeRenewal(tier, chain, hasNextRoot ? ROOT_MOVE : undefined),
+            };
+        }),
+    );
+}
+
+function describeHandover(
+    history: ChainHistory,
+    inUse: readonly string[],
+    records: readonly AccessPart[],
+): readonly Expiry[] {
+    const handover = findHandover(history, inUse);
+    if (handover === undefined) return [];
+    // A VaultCluster writes its record after the secret from which its nodes load the chain.
+    const isDelivered = records.some(
+        ({ owner, expiries = [] }) =>
+            owner.type === "VaultCluster" &&
+            handover.chain.every(({ x509 }) =>
+                expiries.some(({ fingerprint }) => fingerprint === x509.fingerprint256),
+            ),
+    );
+    if (isDelivered) return [];
+    return [...new Set(handover.ends.map((end) => end.toISOString()))].map((at) => ({
+        kind: "handover",
+        what: "the server's earlier certificate chain",
+        at,
+        renewal: formatHandoverStep(handover.serialNumber),
+    }));
+}
+
+function describeReplaced(
+    items: readonly Signed[],
+    trust: readonly TrustSummary[],
+    known: readonly KnownCertificate[],
+): readonly AccessPart[] {
+    const changed = items.filter(({ state: { replaced = [] } }) => replaced.length > 0);
+    if (changed.length === 0) return [];
+    const view: TrustView = {
+        known,
+        roots: trust.flatMap(({ possibleRoots }) => possibleRoots),
+        lists: trust.flatMap(({ lists }) => lists),
+    };
+    // An authority's certificates are in VaultPki's chains too, and are listed once.
+    const owners = changed
+        .toSorted((a, b) => Number(a.owner.type === "VaultPki") - Number(b.owner.type === "VaultPki"))
+        .map(({ owner, state }) => ({ owner, own: listKnownCertificates([state]) }));
+    return view.known.flatMap((item) => {
+        const { owner } =
+            owners.find(({ own }) =>
+                own.some((each) => isSameCertificate(each.certificate, item.certificate)),
+            ) ?? {};
+        if (item.isCurrent || owner === undefined) return [];
+        const isSettled = trust.every(({ isFinished }) => isFinished);
+        const text =
+            item.tier === "root" ? describeFormerRoot(item, view, isSettled) : describeEarlier(item, view);
+        if (text === undefined) return [];
+        return {
+            owner,
+            expiries: [{ ...text, kind: "replaced", at: item.certificate.notAfter.toISOString() }],
+        };
+    });
+}
+
+type ExpiryText = Pick<Expiry, "what" | "renewal">;
+
+function describeFormerRoot(item: KnownCertificate, view: TrustView, isSettled: boolean): ExpiryText {
+    const what = `the former root ${formatCertificate(item.certificate)}`;
+    if (
+        view.known.some(
+            ({ isCurrent, certificate }) => isCurrent && isSameAuthority(certificate, item.certificate),
+        )
+    )
+        return { what, renewal: "Install the renewed root on every client before this one ends." };
+    if (!isAccepted(item, view))
+        return {
+            what,
+            renewal:
+                "Remove it from every client that still has it (docs/trust.md). This stack no longer trusts it.",
+        };
+    return {
+        what,
+        renewal: isSettled
+            ? formatRootDrop(item.inUseUntil)
+            : "Finish the last change first: run `pulumi up`.",
+    };
+}
+
+function describeEarlier(item: KnownCertificate, view: TrustView): ExpiryText | undefined {
+    const { certificate, tier } = item;
+    // Clients only fetch the lists that a certificate names.
+    const namesList = readListAddresses(certificate).length > 0;
+    if (!isAccepted(item, namesList ? view : { ...view, lists: [] })) return undefined;
+    const serial = shortenSerial(certificate.x509.serialNumber);
+    if (view.known.some((other) => other.isCurrent && hasSameKey(other.certificate, certificate)))
+        return {
+            what: `the ${tier}'s earlier certificate ${serial}`,
+            renewal:
+                "Let it expire: it has the current key. If that key has leaked, follow docs/leaked-key.md.",
+        };
+    return {
+        what: `the ${tier}'s replaced key, with the certificate ${serial}`,
+        renewal: formatKeyEnding(item, view),
+    };
+}

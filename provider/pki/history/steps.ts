@@ -1,0 +1,122 @@
+/** Words the steps that renew, hand over and end the certificates of a PKI with an offline root. */
+import type { Expiry } from "../../shared/access/gate";
+import { readListAddresses } from "../offline/list-address";
+import type { Tier } from "../offline/tiers";
+import { shortenSerial } from "../valid-certificates";
+import { formatTime } from "../x509/chain";
+import { formatCertificate, isSelfSigned } from "../x509/issuance";
+import type { ParsedCertificate } from "../x509/parsed-certificate";
+import {
+    hasSameKey,
+    isListed,
+    listIssuers,
+    type KnownCertificate,
+    type TrustView,
+} from "./known-certificates";
+
+export type Steps = Required<Pick<Expiry, "renewal" | "afterExpiry">>;
+
+const ROOT_GUIDE = '"A new root" in docs/authority.md';
+const NEW_ROOT = "Create a new root (`portcullis sign root`)";
+const ROOT_LIST = "with `revocation`, also add its list";
+const NODES_DELAY =
+    "If that run cannot reach Vault, repeat it after ten minutes, when the nodes have the new chain.";
+
+/** A renewal that gains less than this is not worth a signature. */
+const MIN_GAIN_MS = 90 * 86_400_000;
+
+function formatSigning(tier: Exclude<Tier, "root">, signer: string): string {
+    const output = tier === "issuer" ? "request" : `requests.${tier}`;
+    return `the output \`${output}\` with ${signer} (\`portcullis sign csr --tier ${tier}\`)`;
+}
+
+export const ROOT_MOVE = `Install the output \`roots\` on every client. Then sign ${formatSigning("intermediate", "the new root")}, replace \`signed.root\` and \`signed.intermediate\`, also in VaultPki, keep the old root in \`trustedRoots\`, and run \`pulumi up\` (step 2 of ${ROOT_GUIDE}).`;
+
+const INTERMEDIATE_RENEWAL = `Sign ${formatSigning("intermediate", "the root")}, replace \`signed.intermediate\`, also in VaultPki, and run \`pulumi up\`.`;
+const SERVER_RENEWAL = `Sign ${formatSigning("server", "the intermediate")}, replace \`signed.server\`, and run \`pulumi up\`.`;
+const ISSUER_SIGNING = `Sign ${formatSigning("issuer", "the intermediate")}, replace \`signed.issuer\`, and run \`pulumi up\`.`;
+
+const STEPS: Readonly<Record<Tier, Steps>> = {
+    root: {
+        renewal: `${NEW_ROOT}, add it to \`trustedRoots\` (${ROOT_LIST}), and run \`pulumi up\` (step 1 of ${ROOT_GUIDE}).`,
+        afterExpiry: `${NEW_ROOT}, or take the next one from \`trustedRoots\`, and set it as \`signed.root\`, also in VaultPki (${ROOT_LIST}, in place of the old root's). Sign the intermediate, and then the server and the issuer, again. Deploy them in one \`pulumi up\`, and install the output \`roots\` on every client.`,
+    },
+    intermediate: {
+        renewal: INTERMEDIATE_RENEWAL,
+        afterExpiry: `${INTERMEDIATE_RENEWAL} Renew an expired server certificate in the same run.`,
+    },
+    issuer: { renewal: ISSUER_SIGNING, afterExpiry: ISSUER_SIGNING },
+    server: { renewal: SERVER_RENEWAL, afterExpiry: `${SERVER_RENEWAL} ${NODES_DELAY}` },
+};
+
+/**
+ * Returns the steps for the first certificate of a chain. No certificate outlives its issuer, so they begin with the
+ * authorities above it that end too soon.
+ * @param ownRenewal replaces the tier's usual step before the expiry
+ */
+export function describeRenewal(
+    tier: Tier,
+    [certificate, ...above]: readonly ParsedCertificate[],
+    ownRenewal = STEPS[tier].renewal,
+): Steps {
+    const { afterExpiry } = STEPS[tier];
+    const limit = (certificate?.notAfter.getTime() ?? 0) + MIN_GAIN_MS;
+    const ending = above.findLast(({ notAfter }) => notAfter.getTime() < limit);
+    if (ending === undefined) return { renewal: ownRenewal, afterExpiry };
+    const end = `which ends on ${formatTime(ending.notAfter)}`;
+    const first = isSelfSigned(ending)
+        ? `Replace the root first, ${end}: follow ${ROOT_GUIDE}.`
+        : `Renew the intermediate first, ${end}: have its request signed again, and replace \`signed.intermediate\` in each component.`;
+    return { renewal: `${first} ${ownRenewal}`, afterExpiry: `${first} ${afterExpiry}` };
+}
+
+export function formatIssuerRenewal(nextGeneration: number): string {
+    return `Set \`generation: ${nextGeneration}\` and run \`pulumi up\`. ${ISSUER_SIGNING}`;
+}
+
+export function formatHandoverStep(serialNumber: string): string {
+    return `Give the output \`tls\` to every server that presents it. Then add "${shortenSerial(serialNumber)}" to \`inUse\`, and run \`pulumi up\`.`;
+}
+
+export function formatRootDrop(inUseUntil: string): string {
+    return `Wait until ${formatTime(new Date(inUseUntil))}, and until every server has the new chain. Then remove the old root from \`trustedRoots\`, and its list from \`revocation.lists\`, run \`pulumi up\`, and remove it from every client (step 3 of ${ROOT_GUIDE}).`;
+}
+
+/** Returns one command for each authority that has signed some of the certificates. */
+export function formatRevokeCommands(items: readonly KnownCertificate[], { known }: TrustView): string {
+    const flagsBySigner = new Map<string, string>();
+    for (const { certificate } of items) {
+        const issuers = listIssuers(certificate, known);
+        const issuer = issuers.find(({ isCurrent }) => isCurrent) ?? issuers.at(-1);
+        const signer =
+            issuer === undefined
+                ? "its issuer"
+                : `the ${issuer.tier} ${formatCertificate(issuer.certificate)}`;
+        flagsBySigner.set(
+            signer,
+            `${flagsBySigner.get(signer) ?? ""} --revoke-serial ${certificate.x509.serialNumber}`,
+        );
+    }
+    return [...flagsBySigner]
+        .map(
+            ([signer, flags]) =>
+                `\`portcullis sign crl --ca CA --key KEY --out LIST${flags}\` with ${signer}`,
+        )
+        .join(", and ");
+}
+
+/** Returns the step that ends a replaced key, which must cover all of its certificates. */
+export function formatKeyEnding({ certificate, tier }: KnownCertificate, view: TrustView): string {
+    const ofKey = view.known.filter((other) => hasSameKey(other.certificate, certificate));
+    const unrevoked = ofKey.filter((other) => !isListed(other.certificate, view.lists));
+    const lastUse = ofKey.map(({ inUseUntil }) => (inUseUntil === "" ? 0 : Date.parse(inUseUntil)));
+    const wait =
+        tier === "server"
+            ? "once no server uses it"
+            : `after ${formatTime(new Date(Math.max(...lastUse)))}, when nothing depends on it`;
+    const revoke = `Revoke it ${wait}: run ${formatRevokeCommands(unrevoked, view)}, put the list in \`revocation.lists\` of OfflineAuthority, and run \`pulumi up\`.`;
+    if (ofKey.every((other) => readListAddresses(other.certificate).length > 0))
+        return `${revoke} That stops the clients that check revocation; also follow "Give Vault the lists" in docs/leaked-key.md.`;
+    const otherClients = `Its certificate names no list, so ${tier === "intermediate" ? "only a new root stops" : "only a new key of the intermediate under a new root stops"} it at other clients.`;
+    return `${unrevoked.length > 0 ? `${revoke} ` : ""}Hand the list that revokes it to each client, and follow "Give Vault the lists" in docs/leaked-key.md. ${otherClients}`;
+}
