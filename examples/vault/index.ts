@@ -73,6 +73,7 @@ const authority = new OfflineAuthority("example", {
 export const requests = authority.requests;
 /** For everyone who must trust these certificates: see docs/trust.md. */
 export const roots = authority.roots;
+export const validCertificates = authority.validCertificates;
 
 // The second run: everything else. The third adds the issuer's certificate, and what needs it.
 const platform = authority.whenSigned((files, tls) => {

@@ -83,7 +83,7 @@ export function readSignedExpiries(
 
 function isReadable({ certificates, replaced = [] }: ChainHistory): boolean {
     return [...Object.values(certificates), ...replaced.map(({ chain }) => chain)]
-        .map((pem = "") => findCertificateBlocks(pem))
+        .map((pem) => findCertificateBlocks(pem))
         .every(
             (blocks) => blocks.length > 0 && blocks.every((pem) => tryParseCertificate(pem) !== undefined),
         );

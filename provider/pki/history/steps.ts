@@ -30,7 +30,7 @@ function formatSigning(tier: Exclude<Tier, "root">, signer: string): string {
     return `the output \`${output}\` with ${signer} (\`portcullis sign csr --tier ${tier}\`)`;
 }
 
-export const ROOT_MOVE = `Install the output \`roots\` on every client. Then sign ${formatSigning("intermediate", "the new root")}, replace \`signed.root\` and \`signed.intermediate\`, also in VaultPki, keep the old root in \`trustedRoots\`, and run \`pulumi up\` (step 2 of ${ROOT_GUIDE}).`;
+export const ROOT_MOVE = `Install the output \`roots\` on every client. Then sign ${formatSigning("intermediate", "the new root")}, replace \`signed.root\` and \`signed.intermediate\`, also in VaultPki, put the old root in \`trustedRoots\`, and run \`pulumi up\` (step 2 of ${ROOT_GUIDE}).`;
 
 const INTERMEDIATE_RENEWAL = `Sign ${formatSigning("intermediate", "the root")}, replace \`signed.intermediate\`, also in VaultPki, and run \`pulumi up\`.`;
 const SERVER_RENEWAL = `Sign ${formatSigning("server", "the intermediate")}, replace \`signed.server\`, and run \`pulumi up\`.`;

@@ -42,6 +42,11 @@ export async function replaceServerKey(scene: LeakScene): Promise<void> {
     await follow(platform, block("leaked-key", "The server's key"));
     await reloadNodes(scene);
     await assertVerdict(scene, stolen.cert, "revoked");
+    const { stdout } = await platform.workstation.attempt(
+        `exec 2>&1\n${block("leaked-key", "Check the result")}`,
+    );
+    assert.match(stdout, /certificate revoked/);
+    assert.match(stdout, /^vault.pem: OK/m);
     await lockOutThief(platform, stolen);
 }
 
@@ -69,7 +74,7 @@ export async function replaceIntermediate(scene: LeakScene): Promise<void> {
     const [leafList, thiefsList] = before.lists.split(/(?=-----BEGIN)/);
     await visitOfflineMachine(
         platform,
-        "intermediate.csr leaked-intermediate.pem root.crl",
+        "intermediate.csr leaked-intermediate.pem earlier.txt root.crl",
         step(1),
         "intermediate-ca.pem root.crl",
     );

@@ -101,6 +101,9 @@ describe("refused, with what to do", () => {
 
     test("an expired one", () => {
         const later = new Date(now.getTime() + 731 * DAY * 1_000);
-        expect(() => validateIssuer(given, SETTINGS, later)).toThrow(/signed.issuer: It expired on/);
+        // Only SignedCertificates knows whether it is deployed already, and refuses it otherwise.
+        expect(validateIssuer(given, SETTINGS, later).warnings).toContainEqual(
+            expect.stringMatching(/signed.issuer: It expired on/),
+        );
     });
 });
