@@ -99,6 +99,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 plain: true,
             },
         },
+        inUse: { kind: "list", each: { kind: "text" } },
         operator: {},
         keepDefaultRule: { plain: true, kind: "boolean" },
         keepCockpitRule: { plain: true, kind: "boolean" },

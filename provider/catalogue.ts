@@ -146,6 +146,7 @@ export const RESOURCE_TYPES = {
             "serialNumber",
         ],
         secrets: ["privateKeyPem", "authorityPrivateKeyPem", "credentials"],
+        printed: ["commonName"],
         limits: ["validity", "csrPem"],
     },
     "pki:CertificateRequest": {

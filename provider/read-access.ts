@@ -14,7 +14,7 @@ import {
     type UnreadResource,
 } from "./engine/stored-resources";
 import { readOutscaleAccounts } from "./outscale/stored-access/read-accounts";
-import { readCertificateExpiries } from "./pki/stored-expiries";
+import { readSignedExpiries } from "./pki/history/expiries";
 import { accessSchema, type Access } from "./shared/access/gate";
 import { describeInitializationAccess } from "./vault/initialization/access";
 import type { GateKey, TypeToken } from "./catalogue";
@@ -42,15 +42,21 @@ const RESOURCE_GATES = {
 } satisfies Record<GateKey & TypeToken, unknown>;
 
 /** Takes the resources of the dynamic provider and of the plugin, and ignores those that say nothing about access. */
-export function readAccess(resources: readonly StoredResource[]): readonly ComponentAccess[] {
+export function readAccess(
+    resources: readonly StoredResource[],
+    now = new Date(),
+): readonly ComponentAccess[] {
     const records = [
         ...readRecords(resources),
         ...Object.entries(RESOURCE_GATES).flatMap((gate) => describeEach(resources, ...gate)),
     ];
     return mergeByOwner([
-        ...readOutscaleAccounts(resources),
+        ...readOutscaleAccounts(resources, now),
         ...records,
-        ...readCertificateExpiries(resources, records),
+        ...readSignedExpiries(
+            resources.filter(({ isPendingDelete }) => isPendingDelete !== true),
+            records,
+        ),
     ]);
 }
 

@@ -18,7 +18,7 @@ export function assessStack(
     liveFindings: readonly Finding[] = [],
 ): StackReport {
     // The order in a state depends on which resource was deployed first.
-    const components = readPrintableAccess(details).toSorted(
+    const components = readPrintableAccess(details, period.now).toSorted(
         (a, b) => Number(a.name > b.name) - Number(a.name < b.name),
     );
     const unsettled = findUnsettledGates(details);

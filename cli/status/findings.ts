@@ -88,7 +88,9 @@ function checkComponentTypes({ state, components }: StateDetails): readonly Find
 
 function checkReadable({ name, unread, access }: ComponentAccess): readonly Finding[] {
     const listUnread = (isEncrypted: boolean): string[] =>
-        unread.filter((item) => item.isEncrypted === isEncrypted).map((item) => item.name);
+        unread
+            .filter((item) => item.isEncrypted === isEncrypted && item.isOutdated !== true)
+            .map((item) => item.name);
     const undated = access.expiries.filter(({ at }) => Number.isNaN(Date.parse(at))).map(({ what }) => what);
     const report = (names: readonly string[], fault: string, remedy: string): Finding[] => {
         const text = `What the state says about ${joinNamesTruncated(names, MAX_NAMES)} is ${fault}.`;
@@ -98,6 +100,11 @@ function checkReadable({ name, unread, access }: ComponentAccess): readonly Find
     };
     return [
         ...report(listUnread(true), "partly secret", SHOW_SECRETS_REMEDY),
+        ...report(
+            unread.filter((item) => item.isOutdated === true).map((item) => item.name),
+            "incomplete: an older release did not list the earlier certificates",
+            "Run `pulumi up`, which lists those that the state still has.",
+        ),
         ...report([...listUnread(false), ...undated], "malformed", MALFORMED_REMEDY),
     ];
 }

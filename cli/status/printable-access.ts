@@ -12,11 +12,14 @@ const SECRET_STEPS = {
 };
 
 /** If the state has readable secrets, it is read with and without them, and what only the former shows is masked. */
-export function readPrintableAccess({ state, revealed }: StateDetails): readonly ComponentAccess[] {
-    const components = readAccess(state.resources);
+export function readPrintableAccess(
+    { state, revealed }: StateDetails,
+    now: Date,
+): readonly ComponentAccess[] {
+    const components = readAccess(state.resources, now);
     if (revealed === undefined) return components;
     const byId = new Map(components.map((component) => [component.id, component]));
-    return readAccess(revealed.resources).map((component) => {
+    return readAccess(revealed.resources, now).map((component) => {
         const { name = SECRET, access = { gates: [], expiries: [] } } = byId.get(component.id) ?? {};
         return { ...component, name, access: maskAccess(component.access, access) };
     });

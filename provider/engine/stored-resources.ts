@@ -9,6 +9,7 @@ export interface StoredResource {
     /** The full Pulumi type, under the dynamic provider or the plugin. */
     readonly type: string;
     readonly name: string;
+    readonly id?: string | undefined;
     readonly outputs: unknown;
     /** The URN of its parent. */
     readonly parent?: string | undefined;
@@ -31,6 +32,8 @@ export interface UnreadResource {
     readonly name: string;
     /** Whether the outputs in question are encrypted, rather than missing or malformed. */
     readonly isEncrypted: boolean;
+    /** Whether an older release stored too little, which the next update makes up for. */
+    readonly isOutdated?: boolean;
 }
 
 /** What one resource, or a few together, say about access to their owner. */

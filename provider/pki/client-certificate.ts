@@ -4,7 +4,13 @@ import { findChangedProperties } from "../engine/changes";
 import { durationField, parseDuration } from "../shared/duration";
 import { checkInputs, isKnown } from "../engine/inputs";
 import { parseValidItems } from "../engine/declarations";
-import type { CheckFailure, Context, PlannedInputs, ResourceType } from "../engine/resource";
+import {
+    NOTHING_CHANGED,
+    type CheckFailure,
+    type Context,
+    type PlannedInputs,
+    type ResourceType,
+} from "../engine/resource";
 import { findAuthorityProblem, readValidityPeriod, verifyClientCertificate } from "./x509/chain";
 import { updateCredentials, type Credential } from "./credentials";
 import * as fields from "./fields";
@@ -20,6 +26,19 @@ import { invalidInput } from "../shared/errors";
 import { normalisePem } from "./x509/pem";
 import { isRenewalDue, DURATION_COMPARATORS } from "./renewal-timing";
 import { normaliseRequest } from "./x509/request";
+import { HINTS_INPUT } from "../engine/engine-names";
+import { isSecretInput } from "../engine/secret-inputs";
+import { recordClientInRun } from "./clients/client-run";
+import {
+    describePending,
+    formatIssueNotice,
+    listHistoryPems,
+    readHistory,
+    updateEarlierPems,
+} from "./clients/earlier";
+import { mergeHistories, type CertificateList } from "./clients/history";
+import { hasUnlistedCertificates } from "./clients/stored-clients";
+import { isConfirmed } from "./valid-certificates";
 
 export interface ClientCertificateInputs {
     /** The subject's common name, used verbatim: 1 to 64 characters. */
@@ -38,12 +57,18 @@ export interface ClientCertificateInputs {
     readonly validity: string;
     /** How long before expiry an update renews the certificate. Default: "30d". */
     readonly renewBefore: string;
+    /** The serial numbers of the certificates that the holder now uses. */
+    readonly inUse?: readonly string[] | undefined;
+    /** `<component>/<client>` for a client of AccountMfa, which announces the certificates itself. Set by `check`. */
+    readonly clientPath?: string | undefined;
 }
 
 /** The inputs and the issued certificate. `privateKeyPem` is secret, and absent with `csrPem`. */
 export interface ClientCertificateState extends ClientCertificateInputs, IssuedCertificate {
     /** The current and unexpired earlier certificates, with their generated keys, newest first. Secret. */
     readonly credentials: readonly Credential[];
+    /** The replaced certificates, oldest first: those that are valid, and the last one until its successor is confirmed. */
+    readonly earlierCertificatePems?: readonly string[] | undefined;
 }
 
 const inputsSchema = z.object({
@@ -57,7 +82,9 @@ const inputsSchema = z.object({
     keyAlgorithm: fields.keyAlgorithmSchema.optional(),
     validity: durationField().default("365d"),
     renewBefore: durationField().default("30d"),
+    inUse: z.array(z.string()).optional(),
 });
+const hintsSchema = z.object({ component: z.string(), part: z.string() }).optional();
 
 /** Matches the inputs of any ClientCertificate that has the CA's private key. */
 const issuerSchema = z.object({ authorityCertificatePem: z.string(), authorityPrivateKeyPem: z.string() });
@@ -65,7 +92,7 @@ const issuerSchema = z.object({ authorityCertificatePem: z.string(), authorityPr
 /** Changing one of these issues a new certificate. */
 const REISSUE_PROPERTIES = ["commonName", "csrPem", "keyAlgorithm", "validity"] as const;
 /** These can change without a new certificate. */
-const OTHER_PROPERTIES = ["authorityCertificatePem", "authorityKeyFile", "renewBefore"] as const;
+const OTHER_PROPERTIES = ["authorityCertificatePem", "authorityKeyFile", "renewBefore", "inUse"] as const;
 
 const TOKEN = "pki:ClientCertificate";
 
@@ -92,6 +119,42 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
         };
     },
 
+    checkInRun(inputs, oldInputs, { now, declared }) {
+        const result = clientCertificate.check(inputs, now(), oldInputs);
+        const hints = hintsSchema.parse(inputs[HINTS_INPUT]);
+        if (hints !== undefined)
+            return Promise.resolve({
+                ...result,
+                inputs: { ...result.inputs, clientPath: `${hints.component}/${hints.part}` },
+            });
+        const isFirstPreview =
+            Object.keys(oldInputs).length === 0 && !declared.isDeployment && result.failures.length === 0;
+        return Promise.resolve(
+            isFirstPreview ? { ...result, note: formatNotice(inputs, [], now()) } : result,
+        );
+    },
+
+    verify(state, inputs, { now, declared, log }) {
+        const isKept = !isReissued(state, inputs, now());
+        if (typeof inputs.clientPath === "string")
+            recordClientInRun(inputs.clientPath, { pems: listHistoryPems(state), isKept }, declared);
+        else if (!isKept && declared.hasProgram && !declared.isDeployment)
+            log?.(
+                formatNotice(
+                    inputs,
+                    mergeHistories(readHistory("", state), new Map([["", describePending("")]])),
+                    now(),
+                ),
+            );
+        return Promise.resolve();
+    },
+
+    /** One update lists the earlier certificates that an older release kept only among its secrets. */
+    drift: (id, state) =>
+        Promise.resolve(
+            hasUnlistedCertificates(id, state) ? { changed: ["credentials"], replaces: [] } : NOTHING_CHANGED,
+        ),
+
     diff(state, inputs, now) {
         const properties = [...REISSUE_PROPERTIES, ...OTHER_PROPERTIES];
         const changed = findChangedProperties(state, inputs, properties, DURATION_COMPARATORS);
@@ -105,7 +168,11 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
         const now = context.now();
         const issued = await issue(inputs, context);
         const credentials = updateCredentials([], issued, now);
-        return { id: issued.serialNumber, state: { ...inputs, ...issued, credentials } };
+        if (inputs.clientPath === undefined) context.log?.(formatNotice(inputs, [], now));
+        return {
+            id: issued.serialNumber,
+            state: { ...inputs, ...issued, credentials, earlierCertificatePems: [] },
+        };
     },
 
     /** There is no remote object to refresh. */
@@ -113,17 +180,55 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
 
     async update(_id, state, inputs, context) {
         const now = context.now();
-        const keepCertificate =
-            findChangedProperties(state, inputs, REISSUE_PROPERTIES, DURATION_COMPARATORS).length === 0 &&
-            !isRenewalUseful(state, inputs, now) &&
-            isStillTrusted(state, inputs, now);
-        const issued = keepCertificate ? pickIssuedFields(state) : await issue(inputs, context);
-        return { ...inputs, ...issued, credentials: updateCredentials(state.credentials, issued, now) };
+        const isNew = isReissued(state, inputs, now);
+        const issued = isNew ? await issue(inputs, context) : pickIssuedFields(state);
+        // AccountMfa's plan keeps the one replaced key that Pulumi may still need.
+        const needsEarlierKeys =
+            inputs.clientPath === undefined && !isConfirmed(issued.serialNumber, inputs.inUse ?? []);
+        const next = {
+            ...inputs,
+            ...issued,
+            credentials: updateCredentials(needsEarlierKeys ? state.credentials : [], issued, now),
+            earlierCertificatePems: updateEarlierPems(state, { ...inputs, ...issued }, now),
+        };
+        if (isNew && inputs.clientPath === undefined)
+            context.log?.(formatNotice(inputs, readHistory("", next), now));
+        return next;
     },
 
     /** Nothing is revoked. The certificate works until it expires, or until no access rule trusts its CA. */
     delete: () => Promise.resolve(),
 };
+
+/** In a preview, an authority whose certificate is unknown is taken to be renewed with the same key. */
+function isReissued(
+    state: ClientCertificateState,
+    inputs: PlannedInputs<ClientCertificateInputs>,
+    now: Date,
+): boolean {
+    if (findChangedProperties(state, inputs, REISSUE_PROPERTIES, DURATION_COMPARATORS).length > 0)
+        return true;
+    const known = { ...state, ...pickKnownRenewalInputs(inputs) };
+    if (!isKnown<string>(inputs.authorityCertificatePem))
+        return isRenewalDue(state.notAfter, known.renewBefore, now);
+    if (isRenewalUseful(state, known, now)) return true;
+    return (
+        known.authorityCertificatePem !== state.authorityCertificatePem && !isStillTrusted(state, known, now)
+    );
+}
+
+function formatNotice(
+    inputs: { readonly commonName?: unknown; readonly csrPem?: unknown },
+    history: CertificateList,
+    now: Date,
+): string {
+    const { commonName, csrPem } = inputs;
+    const who =
+        typeof commonName === "string" && !isSecretInput("commonName", inputs)
+            ? `"${commonName}"`
+            : "a client";
+    return formatIssueNotice(who, history, csrPem === undefined, now);
+}
 
 /** Issues a certificate. Stored inputs lack the CA's key, so it comes from a ClientCertificate in the program. */
 async function issue(

@@ -13,7 +13,7 @@ import { readState, type StateAccess } from "../explain/read-state";
 import type { AccessReport } from "../explain/report";
 import { LIMITS } from "../../../provider/shared/input/limits";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
-import { parseExportedState } from "../../../provider/engine/exported-state";
+import { parseExportedState, type ExportedResource } from "../../../provider/engine/exported-state";
 import { resolveAccountSettings, type AccountFlags } from "./account-settings";
 import { describeFile, invalidFlagError, readText } from "../../shared/files";
 import { withWaitIndicator } from "../../shared/terminal/waiting";
@@ -22,6 +22,7 @@ import { parseAtOption } from "./at-option";
 import { serializeReportChunks } from "./json";
 import { parseLogOptions, type LogFlags } from "./log-options";
 import { renderReport, type TextOptions } from "./text";
+import { explainCertificates } from "../explain/certificates";
 
 export interface ExplainFlags extends AccountFlags, LogFlags {
     readonly state?: string;
@@ -63,12 +64,14 @@ async function buildReport(flags: ExplainFlags): Promise<AccessReport> {
     const identities = [...(state?.identities ?? []), ...flagIdentities];
     refuseDuplicateNames(identities);
     const { snapshot, liveAccount } = await loadAccount(flags, state);
+    const authorityPems = [...(state?.authorityPems ?? []), ...flagAuthorityPems];
+    const listed = state && explainCertificates(state.resources, snapshot, authorityPems, evaluationTime);
     // `unread` holds messages about the identities and CA certificates in the state that could not be read.
-    const report = explainAccess(
-        { ...snapshot, notes: [...snapshot.notes, ...(state?.unread ?? [])] },
-        { identities, authorityPems: [...(state?.authorityPems ?? []), ...flagAuthorityPems] },
-        evaluationTime,
-    );
+    const notes = [...snapshot.notes, ...(state?.unread ?? []), ...(listed?.notes ?? [])];
+    const report = {
+        ...explainAccess({ ...snapshot, notes }, { identities, authorityPems }, evaluationTime),
+        ...(listed && { certificates: listed.certificates }),
+    };
     if (logQuery === undefined) return report;
     const api = createOutscaleApi(resolveAccountSettings(flags));
     const warnings = await withWaitIndicator("Checking the account", () =>
@@ -89,6 +92,7 @@ function refuseConflictingFlags({ state, preview, provider }: ExplainFlags): voi
 }
 
 interface LoadedState extends StateAccess {
+    readonly resources: readonly ExportedResource[];
     /** The outputs of all its resources. */
     readonly outputs: readonly object[];
 }
@@ -96,7 +100,11 @@ interface LoadedState extends StateAccess {
 async function loadState(path: string): Promise<LoadedState> {
     const file = nameInput(path);
     const state = parseExportedState(await readText(path, "--state", LIMITS.state), file);
-    return { ...readState(state, file), outputs: state.resources.map(({ outputs }) => outputs) };
+    return {
+        ...readState(state, file),
+        resources: state.resources,
+        outputs: state.resources.map(({ outputs }) => outputs),
+    };
 }
 
 /** Returns the rules to report on (`snapshot`), and the account as it is today, unless a state replaces it. */

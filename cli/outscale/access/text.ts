@@ -12,6 +12,7 @@ import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { formatColumns, type StyledCell } from "../../shared/terminal/columns";
 import { buildCallerRows, CALL_LOG_NOTE } from "./calls-text";
 import { isVerdictLabel, formatVerdict, buildSummaryRows } from "./summary";
+import { shortenSerial } from "../../../provider/pki/valid-certificates";
 
 const DEFAULT_WIDTH = 110;
 
@@ -63,6 +64,7 @@ export function renderReport(report: AccessReport, options: TextOptions = {}): s
     const callerRows = recentCalls && buildCallerRows(recentCalls, formatIds, limits.names);
     // Without identities, "nobody would lose access" would seem to speak of the callers in the log.
     const isCallsOnly = recentCalls !== undefined && report.identities.length === 0;
+    const certificateRows = buildCertificateRows(report, context);
     const sections = [
         formatColumns([[formatHeadline(report.source)], [`Checked for ${report.at}.`]], 0, width),
         ...(summary.length === 0 ? [] : [renderTable("SUMMARY", summary)]),
@@ -75,6 +77,9 @@ export function renderReport(report: AccessReport, options: TextOptions = {}): s
               ]
             : []),
         ...(isCallsOnly ? [] : [renderTable("IDENTITIES", buildIdentityRows(report, context))]),
+        ...(certificateRows.length === 0
+            ? []
+            : [renderTable("OTHER CERTIFICATES THAT STILL GET IN", certificateRows)]),
         renderSection("ACCESS RULES", renderRules(report, context)),
         ...(isCallsOnly
             ? []
@@ -119,6 +124,28 @@ function formatHeadline(source: AccessSource): string {
         case "preview":
             return `The OUTSCALE account after the update that is previewed in ${source.file}`;
     }
+}
+
+const STATUS_LABELS = { current: "not protected", earlier: "replaced", removed: "client removed" };
+
+/** Leaves out the current certificates of the identities, which have their own section. */
+function buildCertificateRows(
+    { certificates = [], identities }: AccessReport,
+    { formatIds, limits }: RenderContext,
+): Rows {
+    const names = new Set(identities.map(({ name }) => name));
+    const rows = certificates
+        .filter(({ holder, status, by }) => by.length > 0 && (status !== "current" || !names.has(holder)))
+        .map(({ holder, status, serialNumber, notAfter, by }) => [
+            holder,
+            shortenSerial(serialNumber ?? "-"),
+            STATUS_LABELS[status],
+            `until ${notAfter.slice(0, 10)}, by ${formatIds(by)}`,
+        ]);
+    const omitted = rows.length - limits.names;
+    return omitted > 0
+        ? [...rows.slice(0, limits.names), [`and ${omitted} more`, "", "", "see --details"]]
+        : rows;
 }
 
 function buildIdentityRows(report: AccessReport, { formatIds, paintVerdict }: RenderContext): Rows {

@@ -19,6 +19,8 @@ export interface AccessReport {
     readonly policy: PolicyReport | null;
     /** Messages about data that was unknown or omitted, and how to supply it. */
     readonly notes: readonly string[];
+    /** The unexpired client certificates that the state knows. Present only with `--state`. */
+    readonly certificates?: readonly CertificateReport[];
     /** Present only with `--recent-calls`. */
     readonly recentCalls?: RecentCallsReport;
 }
@@ -29,6 +31,17 @@ export type AccessSource =
     /** `stack` is `<project>/<stack>`, or null for a state without resources. */
     | { readonly kind: "state"; readonly file: string; readonly stack: string | null }
     | { readonly kind: "preview"; readonly file: string };
+
+export interface CertificateReport {
+    readonly holder: string;
+    /** This and the key are null if an older release recorded only the end. */
+    readonly serialNumber: string | null;
+    readonly keyFingerprint: string | null;
+    readonly notAfter: string;
+    readonly status: "current" | "earlier" | "removed";
+    /** The ids of the rules that accept it, from their addresses. */
+    readonly by: readonly string[];
+}
 
 export interface CertificateSummary {
     /** The subject's common name, or null if it cannot be determined. */

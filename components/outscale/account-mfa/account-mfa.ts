@@ -5,7 +5,7 @@ import type { AccountMfaArgs } from "./args";
 import type { Client } from "./clients";
 import { createBundles, createProfiles } from "./profiles-and-bundles";
 import { buildSavedOutputHints } from "./hints";
-import { readSavedOutputs, buildOutputsToSave } from "./saved-outputs";
+import { readSavedOutputs, buildOutputsToSave } from "./outputs/saved-outputs";
 import { validateComponentOptions } from "./options";
 import { createPlan } from "./plan";
 import { withMaskedSecrets } from "./secrets";
@@ -22,6 +22,7 @@ import {
 import { Component } from "../../shared/component";
 import { isObject } from "../../shared/arguments/type-guards";
 import { accountSchema } from "./schema";
+import { listValidCertificates, type ValidClientCertificate } from "./outputs/valid-certificates";
 
 /** A client's certificate as the component's output. */
 export interface ClientOutput {
@@ -60,6 +61,8 @@ export class AccountMfa extends Component {
     public readonly ruleIds: pulumi.Output<Record<string, string>>;
     /** Certificates and private keys of the clients, by name; encrypted in state. */
     public readonly certificates: pulumi.Output<Record<string, ClientOutput>>;
+    /** Every client certificate that has not expired, including replaced ones and those of removed clients. */
+    public readonly validCertificates: pulumi.Output<ValidClientCertificate[]>;
     /** The id and criteria of each account rule that this component does not declare. Such rules admit callers too. */
     public readonly otherRules: pulumi.Output<string[]>;
     /** The component's access keys, by name, with their secrets; encrypted in state. */
@@ -98,13 +101,14 @@ export class AccountMfa extends Component {
         this.caIds = pulumi.output(caIds);
         this.ruleIds = pulumi.output(Object.fromEntries(rules.map((rule) => [rule.name, rule.ruleId])));
         this.certificates = toCertificatesOutput(setup.clients);
+        this.validCertificates = listValidCertificates(setup, plan.certificateList, savedOutputs);
         this.accessKeys = toAccessKeysOutput(accessKeys);
         this.otherRules = finalProof.otherRules;
         warnAboutOtherRules(this.otherRules, settings.knownRules ?? [], this);
         warnAboutSettings(settings, this);
         warnAboutOperator(setup, savedOutputs);
         // The secret outputs are not registered: the children's states already contain them.
-        const { authorityPems, ruleIds, otherRules } = this;
+        const { authorityPems, ruleIds, otherRules, validCertificates } = this;
         const activeKeys = trackActiveKeys(settings, savedOutputs, this);
         const exposedAuthorities = trackExposedAuthorities(setup, savedOutputs);
         const outputs = {
@@ -114,6 +118,7 @@ export class AccountMfa extends Component {
             caIds: this.caIds,
             ruleIds,
             otherRules,
+            validCertificates,
         };
         this.registerOutputs(buildOutputsToSave(outputs, setup, finalProof, savedOutputs));
     }

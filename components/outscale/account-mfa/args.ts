@@ -42,8 +42,8 @@ export interface MadeAuthorityArgs {
      */
     generation?: number;
     /**
-     * Whether the previous generation is still accepted. Default: true. With false, a rotation is refused if it would
-     * lock out a client in `protect` that still uses its certificate from the last deployment.
+     * Whether the previous generation is still accepted. Default: true. Set it to false once the clients use their
+     * new certificates: that issues nothing. Set it to true again together with the next `generation`.
      */
     keepPrevious?: boolean;
 }
@@ -210,6 +210,13 @@ export interface AccountMfaArgs {
      * same identity in every deployment.
      */
     protect?: (ProtectedClientArgs | ProtectedIdentityArgs)[];
+    /**
+     * Confirms hand-overs: the serial numbers (or their last 8 digits) of new certificates, and the ids of new access
+     * keys, that their holders now use. Updates and `portcullis status` print the values. If it is set, a change that
+     * ends a protected client's earlier certificate is refused until the new one is confirmed; otherwise that is a
+     * warning. Default: none.
+     */
+    inUse?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * The certificate that Pulumi presents once the rules require one, and that it tests the rules with: the name of a
      * client whose private key is available, or a separate certificate. Default: a client with a private key that

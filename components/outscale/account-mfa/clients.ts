@@ -1,6 +1,6 @@
 /** Builds AccountMfa's clients, issuing certificates where needed, and the identities that no change may lock out. */
 import * as pulumi from "@pulumi/pulumi";
-import { readCommonName, readValidityPeriod } from "../../../provider/pki/x509/chain";
+import { readCommonName } from "../../../provider/pki/x509/chain";
 import { fingerprintSha1 } from "../../../provider/pki/x509/pem";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type {
@@ -12,18 +12,17 @@ import type { AccountMfaArgs, GivenClientArgs, IssuedClientArgs, ProtectedClient
 import type { Authorities, Issuer } from "./authority";
 import { UNPROTECTED } from "./options";
 import { findClient } from "./references";
+import { withHints } from "./hints";
 
 export interface Client {
     readonly name: string;
     readonly certificatePem: pulumi.Output<string>;
     readonly commonName: pulumi.Input<string>;
-    /** When the certificate expires, ISO 8601. */
-    readonly notAfter: pulumi.Output<string>;
     /** The issuing authority's fingerprint, if the component issued the certificate. */
     readonly issuer?: pulumi.Output<string>;
     /** Absent if the key is held elsewhere, such as on a smart card. */
     readonly privateKeyPem?: pulumi.Output<string>;
-    /** The client's current and earlier certificates with their keys, newest first. Absent without a private key. */
+    /** The client's certificate with its key, as a list. Absent without a private key. */
     readonly credentials?: pulumi.Input<PresentedCertificateArgs[]>;
 }
 
@@ -36,23 +35,15 @@ export function createClients(
     const fingerprint = issuer.certificatePem.apply((pem) => certificateFieldOrEmpty(pem, fingerprintSha1));
     return Object.entries(args).map(([clientName, clientArgs]) => {
         if ("certificatePem" in clientArgs) return useExistingCertificate(clientName, clientArgs);
-        const issued = issueCertificate(
-            `${componentName}-client-${clientName}`,
-            clientName,
-            clientArgs,
-            issuer,
-            parent,
-        );
+        const issued = issueCertificate(componentName, clientName, clientArgs, issuer, parent);
         return { ...issued, issuer: fingerprint };
     });
 }
 
 function useExistingCertificate(name: string, { certificatePem, privateKeyPem }: GivenClientArgs): Client {
     const certificate = pulumi.output(certificatePem);
-    const readExpiry = (pem: string): string => readValidityPeriod(pem).notAfter.toISOString();
     const commonName = certificate.apply((pem) => certificateFieldOrEmpty(pem, readCommonName));
-    const notAfter = certificate.apply((pem) => certificateFieldOrEmpty(pem, readExpiry));
-    const client = { name, certificatePem: certificate, commonName, notAfter };
+    const client = { name, certificatePem: certificate, commonName };
     if (privateKeyPem === undefined) return client;
     const pair = { certificatePem: certificate, privateKeyPem: pulumi.secret(privateKeyPem) };
     return { ...client, ...pair, credentials: [pair] };
@@ -70,7 +61,7 @@ function certificateFieldOrEmpty(pem: unknown, readField: (pem: string) => strin
 }
 
 function issueCertificate(
-    resourceName: string,
+    componentName: string,
     clientName: string,
     args: IssuedClientArgs,
     issuer: Issuer,
@@ -84,9 +75,13 @@ function issueCertificate(
             : { authorityKeyFile: privateKeyFile };
     const inputs = { ...args, commonName, authorityCertificatePem: issuer.certificatePem, ...authorityKey };
     // Override Pulumi's inherited `protect` option, so that a client can still be removed.
-    const certificate = new ClientCertificate(resourceName, inputs, { parent, ...UNPROTECTED });
-    const { certificatePem, notAfter } = certificate;
-    const client = { name: clientName, commonName, certificatePem, notAfter };
+    const certificate = new ClientCertificate(
+        `${componentName}-client-${clientName}`,
+        withHints(inputs, { component: componentName, part: clientName }),
+        { parent, ...UNPROTECTED },
+    );
+    const { certificatePem } = certificate;
+    const client = { name: clientName, commonName, certificatePem };
     if (args.csrPem !== undefined) return client;
     // Without a CSR, the provider always generates a key.
     const key = certificate.privateKeyPem.apply((pem) => pem ?? "");

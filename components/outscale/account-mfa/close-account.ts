@@ -11,7 +11,7 @@ import { Ca } from "../../../provider/outscale/classes/ca";
 import { RetiredApiAccessRule } from "../../../provider/outscale/classes/retired-api-access-rule";
 import { UNPROTECTED } from "./options";
 import { withHints } from "./hints";
-import { SAVED_PROPERTY_ARGS } from "./saved-outputs";
+import { SAVED_PROPERTY_ARGS } from "./outputs/saved-outputs";
 import type { Plan } from "./plan";
 import { listDefaultRules, isAuthorityManaged, usesClientNames, toPlannedRule } from "./rules";
 import type { Setup } from "./setup";
@@ -73,20 +73,20 @@ export function retireDefaultRules(
         ...UNPROTECTED,
         // Depend on the keys, so that destroy restores the rules first and can delete the keys without a certificate.
         dependsOn: [...childOpts.dependsOn, ...accessKeys.values()],
-        // On destroy, the final proof restores the retired rules, using current certificates. This resource's own
-        // certificates are only needed if the first deployment failed before the final proof. They are removed when the
-        // last private key leaves the stack.
-        ignoreChanges: operator.credentials === undefined ? [] : ["clientCertificates"],
     };
     const sharedInputs = {
         ...(args.knownRules === undefined ? {} : { knownRules: args.knownRules }),
         proof: firstProof.id,
         plan: name,
+        // On destroy, the final proof restores the rules. These are needed if the first deployment failed before it.
         clientCertificates: operator.credentials,
     };
     const rulesToRetire = listDefaultRules(args).filter((rule) => !rule.isKept);
     return rulesToRetire.map(({ suffix, criteria }) => {
-        const inputs = withHints({ ...criteria, ...sharedInputs }, { component: name, part: suffix });
+        const inputs = withHints(
+            { ...criteria, ...sharedInputs },
+            { component: name, part: suffix, operators: operator.alternatives },
+        );
         return new RetiredApiAccessRule(`${name}-${suffix}`, inputs, opts);
     });
 }

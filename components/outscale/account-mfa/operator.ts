@@ -5,7 +5,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { isDeferred } from "../../shared/arguments/type-guards";
 import type { CertificateRuleArgs } from "./args";
 import type { Client } from "./clients";
-import { findLastOperator, type RawSavedOutputs } from "./saved-outputs";
+import { findLastOperator, type RawSavedOutputs } from "./outputs/saved-outputs";
 import { findOperator, isProtectedClient } from "./references";
 import type { AccountSettings } from "./schema";
 

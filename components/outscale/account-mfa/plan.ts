@@ -29,6 +29,8 @@ export interface Plan {
     readonly protect: ProtectedIdentityArgs[];
     /** The client certificates with which Pulumi authenticates, for resources that cannot read them from the plan. */
     readonly certificateArgs: Pick<SharedArgs, "clientCertificates">;
+    /** The stored list of the clients' certificates. */
+    readonly certificateList: pulumi.Output<unknown>;
     /** Options for resources that must wait for the plan's check. */
     readonly childOpts: { readonly parent: pulumi.Resource; readonly dependsOn: pulumi.Resource[] };
 }
@@ -57,7 +59,6 @@ export function createPlan(setup: Setup, componentHints: HintArgs): Plan {
         holders: clients.map((client) => ({
             name: client.name,
             commonName: client.commonName,
-            until: client.notAfter,
             ...(client.issuer === undefined ? {} : { issuer: client.issuer }),
         })),
         // `rule.who` describes the callers that a rule admits, in words. The preview lists the callers that lose access
@@ -65,7 +66,16 @@ export function createPlan(setup: Setup, componentHints: HintArgs): Plan {
         closes: defaultRules.filter((rule) => !rule.isKept).map((rule) => rule.who),
         stays: defaultRules.filter((rule) => rule.isKept).map((rule) => rule.who),
         // Pulumi encrypts what the provider stores under the name of a secret input.
-        ...(canRunProviders() && { secretSummary: pulumi.secret(readQuotableValues(args)) }),
+        ...(canRunProviders() && {
+            secretSummary: pulumi.secret(readQuotableValues(args)),
+            // The provider replaces this with the list of all certificates, and so encrypts that if a part of this is secret.
+            certificateList: clients.map((client) => ({
+                name: client.name,
+                commonName: client.commonName,
+                certificatePem: client.certificatePem,
+                isGiven: client.issuer === undefined,
+            })),
+        }),
     };
     const keylessClients =
         credentials === undefined
@@ -80,6 +90,7 @@ export function createPlan(setup: Setup, componentHints: HintArgs): Plan {
         protect: protectedIdentities,
         certificateArgs,
         childOpts,
+        certificateList: pulumi.output<unknown>(Reflect.get(resource, "certificateList")),
     };
 }
 
@@ -96,5 +107,6 @@ function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRul
         })),
         defaultRules: listDefaultRules(args).map(({ suffix, ...rule }) => ({ name: suffix, ...rule })),
         knownRules: args.knownRules,
+        inUse: args.inUse,
     };
 }

@@ -44,7 +44,7 @@ export function createAccessKeys(
         keyName,
         new AccessKey(
             `${name}-key-${keyName}`,
-            { ...accessKeyArgs, plan: name },
+            { ...accessKeyArgs, ...(args.inUse !== undefined && { inUse: args.inUse }), plan: name },
             { ...childOpts, dependsOn },
         ),
     ]);

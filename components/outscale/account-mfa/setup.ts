@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { createAuthorities, type Authorities } from "./authority";
 import { createClients, type Client } from "./clients";
 import type { HintArgs } from "./hints";
-import type { RawSavedOutputs } from "./saved-outputs";
+import type { RawSavedOutputs } from "./outputs/saved-outputs";
 import { chooseOperator, type Operator } from "./operator";
 import type { AccountSettings } from "./schema";
 

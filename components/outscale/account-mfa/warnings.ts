@@ -11,7 +11,7 @@ import { maskArguments } from "../../../provider/shared/text/mask-arguments";
 import { listResolvedSecrets } from "../../shared/arguments/secret-values";
 import { warn } from "../../shared/warn";
 import type { AccountMfaArgs } from "./args";
-import type { RawSavedOutputs } from "./saved-outputs";
+import type { RawSavedOutputs } from "./outputs/saved-outputs";
 import { isAuthorityManaged } from "./rules";
 import type { AccountSettings } from "./schema";
 import type { Setup } from "./setup";

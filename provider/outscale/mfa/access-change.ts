@@ -10,7 +10,7 @@ import { describeRule, filterUnknownRules } from "../lockout/protection";
 import { toApiRule, matchesCriteria } from "../rule/recorded-rule";
 import { isSameApiRule } from "../rule/rule-criteria";
 import {
-    acceptsCertificateOf,
+    type EarlierAccess,
     findAddedAccess,
     applyRenewals,
     summarizeAccess,
@@ -22,6 +22,11 @@ import {
 } from "../plan/access-summary";
 import type { PlanHints } from "./hints";
 import type { SavedOutputs } from "./saved-outputs";
+import { hasExpired, readAuthorityId, type CertificateList } from "../../pki/clients/history";
+import { fingerprintSha1 } from "../../pki/x509/pem";
+import { describeEarlierAccess } from "../certificates/earlier-access";
+import type { UpdatedList } from "../certificates/update-list";
+import { acceptsCertificate, type CertificateRule } from "../certificates/admission";
 
 /** The account before the run has changed anything. */
 export interface LiveAccount {
@@ -43,6 +48,9 @@ export interface PlanSnapshot {
     readonly renewals: ReadonlyMap<string, string>;
     /** The line that names the account below a heading. */
     readonly accountLine: string | undefined;
+    readonly certificates: UpdatedList;
+    /** The certificates of protected clients that are not confirmed, although the update ends their earlier ones. */
+    readonly unconfirmed: CertificateList;
     readonly footnote: string | undefined;
     readonly now: Date;
 }
@@ -67,13 +75,13 @@ interface Baseline {
 
 /** @param managedIds the ids of the rules that the component manages, or is about to delete */
 export function describeAccessChange(snapshot: PlanSnapshot, managedIds: ReadonlySet<string>): AccessChange {
-    const { planned, storedSummary, live, now } = snapshot;
+    const { planned, live, now } = snapshot;
     const baseline = live ? getLiveBaseline(snapshot, live, managedIds) : getOfflineBaseline(snapshot);
     const { defaultCallers, unmanagedRules, unknownDescriptions } = baseline;
-    const after = summarizeAccess({ ...planned, stays: defaultCallers.after }, storedSummary, now);
+    const after = summarizeAccess({ ...planned, stays: defaultCallers.after }, undefined, now);
     const before = summarizeBaseline(baseline, snapshot, after);
-    const advice = formatRevocationAdvice(snapshot.hints);
-    const unmanaged: UnmanagedAccess = { rules: unmanagedRules, unknownRules: unknownDescriptions, advice };
+    const earlier = describeEarlier(snapshot, unmanagedRules);
+    const unmanaged: UnmanagedAccess = { rules: unmanagedRules, unknownRules: unknownDescriptions, earlier };
     const lostCallers = defaultCallers.before.filter((who) => !defaultCallers.after.includes(who));
     const table = formatAccessTable(after, before, planned.rules, lostCallers, unmanaged);
     const additions = formatSection("This update opens the account to:", findAddedAccess(after, before));
@@ -82,28 +90,54 @@ export function describeAccessChange(snapshot: PlanSnapshot, managedIds: Readonl
             table &&
             joinNotes(
                 insertAccountLine(table, snapshot.accountLine),
-                describeReturningHolders(snapshot, after),
+
                 snapshot.footnote,
             ),
         additions: insertAccountLine(joinNotes(...additions), snapshot.accountLine),
     };
 }
 
-/** Finds the removed clients (`left`) whose certificates have not expired, and are accepted by one of the rules. */
-function findFormerHolders({ storedSummary, now }: PlanSnapshot, rules: readonly RuleSummary[]) {
-    return (storedSummary?.left ?? [])
-        .filter(({ until = "" }) => Date.parse(until) > now.getTime())
-        .filter((former) => rules.some((rule) => acceptsCertificateOf(rule, former)));
+/** Replaces the fingerprints of the rules' authorities by the key identifiers that the list of certificates has. */
+function identifyIssuers(
+    rules: readonly RuleSummary[],
+    { savedOutputs, renewals }: PlanSnapshot,
+): readonly CertificateRule[] {
+    const ids = new Map(
+        (savedOutputs?.authorityPems ?? []).map((pem) => [
+            renewals.get(fingerprintSha1(pem)) ?? fingerprintSha1(pem),
+            readAuthorityId(pem),
+        ]),
+    );
+    return rules.map((rule) => ({ ...rule, issuers: rule.issuers.map((id) => ids.get(id) ?? id) }));
 }
 
-/** Warns that re-adding a removed client also re-admits its old certificates: OUTSCALE has no revocation lists. */
-function describeReturningHolders(snapshot: PlanSnapshot, { holders }: AccessSummary): string | undefined {
-    const entries = findFormerHolders(snapshot, snapshot.planned.rules)
-        .filter((former) => holders.some(({ name }) => name === former.name))
-        .map(({ name, until = "" }) => ({ who: name, how: `until ${until.slice(0, 10)}` }));
-    if (entries.length === 0) return undefined;
-    const section = formatSection("and the earlier certificates of:", entries);
-    return [...section, "  To keep those certificates out, add the client under another name."].join("\n");
+function describeEarlier(snapshot: PlanSnapshot, unmanagedRules: readonly RuleSummary[]): EarlierAccess {
+    const { certificates, unconfirmed, hints, now } = snapshot;
+    return {
+        ...describeEarlierAccess(
+            certificates,
+            identifyIssuers(unmanagedRules, snapshot),
+            hints.isMade ? "made" : "given",
+            now,
+        ),
+        losses: unconfirmed.map(({ holder }) => ({
+            who: holder,
+            how: "with earlier certificates, which they may still use",
+        })),
+    };
+}
+
+/** Finds the removed clients whose certificates have not expired, and are accepted by one of the rules. */
+function findFormerHolders(snapshot: PlanSnapshot, summaries: readonly RuleSummary[]) {
+    const rules = identifyIssuers(summaries, snapshot);
+    return snapshot.certificates.list
+        .filter(
+            (item) =>
+                item.status === "removed" &&
+                !hasExpired(item, snapshot.now) &&
+                rules.some((rule) => acceptsCertificate(rule, item)),
+        )
+        .map(({ holder, commonName }) => ({ name: holder, commonName }));
 }
 
 function summarizeBaseline({ managed }: Baseline, snapshot: PlanSnapshot, after: AccessSummary) {
@@ -188,11 +222,4 @@ function withRenewedIssuers(rule: RuleSummary, { renewals }: PlanSnapshot): Rule
 
 function describeApiRule(rule: ApiRule): string {
     return describeRule(toAccessRule(rule, (id) => ({ id })));
-}
-
-/** Says how to revoke the access of removed clients whose certificates are still valid. */
-function formatRevocationAdvice({ onlyClients, isMade: createsAuthority }: PlanHints): string {
-    if (onlyClients !== true) return "To end this now, set `onlyClients: true`.";
-    const rotate = createsAuthority ? ", or raise `authority.generation` twice" : "";
-    return `A rule still admits their common names. To end this now, remove those names from the rule${rotate}.`;
 }

@@ -32,6 +32,7 @@ import { describeAccessChange } from "./access-change";
 import { getComponentRun, type ComponentRun } from "./component-run";
 import { readHints, type Hints } from "./hints";
 import { keepPreviousOperator } from "./operator";
+import { formatHandoverNotice } from "../certificates/handover";
 
 const PARTIAL_RUN_NOTE =
     "This run leaves out a part of the component, so nobody may lose access until a whole `pulumi up`.";
@@ -111,9 +112,13 @@ function checkFinalProof(
     const change = planSnapshot && describeAccessChange(planSnapshot, component.ruleIds);
     const { isDeployment } = context.declared;
     // A partial preview lists who gains access. A partial deployment does not: ApiAccessPlan has printed that.
-    component.report = isCompleteRun(component)
+    const table = isCompleteRun(component)
         ? change?.table
         : change?.table && joinNotes(isDeployment ? undefined : change.additions, PARTIAL_RUN_NOTE);
+    component.report = joinNotes(
+        table,
+        planSnapshot && formatHandoverNotice(planSnapshot.certificates, planSnapshot.now),
+    );
     const note = isDeployment ? undefined : takeReport(component);
     const leftRules = addSavedFormerRules(result.inputs, component);
     const checked: typeof result.inputs = { ...result.inputs, ...(leftRules && { leftRules }) };

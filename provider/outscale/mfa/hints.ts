@@ -34,6 +34,8 @@ const planHintsSchema = z.object({
     keylessClients: z
         .array(z.object({ commonName: z.unknown().optional(), certificatePem: z.unknown().optional() }))
         .optional(),
+    /** The component's `inUse` argument. In a preview, it may be unknown. */
+    inUse: z.unknown().optional(),
 });
 export type PlanHints = z.output<typeof planHintsSchema>;
 

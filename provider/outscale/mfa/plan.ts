@@ -24,7 +24,6 @@ import {
     buildStoredSummary,
     formatEmptyProtectNote,
     validatePlan,
-    type ApiAccessPlanInputs,
     type CheckedPlan,
 } from "../plan/api-access-plan";
 import { insertAccountLine } from "../../shared/access/account-line";
@@ -45,20 +44,17 @@ import { findGenerationPem, hasSameKey, type SavedOutputs } from "./saved-output
 import { keepPreviousOperator, parseClientCertificates } from "./operator";
 import { canForgetFormerKeys, checkOwnAccess, findOwnCertificates, listOtherRules } from "./own-certificate";
 import { concealSummary, listSecretValues, revealSummary } from "./secret-summary";
+import {
+    completePlanState,
+    hasListChanged,
+    type AccountMfaPlanInputs,
+    type AccountMfaPlanState,
+} from "./plan-state";
+import { explainExpiredAuthority } from "../certificates/expired-authority";
+import { findUnconfirmedLosses, formatUnconfirmedLosses } from "../certificates/handover";
+import { toCertificateRules, updateCertificateList } from "../certificates/update-list";
 
-interface AccountMfaPlanInputs extends ApiAccessPlanInputs {
-    /**
-     * Whether the rules admit only the common names of the declared clients. Absent as long as the stack keeps the
-     * rules of an older release, which list no common names.
-     */
-    readonly onlyClients?: boolean | undefined;
-    /** Stored so that a stack from an older release records its account even if nothing else changes. */
-    readonly accountId?: string | undefined;
-    /** The access summary, if the plain one is masked because of secret arguments. */
-    readonly secretSummary?: object | undefined;
-}
-
-export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanInputs, OutscaleApi> = {
+export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanState, OutscaleApi> = {
     ...apiAccessPlan,
     checkInRun(inputs, oldInputs, context) {
         const hints = readHints(inputs);
@@ -70,11 +66,16 @@ export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanIn
         // Only an update replaces the outputs, in which an older release left secret values in plain text.
         const secretChanges = findChangedProperties(state, inputs, ["secretSummary"]);
         return {
-            changed: [...apiAccessPlan.diff(state, inputs, now).changed, ...secretChanges],
+            changed: [
+                ...apiAccessPlan.diff(state, inputs, now).changed,
+                ...secretChanges,
+                ...(hasListChanged(state, inputs) ? ["certificateList"] : []),
+            ],
             replaces: [],
         };
     },
-    create: (inputs, context) => apiAccessPlan.create(withRegion(inputs, context), context),
+    create: (inputs, context) =>
+        apiAccessPlan.create(completePlanState(withRegion(inputs, context), undefined, context), context),
     async drift(_id, state, _inputs, context) {
         const canForget = await canForgetFormerKeys(state, context);
         return canForget ? { changed: ["formerCertificates"], replaces: [] } : NOTHING_CHANGED;
@@ -82,7 +83,7 @@ export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanIn
     async update(id, state, inputs, context) {
         const current = withRegion(inputs, context);
         const next = await apiAccessPlan.update(id, state, current, context);
-        return (await canForgetFormerKeys(next, context)) ? current : next;
+        return completePlanState((await canForgetFormerKeys(next, context)) ? current : next, state, context);
     },
 };
 
@@ -108,7 +109,7 @@ async function checkPlainPlan(
 }
 
 async function checkPlan(
-    { secretSummary, ...rawInputs }: UncheckedInputs,
+    { secretSummary, certificateList: clients, ...rawInputs }: UncheckedInputs,
     oldInputs: UncheckedInputs,
     hints: Hints & { readonly plan: PlanHints },
     context: ApiContext,
@@ -142,7 +143,13 @@ async function checkPlan(
     runState.preventsSelfLockout = true;
     const own = findOwnCertificates(hints.plan, context);
     const mayBeRenewed = own?.mayBeRenewed ?? hasUnknown(planned.clientCertificates);
-    const liveAccount = await readAccount(oldInputs, own?.certificates ?? [], mayBeRenewed, context);
+    const liveAccount = await readAccount(
+        oldInputs,
+        own?.certificates ?? [],
+        mayBeRenewed,
+        savedOutputs,
+        context,
+    );
 
     const renewedPlan = assumeRenewals(planned, hints.plan, savedOutputs);
     const refusals = [
@@ -162,6 +169,24 @@ async function checkPlan(
         runState.ownCertificate = probe;
     }
 
+    const {
+        component,
+        plan: { inUse, isMade },
+    } = hints;
+    const certificates = await updateCertificateList(
+        { component, clients, inUse, isMade, rules: renewedPlan.rules, oldInputs, savedOutputs },
+        context,
+    );
+    const lastRules = toCertificateRules(savedOutputs?.lastDeployment?.rules);
+    const unconfirmed = findUnconfirmedLosses(certificates, lastRules, planned.protect, now);
+    // A program without `inUse` has no way to confirm a hand-over, and must keep working.
+    if (unconfirmed.length > 0 && inUse !== undefined && !hasUnknown(inUse))
+        return {
+            inputs: {},
+            failures: [{ property: "inUse", reason: formatUnconfirmedLosses(unconfirmed, true) }],
+            declaredInputs: planned,
+        };
+
     const renewals = findRenewals(renewedPlan, savedOutputs);
     const summaryInState = accessSummarySchema.safeParse(oldInputs).data;
     const storedSummary = summaryInState && applyRenewals(summaryInState, renewals);
@@ -172,6 +197,8 @@ async function checkPlan(
         savedOutputs,
         live: liveAccount,
         renewals,
+        certificates,
+        unconfirmed,
         accountLine: describeAccount(context),
         footnote: formatOperatorNote(planned, now),
         now,
@@ -182,16 +209,22 @@ async function checkPlan(
     const note = context.declared.isDeployment
         ? describeAccessChange(snapshot, componentRun.ruleIds).additions
         : joinNotes(formatEmptyProtectNote(planned, oldInputs), warning && `warning: ${warning}`);
-    const summary = buildStoredSummary(planned, storedSummary, inputs);
+    const lossWarning = unconfirmed.length > 0 ? formatUnconfirmedLosses(unconfirmed, false) : undefined;
+    const access = buildStoredSummary(planned, undefined, inputs);
+    const summary = {
+        ...access,
+        certificateList: hasUnknown([access, clients, inUse]) ? UNKNOWN : certificates.list,
+    } as const;
     const toStore: CheckResult<AccountMfaPlanInputs>["inputs"] = {
         clientCertificates: planned.clientCertificates,
         ...concealSummary(summary, secrets),
+        component,
         onlyClients,
         accountId: getAccountIdToStore(oldInputs, context),
     };
     // The other resources of this run test the rules with Pulumi's own certificate. It is not stored.
     const declaredInputs = probe === undefined ? planned : { ...planned, clientCertificates: [probe] };
-    return { inputs: toStore, failures: [], declaredInputs, note };
+    return { inputs: toStore, failures: [], declaredInputs, note: joinNotes(note, lossWarning) };
 }
 
 /**
@@ -202,6 +235,7 @@ function readAccount(
     oldInputs: UncheckedInputs,
     ownCertificates: readonly ClientCertificate[],
     mayBeRenewed: boolean,
+    savedOutputs: SavedOutputs | undefined,
     context: ApiContext,
 ): Promise<LiveAccount | undefined> {
     const accountId = typeof oldInputs.accountId === "string" ? oldInputs.accountId : undefined;
@@ -216,6 +250,10 @@ function readAccount(
             const fingerprints = new Map(Cas.map((ca) => [ca.CaId, ca.CaFingerprint]));
             return { rules: ApiAccessRules, fingerprints };
         } catch (error) {
+            const expired = isRefusedByRules(error)
+                ? explainExpiredAuthority(savedOutputs, online.now())
+                : undefined;
+            if (expired !== undefined) throw expired;
             // The rules refuse a new stack if the account already requires other certificates. A later resource reports
             // that error, so the deployment continues here.
             if (isRefusedByRules(error) && online.declared.isDeployment) return undefined;

@@ -6,6 +6,7 @@ import { declaredRuleSchema } from "../plan/declared-rule";
 import { recordedRuleSchema } from "../rule/recorded-rule";
 import { pemSchema, protectionFields } from "../schemas";
 import { storedCertificates } from "../stored-certificates";
+import { listedCertificateSchema } from "../../pki/clients/history";
 
 /** The state of the ApiAccessProof, the deployment's last access check. `restores` lists the deleted default rules. */
 const lastDeploymentSchema = z.object({
@@ -23,6 +24,8 @@ const savedOutputsSchema = z.object({
     ruleIds: z.record(z.string(), z.string()).catch({}),
     /** Describes each rule on the account that the component does not declare. */
     otherRules: z.array(z.string()).catch([]),
+    /** Absent if 0.3.0 or an earlier release saved the outputs. */
+    validCertificates: z.array(listedCertificateSchema).optional().catch(undefined),
     /** Absent if a release before 0.3.0 saved the outputs. */
     lastDeployment: z
         .record(z.string(), z.unknown())

@@ -7,6 +7,9 @@ import { hasUnknown } from "../../engine/inputs";
 import { UNKNOWN, type PlannedInputs, type UncheckedInputs } from "../../engine/resource";
 import { maskStrings } from "../../shared/text/mask-arguments";
 import type { AccessSummary } from "../plan/access-summary";
+import type { CertificateList } from "../../pki/clients/history";
+
+type Summary = AccessSummary & { readonly certificateList: CertificateList };
 
 const valuesSchema = z.array(z.string()).catch([]);
 const declaredSchema = z
@@ -32,9 +35,9 @@ export function revealSummary(oldInputs: UncheckedInputs): UncheckedInputs {
 
 /** `holders` needs no mask: it is an input too, so Pulumi encrypts it if a part of it is secret. */
 export function concealSummary(
-    summary: PlannedInputs<AccessSummary>,
+    summary: PlannedInputs<Summary>,
     secret: readonly string[],
-): PlannedInputs<AccessSummary & { readonly secretSummary?: object }> {
+): PlannedInputs<Summary & { readonly secretSummary?: object }> {
     if (secret.length === 0) return summary;
     const { holders, ...derived } = summary;
     // Masking changes only strings, so the cast is safe.

@@ -108,8 +108,17 @@ export interface UnmanagedAccess {
     readonly rules: readonly RuleSummary[];
     /** Descriptions of the unmanaged rules that the user has not acknowledged in `knownRules`. */
     readonly unknownRules: readonly string[];
-    /** How to revoke the access of removed holders. */
-    readonly advice: string;
+    /** What AccountMfa knows from its list of certificates. */
+    readonly earlier?: EarlierAccess;
+}
+
+export interface EarlierAccess {
+    /** The sections on replaced certificates that still get in. */
+    readonly lines: readonly string[];
+    /** The removed clients in those sections, who lose nothing yet. */
+    readonly leavers: readonly string[];
+    /** The clients who may still use a certificate that the update ends. */
+    readonly losses: readonly AccessEntry[];
 }
 
 const DEFAULT_ADVICE = "To end this now, set `onlyClients: true`.";
@@ -123,8 +132,9 @@ export function formatAccessTable(
     previous: AccessSummary | undefined,
     rules: readonly unknown[],
     callersLosingAccess: readonly string[],
-    unmanaged: UnmanagedAccess = { rules: [], unknownRules: [], advice: DEFAULT_ADVICE },
+    unmanaged: UnmanagedAccess = { rules: [], unknownRules: [] },
 ): string | undefined {
+    const { earlier = { lines: [], leavers: [], losses: [] } } = unmanaged;
     const rulesAfterUpdate = [...rules.map((rule) => ruleSummarySchema.parse(rule)), ...unmanaged.rules];
     // A removed holder keeps access as long as a rule accepts their certificate.
     const isAccepted = (former: Holder) =>
@@ -138,12 +148,20 @@ export function formatAccessTable(
     const droppedAuthorities = Object.entries(previous?.authorities ?? {})
         .filter(([id]) => !(id in next.authorities))
         .map(([, name]) => ({ who: `holders of certificates that "${name}" issued`, how: "" }));
-    if ([...added, ...removed, ...droppedAuthorities, ...stillAdmitted].length === 0) return undefined;
+    if (
+        [...added, ...removed, ...droppedAuthorities, ...stillAdmitted, ...earlier.lines, ...earlier.losses]
+            .length === 0
+    )
+        return undefined;
     const lostEntries =
         previous === undefined ? callersLosingAccess.map((who) => ({ who, how: "" })) : removed;
     const losses = [...lostEntries, ...droppedAuthorities]
-        .filter((entry) => !stillAdmitted.some(({ who }) => who === entry.who))
-        .filter((entry) => !isStillCovered(entry, next, unmanaged.rules));
+        .filter(
+            (entry) =>
+                !stillAdmitted.some(({ who }) => who === entry.who) && !earlier.leavers.includes(entry.who),
+        )
+        .filter((entry) => !isStillCovered(entry, next, unmanaged.rules))
+        .concat(earlier.losses);
     const unknownLines = unmanaged.unknownRules.map((rule) => `  ${rule}`);
     const addedSet = new Set(added);
     const unchanged = next.opens.filter((entry) => !addedSet.has(entry));
@@ -160,11 +178,13 @@ export function formatAccessTable(
         // This table also reflects the live account, which may have been changed by hand, so it names everybody.
         ...formatRows(unchanged),
         ...(unknownLines.length === 0 ? [] : [OTHER_RULES_TITLE, ...unknownLines]),
-        ...formatSection("and still, although the program no longer names them:", stillAdmitted),
-        ...(stillAdmitted.length === 0 ? [] : formatParagraph(unmanaged.advice)),
+        ...formatSection(LEAVERS_TITLE, stillAdmitted),
+        ...(stillAdmitted.length === 0 ? [] : formatParagraph(DEFAULT_ADVICE)),
+        ...earlier.lines,
     ].join("\n");
 }
 
+export const LEAVERS_TITLE = "and still, although the program no longer names them:";
 export const OTHER_RULES_TITLE = "and everyone admitted by these rules, which this program does not manage:";
 
 export function findAddedAccess(next: AccessSummary, previous: AccessSummary | undefined): AccessEntry[] {
@@ -172,7 +192,7 @@ export function findAddedAccess(next: AccessSummary, previous: AccessSummary | u
 }
 
 /** Checks the holder's common name and issuer against the rule. Unknown values count as a match. */
-export function acceptsCertificateOf(rule: RuleSummary, { commonName, issuer }: Holder): boolean {
+function acceptsCertificateOf(rule: RuleSummary, { commonName, issuer }: Holder): boolean {
     const mayMatch = (allowed: readonly string[], value: string | undefined): boolean =>
         value === undefined || value === "" || allowed.length === 0 || allowed.includes(value);
     return rule.asksForCertificate && mayMatch(rule.cns, commonName) && mayMatch(rule.issuers, issuer);

@@ -56,7 +56,7 @@ export interface ApiAccessPlanInputs extends Partial<AccessSummary> {
     readonly clientCertificates?: ProtectionInputs["clientCertificates"] | undefined;
 }
 
-interface ApiAccessPlanState extends ApiAccessPlanInputs {
+export interface ApiAccessPlanState extends ApiAccessPlanInputs {
     /** Certificates of earlier deployments: after a failed update, the account may admit only these. */
     readonly formerCertificates?: ProtectionInputs["clientCertificates"] | undefined;
 }

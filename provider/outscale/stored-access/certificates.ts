@@ -4,163 +4,165 @@ import {
     parseResources,
     toUnreadPart,
     type AccessPart,
+    type Owner,
     type StoredResource,
 } from "../../engine/stored-resources";
-import { getCertificateLabel } from "../../pki/stored-expiries";
+import { readHistory } from "../../pki/clients/earlier";
+import { readAuthorityId, type CertificateList, type ListedCertificate } from "../../pki/clients/history";
+import {
+    getCertificateLabel,
+    type IssuedCertificates,
+    type StoredClient,
+} from "../../pki/clients/stored-clients";
 import { tryParseCertificate } from "../../pki/x509/parsed-certificate";
+import type { Expiry } from "../../shared/access/gate";
+import { describeWayBack, markRefused, planEndings, type CertificateRule } from "../certificates/admission";
+import { listEarlierExpiries } from "../certificates/expiries";
+import { concealName, readStoredList } from "../certificates/stored-list";
 
 export interface StoredAuthority {
     /** Its common name. */
     readonly name: string;
+    /** Its key identifier. */
+    readonly id: string | undefined;
     readonly fingerprint: string;
     readonly pem: string;
     readonly notAfter: string;
+    readonly isPendingDelete: boolean;
 }
 
-export interface StoredHolder {
-    readonly name: string;
-    readonly commonName: string;
-    readonly notAfter: string | undefined;
-    /** The issuer's fingerprint or certificate. Absent if the state does not say who issued the certificate. */
-    readonly issuer: string | undefined;
-}
-
-/** The certificates that the stack's own PKI resources have issued. They list their own expiries. */
-export interface IssuedCertificates {
-    readonly authorityFingerprints: ReadonlySet<string>;
-    readonly clients: readonly StoredHolder[];
+export interface StoredRule {
+    readonly caIds: readonly string[];
+    readonly cns: readonly string[];
+    readonly ipRanges: readonly string[];
 }
 
 export interface AccountCertificates {
     /** By their ids on the account. */
     readonly authorities: ReadonlyMap<string, StoredAuthority>;
-    readonly holders: readonly StoredHolder[];
-    /** The expiries of the certificates that were issued elsewhere, and the resources that could not be read. */
+    readonly rules: readonly CertificateRule[];
+    /** Every known certificate that the account might accept. */
+    readonly list: CertificateList;
+    /** The expiries that no PKI resource lists, and the resources that could not be read. */
     readonly parts: readonly Omit<AccessPart, "owner">[];
 }
 
-const clientSchema = z.object({
-    commonName: z.string(),
-    notAfter: z.string(),
-    authorityCertificatePem: z.string().optional().catch(undefined),
-});
-const caSchema = z.object({ caId: z.string(), fingerprint: z.string(), caPem: z.string() });
-const planSchema = z.object({
-    holders: z
-        .array(
-            z.object({
-                name: z.string(),
-                commonName: z.string(),
-                issuer: z.string().optional(),
-                until: z.string().optional(),
-            }),
-        )
-        .default([]),
-});
-/** `certificatePem` is either a certificate, or its key in `certificates`: see stored-certificates.ts. */
-const protectionSchema = z.object({
-    protect: z.array(z.object({ name: z.string(), certificatePem: z.string().optional() })).default([]),
-    certificates: z.record(z.string(), z.string()).default({}),
-});
+const caSchema = z.object({ caId: z.string(), caPem: z.string() });
 
 const AUTHORITY_RENEWAL =
     "Have its owner renew it, put the new certificate into the program, and run `pulumi up`.";
+const UPLOAD_RENEWAL = "Run `pulumi up`, which uploads the renewed certificate.";
 const HOLDER_RENEWAL = "Have its issuer renew it, replace its `certificatePem`, and run `pulumi up`.";
 
-export function readIssuedCertificates(resources: readonly StoredResource[]): IssuedCertificates {
-    const authoritySchema = z.object({ fingerprintSha1: z.string() });
-    const authorities = parseResources(resources, "pki:CertificateAuthority", authoritySchema).parsed;
-    return {
-        authorityFingerprints: new Set(authorities.map(({ state }) => state.fingerprintSha1)),
-        clients: parseResources(resources, "pki:ClientCertificate", clientSchema).parsed.map((item) => ({
-            name: getCertificateLabel(item, "client"),
-            commonName: item.state.commonName,
-            notAfter: item.state.notAfter,
-            issuer: item.state.authorityCertificatePem,
-        })),
-    };
-}
+/** Stands for the rules that could not be read, and for those of an account outside the stack. */
+export const UNKNOWN_RULE: CertificateRule = { issuers: [undefined], cns: [], ipRanges: [] };
 
-/** @param resources the OUTSCALE resources of one account */
 export function readCertificates(
-    resources: readonly StoredResource[],
+    { owner, resources }: { readonly owner: Owner; readonly resources: readonly StoredResource[] },
+    stored: { readonly rules: readonly StoredRule[]; readonly unread: readonly unknown[] },
     issued: IssuedCertificates,
+    now: Date,
 ): AccountCertificates {
-    const authorities = readAuthorities(resources, issued);
-    const holders = readHolders(resources, issued);
+    const { authorities, unread } = readAuthorities(resources);
+    const rules = [
+        ...stored.rules.map((rule) => toCertificateRule(rule, authorities)),
+        ...(stored.unread.length > 0 ? [UNKNOWN_RULE] : []),
+    ];
+    const clients = issued.clients.filter((client) => client.owner.id === owner.id);
+    const known = readStoredList(
+        resources,
+        clients,
+        [...authorities.values()].map(({ pem }) => pem),
+    );
+    const plain = issued.clients.filter((client) => client.owner.id !== owner.id).flatMap(readClientHistory);
+    const toKey = ({ commonName, notAfter }: ListedCertificate): string => `${notAfter} ${commonName}`;
+    const [plainKeys, clientNames] = [
+        new Set(plain.map(toKey)),
+        new Set(clients.map((client) => getCertificateLabel(client, "client"))),
+    ];
+    const list = markRefused(known.list, rules);
+    const declared = [...list, ...known.others];
+    const given = declared
+        .filter(
+            (item) =>
+                item.status === "current" &&
+                item.notAfter !== "" &&
+                !clientNames.has(item.holder) &&
+                !plainKeys.has(toKey(item)),
+        )
+        .map(({ holder, notAfter }) => ({
+            what: `the certificate of the client "${holder}"`,
+            at: notAfter,
+            renewal: HOLDER_RENEWAL,
+        }));
+    const kind = issued.authorities.some((item) => item.owner.id === owner.id) ? "made" : "given";
+    const earlier = listEarlierExpiries(list, {
+        source: "the output `certificates`",
+        describeEnding: planEndings(list, rules, owner.type === "AccountMfa" ? kind : "plain"),
+        findRefusalTime: ({ serialNumber }) => known.refusedSince[serialNumber],
+        now,
+    });
+    const uploaded = [...authorities.values()].flatMap((authority) =>
+        describeUploaded(authority, issued, rules),
+    );
+    const declaredKeys = new Set(declared.map((item) => item.serialNumber || toKey(item)));
     return {
-        authorities: authorities.byId,
-        holders: holders.list,
-        parts: [...authorities.parts, ...holders.parts],
+        authorities,
+        rules,
+        list: [
+            ...declared,
+            ...plain.filter((item) => !declaredKeys.has(item.serialNumber) && !declaredKeys.has(toKey(item))),
+        ],
+        parts: [{ expiries: [...uploaded, ...given, ...earlier] }, ...unread, ...known.unread],
     };
 }
 
-function readAuthorities(
-    resources: readonly StoredResource[],
-    { authorityFingerprints }: IssuedCertificates,
-) {
+export function readClientHistory(client: StoredClient): CertificateList {
+    return readHistory(getCertificateLabel(client, "client"), client.state).map((item) =>
+        concealName(item, client),
+    );
+}
+
+export function toCertificateRule(
+    { caIds, cns, ipRanges }: StoredRule,
+    authorities: AccountCertificates["authorities"],
+): CertificateRule {
+    return { issuers: caIds.map((id) => authorities.get(id)?.id), cns, ipRanges };
+}
+
+export function formatRecovery(rules: readonly CertificateRule[]): string {
+    const way = describeWayBack(rules.includes(UNKNOWN_RULE) ? undefined : rules);
+    return `The account accepts no certificate of an expired authority, so ${way}.`;
+}
+
+function readAuthorities(resources: readonly StoredResource[]) {
     const { parsed, unread } = parseResources(resources, "outscale:Ca", caSchema);
-    const byId = new Map<string, StoredAuthority>();
-    const parts = parsed.flatMap(({ resource, owner, state: { caId, fingerprint, caPem } }) => {
+    const authorities = new Map<string, StoredAuthority>();
+    const malformed = parsed.flatMap(({ resource, state: { caId, caPem } }) => {
         const certificate = tryParseCertificate(caPem);
         if (certificate === undefined) return toUnreadPart(resource, false);
-        const [name = resource.name] = certificate.commonNames;
-        const notAfter = certificate.notAfter.toISOString();
-        byId.set(caId, { name, fingerprint, pem: caPem, notAfter });
-        if (authorityFingerprints.has(fingerprint) || resource.isPendingDelete === true) return [];
-        const what = `the certificate of the authority "${name}"`;
-        const expiry = { what, at: notAfter, renewal: AUTHORITY_RENEWAL };
-        return { owner, expiries: [{ ...expiry, fingerprint: certificate.x509.fingerprint256 }] };
+        authorities.set(caId, {
+            name: certificate.commonNames[0] ?? resource.name,
+            id: readAuthorityId(caPem),
+            fingerprint: certificate.x509.fingerprint256,
+            pem: caPem,
+            notAfter: certificate.notAfter.toISOString(),
+            isPendingDelete: resource.isPendingDelete === true,
+        });
+        return [];
     });
-    return { byId, parts: [...parts, ...unread] };
+    return { authorities, unread: [...malformed, ...unread] };
 }
 
-/** The plan names an AccountMfa's clients. Plain resources and older releases name holders only in `protect`. */
-function readHolders(resources: readonly StoredResource[], { clients }: IssuedCertificates) {
-    const plans = parseResources(resources, "outscale:ApiAccessPlan", planSchema);
-    const named = plans.parsed.flatMap(({ state }) =>
-        state.holders.map(({ name, commonName, issuer, until }) => ({
-            name,
-            commonName,
-            issuer,
-            notAfter: until,
-        })),
-    );
-    const protection = readProtectedHolders(resources, new Set(named.map(({ name }) => name)));
-    const declared = [...named, ...protection.holders];
-    const toKey = ({ commonName, notAfter }: StoredHolder): string => `${String(notAfter)} ${commonName}`;
-    const issuedByKey = new Map(clients.map((client) => [toKey(client), client]));
-    const declaredKeys = new Set(declared.map(toKey));
-    const expiries = declared.flatMap((holder) => {
-        if (holder.notAfter === undefined || issuedByKey.has(toKey(holder))) return [];
-        const what = `the certificate of the client "${holder.name}"`;
-        return { what, at: holder.notAfter, renewal: HOLDER_RENEWAL };
-    });
-    const list = [
-        ...declared.map((holder) => ({
-            ...holder,
-            issuer: holder.issuer ?? issuedByKey.get(toKey(holder))?.issuer,
-        })),
-        ...clients.filter((client) => !declaredKeys.has(toKey(client))),
-    ];
-    return { list, parts: [{ expiries }, ...plans.unread, ...protection.unread] };
-}
-
-/** Returns the certificates in `protect`, except those of the given names, which are not parsed again. */
-function readProtectedHolders(resources: readonly StoredResource[], knownNames: ReadonlySet<string>) {
-    const tokens = ["outscale:ApiAccessPlan", "outscale:ApiAccessProof", "outscale:ApiAccessRule"];
-    const current = resources.filter(({ isPendingDelete }) => isPendingDelete !== true);
-    const results = tokens.map((token) => parseResources(current, token, protectionSchema));
-    const namesByPem = new Map<string, string>();
-    for (const { state } of results.flatMap(({ parsed }) => parsed))
-        for (const { name, certificatePem } of state.protect)
-            if (certificatePem !== undefined && !knownNames.has(name))
-                namesByPem.set(state.certificates[certificatePem] ?? certificatePem, name);
-    const holders = [...namesByPem].flatMap(([pem, name]): StoredHolder[] => {
-        const certificate = tryParseCertificate(pem);
-        if (certificate === undefined) return [];
-        const [commonName = ""] = certificate.commonNames;
-        return [{ name, commonName, notAfter: certificate.notAfter.toISOString(), issuer: undefined }];
-    });
-    return { holders, unread: results.flatMap(({ unread }) => unread) };
+/** The stack's own authorities list their expiries themselves, unless a renewal has not reached the account. */
+function describeUploaded(
+    { name, id, notAfter, fingerprint, isPendingDelete }: StoredAuthority,
+    issued: IssuedCertificates,
+    rules: readonly CertificateRule[],
+): Expiry[] {
+    const own = issued.authorities.find(({ state }) => readAuthorityId(state.certificatePem) === id);
+    if (isPendingDelete || own?.state.notAfter === notAfter) return [];
+    const renewal = own === undefined ? AUTHORITY_RENEWAL : UPLOAD_RENEWAL;
+    const what = `the certificate of the authority "${name}"`;
+    return [{ what, at: notAfter, renewal, afterExpiry: `${renewal} ${formatRecovery(rules)}`, fingerprint }];
 }

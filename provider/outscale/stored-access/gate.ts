@@ -9,7 +9,9 @@ import {
 import type { Entry, Gate } from "../../shared/access/gate";
 import { BY_KEY_ALONE, EVERYBODY } from "../../shared/access/table";
 import { joinNamesTruncated } from "../../shared/text/join-names";
-import type { AccountCertificates, StoredAuthority, StoredHolder } from "./certificates";
+import type { AccountCertificates, StoredAuthority } from "./certificates";
+import type { CertificateList } from "../../pki/clients/history";
+import { acceptsCertificate } from "../certificates/admission";
 
 const ruleSchema = z.object({
     ruleId: z.string(),
@@ -61,7 +63,10 @@ export function readGate(
 }
 
 /** Returns the rules that the program manages, and those that it found on the account and did not delete. */
-function readRules(resources: readonly StoredResource[], owner: Owner) {
+export function readRules(
+    resources: readonly StoredResource[],
+    owner: Owner,
+): { readonly rules: readonly NamedRule[]; readonly unread: readonly AccessPart[] } {
     const managed = parseResources(resources, "outscale:ApiAccessRule", ruleSchema);
     const records = parseResources(resources, "outscale:ApiAccessRuleRecord", recordSchema);
     const retired = parseResources(resources, "outscale:RetiredApiAccessRule", retiredSchema);
@@ -86,7 +91,7 @@ function readRules(resources: readonly StoredResource[], owner: Owner) {
     };
 }
 
-function listEntries(rule: NamedRule, { authorities, holders }: AccountCertificates): readonly Entry[] {
+function listEntries(rule: NamedRule, { authorities, list }: AccountCertificates): readonly Entry[] {
     const { name, caIds, ipRanges } = rule;
     if (caIds.length === 0)
         return ipRanges.map((range) => ({
@@ -94,7 +99,7 @@ function listEntries(rule: NamedRule, { authorities, holders }: AccountCertifica
             how: `${BY_KEY_ALONE} (${name})`,
             conditions: { address: { within: range } },
         }));
-    const entries = caIds.flatMap((id) => listCertificateEntries(rule, id, authorities.get(id), holders));
+    const entries = caIds.flatMap((id) => listCertificateEntries(rule, id, authorities.get(id), list));
     if (ipRanges.length === 0) return entries;
     return entries.flatMap((entry) =>
         ipRanges.map((within) => ({ ...entry, conditions: { ...entry.conditions, address: { within } } })),
@@ -106,14 +111,13 @@ function listCertificateEntries(
     { cns, ipRanges }: NamedRule,
     caId: string,
     authority: StoredAuthority | undefined,
-    holders: readonly StoredHolder[],
+    list: CertificateList,
 ): readonly Entry[] {
     const from = `from ${ipRanges.length === 0 ? "anywhere" : joinNamesTruncated(ipRanges, MAX_ADDRESSES)}`;
-    const allowedNames = new Set(cns);
-    const admitted = holders.filter(
-        ({ commonName, issuer }) =>
-            (cns.length === 0 || allowedNames.has(commonName)) &&
-            (issuer === undefined || issuer === authority?.fingerprint || issuer === authority?.pem),
+    const rule = { issuers: [authority?.id], cns, ipRanges };
+    // A certificate whose common name is not known cannot be an entry. Its resource is reported as unread.
+    const admitted = list.filter(
+        (item) => (item.commonName !== "" || cns.length === 0) && acceptsCertificate(rule, item),
     );
     const admittedNames = new Set(admitted.map(({ commonName }) => commonName));
     const byAuthority = {
@@ -121,9 +125,9 @@ function listCertificateEntries(
         ...findEarliestEnd(authority?.notAfter),
     };
     return [
-        ...admitted.map(({ name, commonName, notAfter }) => ({
-            who: name,
-            how: `with their certificates, ${from}`,
+        ...admitted.map(({ holder, commonName, notAfter, status }) => ({
+            who: holder,
+            how: `with ${status === "current" ? "their" : "earlier"} certificates, ${from}`,
             conditions: { certificate: { equals: commonName } },
             ...findEarliestEnd(notAfter, authority?.notAfter),
         })),
@@ -138,7 +142,7 @@ function listCertificateEntries(
 
 /** The dates are ISO 8601 in UTC, so they sort as text. */
 function findEarliestEnd(...dates: readonly (string | undefined)[]): Pick<Entry, "notAfter"> {
-    const [notAfter] = dates.filter((date) => date !== undefined).sort();
+    const [notAfter] = dates.filter((date) => date !== undefined && date !== "").sort();
     return notAfter === undefined ? {} : { notAfter };
 }
 

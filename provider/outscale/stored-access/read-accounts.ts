@@ -1,9 +1,11 @@
 /** Reads from a stack's state who gets in to its OUTSCALE accounts, and which of their credentials expire. */
 import { toEngineTypes } from "../../engine/engine-names";
 import { findOwner, type AccessPart, type Owner, type StoredResource } from "../../engine/stored-resources";
-import { readCertificates, readIssuedCertificates } from "./certificates";
-import { readGate } from "./gate";
+import { readCertificates, type AccountCertificates } from "./certificates";
+import { readGate, readRules } from "./gate";
 import { readKeyExpiries } from "./keys";
+import { listIssuedExpiries } from "./issued";
+import { readIssuedCertificates, type IssuedCertificates } from "../../pki/clients/stored-clients";
 
 interface Account {
     readonly owner: Owner;
@@ -11,14 +13,26 @@ interface Account {
     readonly resources: StoredResource[];
 }
 
-export function readOutscaleAccounts(resources: readonly StoredResource[]): readonly AccessPart[] {
-    const accounts = groupByAccount(resources);
-    const issued = readIssuedCertificates(accounts.length === 0 ? [] : resources);
-    return accounts.flatMap(({ owner, resources: own }) => {
-        const certificates = readCertificates(own, issued);
+export function readOutscaleAccounts(resources: readonly StoredResource[], now: Date): readonly AccessPart[] {
+    const issued = readIssuedCertificates(resources);
+    const accounts = readAccounts(resources, issued, now);
+    const accountParts = accounts.flatMap(({ owner, resources: own, certificates }) => {
         const parts = [...readGate(own, certificates, owner), ...certificates.parts, ...readKeyExpiries(own)];
         return parts.map((part) => ({ ...part, owner }));
     });
+    const byOwner = new Map(accounts.map(({ owner, certificates }) => [owner.id, certificates]));
+    return [...accountParts, ...listIssuedExpiries(issued, byOwner, now)];
+}
+
+export function readAccounts(
+    resources: readonly StoredResource[],
+    issued: IssuedCertificates,
+    now: Date,
+): readonly (Account & { readonly certificates: AccountCertificates })[] {
+    return groupByAccount(resources).map((account) => ({
+        ...account,
+        certificates: readCertificates(account, readRules(account.resources, account.owner), issued, now),
+    }));
 }
 
 /** Each AccountMfa is one account. A plain resource belongs to the account that has the same provider. */

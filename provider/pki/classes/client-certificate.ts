@@ -41,6 +41,11 @@ export interface ClientCertificateArgs {
      * expire later. A duration like `validity`, and shorter than `validity`. Default: "30d".
      */
     renewBefore?: pulumi.Input<string>;
+    /**
+     * Confirms that the holder uses a new certificate: its serial number, or the last 8 digits. Until then,
+     * `portcullis status` asks for the hand-over, and `credentials` keeps the earlier keys. Default: none.
+     */
+    inUse?: pulumi.Input<pulumi.Input<string>[]>;
 }
 
 /**
@@ -56,7 +61,8 @@ export class ClientCertificate extends DynamicResource {
     declare readonly privateKeyPem: pulumi.Output<string | undefined>;
     /**
      * Up to four certificates that the client can still present, each with its key: first the current one, then earlier
-     * ones that had not expired at the last update. Encrypted in state. Certificates issued for a `csrPem` are not
+     * ones that had not expired at the last update, unless `inUse` names the current one. Encrypted in state.
+     * Certificates issued for a `csrPem` are not
      * listed, because the resource does not have their keys.
      */
     declare readonly credentials: pulumi.Output<Credential[]>;

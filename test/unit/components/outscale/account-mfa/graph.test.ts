@@ -122,10 +122,9 @@ test("the whole account, golden", async () => {
                     {
                         name: "operator",
                         commonName: "operator",
-                        until: "⟦account-client-operator.notAfter⟧",
                         issuer: "",
                     },
-                    { name: "ci", commonName: "ci-bot", until: "⟦account-client-ci.notAfter⟧", issuer: "" },
+                    { name: "ci", commonName: "ci-bot", issuer: "" },
                 ],
                 stays: [],
                 closes: ["everybody (0.0.0.0/0)", "Cockpit's own address"],

@@ -1,12 +1,12 @@
 /** Reads and writes AccountMfa's saved outputs, which describe its last finished deployment (docs/adr/0022). */
 import * as pulumi from "@pulumi/pulumi";
-import type { ApiAccessProof } from "../../../provider/outscale/classes/api-access-proof";
-import { canRunProviders } from "../../../provider/engine/classes/engine";
-import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { readLastOutputs } from "../../shared/state/read-state";
-import { isObject } from "../../shared/arguments/type-guards";
-import type { Authorities } from "./authority";
-import type { Client } from "./clients";
+import type { ApiAccessProof } from "../../../../provider/outscale/classes/api-access-proof";
+import { canRunProviders } from "../../../../provider/engine/classes/engine";
+import { valueIfKnown } from "../../../shared/arguments/plain-values";
+import { readLastOutputs } from "../../../shared/state/read-state";
+import { isObject } from "../../../shared/arguments/type-guards";
+import type { Authorities } from "../authority";
+import type { Client } from "../clients";
 
 export type RawSavedOutputs = Readonly<Record<string, unknown>>;
 

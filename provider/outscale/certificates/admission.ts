@@ -1,0 +1,86 @@
+/** Decides which rules accept a listed certificate, and how to end one that was replaced: OUTSCALE has no revocation. */
+import type { CertificateList, ListedCertificate } from "../../pki/clients/history";
+import { joinNamesTruncated } from "../../shared/text/join-names";
+
+export interface CertificateRule {
+    /** The key identifiers of its authorities; undefined for one that is not known. Empty for an address rule. */
+    readonly issuers: readonly (string | undefined)[];
+    readonly cns: readonly string[];
+    readonly ipRanges: readonly string[];
+}
+
+/** What is not known counts as a match. */
+export function acceptsCertificate(
+    { issuers, cns }: CertificateRule,
+    { issuer, commonName }: ListedCertificate,
+): boolean {
+    return (
+        issuers.some((id) => id === undefined || issuer === undefined || id === issuer) &&
+        (cns.length === 0 || commonName === "" || cns.includes(commonName))
+    );
+}
+
+export function markRefused(list: CertificateList, rules: readonly CertificateRule[]): CertificateList {
+    return list.map(({ isRefused: _before, ...item }) =>
+        item.status === "current" || rules.some((rule) => acceptsCertificate(rule, item))
+            ? item
+            : { ...item, isRefused: true },
+    );
+}
+
+/** Who manages the authority: AccountMfa ("made"), its user ("given"), or a program of plain resources. */
+export type AuthorityKind = "made" | "given" | "plain";
+
+const DROP_AUTHORITY: Readonly<Record<AuthorityKind, string>> = {
+    made: "set `authority.keepPrevious: false`",
+    given: "remove its authority from `authority.certificates`",
+    plain: "remove its authority from the access rules",
+};
+
+/** Returns a function that gives the change of the program after which no rule accepts a certificate of the list. */
+export function planEndings(
+    list: CertificateList,
+    rules: readonly CertificateRule[],
+    kind: AuthorityKind,
+): (certificate: ListedCertificate) => string {
+    const current = list.filter(({ status }) => status === "current");
+    const issuers = new Set(current.map(({ issuer }) => issuer));
+    const names = new Set(current.map(({ commonName }) => commonName));
+    return (certificate) => {
+        const { issuer, commonName, status } = certificate;
+        const isNameInUse = names.has(commonName);
+        const isIssuerIdle =
+            issuer !== undefined && issuers.size > 0 && !issuers.has(issuer) && !issuers.has(undefined);
+        // A leaver need not wait for the others' hand-over.
+        if (isIssuerIdle && (isNameInUse || status !== "removed"))
+            return `${DROP_AUTHORITY[kind]} once the new certificates are in use`;
+        if (kind === "plain")
+            return `${isNameInUse ? "change `commonName`, hand out that certificate, and then " : ""}list only current common names in the rules' \`cns\``;
+        const accepting = rules.filter((rule) => acceptsCertificate(rule, certificate));
+        const limit = accepting.some(({ cns }) => cns.length === 0) ? ["set `onlyClients: true`"] : [];
+        if (!isNameInUse) {
+            const unlist = accepting.some(({ cns }) => cns.length > 0)
+                ? ["take its common name out of `cns` in `rules`"]
+                : [];
+            return [...limit, ...unlist].join(" and ");
+        }
+        const rename = [
+            ...limit,
+            "rename the client and its common name throughout the program, which ends its current certificate too",
+        ].join(", and ");
+        return kind === "given"
+            ? rename
+            : `raise \`authority.generation\` with \`keepPrevious: true\`, and set \`keepPrevious: false\` once the new certificates are in use. Or ${rename}`;
+    };
+}
+
+const MAX_ADDRESSES = 3;
+
+/** Says how an update reaches an account whose authority has expired, and which so accepts no certificate. */
+export function describeWayBack(rules: readonly CertificateRule[] | undefined): string {
+    if (rules === undefined) return "run it from a backup address, or ask OUTSCALE Support to admit yours";
+    const addresses = rules.filter(({ issuers }) => issuers.length === 0).flatMap(({ ipRanges }) => ipRanges);
+    return addresses.length > 0
+        ? `run it from a backup address: ${joinNamesTruncated(addresses, MAX_ADDRESSES)}`
+        : "first ask OUTSCALE Support to admit your address, as the program has no backup address";
+}

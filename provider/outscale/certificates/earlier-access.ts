@@ -1,0 +1,80 @@
+/** Formats the sections of the access table on replaced certificates that still get in. */
+import {
+    groupByHolder,
+    hasExpired,
+    type CertificateList,
+    type ListedCertificate,
+} from "../../pki/clients/history";
+import { formatParagraph, formatRows } from "../../shared/access/table";
+import { LEAVERS_TITLE, type EarlierAccess } from "../plan/access-summary";
+import { acceptsCertificate, planEndings, type AuthorityKind, type CertificateRule } from "./admission";
+import { isKeyInUse } from "./expiries";
+import type { UpdatedList } from "./update-list";
+
+const MAX_DATES = 4;
+
+/** @param unmanaged the account's rules that the program does not manage */
+export function describeEarlierAccess(
+    { list, rules }: UpdatedList,
+    unmanaged: readonly CertificateRule[],
+    kind: AuthorityKind,
+    now: Date,
+): Omit<EarlierAccess, "losses"> {
+    const histories = groupByHolder(list);
+    const isUnmanaged = (item: ListedCertificate): boolean =>
+        unmanaged.some((rule) => acceptsCertificate(rule, item));
+    const admitted = list.filter(
+        (item) =>
+            item.status !== "current" &&
+            !hasExpired(item, now) &&
+            (item.isRefused !== true || isUnmanaged(item)),
+    );
+    const describeEnding = planEndings(list, rules, kind);
+    const describeStep = (item: ListedCertificate): string => {
+        if (isKeyInUse(item, histories.get(item.holder) ?? []))
+            return "The current certificate has the same key.";
+        const steps = [
+            ...(item.isRefused === true ? [] : [describeEnding(item)]),
+            ...(isUnmanaged(item)
+                ? ["delete the rule that admits it, which this program does not manage"]
+                : []),
+        ];
+        return `To end this ${item.status === "removed" ? "now" : "sooner"}, ${steps.join(". Also ")}.`;
+    };
+    const formatGroups = (title: string, items: CertificateList): readonly string[] => {
+        const steps = items.map(describeStep);
+        const lines = [...new Set(steps)].flatMap((step) => [
+            ...formatEnds(items.filter((_item, index) => steps[index] === step)),
+            ...formatParagraph(step),
+        ]);
+        return lines.length === 0 ? [] : [title, ...lines];
+    };
+    const hasLeft = ({ holder }: ListedCertificate): boolean =>
+        histories.get(holder)?.at(-1)?.status !== "current";
+    const leavers = admitted.filter(hasLeft);
+    return {
+        leavers: leavers.map(({ holder }) => holder),
+        lines: [
+            ...formatGroups(LEAVERS_TITLE, leavers),
+            ...formatGroups(
+                "and the earlier certificates of:",
+                admitted.filter((item) => item.status === "removed" && !hasLeft(item)),
+            ),
+            ...formatGroups(
+                "and still, with their earlier certificates:",
+                admitted.filter(({ status }) => status === "earlier"),
+            ),
+        ],
+    };
+}
+
+function formatEnds(items: CertificateList): readonly string[] {
+    const days = [...new Set(items.map(({ notAfter }) => notAfter.slice(0, 10)))].sort();
+    const shared = days.length > MAX_DATES ? `until ${String(days.at(-1))} at the latest` : undefined;
+    return formatRows(
+        items.map(({ holder, notAfter }) => ({
+            who: holder,
+            how: shared ?? `until ${notAfter.slice(0, 10)}, when the certificate expires`,
+        })),
+    );
+}

@@ -1,0 +1,22 @@
+/** Explains why an account refuses Pulumi after the authority that AccountMfa uploaded has expired. */
+import { readValidityPeriod } from "../../pki/x509/chain";
+import { PortcullisError } from "../../shared/errors";
+import type { SavedOutputs } from "../mfa/saved-outputs";
+import { describeWayBack } from "./admission";
+import { toCertificateRules } from "./update-list";
+
+/** Returns undefined if the issuing authority of the last finished deployment is still valid. */
+export function explainExpiredAuthority(
+    saved: SavedOutputs | undefined,
+    now: Date,
+): PortcullisError | undefined {
+    const [pem] = saved?.authorityPems ?? [];
+    const end = pem === undefined ? undefined : readValidityPeriod(pem).notAfter;
+    if (end === undefined || end > now) return undefined;
+    const rules = saved?.lastDeployment && toCertificateRules(saved.lastDeployment.rules);
+    return new PortcullisError({
+        code: "Lockout",
+        problem: `The account refuses Pulumi: its authority expired on ${end.toISOString().slice(0, 10)}, so it accepts none of that authority's certificates. The account was not changed.`,
+        remedy: `\`pulumi up\` uploads the renewed authority, but ${describeWayBack(rules)}. Then hand out the new certificates.`,
+    });
+}

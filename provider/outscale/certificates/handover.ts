@@ -1,0 +1,157 @@
+/** Says who must get a new certificate, and finds the changes that end an earlier one before its holder has switched. */
+import { z } from "zod";
+import { formatConfirmation } from "../../pki/clients/earlier";
+import {
+    findDeadline,
+    groupByHolder,
+    hasExpired,
+    listPossiblyUsed,
+    type CertificateList,
+    type ListedCertificate,
+} from "../../pki/clients/history";
+import { shortenSerial } from "../../pki/valid-certificates";
+import {
+    formatField,
+    formatParagraph,
+    formatSection,
+    LINE_WIDTH,
+    MAX_NAMES,
+} from "../../shared/access/table";
+import { ANY_IPV4, coversRange, parseRange } from "../../shared/ranges";
+import { joinNamesTruncated } from "../../shared/text/join-names";
+import { wrapText } from "../../shared/text/wrap";
+import { asArray } from "../plan/api-access-plan";
+import { acceptsCertificate, type CertificateRule } from "./admission";
+import type { UpdatedList } from "./update-list";
+
+const ALL_SERIALS = "`portcullis status --details` lists them all.";
+
+/** Returns undefined if the update issues nothing. */
+export function formatHandoverNotice(
+    { list, recipients, given }: UpdatedList,
+    now: Date,
+): string | undefined {
+    const rows = [...groupByHolder(list)].flatMap(([who, history]) => {
+        const [current, earlier] = [history.at(-1), findDeadline(history, now)];
+        if (current === undefined || !recipients.has(who) || current.inUse === true) return [];
+        if (earlier === undefined)
+            return given.has(who) ? [] : [{ who, how: "before their first call", serial: "", isFirst: true }];
+        return [{ who, how: formatDeadline(earlier, now), serial: current.serialNumber, isFirst: false }];
+    });
+    if (rows.length === 0) return undefined;
+    const toConfirm = rows.filter(({ isFirst }) => !isFirst);
+    const values = toConfirm
+        .filter(({ serial }) => serial !== "")
+        .map(({ who, serial }) => `  ${who}: ${formatConfirmation(serial)}`);
+    const confirmation =
+        values.length < toConfirm.length
+            ? formatParagraph("The update prints what to add to `inUse` once they use them.")
+            : [
+                  ...formatParagraph("Confirm each once it is in use, or at once if only Pulumi uses it:"),
+                  ...values.slice(0, MAX_NAMES),
+                  ...(values.length > MAX_NAMES
+                      ? [`  and ${values.length - MAX_NAMES} more: ${ALL_SERIALS}`]
+                      : []),
+              ];
+    return [
+        ...formatSection(
+            "Hand out the new certificates, from the output `certificates`, to:",
+            limitDeadlines(rows),
+        ),
+        ...(toConfirm.length === 0 ? [] : confirmation),
+    ].join("\n");
+}
+
+function formatDeadline(earlier: ListedCertificate, now: Date): string {
+    const day = earlier.notAfter.slice(0, 10);
+    if (hasExpired(earlier, now)) return `now: the earlier one expired on ${day}`;
+    return earlier.isRefused === true
+        ? "now: no rule admits the earlier one"
+        : `before ${day}, when the earlier one expires`;
+}
+
+const MAX_DEADLINES = 4;
+
+/** Clients who joined on different days have different deadlines. The later ones share the earliest among them. */
+function limitDeadlines(rows: readonly { readonly who: string; readonly how: string }[]) {
+    const later = [...new Set(rows.map(({ how }) => how))]
+        .filter((how) => /^before \d/.test(how))
+        .sort()
+        .slice(MAX_DEADLINES - 1);
+    const shared = later.length > 1 ? later[0]?.replace("the earlier one", "the first of theirs") : undefined;
+    return rows.map(({ who, how }) => ({
+        who,
+        how: shared !== undefined && later.includes(how) ? shared : how,
+    }));
+}
+
+const identitySchema = z.object({ name: z.string(), sourceIp: z.string().default(ANY_IPV4) });
+
+/** Returns the current certificates of the protected clients who may use one that only the rules `before` admit. */
+export function findUnconfirmedLosses(
+    { list, rules }: UpdatedList,
+    before: readonly CertificateRule[],
+    protect: unknown,
+    now: Date,
+): CertificateList {
+    const histories = groupByHolder(list);
+    return asArray(protect).flatMap((item) => {
+        const identity = identitySchema.safeParse(item).data;
+        const history = identity && histories.get(identity.name);
+        if (identity === undefined || history === undefined) return [];
+        const isLost = (earlier: ListedCertificate): boolean =>
+            !hasExpired(earlier, now) &&
+            admitsFrom(before, earlier, identity.sourceIp) &&
+            !admitsFrom(rules, earlier, identity.sourceIp);
+        const lost = listPossiblyUsed(history).findLast(isLost);
+        // Confirming any later certificate will do, and one that this update issues cannot be in use yet.
+        const later = lost ? history.slice(history.indexOf(lost) + 1) : [];
+        return (
+            later.findLast(
+                (next) => next.serialNumber !== "" && admitsFrom(before, next, identity.sourceIp),
+            ) ?? later.slice(-1)
+        );
+    });
+}
+
+function admitsFrom(
+    rules: readonly CertificateRule[],
+    certificate: ListedCertificate,
+    sourceIp: string,
+): boolean {
+    const ranges = rules.flatMap((rule) => {
+        if (rule.issuers.length === 0) return rule.ipRanges;
+        if (!acceptsCertificate(rule, certificate)) return [];
+        return rule.ipRanges.length === 0 ? [sourceIp] : rule.ipRanges;
+    });
+    return coversRange(ranges.map(parseRange), parseRange(sourceIp));
+}
+
+export function formatUnconfirmedLosses(successors: CertificateList, isRefusal: boolean): string {
+    const names = joinNamesTruncated(
+        successors.map(({ holder }) => holder),
+        MAX_NAMES,
+    );
+    const serials = successors.map(
+        ({ holder, serialNumber }) =>
+            `${serialNumber === "" ? "the new serial number" : `"${shortenSerial(serialNumber)}"`} (${holder})`,
+    );
+    const headline = `This change might lock out ${names}.`;
+    return [
+        ...wrapText(
+            isRefusal ? `${headline} Their access has not changed.` : `warning: ${headline}`,
+            LINE_WIDTH,
+        ),
+        ...formatField("The reason:", [
+            "it ends their earlier certificates, and `inUse` does not say that they use the new ones",
+        ]),
+        ...formatField("To fix it:", [
+            `hand out the new certificates, and add ${joinNamesTruncated(serials, MAX_NAMES)} to \`inUse\``,
+            ...(serials.length > MAX_NAMES ? [ALL_SERIALS] : []),
+        ]),
+        ...formatField(
+            "If you mean it:",
+            isRefusal ? ["leave `inUse` out for this update, as after a leak"] : [],
+        ),
+    ].join("\n");
+}

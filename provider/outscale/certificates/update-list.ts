@@ -1,0 +1,161 @@
+/** Brings AccountMfa's list of certificates up to date, during the check of its plan. */
+import { z } from "zod";
+import { UNKNOWN, type UncheckedInputs } from "../../engine/resource";
+import { findOwner } from "../../engine/stored-resources";
+import { findClientInRun } from "../../pki/clients/client-run";
+import { describePending } from "../../pki/clients/earlier";
+import {
+    applyConfirmations,
+    describeHistory,
+    dropExpired,
+    mergeHistories,
+    readAuthorityId,
+    subtractCertificates,
+    type CertificateList,
+} from "../../pki/clients/history";
+import { readIssuedCertificates } from "../../pki/clients/stored-clients";
+import { tryParseCertificate } from "../../pki/x509/parsed-certificate";
+import { readStack } from "../binding/stack-records";
+import type { ApiContext } from "../lockout/account-access";
+import type { SavedOutputs } from "../mfa/saved-outputs";
+import { asArray } from "../plan/api-access-plan";
+import { markRefused, type CertificateRule } from "./admission";
+import { readPlanList, readStoredList, storedPlanSchema } from "./stored-list";
+
+/** A client as the component declares it. Its certificate is unknown in a preview that updates its resource. */
+const declaredSchema = z.object({
+    name: z.string(),
+    commonName: z.string().catch(""),
+    isGiven: z.boolean(),
+    certificatePem: z.unknown().optional(),
+});
+type DeclaredClient = z.output<typeof declaredSchema>;
+
+const ruleSchema = z.object({
+    authorityPems: z.array(z.unknown()).default([]),
+    cns: z.array(z.string()).catch([]),
+    ipRanges: z.array(z.string()).catch([]),
+});
+
+/** Stands for the key identifier of a generation that the previewed update will create. */
+const NEW_GENERATION = "new";
+
+export function toCertificateRules(rules: unknown, isMade = false): readonly CertificateRule[] {
+    const unknownId = isMade ? NEW_GENERATION : undefined;
+    return asArray(rules).map((rule) => {
+        const { authorityPems, ...criteria } = ruleSchema.parse(rule);
+        return {
+            ...criteria,
+            issuers: authorityPems.map((pem) => (typeof pem === "string" ? readAuthorityId(pem) : unknownId)),
+        };
+    });
+}
+
+export interface ListSources {
+    readonly component: string;
+    readonly clients: unknown;
+    readonly inUse: unknown;
+    readonly isMade: boolean;
+    /** The planned rules, starting with one of the issuing authority. */
+    readonly rules: unknown;
+    readonly oldInputs: UncheckedInputs;
+    readonly savedOutputs: SavedOutputs | undefined;
+}
+
+export interface UpdatedList {
+    readonly list: CertificateList;
+    readonly rules: readonly CertificateRule[];
+    /** The clients whose current certificates no finished deployment has announced. */
+    readonly recipients: ReadonlySet<string>;
+    /** The clients whose certificates were issued elsewhere. */
+    readonly given: ReadonlySet<string>;
+}
+
+export async function updateCertificateList(sources: ListSources, context: ApiContext): Promise<UpdatedList> {
+    const { component, oldInputs, savedOutputs } = sources;
+    const clients = z.array(declaredSchema).default([]).parse(sources.clients);
+    const rules = toCertificateRules(sources.rules, sources.isMade);
+    const plannedPems = asArray(sources.rules).flatMap((rule) => ruleSchema.parse(rule).authorityPems);
+    const authorityPems = [...new Set([...plannedPems, ...(savedOutputs?.authorityPems ?? [])])].filter(
+        (pem) => typeof pem === "string",
+    );
+    const previous =
+        Object.keys(oldInputs).length === 0
+            ? (savedOutputs?.validCertificates ?? [])
+            : readPlanList(storedPlanSchema.parse(oldInputs), authorityPems);
+    const findStored = (name: string) => findClientInRun(`${component}/${name}`, context.declared);
+    const describeClient = ({
+        name,
+        commonName,
+        isGiven,
+        certificatePem,
+    }: DeclaredClient): CertificateList => {
+        if (isGiven) return describeHistory(name, [certificatePem], authorityPems);
+        const stored = findStored(name);
+        if (certificatePem !== UNKNOWN)
+            return describeHistory(name, [...new Set([...(stored?.pems ?? []), certificatePem])]);
+        const issuer = rules[0]?.issuers[0];
+        const isKept = stored?.isKept === true && issuer !== NEW_GENERATION;
+        const pending = isKept ? [] : describePending(name, commonName).map((item) => ({ ...item, issuer }));
+        return [...describeHistory(name, stored?.pems ?? []), ...pending];
+    };
+    const histories = new Map(clients.map((client) => [client.name, describeClient(client)]));
+    const leavers = previous.filter(({ status, holder }) => status === "current" && !histories.has(holder));
+    const known = await completeFromState(previous, leavers, { ...sources, authorityPems }, context);
+    const inUse = asArray(sources.inUse).filter((item) => typeof item === "string");
+    const merged = applyConfirmations(mergeHistories(known, histories), inUse);
+    const horizon = findHorizon(
+        [...new Set(plannedPems), ...clients.map(({ certificatePem }) => certificatePem)],
+        context.now(),
+    );
+    const list = markRefused(dropExpired(merged, horizon), rules);
+
+    const current = list.filter(({ status }) => status === "current");
+    // The first release stored no holders, so the clients' resources have to show that nothing is new.
+    const listed =
+        oldInputs.holders === undefined
+            ? clients.flatMap(({ name }) => describeHistory(name, findStored(name)?.pems ?? []))
+            : previous;
+    const finished = savedOutputs === undefined ? [] : (savedOutputs.validCertificates ?? listed);
+    const unannounced = [
+        ...subtractCertificates(current, listed),
+        ...subtractCertificates(current, finished),
+    ];
+    return {
+        list,
+        rules,
+        recipients: new Set([
+            ...unannounced.map(({ holder }) => holder),
+            ...clients.filter(({ name }) => findStored(name)?.isKept === false).map(({ name }) => name),
+        ]),
+        given: new Set(clients.filter(({ isGiven }) => isGiven).map(({ name }) => name)),
+    };
+}
+
+/** Adds what only the state has: all that an older release left, and what a targeted run issued to a leaver. */
+async function completeFromState(
+    previous: CertificateList,
+    leavers: CertificateList,
+    { component, oldInputs, authorityPems }: ListSources & { readonly authorityPems: readonly string[] },
+    context: ApiContext,
+): Promise<CertificateList> {
+    const hasList = oldInputs.certificateList !== undefined;
+    if (hasList && leavers.length === 0) return previous;
+    const own = (await readStack(context)).filter((resource) => {
+        const { type, name } = findOwner(resource);
+        return type === "AccountMfa" && name === component;
+    });
+    const { list } = readStoredList(own, readIssuedCertificates(own).clients, authorityPems);
+    if (!hasList)
+        return [...list, ...subtractCertificates(previous, list)].filter(({ notAfter }) => notAfter !== "");
+    const missing = subtractCertificates(list, previous);
+    return [...previous, ...missing.filter((item) => leavers.some(({ holder }) => holder === item.holder))];
+}
+
+/** Returns the latest start of a certificate. It replaces the clock, on which a saved plan's inputs must not depend. */
+function findHorizon(pems: readonly unknown[], now: Date): Date {
+    const starts = pems.flatMap((pem) =>
+        typeof pem === "string" ? (tryParseCertificate(pem)?.notBefore.getTime() ?? []) : [],
+    );
+    return new Date(Math.max(0, ...starts.filter((start) => start <= now.getTime())));
+}

@@ -1,0 +1,43 @@
+/** Decides which of Pulumi's replaced private keys AccountMfa's plan must keep, in case the deployment fails. */
+import { readValidityPeriod } from "../../pki/x509/chain";
+import { coversAllRanges } from "../../shared/ranges";
+import type { ClientCertificate } from "../api/client";
+import { decideAccess } from "../lockout/access-decision";
+import { toAccountAccess } from "../lockout/account-access";
+import type { PlanSnapshot } from "./access-change";
+
+/**
+ * Keeps a key only if the account, as it is before the deployment, admits it from somewhere that it does not admit the
+ * current certificate. If no client has a key any more, `canForgetFormerKeys` decides.
+ */
+export function filterNeededKeys<Key extends ClientCertificate>(
+    former: readonly Key[],
+    current: ClientCertificate | undefined,
+    { live, savedOutputs, now }: PlanSnapshot,
+): Key[] {
+    const unexpired = former.filter(
+        ({ certificatePem }) => readValidityPeriod(certificatePem).notAfter > now,
+    );
+    if (current === undefined || live === undefined || savedOutputs?.lastDeployment === undefined)
+        return unexpired;
+    const cas = [...live.fingerprints].map(([CaId, CaFingerprint]) => ({
+        CaId,
+        CaFingerprint,
+        Description: "",
+    }));
+    const { rules } = toAccountAccess(live.rules, cas, savedOutputs.authorityPems);
+    const decide = ({ certificatePem }: ClientCertificate) =>
+        decideAccess(rules, { name: "Pulumi", certificatePem }, now);
+    const hasWorked =
+        savedOutputs.lastDeployment.clientCertificates[0]?.certificatePem === current.certificatePem;
+    const { admitted } = decide(current);
+    if (hasWorked && admitted.length > 0 && isAsDeployed(live, savedOutputs.ruleIds)) return [];
+    return unexpired.filter((key) => !coversAllRanges(admitted, decide(key).possible));
+}
+
+function isAsDeployed(
+    { rules }: NonNullable<PlanSnapshot["live"]>,
+    ruleIds: Readonly<Record<string, string>>,
+): boolean {
+    return Object.values(ruleIds).every((id) => rules.some(({ ApiAccessRuleId }) => ApiAccessRuleId === id));
+}

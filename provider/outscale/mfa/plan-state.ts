@@ -1,0 +1,65 @@
+/** Defines what AccountMfa's plan stores, and when its list of certificates needs an update of the resource. */
+import { findChangedProperties, isSameJson } from "../../engine/changes";
+import { isKnown } from "../../engine/inputs";
+import type { PlannedInputs } from "../../engine/resource";
+import type { CertificateList } from "../../pki/clients/history";
+import type { ApiContext } from "../lockout/account-access";
+import type { ApiAccessPlanInputs, ApiAccessPlanState } from "../plan/api-access-plan";
+import { getComponentRun } from "./component-run";
+import { filterNeededKeys } from "./former-keys";
+
+export interface AccountMfaPlanInputs extends ApiAccessPlanInputs {
+    /**
+     * Whether the rules admit only the common names of the declared clients. Absent as long as the stack keeps the
+     * rules of an older release, which list no common names.
+     */
+    readonly onlyClients?: boolean | undefined;
+    /** Stored so that a stack from an older release records its account even if nothing else changes. */
+    readonly accountId?: string | undefined;
+    /** The access summary, if the plain one is masked because of secret arguments. */
+    readonly secretSummary?: object | undefined;
+    readonly component?: string | undefined;
+    /** Every certificate of a client that may still be valid (docs/adr/0055). */
+    readonly certificateList?: CertificateList | undefined;
+}
+
+export interface AccountMfaPlanState extends AccountMfaPlanInputs, ApiAccessPlanState {
+    /** When the rules stopped accepting each refused certificate of the list, by serial number. */
+    readonly refusedSince?: Readonly<Record<string, string>> | undefined;
+}
+
+/** An older release's plan stays as it is for as long as its `holders` say all that the list would. */
+export function hasListChanged(
+    state: AccountMfaPlanState,
+    inputs: PlannedInputs<AccountMfaPlanInputs>,
+): boolean {
+    const list = inputs.certificateList;
+    if (list === undefined || state.certificateList !== undefined || !isKnown<CertificateList>(list))
+        return findChangedProperties(state, inputs, ["certificateList"]).length > 0;
+    const stored = (state.holders ?? []).map(({ name, until = "" }) => `${name} ${until} current`);
+    const listed = list.map(({ holder, notAfter, status }) => `${holder} ${notAfter} ${status}`);
+    return !isSameJson(stored.sort(), listed.sort());
+}
+
+/** Adds what depends on the clock or on the account, and so cannot be an input. */
+export function completePlanState(
+    next: AccountMfaPlanState,
+    before: AccountMfaPlanState | undefined,
+    context: ApiContext,
+): AccountMfaPlanState {
+    const snapshot =
+        next.component === undefined ? undefined : getComponentRun(next.component, context).planSnapshot;
+    if (snapshot === undefined) return next;
+    const { formerCertificates = [], ...rest } = next;
+    const needed = filterNeededKeys(formerCertificates, next.clientCertificates?.[0], snapshot);
+    const refused = (next.certificateList ?? []).filter(({ isRefused }) => isRefused === true);
+    const times = refused.map(
+        ({ serialNumber }) =>
+            [serialNumber, before?.refusedSince?.[serialNumber] ?? snapshot.now.toISOString()] as const,
+    );
+    return {
+        ...rest,
+        ...(needed.length > 0 && { formerCertificates: needed }),
+        ...(times.length > 0 && { refusedSince: Object.fromEntries(times) }),
+    };
+}
