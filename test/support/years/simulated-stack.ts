@@ -6,7 +6,6 @@ import { choosePeriod } from "../../../cli/status/run";
 import { formatReport } from "../../../cli/status/text";
 import { parseStateDetails, type StateDetails } from "../../../provider/engine/exported-state";
 import type { DeployOptions } from "../../../sdk/testing/options";
-import { previewChange } from "../../../sdk/testing/preview";
 import { startProgram, verifyProgram, type Program } from "../../../sdk/testing/program";
 import type { Providers } from "../../../sdk/testing/providers/contract";
 import { createProviders } from "../../../sdk/testing/providers/create-providers";
@@ -34,8 +33,8 @@ export interface StatusResult {
 }
 
 export interface StackOptions extends DeployOptions {
-    /** Replaces the providers of an update, for a test that has its own service behind them. */
-    readonly wrapProviders?: (providers: Providers) => Providers;
+    /** Replaces the providers of a run, for a test that has its own service behind them. */
+    readonly wrapProviders?: (providers: Providers, isPreview: boolean) => Providers;
     /** Like `--skip-preview`, which halves the time. */
     readonly skipPreview?: boolean;
 }
@@ -53,7 +52,9 @@ export class SimulatedStack {
     async up(program: Program, changedOptions: StackOptions = {}): Promise<UpResult> {
         const options = { ...this.options, ...changedOptions };
         if (options.skipPreview !== true) {
-            const preview = await captureOutput(() => previewChange(program, this.state, options));
+            const preview = await captureOutput(() =>
+                withLocalStorage(() => this.#preview(program, options)),
+            );
             if (preview.error !== undefined) return preview;
         }
         return captureOutput(() => withLocalStorage(() => this.#update(program, options)));
@@ -94,9 +95,16 @@ export class SimulatedStack {
         };
     }
 
+    async #preview(program: Program, options: StackOptions): Promise<void> {
+        const { wrapProviders = (providers) => providers } = options;
+        const run = new Run(this.state, wrapProviders(createProviders(this.state, options, true), true));
+        await run.checkSteps(startProgram(run, program, options, true));
+        verifyProgram(run);
+    }
+
     async #update(program: Program, options: StackOptions): Promise<void> {
         const { wrapProviders = (providers) => providers } = options;
-        const providers = wrapProviders(createProviders(this.state, options));
+        const providers = wrapProviders(createProviders(this.state, options), false);
         const run = new Run(this.state, providers);
         const returned = startProgram(run, program, options);
         try {
