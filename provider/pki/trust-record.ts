@@ -29,7 +29,7 @@ export const trustRecordSchema = z.object({
     bucketName: z.string().optional(),
     inUse: z.array(z.string()).optional(),
     /** Rises with each change of roots or lists. The first record has none. */
-    revision: z.number().optional(),
+    revision: z.int().min(2).optional(),
 });
 export type RecordedTrust = z.output<typeof trustRecordSchema>;
 const PROPERTIES = trustRecordSchema.keyof().options;

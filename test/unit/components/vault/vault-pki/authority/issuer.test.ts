@@ -99,7 +99,7 @@ describe("refused, with what to do", () => {
         );
     });
 
-    test("an expired one", () => {
+    test("but only warns of an expired one", () => {
         const later = new Date(now.getTime() + 731 * DAY * 1_000);
         // Only SignedCertificates knows whether it is deployed already, and refuses it otherwise.
         expect(validateIssuer(given, SETTINGS, later).warnings).toContainEqual(
