@@ -8,6 +8,7 @@ import { apiAccessPolicy } from "./outscale/policy/api-access-policy";
 import { apiAccessRule } from "./outscale/rule/api-access-rule";
 import { apiAccessRuleRecord } from "./outscale/rule/api-access-rule-record";
 import { bindToAccount } from "./outscale/binding/bind";
+import { applyStackProfile } from "./outscale/binding/stack-profile";
 import { ca } from "./outscale/ca/ca";
 import { connectOutscale, withRegionNote } from "./outscale/connect";
 import { keyAudit } from "./outscale/access-key/key-audit";
@@ -24,7 +25,7 @@ import { trustRecord } from "./pki/trust-record";
 import { signedCertificates } from "./pki/signed-certificates";
 import { refusalResource } from "./engine/refusal-resource";
 import type { ResourceType } from "./engine/resource";
-import type { ExplainError, ReadConfig } from "./engine/serve";
+import type { CompleteConfig, ExplainError, ReadConfig } from "./engine/serve";
 import { RESOURCE_TYPES, type TypeToken } from "./catalogue";
 import { accessRecord } from "./shared/access/record";
 import { loadVaultAccess } from "./vault/client/connect";
@@ -41,12 +42,13 @@ export interface RegistryEntry {
     readonly connect: (config: ReadConfig) => unknown;
     /** Adds context from the stack's configuration to an error that the type throws. */
     readonly explain?: ExplainError;
+    readonly completeConfig?: CompleteConfig;
 }
 
 const CLIENTS = {
     nothing: { connect: () => undefined },
     files: { connect: () => undefined },
-    outscale: { connect: connectOutscale, explain: withRegionNote },
+    outscale: { connect: connectOutscale, explain: withRegionNote, completeConfig: applyStackProfile },
     vault: { connect: (config) => loadVaultAccess(config) },
     // The credentials may not exist yet.
     vaultOnDemand: { connect: (config) => () => loadVaultAccess(config) },
@@ -95,6 +97,11 @@ const IMPLEMENTATIONS: { [Token in TypeToken]: ResourceType<object, object, Clie
 export const REGISTRY = Object.fromEntries(
     Object.entries(RESOURCE_TYPES).map(([token, { uses }]) => [
         token,
-        { type: IMPLEMENTATIONS[token as TypeToken], ...CLIENTS[uses] },
+        {
+            type: IMPLEMENTATIONS[token as TypeToken],
+            ...CLIENTS[uses],
+            // It calls no account, but takes its default region from the stack's profile.
+            ...(token === sdkProfile.token && { completeConfig: applyStackProfile }),
+        },
     ]),
 ) as Readonly<Record<TypeToken, RegistryEntry>>;

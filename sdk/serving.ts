@@ -22,7 +22,10 @@ const registry: Readonly<Record<string, RegistryEntry>> = REGISTRY;
 export function provider(token: string, log?: (text: string) => void): ResourceProvider {
     exitWithEngine();
     const entry = Object.hasOwn(registry, token) ? registry[token] : undefined;
-    if (entry !== undefined) return createProvider(entry.type, entry.connect, declared, entry.explain, log);
+    if (entry !== undefined) {
+        const { type, connect, explain, completeConfig } = entry;
+        return createProvider(type, connect, declared, explain, log, undefined, completeConfig);
+    }
     throw new PortcullisError({
         code: "InvalidInput",
         problem: `This version of pulumi-portcullis serves no resource "${token}".`,

@@ -18,6 +18,8 @@ export class Declarations {
     readonly #states = new Map<string, { readonly state: object; readonly isDeleted: boolean }[]>();
     /** The values of secret arguments, which are masked in every note, refusal and error. */
     public readonly secrets = new Set<string>();
+    /** The warnings of checks that have been printed. */
+    public readonly warnings = new Set<string>();
     /** Whether a program is running. False in a refresh or a destroy. */
     public hasProgram = false;
     /** Whether the program runs for a deployment rather than a preview. */

@@ -43,6 +43,8 @@ export interface CheckResult<Inputs> {
     readonly declaredInputs?: object;
     /** Lines to print in a preview or a deployment. */
     readonly note?: string | undefined;
+    /** A warning to print once in a run, however many resources return it. */
+    readonly warning?: string | undefined;
 }
 
 /** Reads a value of the stack's configuration by its full key (`outscale:region`), decrypted. */

@@ -37,6 +37,13 @@ export type { ReadConfig } from "./resource";
 /** Adds details from the stack's configuration to an error, or returns the error unchanged. */
 export type ExplainError = (error: unknown, config: ReadConfig) => unknown;
 
+/** Adds the settings that depend on what is deployed. `stored` is the resource's state or last inputs, if it has any. */
+export type CompleteConfig = (
+    config: ReadConfig,
+    resource: { readonly token: string; readonly stored: object },
+    context: Context<unknown>,
+) => Promise<ReadConfig>;
+
 /** The methods that Pulumi calls on a dynamic provider. Source: cmd/dynamic-provider of @pulumi/pulumi. */
 export interface DynamicProvider {
     configure(request: { config: { get(key: string): string | undefined } }): Promise<void>;
@@ -87,8 +94,10 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     explain: ExplainError = (error) => error,
     write: (text: string) => void = (text) => void process.stdout.write(`${text}\n`),
     sleep = cancellableSleep,
+    completeConfig?: CompleteConfig,
 ): ResourceProvider {
-    let config: ReadConfig = () => undefined;
+    let givenConfig: ReadConfig = () => undefined;
+    let config = givenConfig;
     let client: Client | undefined;
     const now = (): Date => new Date();
     const log = (message: string): void => {
@@ -106,6 +115,10 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
         sleep,
         log,
     });
+    const prepare = async (stored: object = {}): Promise<void> => {
+        if (completeConfig)
+            config = await completeConfig(givenConfig, { token: type.token, stored }, context());
+    };
     const decode = (stored: unknown): unknown => {
         const props = fromEngine(stored) as Props;
         return type.storage?.unpack(props) ?? props;
@@ -123,7 +136,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
 
     return {
         configure({ config: stackConfig }) {
-            config = (key) => stackConfig.get(key);
+            config = givenConfig = (key) => stackConfig.get(key);
             declared.provider = config(PROVIDER_NAME_SETTING);
             declared.isPlugin = config(STACK_NAME_SETTING) !== undefined;
             declared.stack ??= config(STACK_NAME_SETTING);
@@ -134,15 +147,20 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             const { [SECRET_INPUTS]: secretNames, ...givenInputs } = readProgramInputs(news, declared);
             const secretFlags = buildSecretFlags(type.token, givenInputs, secretNames);
             const programInputs = { ...givenInputs, ...secretFlags };
+            await prepare(lastInputs);
             // A type that needs the run's other resources or the service defines `checkInRun` in place of `check`.
             const result = await (type.checkInRun?.(programInputs, lastInputs, context()) ??
                 runChecks(type, programInputs, lastInputs, now(), config));
-            const { failures, declaredInputs = result.inputs, note } = result;
+            const { failures, declaredInputs = result.inputs, note, warning } = result;
             // Keep the known parts of partly unknown inputs the same in the preview and the deployment.
             const inputs = failures.length > 0 ? result.inputs : stabilizeInputs(type.schema, result.inputs);
             if (!hasUnknown(declaredInputs))
                 declared.add(type.token, { inputs: declaredInputs, last: lastInputs });
             if (note !== undefined) log(note);
+            if (warning !== undefined && !declared.warnings.has(warning)) {
+                declared.warnings.add(warning);
+                log(`warning: ${warning}`);
+            }
             return {
                 inputs: encode({ ...inputs, ...secretFlags }),
                 // `property` stays empty, because the engine would print the property's value, which may be a secret.
@@ -156,6 +174,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
         diff: wrapHandler(async (id: string, olds: Props, news: Props) => {
             const state = decodeState(olds);
             const planned = decode(news) as PlannedInputs<Inputs>;
+            await prepare(state);
             // Throws if the credentials belong to a different account or cluster than the one in the state.
             await type.verify?.(state, planned, context());
             const diff = type.diff(state, planned, now());
@@ -174,6 +193,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             };
         }),
         create: wrapHandler(async (inputs: Props) => {
+            await prepare();
             const { id, state } = await savePartialState(inputs, encode, () =>
                 type.create(decodeInputs(inputs), context()),
             );
@@ -182,13 +202,16 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
         read: wrapHandler(async (id: string, props: Props) => {
             const state = decodeState(props);
             declared.recordState(type.token, state);
+            await prepare(state);
             const live = await type.read(id, state, context());
             // An empty id tells Pulumi that the object no longer exists.
             return live === undefined ? { id: "", props: {} } : { id: live.id, props: encode(live.state) };
         }),
         update: wrapHandler(async (id: string, olds: Props, news: Props) => {
+            const oldState = decodeState(olds);
+            await prepare(oldState);
             const state = await savePartialState(news, encode, () =>
-                type.update(id, decodeState(olds), decodeInputs(news), context()),
+                type.update(id, oldState, decodeInputs(news), context()),
             );
             return { outs: encode(state) };
         }),
@@ -196,10 +219,12 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             const state = decodeState(props);
             // `true` marks the resource as deleted.
             declared.recordState(type.token, state, true);
+            await prepare(state);
             return type.delete(id, state, context());
         }),
         import: wrapHandler(async (id: string) => {
             if (type.prepareImport === undefined) throw notImportableError(type.token);
+            await prepare();
             const initial = await type.prepareImport(id, now());
             const live = await type.read(initial.id, initial.state, context());
             if (live === undefined) return undefined;

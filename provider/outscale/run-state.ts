@@ -16,6 +16,10 @@ export interface RunState {
     readonly retiredRules: Map<string, readonly RecordedRule[]>;
     /** The id of the account that the credentials belong to, once it has been looked up. */
     accountId: string | undefined;
+    /** The run's profile, if none is named and octl has marked one. */
+    profile?: string | undefined;
+    /** The search for `profile`, which all resources share. */
+    profileChoice?: Promise<string | undefined>;
     /** Whether the credentials are known to belong to the stack's account. */
     isVerified: boolean;
     /** Whether a preview failed to reach the account. If so, the preview makes no more API calls. */

@@ -2,6 +2,7 @@
 import { findGoReader } from "../../test/oracles/aws/aws-profile";
 import { findEventRuler } from "../../test/oracles/aws/event-ruler";
 import { findSimulator } from "../../test/oracles/aws/iam-simulate";
+import { findOscSdkGo } from "../../test/oracles/outscale/osc-sdk-go";
 import { findPkilint } from "../../test/oracles/pki/pkilint";
 import { findVerifiers } from "../../test/oracles/pki/verifiers";
 import { findAwsCli } from "../../test/support/aws/aws-cli";
@@ -70,6 +71,7 @@ const FOR_CI: readonly Entry[] = [
     build("Pebble", findPebble, "kubernetes"),
     build("the seal plugin", findSealPlugin, "vault"),
     build("AWS's SDK for Go", findGoReader, "aws"),
+    build("OUTSCALE's SDK for Go", findOscSdkGo, "outscale"),
     build("the verifiers in Go and Java", findVerifiers, "pki", "vault"),
     download("OpenBao", vault.findOpenBao, ...ON_VAULT),
     download("the previous OpenBao", () => vault.findOpenBao(vault.PREVIOUS_OPENBAO_VERSION), "vault"),

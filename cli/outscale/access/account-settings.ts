@@ -1,6 +1,8 @@
 /** Resolves the OUTSCALE account for a command from its flags, then the environment, then the profile files. */
 import { PortcullisError } from "../../../provider/shared/errors";
-import { loadSettings, type OutscaleSettings } from "../../../provider/outscale/settings";
+import { extractAccountEvidence, isConclusive } from "../../../provider/outscale/binding/evidence";
+import { findDeployedProfile } from "../../../provider/outscale/binding/stack-profile";
+import { AmbiguousProfile, loadSettings, type OutscaleSettings } from "../../../provider/outscale/settings";
 
 /** Flags that select an account. Access keys have no flag: every user of a machine can see command arguments. */
 export interface AccountFlags {
@@ -13,11 +15,28 @@ export interface AccountFlags {
     readonly x509KeyPath?: string;
 }
 
-/** Resolves the settings as the provider does, with the flags in place of the stack's configuration. */
-export function resolveAccountSettings(flags: AccountFlags): OutscaleSettings {
+/**
+ * Resolves the settings as the provider does, with the flags in place of the stack's configuration.
+ * @param states the outputs of the stack's resources, if the command is about a stack
+ */
+export async function resolveAccountSettings(
+    flags: AccountFlags,
+    states: readonly object[] = [],
+): Promise<OutscaleSettings> {
     try {
-        return loadSettings(flags);
+        if (!states.some((state) => isConclusive(extractAccountEvidence(state)))) return loadSettings(flags);
+        const defaultProfile = await findDeployedProfile(flags, states, (api) => api.withoutRetries());
+        return loadSettings({ ...flags, defaultProfile });
     } catch (error) {
+        if (error instanceof AmbiguousProfile) {
+            const remedy = `Name the profile, for example with --profile ${error.example}.`;
+            throw new PortcullisError({
+                code: error.code,
+                property: "--profile",
+                problem: error.problem,
+                remedy,
+            });
+        }
         // Reword the error for missing keys: it mentions a stack's configuration, which a command does not have.
         if (!(error instanceof PortcullisError) || error.property !== "accessKeyId") throw error;
         throw new PortcullisError({

@@ -2,7 +2,9 @@
 import { styleText } from "node:util";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { withUserAgent } from "../../../provider/shared/https/user-agent";
-import { createOutscaleApi } from "../../../provider/outscale/api/client";
+import { createOutscaleApi, type OutscaleApi } from "../../../provider/outscale/api/client";
+import { identifyAccount, isRealAccountId } from "../../../provider/outscale/binding/verify-account";
+import { readAccountName } from "../../../provider/outscale/stored-access/account-name";
 import { explainAccess, type AccountSnapshot } from "../explain/explain";
 import { applyPreview } from "../explain/planned-account";
 import { checkStateAccount, readAccount, verifySameAccount } from "../explain/read-account";
@@ -10,7 +12,7 @@ import { LOG_READER_USER_AGENT, readCallLog } from "../explain/read-calls";
 import { parsePreview, PREVIEW_LIMIT, type PreviewStep } from "../explain/read-preview";
 import { explainRecentCalls } from "../explain/recent-calls";
 import { readState, type StateAccess } from "../explain/read-state";
-import type { AccessReport } from "../explain/report";
+import type { AccessReport, AccountName } from "../explain/report";
 import { LIMITS } from "../../../provider/shared/input/limits";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { parseExportedState, type ExportedResource } from "../../../provider/engine/exported-state";
@@ -63,17 +65,18 @@ async function buildReport(flags: ExplainFlags): Promise<AccessReport> {
     const state = flags.state === undefined ? undefined : await loadState(flags.state);
     const identities = [...(state?.identities ?? []), ...flagIdentities];
     refuseDuplicateNames(identities);
-    const { snapshot, liveAccount } = await loadAccount(flags, state);
+    const { snapshot, liveAccount, account, api: liveApi } = await loadAccount(flags, state);
     const authorityPems = [...(state?.authorityPems ?? []), ...flagAuthorityPems];
     const listed = state && explainCertificates(state.resources, snapshot, authorityPems, evaluationTime);
     // `unread` holds messages about the identities and CA certificates in the state that could not be read.
     const notes = [...snapshot.notes, ...(state?.unread ?? []), ...(listed?.notes ?? [])];
     const report = {
         ...explainAccess({ ...snapshot, notes }, { identities, authorityPems }, evaluationTime),
+        account,
         ...(listed && { certificates: listed.certificates }),
     };
     if (logQuery === undefined) return report;
-    const api = createOutscaleApi(resolveAccountSettings(flags));
+    const api = liveApi ?? createOutscaleApi(await resolveAccountSettings(flags, state?.outputs));
     const warnings = await withWaitIndicator("Checking the account", () =>
         checkStateAccount(api, state?.outputs ?? []),
     );
@@ -95,6 +98,14 @@ interface LoadedState extends StateAccess {
     readonly resources: readonly ExportedResource[];
     /** The outputs of all its resources. */
     readonly outputs: readonly object[];
+    readonly account: AccountName;
+}
+
+interface LoadedAccount {
+    readonly account: AccountName;
+    readonly snapshot: AccountSnapshot;
+    readonly liveAccount?: AccountSnapshot;
+    readonly api?: OutscaleApi;
 }
 
 async function loadState(path: string): Promise<LoadedState> {
@@ -104,28 +115,32 @@ async function loadState(path: string): Promise<LoadedState> {
         ...readState(state, file),
         resources: state.resources,
         outputs: state.resources.map(({ outputs }) => outputs),
+        account: { ...readAccountName(state.resources), keySource: null },
     };
 }
 
 /** Returns the rules to report on (`snapshot`), and the account as it is today, unless a state replaces it. */
-async function loadAccount(
-    flags: ExplainFlags,
-    state: StateAccess | undefined,
-): Promise<{ readonly snapshot: AccountSnapshot; readonly liveAccount?: AccountSnapshot }> {
+async function loadAccount(flags: ExplainFlags, state: LoadedState | undefined): Promise<LoadedAccount> {
     const { preview: path, live } = flags;
-    if (state !== undefined && live !== true && path === undefined) return { snapshot: state.snapshot };
+    if (state !== undefined && live !== true && path === undefined)
+        return { snapshot: state.snapshot, account: state.account };
     const steps = path === undefined ? [] : await loadPreview(path, flags.provider);
-    const settings = resolveAccountSettings(flags);
+    const previewed = steps.map(({ old }) => old?.outputs ?? {});
+    const settings = await resolveAccountSettings(flags, [...previewed, ...(state?.outputs ?? [])]);
     const api = createOutscaleApi(settings);
     const liveAccount = await withWaitIndicator("Reading the account", async () => {
-        await verifySameAccount(
-            api,
-            steps.map(({ old }) => old?.outputs ?? {}),
-        );
+        await verifySameAccount(api, previewed);
         return readAccount(api, settings);
     });
     const snapshot = path === undefined ? liveAccount : applyPreview(liveAccount, steps, nameInput(path));
-    return { snapshot, liveAccount };
+    const id = await identifyAccount(api);
+    const { region, keySource = null } = api.origin;
+    return {
+        snapshot,
+        liveAccount,
+        api,
+        account: { id: isRealAccountId(id) ? id : null, region, keySource },
+    };
 }
 
 async function loadPreview(path: string, provider: string | undefined): Promise<readonly PreviewStep[]> {

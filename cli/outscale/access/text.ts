@@ -8,6 +8,7 @@ import type {
     PolicyReport,
     RuleReport,
 } from "../explain/report";
+import { formatAccountLine } from "../../../provider/shared/access/account-line";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { formatColumns, type StyledCell } from "../../shared/terminal/columns";
 import { buildCallerRows, CALL_LOG_NOTE } from "./calls-text";
@@ -66,7 +67,11 @@ export function renderReport(report: AccessReport, options: TextOptions = {}): s
     const isCallsOnly = recentCalls !== undefined && report.identities.length === 0;
     const certificateRows = buildCertificateRows(report, context);
     const sections = [
-        formatColumns([[formatHeadline(report.source)], [`Checked for ${report.at}.`]], 0, width),
+        formatColumns(
+            [[formatHeadline(report.source)], ...buildAccountRows(report), [`Checked for ${report.at}.`]],
+            0,
+            width,
+        ),
         ...(summary.length === 0 ? [] : [renderTable("SUMMARY", summary)]),
         ...(callerRows
             ? [
@@ -146,6 +151,13 @@ function buildCertificateRows(
     return omitted > 0
         ? [...rows.slice(0, limits.names), [`and ${omitted} more`, "", "", "see --details"]]
         : rows;
+}
+
+function buildAccountRows({ account }: AccessReport): Rows {
+    if (account === undefined || (account.id ?? account.region) === null) return [];
+    const { id, region, keySource } = account;
+    const origin = region === null ? undefined : { region, keySource: keySource ?? undefined };
+    return [[formatAccountLine(id ?? "unknown", origin).trim()]];
 }
 
 function buildIdentityRows(report: AccessReport, { formatIds, paintVerdict }: RenderContext): Rows {

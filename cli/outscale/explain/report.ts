@@ -8,6 +8,7 @@ import type { Verdict } from "../../../provider/outscale/lockout/access-decision
 export interface AccessReport {
     readonly version: 1;
     readonly source: AccessSource;
+    readonly account?: AccountName;
     /** The time for which access was evaluated. */
     readonly at: string;
     readonly identities: readonly IdentityReport[];
@@ -41,6 +42,14 @@ export interface CertificateReport {
     readonly status: "current" | "earlier" | "removed";
     /** The ids of the rules that accept it, from their addresses. */
     readonly by: readonly string[];
+}
+
+/** The account that a report is about. A value that is not known is null. */
+export interface AccountName {
+    readonly id: string | null;
+    readonly region: string | null;
+    /** Where the access key came from, such as `OSC_ACCESS_KEY`. */
+    readonly keySource: string | null;
 }
 
 export interface CertificateSummary {

@@ -37,7 +37,11 @@ async function checkAccount(
     { outscale, timeoutMs }: ProbeContext,
 ): Promise<Verdict> {
     const { rules, cas, policy } = readState({ resources, interrupted: [] }, "the state").snapshot;
-    const api = createOutscaleApi(resolveAccountSettings(outscale), { timeoutMs, retry: { retries: 1 } });
+    const settings = await resolveAccountSettings(
+        outscale,
+        resources.map(({ outputs }) => outputs),
+    );
+    const api = createOutscaleApi(settings, { timeoutMs, retry: { retries: 1 } });
     const { ApiAccessRules: liveRules } = await api.call("ReadApiAccessRules", {});
     await assertStackAccount(api, resources, liveRules);
     const liveCas = cas.length === 0 ? [] : (await api.call("ReadCas", {})).Cas;

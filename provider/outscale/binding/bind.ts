@@ -23,6 +23,8 @@ type ApiContext = Context<OutscaleApi>;
 
 interface AccountBinding {
     readonly accountId?: string | undefined;
+    /** The profile that octl's mark chose, by which the account is found again once the mark has moved. */
+    readonly markedProfile?: string | undefined;
     /** True between `prepareImport` and `read`. An imported state does not show which account the object is in. */
     readonly isImported?: true;
 }
@@ -93,14 +95,19 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
                 ? withAccountCheck(await withStackCertificates(context))
                 : withAccountCheck(context, state);
             const live = await innerType.read(id, state, readContext);
-            return live && { id: live.id, state: withAccountId(live.state, state.accountId, context) };
+            return (
+                live && {
+                    id: live.id,
+                    state: withAccountId(live.state, isImported ? undefined : state, context),
+                }
+            );
         },
 
         async update(id, state, inputs, context) {
             const nextState = await innerType
                 .update(id, state, inputs, withAccountCheck(context, state))
-                .catch(rethrowWithAccountId(state.accountId, context));
-            return withAccountId(nextState, state.accountId, context);
+                .catch(rethrowWithAccountId(state, context));
+            return withAccountId(nextState, state, context);
         },
 
         async delete(id, state, context) {
@@ -177,21 +184,29 @@ async function withStackCertificates(context: ApiContext): Promise<ApiContext> {
 
 function withAccountId<State extends object>(
     state: State,
-    recordedId: string | undefined,
+    recorded: AccountBinding | undefined,
     context: ApiContext,
 ): State & AccountBinding {
-    const accountId = chooseAccountIdToRecord(recordedId, context);
-    return accountId === undefined ? state : { ...state, accountId };
+    const accountId = chooseAccountIdToRecord(recorded?.accountId, context);
+    const { profile } = getRunState(context);
+    // A colleague's profile may have another name, which must not change the state.
+    const isSameAccount = recorded !== undefined && !areDifferentAccounts(recorded.accountId, accountId);
+    const markedProfile = (isSameAccount ? recorded.markedProfile : profile) ?? "default";
+    return {
+        ...state,
+        ...(accountId !== undefined && { accountId }),
+        ...(markedProfile !== "default" && { markedProfile }),
+    };
 }
 
 function rethrowWithAccountId(
-    recordedId: string | undefined,
+    recorded: AccountBinding | undefined,
     context: ApiContext,
 ): (error: unknown) => never {
     return (error) => {
         if (!(error instanceof PartialFailure)) throw error;
         // The state in a PartialFailure is always that of the failed resource, and so an object.
-        const state = withAccountId(error.state as object, recordedId, context);
+        const state = withAccountId(error.state as object, recorded, context);
         throw new PartialFailure(error.id, state, error.reason);
     };
 }

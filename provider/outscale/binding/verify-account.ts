@@ -109,7 +109,7 @@ function refuseOtherAccount(api: OutscaleApi, liveId: string, evidence: readonly
     throw new PortcullisError({
         code: "InvalidConfiguration",
         problem: `This stack belongs to ${describeRecordedAccount([conflicting])}, but the credentials are those of ${describeLiveAccount(api, liveId)}. Nothing was changed there.`,
-        remedy: `Use the credentials of the stack's account. To set the stack up again in the other account, and leave the original account unchanged, ${describeHowToAdopt(liveId)}`,
+        remedy: `${describeHowToConnect(api)} To set the stack up again in the other account, and leave the original account unchanged, ${describeHowToAdopt(liveId)}`,
     });
 }
 
@@ -173,7 +173,7 @@ function unverifiedAccountError(
     return new PortcullisError({
         code: "InvalidConfiguration",
         problem: `${problem} Nothing was changed there.`,
-        remedy: `Use the credentials of the stack's account. If the current credentials are correct, ${describeHowToAdopt(liveId)}`,
+        remedy: `${describeHowToConnect(api)} If the current credentials are correct, ${describeHowToAdopt(liveId)}`,
     });
 }
 
@@ -206,6 +206,13 @@ function describeLiveAccount(api: OutscaleApi, liveId: string): string {
     return isRealAccountId(liveId)
         ? `the account ${liveId}`
         : `the account of the access key ${api.accessKeyId}`;
+}
+
+function describeHowToConnect({ origin: { keySource } }: OutscaleApi): string {
+    const remedy = "Use the credentials of the stack's account.";
+    return keySource?.startsWith("profile") === true
+        ? `${remedy} These are from ${keySource}: name another profile in \`outscale:profile\`.`
+        : remedy;
 }
 
 function describeHowToAdopt(liveId: string): string {

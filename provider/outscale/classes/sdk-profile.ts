@@ -5,14 +5,11 @@ import type { PresentedCertificateArgs } from "./shared";
 
 export interface SdkProfileArgs {
     /**
-     * The tools that the profile is for: `"osc-cli"` for the command line tool, `"sdk"` for osc-sdk-python, the Go SDK,
-     * the Terraform provider and this package. Their formats differ, and several of them fail on keys that they do not
-     * know. One file can contain profiles of both kinds. osc-cli can also read a profile of kind `"sdk"` that has
-     * neither a certificate nor an endpoint.
-     *
-     * @remedy Give "osc-cli", or "sdk" for the SDKs and Terraform.
+     * The profile's format. Default: `"sdk"`, for octl, the SDKs, the Terraform provider and this package. `"osc-cli"`
+     * is for the tool that octl has replaced, and gets a warning: octl drops such a profile's certificate and endpoint
+     * whenever it saves the file. osc-cli can also read an `"sdk"` profile that has neither of these.
      */
-    client: pulumi.Input<"osc-cli" | "sdk">;
+    client?: pulumi.Input<"osc-cli" | "sdk">;
     /** The profile's name. A change replaces the profile. */
     profile: pulumi.Input<string>;
     /**
@@ -50,7 +47,7 @@ export interface SdkProfileArgs {
     /**
      * Take over an existing profile of this name. Default: false, which refuses an existing profile (`AmbiguousMatch`).
      * Only used at creation. The original profile is kept in state, encrypted, and next to the file in
-     * `<file>.<profile>.found` (0600). Destroying this resource restores it.
+     * `<file>.<profile>.found` (0600). Destroying this resource restores the keys that it overwrote.
      */
     adopt?: pulumi.Input<boolean>;
 }
@@ -58,15 +55,16 @@ export interface SdkProfileArgs {
 /**
  * One profile in the configuration file of OUTSCALE's clients (`~/.osc/config.json`), in the format that they read. The
  * rest of the file is preserved byte for byte. The file is written atomically, by one process at a time, with mode
- * 0600. Destroying this resource removes the profile, and the file if only `{}` is left in it.
+ * 0600. The resource owns only the keys that it writes: octl's mark, other endpoints and your own keys stay. Destroying
+ * it removes its keys, the profile if that is then empty, and the file if only `{}` is left in it.
  *
  * The profile belongs to the machine and the user that run the deployment. If you deploy or refresh elsewhere, it is
  * not found there, and the next deployment creates it there. Declare only one resource for each profile.
  *
  * Nothing is written (`InvalidConfiguration`) if the file is not a JSON object or not UTF-8, contains the profile
  * twice, belongs to another user, or is a broken link. Previews detect these problems if the file exists. Updating or
- * removing a profile that was edited outside Pulumi is also refused until `pulumi refresh` has read the edit; previews
- * do not detect that.
+ * removing a key that was edited outside Pulumi is also refused until `pulumi refresh` has read the edit, and so is an
+ * update that would begin to write a key that you have set; previews do not detect these.
  */
 export class SdkProfile extends DynamicResource {
     /** The file's path as declared: `~` is not expanded. */

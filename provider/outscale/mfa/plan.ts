@@ -91,9 +91,10 @@ export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanSt
 function withRegion(
     inputs: AccountMfaPlanInputs,
     context: ApiContext,
-): AccountMfaPlanInputs & { region?: string } {
+): AccountMfaPlanInputs & { location?: object } {
     const region = connectIfPossible(context)?.origin.region;
-    return region === undefined ? inputs : { ...inputs, region };
+    const { accountId } = getRunState(context);
+    return isRealAccountId(accountId) ? { ...inputs, location: { accountId, region } } : inputs;
 }
 
 /** Checks a plan that a program declares without AccountMfa, and names the account if it prints a table. */

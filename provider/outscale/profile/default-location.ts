@@ -1,9 +1,11 @@
 /** Defaults an SdkProfile's region and endpoint to those that the deployment itself uses. */
 import { PortcullisError } from "../../shared/errors";
+import { AmbiguousProfile } from "../settings/default-profile";
 import { buildDefaultEndpoint, extractEndpointRegion } from "../settings/endpoint";
 import type { AccountLocation } from "../settings/settings";
 
 type Inputs = Readonly<Record<string, unknown>>;
+type GetLocation = (previous?: { region: string; endpoint: string | undefined }) => AccountLocation;
 
 /**
  * Fills in a missing `region`, from the host name in `endpoint` if possible. Failing that, the region and any custom
@@ -12,7 +14,7 @@ type Inputs = Readonly<Record<string, unknown>>;
 export function withDefaultLocation(
     inputs: Inputs,
     previousInputs: Inputs,
-    getLocation: () => AccountLocation,
+    getLocation: GetLocation,
 ): Inputs {
     if (inputs.region !== undefined) return inputs;
     const endpointRegion =
@@ -22,14 +24,18 @@ export function withDefaultLocation(
     return { region, ...(endpoint !== undefined && { endpoint }), ...inputs };
 }
 
-function getLocationOrFallback(getLocation: () => AccountLocation, { region, endpoint }: Inputs): Inputs {
+function getLocationOrFallback(getLocation: GetLocation, { region, endpoint }: Inputs): Inputs {
     try {
-        const location = getLocation();
+        const lastEndpoint = typeof endpoint === "string" ? endpoint : undefined;
+        const location = getLocation(
+            typeof region === "string" ? { region, endpoint: lastEndpoint } : undefined,
+        );
         // The default endpoint is omitted, because clients derive it from the region.
         const isDefaultEndpoint = location.endpoint === buildDefaultEndpoint(location.region.value);
         return { region: location.region.value, ...(!isDefaultEndpoint && { endpoint: location.endpoint }) };
     } catch (error) {
-        if (error instanceof PortcullisError) return { region, endpoint };
+        if (error instanceof PortcullisError && !(error instanceof AmbiguousProfile))
+            return { region, endpoint };
         throw error;
     }
 }

@@ -4,8 +4,8 @@ import type { ProfileValue } from "../../shared/files/drift";
 import { normalizeEndpoint } from "../settings/endpoint";
 
 /**
- * `osc-cli` is OUTSCALE's command-line tool (tested with 1.11.0). `sdk` covers osc-sdk-python, the Go SDK, the
- * Terraform provider and this package. osc-cli and osc-sdk-python fail on keys that they do not know.
+ * `osc-cli` is OUTSCALE's former command-line tool (tested with 1.11.0). `sdk` covers octl, osc-sdk-python, the Go SDK,
+ * the Terraform provider and this package. osc-cli and osc-sdk-python fail on keys that they do not know.
  */
 export const CLIENTS = ["osc-cli", "sdk"] as const;
 export type Client = (typeof CLIENTS)[number];
@@ -89,4 +89,13 @@ export function parseProfileContent(
 /** Returns the profile keys that hold the certificate's path in this client's format. */
 export function listCertificateKeys(client: Client): readonly string[] {
     return client === "osc-cli" ? ["client_certificate"] : ["x509_client_cert", "x509_client_key"];
+}
+
+/** Returns the profile's keys that only the other format has. */
+export function findKeysOfOtherFormat(client: Client, profile: ProfileValue): readonly string[] {
+    const keys =
+        client === "sdk"
+            ? ["host", "https", "method", "endpoint", "region_name", ...listCertificateKeys("osc-cli")]
+            : ["default", "protocol", "endpoints", ...listCertificateKeys("sdk")];
+    return keys.filter((key) => key in profile);
 }

@@ -10,7 +10,7 @@ const keySchema = z
     .regex(/^[\x21-\x7e]+$/, "Not an OUTSCALE key. Give only the key, without spaces or line breaks.");
 
 export const sdkProfileSchema = z.object({
-    client: z.enum(CLIENTS, { error: 'Use one of: "osc-cli", "sdk".' }),
+    client: z.enum(CLIENTS, { error: 'Use one of: "osc-cli", "sdk".' }).default("sdk"),
     profile: z
         .string()
         .regex(/^[^\p{Cc}\p{Cs}]{1,100}$/u, "Use 1 to 100 characters, without control characters."),

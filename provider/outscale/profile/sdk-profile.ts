@@ -4,26 +4,28 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { findChangedProperties } from "../../engine/changes";
 import { PortcullisError } from "../../shared/errors";
-import { hashProfile, findDriftedKeys } from "../../shared/files/drift";
+import { hashProfile, findDriftedKeys, type ProfileValue } from "../../shared/files/drift";
 import { expandHome, locateFile, readProfileFile, type FileLocation } from "../../shared/files/location";
 import { putProfile, removeProfile, rewriteProfile, type ProfileFile } from "../../shared/files/profile";
 import { fileNotWrittenError } from "../../shared/files/errors";
 import { readCompanion } from "../../shared/files/store";
 import { findWriteProblem } from "../../shared/files/writable";
+import { joinNames } from "../../shared/text/join-names";
 import { checkInputs, isKnown } from "../../engine/inputs";
-import type { CheckFailure, CreateResult, ResourceType } from "../../engine/resource";
+import type { CheckFailure, Context, CreateResult, ResourceType } from "../../engine/resource";
 import { withDefaultLocation } from "./default-location";
 import { buildCertificateFile, findCertificateFileProblem, locateCertificateFile } from "./certificate-file";
-import { listCertificateKeys, parseProfileContent, buildProfileValue, type ProfileContent } from "./formats";
-import { sdkProfileSchema } from "./inputs";
+import { openNewProfile, openWrittenProfile, pickWrittenKeys, type SdkProfileRecord } from "./editor";
+import { isProfileValue } from "./owned-keys";
 import {
-    EMPTY_PROFILE_FILE,
-    locateProfile,
-    getExistingProfile,
-    withoutProfile,
-    withProfile,
-    withRawProfile,
-} from "./json-editing";
+    findKeysOfOtherFormat,
+    listCertificateKeys,
+    parseProfileContent,
+    buildProfileValue,
+    type ProfileContent,
+} from "./formats";
+import { sdkProfileSchema } from "./inputs";
+import { EMPTY_PROFILE_FILE, locateProfile, getExistingProfile } from "./json-editing";
 import { readStackSettings, loadAccountLocation } from "../settings";
 
 export interface SdkProfileInputs extends ProfileContent {
@@ -36,12 +38,12 @@ export interface SdkProfileInputs extends ProfileContent {
         | undefined;
     /** An existing file with the certificate and its key: an absolute path, or `~/…`. */
     readonly clientCertificateFile?: string | undefined;
-    /** Whether to adopt an existing profile of this name: overwrite it, and restore it on destroy. */
+    /** Whether to adopt an existing profile of this name: overwrite its keys, and restore them on destroy. */
     readonly adopt: boolean;
 }
 
-export interface SdkProfileState extends SdkProfileInputs {
-    /** SHA-256 of the profile as last seen in the file. A profile that no longer matches is not overwritten. */
+export interface SdkProfileState extends SdkProfileInputs, SdkProfileRecord {
+    /** SHA-256 of the written keys as last seen in the file. Values that have changed since are not overwritten. */
     readonly digest: string;
     /** The profile's keys whose values in the file differ from what this resource wrote. */
     readonly driftedKeys: readonly string[];
@@ -59,22 +61,34 @@ const UPDATABLE_PROPERTIES = [
     "clientCertificateFile",
 ] as const;
 
-/** Manages one profile, and leaves the rest of the file unchanged. */
+const OSC_CLI_WARNING =
+    'The profile format "osc-cli" is deprecated: octl has replaced osc-cli, and drops such a profile\'s certificate and ' +
+    "endpoint whenever it saves the file. Leave out `client` to write a profile for octl and the SDKs.";
+
+/** Manages the keys that it writes in one profile, and leaves the rest of the file unchanged. */
 export const sdkProfile: ResourceType<SdkProfileInputs, SdkProfileState, undefined> = {
     token: "outscale:SdkProfile",
     schema: sdkProfileSchema,
 
-    check: (inputs) =>
-        checkInputs(sdkProfileSchema, inputs, ({ clientCertificate, clientCertificateFile }) => {
-            if (clientCertificate === undefined || clientCertificateFile === undefined) return [];
-            const reason = "Cannot be combined with `clientCertificate`. Remove one of them.";
-            return [{ property: "clientCertificateFile", reason }];
-        }),
+    check(inputs) {
+        const result = checkInputs(
+            sdkProfileSchema,
+            inputs,
+            ({ clientCertificate, clientCertificateFile }) => {
+                if (clientCertificate === undefined || clientCertificateFile === undefined) return [];
+                const reason = "Cannot be combined with `clientCertificate`. Remove one of them.";
+                return [{ property: "clientCertificateFile", reason }];
+            },
+        );
+        return result.inputs.client === "osc-cli" ? { ...result, warning: OSC_CLI_WARNING } : result;
+    },
 
     // These steps depend on the files of the machine that runs the deployment, unlike `check`.
     onMachine: {
         applyDefaults: (inputs, lastInputs, config) =>
-            withDefaultLocation(inputs, lastInputs, () => loadAccountLocation(readStackSettings(config))),
+            withDefaultLocation(inputs, lastInputs, (previous) =>
+                loadAccountLocation(readStackSettings(config), previous),
+            ),
 
         async findFailures({ path, profile, clientCertificateFile: file }) {
             const failures: CheckFailure[] = [];
@@ -105,7 +119,12 @@ export const sdkProfile: ResourceType<SdkProfileInputs, SdkProfileState, undefin
     async create(inputs, context) {
         await refuseHidingLegacyFile(await locateFile(inputs.path));
         const saved = await putProfile(toProfileFile(inputs), inputs.adopt, context);
-        return { id: `${inputs.path}#${inputs.profile}`, state: { ...inputs, ...saved, driftedKeys: [] } };
+        await warnAboutMixedFormats(inputs, context);
+        const adoption = saved.found !== undefined && { keepsOtherKeys: true as const };
+        return {
+            id: `${inputs.path}#${inputs.profile}`,
+            state: { ...inputs, ...saved, ...adoption, driftedKeys: [] },
+        };
     },
 
     prepareImport: importProfile,
@@ -120,21 +139,51 @@ export const sdkProfile: ResourceType<SdkProfileInputs, SdkProfileState, undefin
         const areCertificateFilesIntact = await Promise.all(
             companions.map(async (companion) => (await readCompanion(companion)) === companion.content),
         );
-        const changedKeys = findDriftedKeys(value, existing.value);
+        const owned = pickWrittenKeys(existing.value, value);
+        const changedKeys = findDriftedKeys(value, owned);
         const certificateDrift = areCertificateFilesIntact.includes(false)
             ? listCertificateKeys(state.client)
             : [];
         const drifted = [...new Set([...changedKeys, ...certificateDrift])].sort();
-        return { id, state: { ...state, digest: hashProfile(existing.value), driftedKeys: drifted } };
+        return { id, state: { ...state, digest: hashProfile(owned), driftedKeys: drifted } };
     },
 
     async update(_id, state, inputs, context) {
-        const saved = await rewriteProfile(toProfileFile(inputs), state, context);
-        return { ...inputs, ...saved, driftedKeys: [] };
+        const saved = await rewriteProfile(toProfileFile(inputs, state), state, context);
+        await warnAboutMixedFormats(inputs, context);
+        return {
+            ...inputs,
+            ...saved,
+            ...(state.keepsOtherKeys && { keepsOtherKeys: true }),
+            driftedKeys: [],
+        };
     },
 
-    delete: (_id, state, context) => removeProfile(toProfileFile(state), state, context),
+    async delete(_id, state, context) {
+        await removeProfile(toProfileFile(state, state), state, context);
+        const remainder = await readProfile(state);
+        if (remainder.default !== true || "access_key" in remainder) return;
+        context.log?.(
+            `warning: The profile ${JSON.stringify(state.profile)} in ${state.path} has no access key now, and is still octl's default. Choose another with \`octl profile use <name>\`.`,
+        );
+    },
 };
+
+async function readProfile({ path, profile }: SdkProfileInputs): Promise<ProfileValue> {
+    const location = await locateFile(path);
+    const text = (await readProfileFile(location)) ?? EMPTY_PROFILE_FILE;
+    const value = getExistingProfile(locateProfile(text, profile, location.path))?.value;
+    return isProfileValue(value) ? value : {};
+}
+
+async function warnAboutMixedFormats(inputs: SdkProfileInputs, { log }: Context<undefined>): Promise<void> {
+    const keys = findKeysOfOtherFormat(inputs.client, await readProfile(inputs));
+    if (keys.length === 0) return;
+    const reader = inputs.client === "sdk" ? "osc-sdk-python" : "osc-cli";
+    log?.(
+        `warning: The profile ${JSON.stringify(inputs.profile)} in ${inputs.path} also has ${joinNames(keys.map((key) => `"${key}"`))}, on which ${reader} fails. If you use ${reader}, remove that from the file.`,
+    );
+}
 
 /** Imports a profile by `<file>#<profile>`, for example `~/.osc/config.json#default`. */
 async function importProfile(id: string): Promise<CreateResult<SdkProfileState>> {
@@ -173,7 +222,7 @@ function findProfileProblem(path: string, profile: string): Promise<string | und
 }
 
 /** Adapts the profile to the shared code that edits profile files. A "companion" is a file next to the profile file. */
-function toProfileFile(inputs: SdkProfileInputs): ProfileFile {
+function toProfileFile(inputs: SdkProfileInputs, state?: SdkProfileState): ProfileFile {
     const { path, profile } = inputs;
     return {
         path,
@@ -182,14 +231,9 @@ function toProfileFile(inputs: SdkProfileInputs): ProfileFile {
         open(text, location) {
             const file = locateProfile(text, profile, location.path);
             const { value } = renderProfile(inputs, location);
-            const existing = getExistingProfile(file);
-            return {
-                existing: existing && { raw: existing.raw, digest: hashProfile(existing.value) },
-                digest: hashProfile(value),
-                withProfile: () => withProfile(file, value),
-                withOriginal: (raw) => withRawProfile(file, raw),
-                withoutProfile: () => withoutProfile(file),
-            };
+            return state === undefined
+                ? openNewProfile(file, value, inputs.adopt)
+                : openWrittenProfile(file, value, renderProfile(state, location).value, state);
         },
         companions: (location) => renderProfile(inputs, location).companions,
         allCompanions: (location) => [locateCertificateFile(location, profile)],

@@ -34,16 +34,37 @@ interface ProfileFile {
     readonly hasTopLevelKeys: boolean;
 }
 
+/** The profiles with `"default": true`, which `octl profile use` writes. */
+export interface ProfileMarks {
+    readonly path: string;
+    readonly names: readonly [string, ...string[]];
+}
+
+const markSchema = z.object({ default: z.literal(true) });
+
+/** Returns undefined if no profile is marked, or if one is named. Like octl, it ignores the older file. */
+export function findProfileMarks(sources: SettingSources): ProfileMarks | undefined {
+    if (readProfileSetting(sources) !== undefined) return undefined;
+    const file = listProfileFiles(sources, "default")[0]?.();
+    if (file === undefined) return undefined;
+    const [first, ...others] = [...file.profiles]
+        .filter(([, profile]) => markSchema.safeParse(profile).success)
+        .map(([name]) => name);
+    return first === undefined ? undefined : { path: file.path, names: [first, ...others] };
+}
+
+function readProfileSetting({ arguments: args, environment }: SettingSources): NamedSetting | undefined {
+    return readNonBlank("profile", args.profile) ?? readNonBlank("OSC_PROFILE", environment.OSC_PROFILE);
+}
+
 /**
- * Finds the profile named by the argument `profile` or by OSC_PROFILE (default: "default"). Searches the file named by
+ * Finds the profile named by the argument `profile` or by OSC_PROFILE, else `defaultName`. Searches the file named by
  * `configFile` or OSC_CONFIG_FILE. If neither is set, searches the two default files. The first file that has the
  * profile wins; files are never merged.
  */
-export function findProfile(sources: SettingSources): ProfileSearch {
-    const profileSetting =
-        readNonBlank("profile", sources.arguments.profile) ??
-        readNonBlank("OSC_PROFILE", sources.environment.OSC_PROFILE);
-    const profileName = profileSetting?.value ?? "default";
+export function findProfile(sources: SettingSources, defaultName: string): ProfileSearch {
+    const profileSetting = readProfileSetting(sources);
+    const profileName = profileSetting?.value ?? defaultName;
     const searchedPaths: string[] = [];
     const existingNames: string[] = [];
     let lastExistingFile: ProfileFile | undefined;

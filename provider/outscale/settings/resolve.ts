@@ -1,12 +1,14 @@
 /** Resolves an OUTSCALE account's settings from the stack's configuration, the environment and the profile files. */
+import { PortcullisError } from "../../shared/errors";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { rejectSetting } from "../../shared/settings/reject";
 import type { NamedSetting } from "../../shared/settings/sources";
 import type { ClientCertificate } from "../api/identity";
 import { loadCaCertificates, loadClientCertificate, hasCertificateSetting } from "./certificate";
+import { chooseDefaultProfile } from "./default-profile";
 import { resolveEndpoint, resolveRegion } from "./endpoint";
-import { readStackConfigLayer, readEnvironmentLayers, type Layer } from "./layers";
-import { findProfile, type ProfileSearch } from "./profiles";
+import { readStackConfigLayer, readEnvironmentLayers, readProfileLayer, type Layer } from "./layers";
+import { findProfile, findProfileMarks, type ProfileSearch } from "./profiles";
 import type { AccountLocation, OutscaleSettings, SettingSources } from "./settings";
 
 /**
@@ -14,8 +16,8 @@ import type { AccountLocation, OutscaleSettings, SettingSources } from "./settin
  *
  * 1. the stack's configuration, followed directly by the profile that it names in `profile`, if any;
  * 2. the environment: `OSC_*`, then the older `OUTSCALE_*`;
- * 3. the profile named by OSC_PROFILE, else `default`, in the file named by `configFile` or OSC_CONFIG_FILE, else in
- *    `~/.osc/config.json`, else in `~/.osc_sdk/config.json`;
+ * 3. the profile named by OSC_PROFILE, else the one that octl has marked, else `default`, in the file named by
+ *    `configFile` or OSC_CONFIG_FILE, else in `~/.osc/config.json`, else in `~/.osc_sdk/config.json`;
  * 4. the defaults: region eu-west-2, and OUTSCALE's endpoint for the region.
  *
  * The access key and the secret key must come from the same source, and so must a certificate and its private key. A
@@ -51,9 +53,12 @@ export interface SettingResolvers {
 }
 
 /** Reads each source of settings into a `Layer`, and returns the resolvers. Throws if the profile cannot be read. */
-export function createSettingResolvers(sources: SettingSources): SettingResolvers {
+export function createSettingResolvers(
+    sources: SettingSources,
+    defaultProfile = resolveDefaultProfile(sources),
+): SettingResolvers {
     refusePlainHttp(sources);
-    const profileSearch = findProfile(sources);
+    const profileSearch = findProfile(sources, defaultProfile);
     const layers = listLayersByPrecedence(sources, profileSearch);
     const certificateLayer = layers.find(hasCertificateSetting);
     const caFile = findFirstSetting(layers, "caFile");
@@ -66,9 +71,57 @@ export function createSettingResolvers(sources: SettingSources): SettingResolver
     };
 }
 
-/** Resolves only the region and the endpoint, like `resolveSettings`. Needs no access key. */
-export function resolveLocation(sources: SettingSources): AccountLocation {
-    return createSettingResolvers(sources).location();
+/**
+ * Resolves only the region and the endpoint, like `resolveSettings`. Needs no access key.
+ * @param previous an earlier result. It replaces the profile if octl has marked one, because the mark may have moved.
+ */
+export function resolveLocation(
+    sources: SettingSources,
+    previous?: Readonly<{ region: string; endpoint?: string | undefined }>,
+): AccountLocation {
+    if (previous === undefined || findProfileMarks(sources) === undefined)
+        return createSettingResolvers(sources, resolveDefaultProfile(sources, "location")).location();
+    const layer = readProfileLayer(previous, "the last deployment");
+    return resolveLocationFromLayers(listLayersByPrecedence(sources, { layer }));
+}
+
+/** Returns the profile to use if none is named. @throws AmbiguousProfile if several differ in what is `needed` */
+export function resolveDefaultProfile(
+    sources: SettingSources,
+    needed: "account" | "location" = "account",
+): string {
+    const describeTarget = (name: string): string | undefined => {
+        const search = findProfile(sources, name);
+        const layers = listLayersByPrecedence(sources, search);
+        const key = findFirstSetting(layers, "accessKey");
+        if (search.layer === undefined || key === undefined) return undefined;
+        const { region, endpoint } = resolveLocationFromLayers(layers);
+        return JSON.stringify([region.value, endpoint, needed === "account" && key.value]);
+    };
+    return (
+        sources.arguments.defaultProfile ?? chooseDefaultProfile(findProfileMarks(sources), describeTarget)
+    );
+}
+
+/** Lists the profiles that may lead to a deployed stack's account, the likeliest first. Empty if no mark applies. */
+export function listProfileCandidates(
+    sources: SettingSources,
+    recorded: readonly string[],
+): readonly string[] {
+    const marks = findProfileMarks(sources);
+    if (marks === undefined) return [];
+    return [...new Set([...recorded, "default", ...marks.names])].filter((name) => {
+        try {
+            return (
+                findFirstSetting(listLayersByPrecedence(sources, findProfile(sources, name)), "accessKey") !==
+                undefined
+            );
+        } catch (error) {
+            // A broken profile is only reported if it is used.
+            if (error instanceof PortcullisError) return true;
+            throw error;
+        }
+    });
 }
 
 function resolveLocationFromLayers(layers: readonly Layer[]): AccountLocation {
@@ -77,7 +130,10 @@ function resolveLocationFromLayers(layers: readonly Layer[]): AccountLocation {
     return { region, endpoint: resolveEndpoint(endpoint, region.value) };
 }
 
-function listLayersByPrecedence(sources: SettingSources, profileSearch: ProfileSearch): readonly Layer[] {
+function listLayersByPrecedence(
+    sources: SettingSources,
+    profileSearch: Pick<ProfileSearch, "layer">,
+): readonly Layer[] {
     const profile = profileSearch.layer === undefined ? [] : [profileSearch.layer];
     const isProfileNamedByStack = (sources.arguments.profile?.trim() ?? "") !== "";
     const environment = readEnvironmentLayers(sources.environment);
@@ -87,7 +143,7 @@ function listLayersByPrecedence(sources: SettingSources, profileSearch: ProfileS
 
 function findFirstSetting(
     layers: readonly Layer[],
-    key: "region" | "endpoint" | "caFile",
+    key: "accessKey" | "region" | "endpoint" | "caFile",
 ): NamedSetting | undefined {
     return layers.map((layer) => layer[key]).find((value) => value !== undefined);
 }

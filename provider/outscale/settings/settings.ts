@@ -47,6 +47,9 @@ export const STACK_SETTING_NAMES = [
 /** Settings from the stack's configuration, or from a command's flags. An empty string counts as unset. */
 export type ArgumentSettings = {
     readonly [Name in (typeof STACK_SETTING_NAMES)[number]]?: string | undefined;
+} & {
+    /** The profile to use if none is named, whatever octl has marked. Unlike `profile`, it comes after the environment. */
+    readonly defaultProfile?: string | undefined;
 };
 
 /** Everything that settings are resolved from. */

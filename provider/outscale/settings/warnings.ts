@@ -1,6 +1,7 @@
 /** Finds mistakes in OUTSCALE settings and IP ranges without calling the API, so that a preview can warn early. */
 import { PortcullisError } from "../../shared/errors";
 import { isRange, getNetworkAddress, parseRange } from "../../shared/ranges";
+import { AmbiguousProfile } from "./default-profile";
 import { findRegionProblem } from "./region";
 import { createSettingResolvers } from "./resolve";
 import type { SettingSources } from "./settings";
@@ -19,6 +20,8 @@ export function findSettingsWarnings(sources: SettingSources): readonly string[]
             return work();
         } catch (error) {
             if (!(error instanceof PortcullisError)) throw error;
+            // Only the provider knows whether the stack already has an account.
+            if (error instanceof AmbiguousProfile) return undefined;
             if (!isCi) warnings.push(`${error.message} ${UP_WILL_FAIL}`);
             return undefined;
         }

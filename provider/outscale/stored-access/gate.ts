@@ -9,6 +9,7 @@ import {
 import type { Entry, Gate } from "../../shared/access/gate";
 import { BY_KEY_ALONE, EVERYBODY } from "../../shared/access/table";
 import { joinNamesTruncated } from "../../shared/text/join-names";
+import { readAccountName } from "./account-name";
 import type { AccountCertificates, StoredAuthority } from "./certificates";
 import type { CertificateList } from "../../pki/clients/history";
 import { acceptsCertificate } from "../certificates/admission";
@@ -48,7 +49,7 @@ export function readGate(
         .flatMap(({ state }) => state.otherRules);
     const gate: Gate = {
         id: "api",
-        title: owner.type === "AccountMfa" ? `the OUTSCALE account "${owner.name}"` : "the OUTSCALE account",
+        title: formatTitle(resources, owner),
         entries: rules.flatMap((rule) => listEntries(rule, certificates)),
         protectBy: ["address"],
         unknown: unread.flatMap((part) => part.unread ?? []).map(({ name }) => name),
@@ -60,6 +61,12 @@ export function readGate(
         recovery: describeRecovery(rules, unread.length === 0),
     };
     return [{ owner, gates: [gate] }, ...unread];
+}
+
+function formatTitle(resources: readonly StoredResource[], { type, name }: Owner): string {
+    const title = type === "AccountMfa" ? `the OUTSCALE account "${name}"` : "the OUTSCALE account";
+    const known = Object.values(readAccountName(resources)).filter((value) => value !== null);
+    return known.length === 0 ? title : `${title} (${known.join(", ")})`;
 }
 
 /** Returns the rules that the program manages, and those that it found on the account and did not delete. */

@@ -7,6 +7,7 @@ import { after, afterEach, before, beforeEach, describe, it } from "mocha";
 import { startOutscaleEmulator, type AccountState, type RunningEmulator } from "../../../emulators/outscale";
 import type { AccessReport, Loss } from "../../../cli/outscale/explain/report";
 import { decodeCertificatePem } from "../../../provider/pki/x509/pem";
+import { deriveAccountId } from "../../../emulators/outscale/calls/accounts";
 import { CA, crowded, DAY, EXPECTED_TEXT, KEY, OFFICE, RULE } from "../../support/outscale/crowded-account";
 import { allow } from "../../support/outscale/rights";
 import { currentAuthority, type CurrentAuthority, type Pair } from "../../support/pki/certificates";
@@ -79,6 +80,7 @@ describe("portcullis access explain", () => {
         assert.deepEqual([code, err], [0, ""]);
         const stable = out
             .replaceAll(emulator.endpoint, "https://emulator/api/v1")
+            .replace(deriveAccountId(emulator.account.snapshot()), "ACCOUNT")
             .replaceAll(emulator.accessKey, "ROOT0000000000000000")
             .replace(/20(?!63)\d{2}-\d{2}-\d{2}(T[0-9:.]+Z)?/g, "DATE");
         assert.equal(stable, EXPECTED_TEXT);

@@ -16,6 +16,8 @@ import type { Client } from "../../../provider/outscale/profile/formats";
 import { sdkProfile, type SdkProfileState } from "../../../provider/outscale/profile/sdk-profile";
 import type { Context } from "../../../provider/engine/resource";
 import { callApi, outcomeOf, type CallOptions } from "../../oracles/outscale/https-client";
+import { resolveSettings } from "../../../provider/outscale/settings";
+import { findOscSdkGo, runOscSdkGo } from "../../oracles/outscale/osc-sdk-go";
 import { runOscCli } from "../../oracles/outscale/osc_cli";
 import { runOscSdkPython } from "../../oracles/outscale/osc_sdk_python";
 import { findPythonTool, type PythonTool, runPython } from "../../../tools/services/shared/python";
@@ -171,6 +173,48 @@ describe("clients configured by SdkProfile", function () {
             });
         });
     }
+
+    describe("the Go SDK, on which octl is built", () => {
+        let program: string;
+        const run = (args: readonly string[], environment = {}): Promise<string> =>
+            runOscSdkGo(program, args, { HOME: home, SSL_CERT_FILE: emulator.caFile, ...environment });
+
+        before(async function () {
+            this.timeout(660_000);
+            program = foundOrSkip(this, await findOscSdkGo()).path;
+            states = [];
+            await writeAll();
+            await write("sdk", "other", { accessKeyId: "OTHER", region: "us-east-2" });
+        });
+        after(() => {
+            rmSync(join(home, ".osc"), { recursive: true, force: true });
+        });
+
+        it("chooses the same key and region as this package", async () => {
+            await run(["use", "other"]);
+            const keys = { OSC_ACCESS_KEY: "ENV", OSC_SECRET_KEY: "x" };
+            const named = { OSC_PROFILE: "sdk-bare" };
+            for (const environment of [{}, keys, named, { ...keys, ...named }, { OSC_REGION: "us-west-1" }]) {
+                const readFile = (file: string): string => readFileSync(file, "utf8");
+                const { accessKey, region } = resolveSettings({ arguments: {}, environment, home, readFile });
+                assert.equal(`${accessKey} ${region}`, await run(["current"], environment));
+            }
+        });
+
+        it("saves the file with drift only in osc-cli's format, and passes a closed gate after an update", async () => {
+            await run(["use", "sdk-secure"]);
+            for (const state of states) {
+                const drifted = (await sdkProfile.read("id", state, context))?.state.driftedKeys ?? [];
+                assert.equal(drifted.length > 0, state.client === "osc-cli");
+                assert.equal(drifted.includes("client_certificate"), state.profile === "osc-cli-secure");
+                await sdkProfile.update("id", state, state, context);
+                assert.deepEqual((await sdkProfile.read("id", state, context))?.state, state);
+            }
+            await closeGate();
+            await run(["call"]);
+            await assert.rejects(run(["call"], { OSC_PROFILE: "sdk-bare" }), /401|14/);
+        });
+    });
 
     it("reads a profile of the SDKs' kind with osc-cli too, without a certificate and an endpoint", async function () {
         const environment = foundOrSkip(this, await findPythonTool("osc-sdk"));

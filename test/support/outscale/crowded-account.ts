@@ -83,6 +83,7 @@ export function crowded(state: AccountState, firstPem: string, secondPem: string
 
 /** With every date but that of 2063 as DATE, the endpoint and the root user's key by other names. */
 export const EXPECTED_TEXT = `The OUTSCALE account at https://emulator/api/v1 (eu-west-2)
+(account ACCOUNT, region eu-west-2, key from OSC_ACCESS_KEY)
 Checked for DATE.
 
 SUMMARY

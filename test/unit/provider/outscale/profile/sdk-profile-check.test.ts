@@ -17,7 +17,6 @@ const cases: [string, () => object, [string, string | RegExp][]][] = [
         "nothing",
         () => ({}),
         [
-            ["client", 'Use one of: "osc-cli", "sdk".'],
             ["profile", MISSING],
             ["accessKeyId", MISSING],
             ["secretKey", MISSING],

@@ -32,7 +32,7 @@ describe("drift", () => {
         });
         const live = await read(state);
         expect(live).toMatchObject({
-            driftedKeys: ["region", "secret_key", "x509_client_cert"],
+            driftedKeys: ["region", "secret_key"],
             secretKey: SECRET,
         });
         expect(JSON.stringify(live)).not.toContain("HIDDEN");
