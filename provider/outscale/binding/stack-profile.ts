@@ -68,7 +68,7 @@ async function chooseStackProfile(
         // A closed account only answers to the stack's certificates.
         if (declared.hasProgram && listPlanCertificates(context).length === 0)
             await loadStackCertificates(context);
-        const state = stateSchema.parse(ownStates[0] ?? {});
+        const state = { plan: stateSchema.parse(ownStates[0] ?? {}).plan, clientCertificates: [] };
         const api = declared.hasProgram
             ? client
             : await getApiForRefresh({ client, declared, now, sleep }, state);

@@ -7,7 +7,7 @@ import { outscale } from "../../../sdk";
 import { openDeployment, OPENING, type Deployment } from "../../support/shared/deployment";
 
 function program(): Promise<Record<string, unknown>> {
-    new outscale.SdkProfile("sdk", { client: "sdk", profile: "gate", accessKeyId: "AK", secretKey: "SK" });
+    new outscale.SdkProfile("sdk", { profile: "gate", accessKeyId: "AK", secretKey: "SK" });
     return Promise.resolve({});
 }
 

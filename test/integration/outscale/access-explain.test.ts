@@ -190,6 +190,7 @@ describe("portcullis access explain", () => {
         const { out } = await explain([...there(), ...people]);
         assert.deepEqual([...new Set(emulator.calls.map(({ name }) => name))].sort(), [
             "ReadAccessKeys",
+            "ReadAccounts",
             "ReadApiAccessPolicy",
             "ReadApiAccessRules",
             "ReadCas",

@@ -136,6 +136,7 @@ export function sectionOf({ stdout }: { readonly stdout: string }, heading: stri
     const end = lines.findIndex((line, index) => index > start && line.search(/\S/) <= depth);
     return lines
         .slice(start + 1, end)
+        .filter((line) => !line.trim().startsWith("(account "))
         .join(" ")
         .replaceAll(/\s+/g, " ")
         .trim();

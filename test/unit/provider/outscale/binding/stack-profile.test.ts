@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, it } from "@jest/globals";
 import { resolveAccountSettings } from "../../../../../cli/outscale/access/account-settings";
 import { startOutscaleEmulator, type RunningEmulator } from "../../../../../emulators/outscale";
 import { createProvider } from "../../../../../provider/engine/serve";
+import { connectOutscale } from "../../../../../provider/outscale/connect";
 import { REGISTRY } from "../../../../../provider/registry";
 import { writeProfiles } from "../../../../support/outscale/marked-profiles";
 import { home } from "../../engine/own-home";
@@ -18,17 +19,17 @@ beforeEach(async () => {
 });
 afterEach(() => other.stop());
 
-function startRun(
-    token: keyof typeof REGISTRY = "outscale:ApiAccessRule",
-    print = (_text: string): void => undefined,
-) {
+function startRun(token: keyof typeof REGISTRY = "outscale:ApiAccessRule", print?: (text: string) => void) {
     const { type, connect, explain, completeConfig } = REGISTRY[token];
     return createProvider(type, connect, undefined, explain, print, undefined, completeConfig);
 }
 
 async function deployRule() {
     const run = startRun();
-    return run.create((await run.check({}, RULE)).inputs);
+    const created = await run.create((await run.check({}, RULE)).inputs);
+    // A process never deletes what it has created, and these runs share one.
+    connectOutscale(() => undefined).claimedIds.clear();
+    return created;
 }
 
 it("asks a new stack and a command for the profile, unless no account is needed", async () => {

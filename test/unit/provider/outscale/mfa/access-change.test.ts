@@ -1,5 +1,7 @@
 /** What AccountMfa's previews, deployments and refreshes say about access is true. */
 import { describe, expect, it } from "@jest/globals";
+import { readAccountName } from "../../../../../provider/outscale/stored-access/account-name";
+import { exportResources } from "../../../../../sdk/testing/state";
 import { EC } from "../../../../support/outscale/account-program";
 import { putRule } from "../../../../support/outscale/outscale";
 import { AccountStack, mfa, openDeployed } from "../account-stack";
@@ -58,6 +60,7 @@ describe("the table of who gets in", () => {
         const [, id] = heading.exec((await stack.preview(mfa(WITHOUT_CI))).printed) ?? [];
         const { printed } = await stack.preview(mfa(WITHOUT_CI), NO_CREDENTIALS);
         expect(printed).toContain(`(account ${id} according to the state)`);
+        expect(readAccountName(exportResources(stack.resources))).toEqual({ id, region: "eu-west-2" });
     });
 
     it("names a client who leaves until that has happened, with and without credentials", async () => {

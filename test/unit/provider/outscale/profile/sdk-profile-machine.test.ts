@@ -29,7 +29,13 @@ async function check(
     stack: Readonly<Record<string, string>> = {},
     last: Bag = {},
 ): Promise<{ inputs: Bag; failures: string[] }> {
-    const provider = createProvider(sdkProfile, () => undefined);
+    const provider = createProvider(
+        sdkProfile,
+        () => undefined,
+        undefined,
+        undefined,
+        () => undefined,
+    );
     await provider.configure({ config: { get: (key) => stack[`outscale:${key}`] ?? stack[key] } });
     const { inputs: checked, failures } = await provider.check(last, inputs);
     return { inputs: checked, failures: failures.map(({ reason }) => reason) };
