@@ -10,6 +10,7 @@ export const EXPORT_STATE_REMEDY = "Write it with `pulumi stack export --file st
 const USED_KEYS = new Set([
     "urn",
     "type",
+    "id",
     "parent",
     "provider",
     "custom",

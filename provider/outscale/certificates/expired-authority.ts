@@ -4,12 +4,16 @@ import { PortcullisError } from "../../shared/errors";
 import type { SavedOutputs } from "../mfa/saved-outputs";
 import { describeWayBack } from "./admission";
 import { toCertificateRules } from "./update-list";
+import { isRefusedByRules } from "../api/client";
 
-/** Returns undefined if the issuing authority of the last finished deployment is still valid. */
+/** Returns undefined for other errors, and while the issuing authority of the last finished deployment is valid. */
 export function explainExpiredAuthority(
+    error: unknown,
     saved: SavedOutputs | undefined,
     now: Date,
 ): PortcullisError | undefined {
+    if (!isRefusedByRules(error) && !(error instanceof Error && isRefusedByRules(error.cause)))
+        return undefined;
     const [pem] = saved?.authorityPems ?? [];
     const end = pem === undefined ? undefined : readValidityPeriod(pem).notAfter;
     if (end === undefined || end > now) return undefined;

@@ -12,6 +12,8 @@ import type { Expiry } from "../../shared/access/gate";
 export interface ListContext {
     /** Where a holder's new certificate is, such as "the output `certificates`". */
     readonly source: string;
+    /** The holders whose new certificates the account may not accept yet. */
+    readonly unfinished?: ReadonlySet<string>;
     readonly describeEnding: (certificate: ListedCertificate) => string;
     /** When the rules stopped accepting a certificate, if that is known. */
     readonly findRefusalTime: (certificate: ListedCertificate) => string | undefined;
@@ -41,16 +43,20 @@ export function isKeyInUse({ keyFingerprint }: ListedCertificate, history: Certi
     );
 }
 
-function describeHandover(history: CertificateList, { source, findRefusalTime, now }: ListContext): Expiry[] {
+function describeHandover(
+    history: CertificateList,
+    { source, unfinished, findRefusalTime, now }: ListContext,
+): Expiry[] {
     const [current, earlier] = [history.at(-1), findDeadline(history, now)];
     if (current === undefined || earlier === undefined) return [];
+    const start = unfinished?.has(current.holder) ? "Run `pulumi up` to finish the last update. " : "";
     const refusalTime = earlier.isRefused === true ? findRefusalTime(earlier) : undefined;
     return [
         {
             kind: "handover",
             what: `the earlier certificate of the client "${current.holder}"`,
             at: refusalTime !== undefined && refusalTime < earlier.notAfter ? refusalTime : earlier.notAfter,
-            renewal: `Give "${current.holder}" the new certificate from ${source}. Once it is in use, ${formatConfirmation(current.serialNumber)}, and run \`pulumi up\`.`,
+            renewal: `${start}Give "${current.holder}" the new certificate from ${source}. Once it is in use, ${formatConfirmation(current.serialNumber)}, and run \`pulumi up\`.`,
         },
     ];
 }

@@ -53,6 +53,8 @@ export function readPlanList(plan: StoredPlan, authorityPems: readonly string[])
 export interface StoredList {
     readonly list: CertificateList;
     readonly refusedSince: StoredPlan["refusedSince"];
+    /** The clients whose current certificates come from a run that failed, or left out a part of the component. */
+    readonly unfinished: ReadonlySet<string>;
     /** The certificates in `protect` that belong to no client. */
     readonly others: CertificateList;
     readonly unread: readonly AccessPart[];
@@ -75,9 +77,12 @@ export function readStoredList(
     );
     const protection = readProtectedPems(live);
     const histories = new Map<string, CertificateList>();
+    const unfinished = new Set<string>();
     for (const client of clients) {
         const name = getCertificateLabel(client, "client");
         const isListed = current.get(name)?.serialNumber === client.state.serialNumber.toUpperCase();
+        if (!isListed || protection.pems.get(name)?.has(client.state.certificatePem) === false)
+            unfinished.add(name);
         histories.set(
             name,
             isListed
@@ -108,6 +113,7 @@ export function readStoredList(
         refusedSince: Object.fromEntries(
             plans.parsed.flatMap(({ state }) => Object.entries(state.refusedSince)),
         ),
+        unfinished,
         others,
         unread: [...plans.unread, ...protection.unread, ...masked],
     };

@@ -92,7 +92,7 @@ function lostKeyFailure(generationNumber: number): CheckFailure {
         `Generation ${generationNumber} of the authority is to be replaced, or its key is no longer in the state.`,
         "A new key would lock out everyone who holds one of its certificates. Nothing was changed.",
         `  To get a new key:   set \`authority.generation\` to ${generationNumber + 1}, and run \`pulumi up\` without`,
-        "                      `--replace`. Existing certificates work until you raise the generation again.",
+        "                      `--replace`. Existing certificates work until you set `keepPrevious: false`.",
     ].join("\n");
     return { property: "authority", reason };
 }

@@ -178,7 +178,10 @@ async function checkPlan(
         { component, clients, inUse, isMade, rules: renewedPlan.rules, oldInputs, savedOutputs },
         context,
     );
-    const lastRules = toCertificateRules(savedOutputs?.lastDeployment?.rules);
+    // Releases before 0.3.0 saved only the authorities.
+    const lastRules = toCertificateRules(
+        savedOutputs?.lastDeployment?.rules ?? [{ authorityPems: savedOutputs?.authorityPems }],
+    );
     const unconfirmed = findUnconfirmedLosses(certificates, lastRules, planned.protect, now);
     // A program without `inUse` has no way to confirm a hand-over, and must keep working.
     if (unconfirmed.length > 0 && inUse !== undefined && !hasUnknown(inUse))
@@ -210,7 +213,7 @@ async function checkPlan(
     const note = context.declared.isDeployment
         ? describeAccessChange(snapshot, componentRun.ruleIds).additions
         : joinNotes(formatEmptyProtectNote(planned, oldInputs), warning && `warning: ${warning}`);
-    const lossWarning = unconfirmed.length > 0 ? formatUnconfirmedLosses(unconfirmed, false) : undefined;
+    if (unconfirmed.length > 0) context.log?.(formatUnconfirmedLosses(unconfirmed, false));
     const access = buildStoredSummary(planned, undefined, inputs);
     const summary = {
         ...access,
@@ -225,7 +228,7 @@ async function checkPlan(
     };
     // The other resources of this run test the rules with Pulumi's own certificate. It is not stored.
     const declaredInputs = probe === undefined ? planned : { ...planned, clientCertificates: [probe] };
-    return { inputs: toStore, failures: [], declaredInputs, note: joinNotes(note, lossWarning) };
+    return { inputs: toStore, failures: [], declaredInputs, note };
 }
 
 /**
@@ -251,9 +254,7 @@ function readAccount(
             const fingerprints = new Map(Cas.map((ca) => [ca.CaId, ca.CaFingerprint]));
             return { rules: ApiAccessRules, fingerprints };
         } catch (error) {
-            const expired = isRefusedByRules(error)
-                ? explainExpiredAuthority(savedOutputs, online.now())
-                : undefined;
+            const expired = explainExpiredAuthority(error, savedOutputs, online.now());
             if (expired !== undefined) throw expired;
             // The rules refuse a new stack if the account already requires other certificates. A later resource reports
             // that error, so the deployment continues here.

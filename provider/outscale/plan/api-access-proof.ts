@@ -42,6 +42,7 @@ import { OTHER_RULES_TITLE } from "./access-summary";
 import { isSameSet } from "../rule/rule-equality";
 import { storedCertificates } from "../stored-certificates";
 import { clientCertificateSchema, protectionOrPlanFields, type ProtectionOrPlanInputs } from "../schemas";
+import { readValidityPeriod } from "../../pki/x509/chain";
 
 const UNMANAGED_RULES_TITLE =
     "The account has rules that this program does not manage. Delete them, or list them in `knownRules`:";
@@ -244,12 +245,11 @@ export async function proveAccess(
     const undeclared = liveRules.filter((rule) => !declared.includes(rule));
     const now = context.now();
     const assurance = missing.length > 0 ? `${MISSING_RULE_NOTE} ${ASSURANCE}` : ASSURANCE;
-    const lockouts = findLockouts(
-        liveRules,
-        declared,
-        withPreviousCertificates(previousIdentities, protect),
-        now,
+    // An expired certificate gets in only by an address, such as one that OUTSCALE Support has admitted for a recovery.
+    const unexpired = previousIdentities.filter(
+        ({ certificatePem: pem }) => pem === undefined || readValidityPeriod(pem).notAfter > now,
     );
+    const lockouts = findLockouts(liveRules, declared, withPreviousCertificates(unexpired, protect), now);
     if (lockouts.length > 0) {
         const action = "continue without the rules that are not declared";
         const isPrevious = ({ identity }: Lockout) => !protect.some((current) => current === identity);

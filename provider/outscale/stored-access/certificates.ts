@@ -98,6 +98,7 @@ export function readCertificates(
     const kind = issued.authorities.some((item) => item.owner.id === owner.id) ? "made" : "given";
     const earlier = listEarlierExpiries(list, {
         source: "the output `certificates`",
+        unfinished: known.unfinished,
         describeEnding: planEndings(list, rules, owner.type === "AccountMfa" ? kind : "plain"),
         findRefusalTime: ({ serialNumber }) => known.refusedSince[serialNumber],
         now,
