@@ -36,17 +36,12 @@ const account = new AccountMfa("account", {
     // The way back in if the runner is lost. An access key alone works from there.
     backupIpRanges: [config.require("backupIpRange")],
     keepDefaultRule: config.getBoolean("keepDefaultRule") ?? false,
+    inUse: config.get("inUse")?.split(",") ?? [],
     deletionProtection: true,
 });
 
-/** The certificates by client. They are public. */
-export const certificates = pulumi.unsecret(
-    account.certificates.apply((clients) =>
-        Object.fromEntries(
-            Object.entries(clients).map(([name, { certificatePem }]) => [name, { certificatePem }]),
-        ),
-    ),
-);
+/** Marked as a secret, although here it has only certificates. */
+export const certificates = account.certificates;
 
 /** Makes a client of each `<name>.csr` in the folder. */
 function readRequests(folder: string) {

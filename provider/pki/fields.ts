@@ -4,7 +4,7 @@ import { tryParseDuration } from "../shared/duration";
 import { PortcullisError } from "../shared/errors";
 import { isKnown } from "../engine/inputs";
 import type { CheckFailure, Planned } from "../engine/resource";
-import { KEY_ALGORITHMS } from "./x509/keys";
+import { isTokenUri, KEY_ALGORITHMS } from "./x509/keys";
 
 /** Builds the schema of a subject name: at most 64 characters (RFC 5280), without any that verifiers disagree on. */
 export function nameSchema(label: string) {
@@ -26,6 +26,9 @@ export const keyFileSchema = z.strictObject(
             .string({ error: "Give the path of the key file." })
             .refine((path) => /^[^~\0][^\0]*$/.test(path), {
                 error: 'Give the path of the key file; a leading "~" is not expanded here.',
+            })
+            .refine((path) => !isTokenUri(path), {
+                error: "It is a PKCS#11 URI, but this key must be an encrypted file. Give a path, or sign with the token outside Pulumi and give the certificates.",
             }),
         passphraseVariable: z
             .string({ error: "Give the name of the environment variable that holds the passphrase." })

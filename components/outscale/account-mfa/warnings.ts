@@ -117,7 +117,7 @@ export function trackExposedAuthorities(
     return pulumi
         .output({ all: ids, inStack: isInStack ? idsWithKey : [] })
         .apply(async ({ all, inStack }) => {
-            const saved = [(await savedOutputs)?.exposedAuthorities ?? []].flat();
+            const saved: unknown[] = [(await savedOutputs)?.exposedAuthorities ?? []].flat();
             const exposed = all.filter((id) => inStack.includes(id) || saved.includes(id));
             for (const [index, { label }] of accepted.entries()) {
                 if (isInStack || !saved.includes(all[index])) continue;

@@ -69,6 +69,13 @@ export class ProductionStack extends SimulatedStack {
         return z.object({ certificatePem: z.string() }).parse(clients[name]).certificatePem;
     }
 
+    /** Returns the value of `inUse` that confirms everyone's newest certificate. */
+    listSerials(): string {
+        return ["ada", "bob", "pulumi"]
+            .map((name) => new X509Certificate(this.readCertificate(name)).serialNumber)
+            .join(",");
+    }
+
     /** Returns the options of the guide's job, which fetches the runner's newest certificate. */
     prepareJob(config: object = {}, runner = "pulumi") {
         const { privateKeyPem } = getOwnKey(runner);

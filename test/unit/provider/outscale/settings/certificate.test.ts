@@ -1,5 +1,7 @@
 /** Client certificates and authorities: every way to give them, and every way to get them wrong. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import { execFileSync } from "node:child_process";
+import { createPrivateKey } from "node:crypto";
 import { inspect } from "node:util";
 import { currentAuthority, type CurrentAuthority, type Pair } from "../../../../support/pki/certificates";
 import { CONFIG, refusalOf, resolve, type Given } from "./sources";
@@ -234,3 +236,32 @@ function profile(values: object): Given {
 function complete(given: Given): Given {
     return { ...given, environment: { ...KEY, ...given.environment }, files: { ...files, ...given.files } };
 }
+
+test("the refusal of a card's key does not quote its PIN", () => {
+    const environment = { ...KEY, OSC_X509_CLIENT_KEY: "pkcs11:id=%01?pin-value=491827" };
+    expect(refusalOf({ environment }).message).toContain("a client of its own");
+    expect(inspect(refusalOf({ environment }))).not.toContain("491827");
+});
+
+test("the printed command makes an encrypted key usable without a file", () => {
+    const { remedy } = refusalOf({
+        arguments: { x509CertPath: "/alice.pem", x509KeyPath: "/encrypted.key" },
+        files,
+    });
+    const command =
+        /`(export .*)`/.exec(remedy)?.[1]?.replace("-in encrypted.pem", "-passin pass:four") ?? "";
+    const input = createPrivateKey(alice.privateKeyPem).export({
+        type: "pkcs8",
+        format: "pem",
+        cipher: "aes-256-cbc",
+        passphrase: "four",
+    });
+    const key = execFileSync("sh", ["-c", `${command}; printenv OSC_X509_CLIENT_KEY_B64`], {
+        input,
+        encoding: "utf8",
+    });
+    const environment = { ...KEY, OSC_X509_CLIENT_CERT: "/alice.pem", OSC_X509_CLIENT_KEY_B64: key };
+    expect(resolve({ environment, files }).certificate?.privateKeyPem.trim()).toBe(
+        alice.privateKeyPem.trim(),
+    );
+});
