@@ -39,11 +39,11 @@ const ISSUER_SIGNING = `Sign ${formatSigning("issuer", "the intermediate")}, rep
 const STEPS: Readonly<Record<Tier, Steps>> = {
     root: {
         renewal: `${NEW_ROOT}, add it to \`trustedRoots\` (${ROOT_LIST}), and run \`pulumi up\` (step 1 of ${ROOT_GUIDE}).`,
-        afterExpiry: `${NEW_ROOT}, or take the next one from \`trustedRoots\`, and set it as \`signed.root\`, also in VaultPki (${ROOT_LIST}, in place of the old root's). Sign the intermediate, and then the server and the issuer, again. Deploy them in one \`pulumi up\`, and install the output \`roots\` on every client.`,
+        afterExpiry: `${NEW_ROOT}, or take the next one from \`trustedRoots\`, and set it as \`signed.root\`, also in VaultPki (${ROOT_LIST}, in place of the old root's). Sign the intermediate, and then the server and the issuer, again. Deploy them in one \`pulumi up\`, and install the output \`roots\` on every client. ${NODES_DELAY}`,
     },
     intermediate: {
         renewal: INTERMEDIATE_RENEWAL,
-        afterExpiry: `${INTERMEDIATE_RENEWAL} Renew an expired server certificate in the same run.`,
+        afterExpiry: `${INTERMEDIATE_RENEWAL} Renew an expired server certificate in the same run. ${NODES_DELAY}`,
     },
     issuer: { renewal: ISSUER_SIGNING, afterExpiry: ISSUER_SIGNING },
     server: { renewal: SERVER_RENEWAL, afterExpiry: `${SERVER_RENEWAL} ${NODES_DELAY}` },
@@ -67,7 +67,8 @@ export function describeRenewal(
     const first = isSelfSigned(ending)
         ? `Replace the root first, ${end}: follow ${ROOT_GUIDE}.`
         : `Renew the intermediate first, ${end}: have its request signed again, and replace \`signed.intermediate\` in each component.`;
-    return { renewal: `${first} ${ownRenewal}`, afterExpiry: `${first} ${afterExpiry}` };
+    const ifRootExpired = isSelfSigned(ending) ? "If the root has expired, take its step instead. " : "";
+    return { renewal: `${first} ${ownRenewal}`, afterExpiry: `${ifRootExpired}${first} ${afterExpiry}` };
 }
 
 export function formatIssuerRenewal(nextGeneration: number): string {

@@ -7,9 +7,17 @@ import { z } from "zod";
 import { parseBundle } from "../../pki/x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../shared/access/gate";
-import { administratorSchema, isIssuedBy, type Administrator } from "./administrators";
+import {
+    administratorSchema,
+    formatHandover,
+    getPartnerName,
+    NEXT_SUFFIX,
+    parseCredential,
+    isIssuedBy,
+    type Administrator,
+} from "./administrators";
 import { DEVELOPMENT_RECOVERY } from "./development";
-import { describeAdministratorExpiry, NEXT_SUFFIX } from "./expiries";
+import { joinNames } from "../../shared/text/join-names";
 import { initializationSchema, withShareDefaults } from "./inputs";
 
 export const ADMINISTRATORS_GATE = "administrators";
@@ -134,6 +142,33 @@ function describeRecovery(state: LooseState): Pick<Gate, "recovery" | "briefReco
     return {
         recovery: `The holders of ${shares} recovery shares can make a root token: see "Nobody can sign in" in docs/vault-recovery.md.`,
         briefRecovery: `Use ${shares} recovery shares: see docs/vault-recovery.md.`,
+    };
+}
+
+function describeAdministratorExpiry(
+    vault: string,
+    administrator: Administrator,
+    all: readonly Administrator[],
+): Expiry {
+    const { name, commonNames } = administrator;
+    const kind = commonNames === undefined ? "certificate" : "authority";
+    const { notAfter, x509 } = parseCredential(administrator);
+    const shared = {
+        what: `the ${kind} of the administrator "${name}" of ${vault}`,
+        at: notAfter.toISOString(),
+        fingerprint: x509.fingerprint256,
+        hasOwnStep: true,
+    };
+    const handover = formatHandover(administrator, all);
+    if (handover !== undefined) return { ...shared, kind: "handover", renewal: handover };
+    const partner = getPartnerName(name);
+    const place = all.some((other) => other.name === partner) ? ", in place of the earlier one" : "";
+    const certify =
+        commonNames === undefined ? "" : `, and give ${joinNames(commonNames)} certificates from it`;
+    return {
+        ...shared,
+        renewal: `Add the new ${kind} to \`administrators\` as "${partner}"${place}, and run \`pulumi up\` while the old one works. Keep the old one until the new one has signed in.`,
+        afterExpiry: `Replace the ${kind} of "${name}" in \`administrators\` with a new one${certify}. Run \`pulumi up\` as an administrator who can still sign in. If there is none, use the recovery shares: see "Nobody can sign in" in docs/vault-recovery.md. If the server's certificate has expired too, renew that first.`,
     };
 }
 

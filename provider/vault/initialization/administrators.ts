@@ -6,6 +6,7 @@ import { decodeCertificates } from "../../pki/x509/file-formats";
 import { pemSchema } from "../../pki/fields";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
 import { findCertificateBlocks, normalisePem } from "../../pki/x509/pem";
+import { joinNames } from "../../shared/text/join-names";
 import { ADMINISTRATOR_POLICY } from "./policies";
 
 export const ROLE_PREFIX = "administrator-";
@@ -136,17 +137,18 @@ export function findExpiryProblem(
 }
 
 const EXPIRED_STEP =
-    '. Replace it, and deploy as another administrator, or see "Nobody can sign in" in docs/vault-recovery.md.';
+    'Replace it, and deploy as another administrator, or see "Nobody can sign in" in docs/vault-recovery.md.';
 const EXPIRY_WARNING_MS = 30 * 86_400_000;
 
 /** Builds the preview warning about administrator certificates that expire soon or have expired, if there are any. */
 export function buildExpiryWarning(administrators: readonly Administrator[], now: Date): string | undefined {
-    const lines = administrators.flatMap(({ name, certificatePem, authorityPem }) => {
-        const { notAfter } = parseCertificate(certificatePem ?? authorityPem ?? "");
+    const lines = administrators.flatMap((administrator) => {
+        const { notAfter } = parseCredential(administrator);
         if (notAfter.getTime() - now.getTime() > EXPIRY_WARNING_MS) return [];
         const day = notAfter.toISOString().slice(0, 10);
+        const step = formatHandover(administrator, administrators) ?? (notAfter > now ? "" : EXPIRED_STEP);
         return [
-            `  "${name}": ${notAfter > now ? "expires" : "expired"} on ${day}${notAfter > now ? "" : EXPIRED_STEP}`,
+            `  "${administrator.name}": ${notAfter > now ? "expires" : "expired"} on ${day}${step && `. ${step}`}`,
         ];
     });
     if (lines.length === 0) return undefined;
@@ -249,4 +251,39 @@ export function administratorLockoutError(
         problem: `Refused to remove or change the administrators ${names}: no administrator declared now is known to be able to sign in${expiryProblems.join("")}.`,
         remedy: "Set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY to the certificate and key of an administrator that this change keeps, or keep the old administrator until the new one has signed in. All administrators are unchanged.",
     });
+}
+
+/** The administrator `<name>-next` holds the next certificate of `<name>`, and counts as `<name>` in `protect`. */
+export const NEXT_SUFFIX = "-next";
+
+/** Returns the step that retires an administrator's credential, or undefined if it has no successor. */
+export function formatHandover(
+    administrator: Administrator,
+    all: readonly Administrator[],
+): string | undefined {
+    const { name } = administrator;
+    const successor = all.find((other) => other.name === getPartnerName(name));
+    if (successor === undefined) return undefined;
+    const gainMs =
+        parseCredential(successor).notAfter.getTime() - parseCredential(administrator).notAfter.getTime();
+    const isNext = name.endsWith(NEXT_SUFFIX);
+    if (gainMs < 0 || (gainMs === 0 && isNext)) return undefined;
+    const delivery =
+        successor.commonNames === undefined
+            ? `Have its holder sign in with the certificate of "${successor.name}"`
+            : `Have ${joinNames(successor.commonNames)} sign in with certificates from the authority of "${successor.name}"`;
+    // The plain name stays, because clients such as the Vault provider name its role.
+    const edit = isNext
+        ? `remove "${name}" from \`administrators\``
+        : `remove "${name}" from \`administrators\`, rename "${successor.name}" to "${name}"`;
+    return `${delivery}, and Pulumi too if it uses the old one. Then ${edit}, and run \`pulumi up\`. Until then, the old one gets in too.`;
+}
+
+/** `protect` refuses to lose an administrator, unless the successor has this name. */
+export function getPartnerName(name: string): string {
+    return name.endsWith(NEXT_SUFFIX) ? name.slice(0, -NEXT_SUFFIX.length) : name + NEXT_SUFFIX;
+}
+
+export function parseCredential({ certificatePem, authorityPem }: Administrator): ParsedCertificate {
+    return parseCertificate(certificatePem ?? authorityPem ?? "");
 }

@@ -264,8 +264,9 @@ describe("OfflineAuthority on the real engine", function () {
         assert.notEqual(files["vault-key.pem"], first["vault-key.pem"]);
         const key = createPrivateKey(files["vault-key.pem"] ?? "");
         assert.ok(new X509Certificate(files["vault.pem"] ?? "").checkPrivateKey(key));
-        assert.match(result.stdout, /must get its new certificate chain/);
-        assert.match(result.stdout, /replaced key still works/);
+        const printed = result.diagnostics.map(({ message }) => message).join("\n");
+        assert.match(printed, /must get its new certificate chain/);
+        assert.match(printed, /replaced key still works/);
     });
 
     it("holds no root key anywhere, and its own keys in the clear nowhere", async () => {

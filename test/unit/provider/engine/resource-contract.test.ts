@@ -310,6 +310,7 @@ describe.each(Object.keys(RESOURCE_TYPES).filter((token) => token !== "shared:Re
                             "refreshes",
                             "protectedCount",
                             "secretRevision",
+                            "revision",
                         ].includes(property) &&
                         wrong === 4711
                     )
