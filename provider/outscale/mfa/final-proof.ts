@@ -21,7 +21,7 @@ import { apiAccessProof, proveAccess, type ProofInputs, type ProofState } from "
 import { filterUndeclaredRules } from "../rule/api-access-rule-record";
 import type { OutscaleApi } from "../api/client";
 import { removeTrialObjects } from "../lockout/self-lockout";
-import type { FormerRule } from "../plan/former-rules";
+import { dropDeletedRules, type FormerRule } from "../plan/former-rules";
 import { getResourceApi } from "../lockout/fallback-certificates";
 import { describeRule, type ProtectedIdentity } from "../lockout/protection";
 import { toApiRule, matchesCriteria, type RecordedRule } from "../rule/recorded-rule";
@@ -45,9 +45,9 @@ export const accountMfaProof: ResourceType<ProofInputs, ProofState, OutscaleApi>
         if (hints !== undefined) return Promise.resolve(checkFinalProof(inputs, oldInputs, hints, context));
         // This is not the final proof, which has hints (extra inputs from AccountMfa). Record this earlier proof's rule
         // ids anyway, in case the last deployment failed between the two proofs.
-        if (typeof inputs.plan === "string")
-            recordRuleIds(getComponentRun(inputs.plan, context), inputs, oldInputs);
-        return Promise.resolve(apiAccessProof.check(inputs, context.now(), oldInputs));
+        const component = typeof inputs.plan === "string" ? getComponentRun(inputs.plan, context) : undefined;
+        if (component !== undefined) recordRuleIds(component, inputs, oldInputs);
+        return Promise.resolve(checkProof(inputs, oldInputs, component, context.now()));
     },
 
     async drift(id, state, inputs, context) {
@@ -87,6 +87,16 @@ const ruleSchema = z.looseObject({
 const ruleIdSchema = z.object({ ruleId: z.string() });
 const parseRules = (list: unknown) => asArray(list).flatMap((rule) => ruleSchema.safeParse(rule).data ?? []);
 
+function checkProof(
+    inputs: UncheckedInputs,
+    oldInputs: UncheckedInputs,
+    component: ComponentRun | undefined,
+    now: Date,
+): CheckResult<ProofInputs> {
+    const liveIds = component?.planSnapshot?.live?.rules.map(({ ApiAccessRuleId }) => ApiAccessRuleId);
+    return apiAccessProof.check(inputs, now, dropDeletedRules(oldInputs, inputs.rules, liveIds));
+}
+
 function checkFinalProof(
     rawInputs: UncheckedInputs,
     oldInputs: UncheckedInputs,
@@ -105,7 +115,7 @@ function checkFinalProof(
     );
     // The operator is the client whose certificate Pulumi presents.
     const inputs = keepPreviousOperator({ ...rawInputs, rules }, oldInputs, hints);
-    const result = apiAccessProof.check(inputs, context.now(), oldInputs);
+    const result = checkProof(inputs, oldInputs, component, context.now());
     if (result.failures.length > 0) return result;
     recordRuleIds(component, inputs, oldInputs);
     const { planSnapshot } = component;

@@ -4,6 +4,7 @@
  * were protected then. Even after a crash, this shows which identities the user has since removed.
  */
 import { z } from "zod";
+import type { UncheckedInputs } from "../../engine/resource";
 
 export interface FormerRule {
     readonly ruleId: string;
@@ -32,10 +33,31 @@ function listPreviousRules(oldInputs: unknown): readonly FormerRule[] {
 
 /** Returns the rules that the proof listed before and that are missing from its current, unvalidated `rules`. */
 export function findFormerRules(oldInputs: unknown, rules: unknown): FormerRule[] {
-    const ids = Array.isArray(rules) ? rules.map((rule) => ruleSchema.safeParse(rule).data?.ruleId) : [];
+    const ids = listRuleIds(rules);
     return listPreviousRules(oldInputs)
         .filter(({ ruleId }) => !ids.includes(ruleId))
         .slice(-MAX_FORMER_RULES);
+}
+
+/**
+ * Returns a proof's previous inputs without the former rules that the account no longer has. It drops them only when
+ * a rule is added: the preview then leaves `leftRules` unknown, so it agrees with the update even if it ran offline.
+ * @param liveIds the ids of the account's rules, if they could be read
+ */
+export function dropDeletedRules(
+    oldInputs: UncheckedInputs,
+    rules: unknown,
+    liveIds: readonly string[] | undefined,
+): UncheckedInputs {
+    const old = proofSchema.safeParse(oldInputs).data;
+    if (old === undefined || liveIds === undefined) return oldInputs;
+    const oldIds = listRuleIds(old.rules);
+    if (listRuleIds(rules).every((id) => id === undefined || oldIds.includes(id))) return oldInputs;
+    return { ...oldInputs, leftRules: old.leftRules.filter(({ ruleId }) => liveIds.includes(ruleId)) };
+}
+
+function listRuleIds(rules: unknown): readonly (string | undefined)[] {
+    return Array.isArray(rules) ? rules.map((rule) => ruleSchema.safeParse(rule).data?.ruleId) : [];
 }
 
 /** Checks whether the proof protected the named identity while it listed the rule. */

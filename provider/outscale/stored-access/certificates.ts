@@ -96,7 +96,7 @@ export function readCertificates(
             renewal: HOLDER_RENEWAL,
         }));
     const kind = issued.authorities.some((item) => item.owner.id === owner.id) ? "made" : "given";
-    const earlier = listEarlierExpiries(list, {
+    const earlier = listEarlierExpiries(limitToAuthorities(list, [...authorities.values()]), {
         source: "the output `certificates`",
         unfinished: known.unfinished,
         describeEnding: planEndings(list, rules, owner.type === "AccountMfa" ? kind : "plain"),
@@ -116,6 +116,16 @@ export function readCertificates(
         ],
         parts: [{ expiries: [...uploaded, ...given, ...earlier] }, ...unread, ...known.unread],
     };
+}
+
+/** A certificate gets in no longer than its authority on the account, which a failed update may not have renewed. */
+function limitToAuthorities(list: CertificateList, authorities: readonly StoredAuthority[]): CertificateList {
+    return list.map((item) => {
+        if (item.status === "current" || item.issuer === undefined) return item;
+        const ends = authorities.filter(({ id }) => id === item.issuer).map(({ notAfter }) => notAfter);
+        const end = ends.sort().at(-1);
+        return end !== undefined && end < item.notAfter ? { ...item, notAfter: end } : item;
+    });
 }
 
 export function readClientHistory(client: StoredClient): CertificateList {

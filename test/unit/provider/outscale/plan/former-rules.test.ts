@@ -1,6 +1,10 @@
 /** What a proof remembers of the rules that it no longer names. */
 import { expect, test } from "@jest/globals";
-import { findFormerRules, wasProtectedWithRule } from "../../../../../provider/outscale/plan/former-rules";
+import {
+    dropDeletedRules,
+    findFormerRules,
+    wasProtectedWithRule,
+} from "../../../../../provider/outscale/plan/former-rules";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
 
 const last = { rules: [{ ruleId: "aar-1" }, { ruleId: "aar-2" }, {}], protect: [{ name: "ada" }] };
@@ -34,4 +38,14 @@ test("of many rules the last ones, so that no state grows for ever", () => {
 
 test("none that is somebody else's: nobody deletes it, so it goes on letting callers in", () => {
     expect(findFormerRules({ rules: [{ ruleId: "aar-1", isKept: true }] }, [])).toEqual([]);
+});
+
+test("none that the account is known to have lost, once a rule is added", () => {
+    const [deleted, retained] = ["aar-8", "aar-9"].map((ruleId) => ({ ruleId, protect: ["ada"] }));
+    const old = { ...last, leftRules: [deleted, retained] };
+    const added = [{ ruleId: "aar-3" }];
+    expect(dropDeletedRules(old, added, ["aar-9"])).toEqual({ ...last, leftRules: [retained] });
+    expect(dropDeletedRules(old, added, undefined)).toBe(old);
+    expect(dropDeletedRules(old, [{ ruleId: "aar-1" }], ["aar-9"])).toBe(old);
+    expect(dropDeletedRules(old, [{ ruleId: UNKNOWN }], ["aar-9"])).toBe(old);
 });
