@@ -4,7 +4,8 @@ import { seeded, type Random } from "../shared/random";
 
 export const DAY_MS = 86_400_000;
 export const TEN_YEARS = 3653;
-const START = Date.parse("2031-01-01T06:00:00Z");
+/** Between two seconds, so that no check falls on the very instant at which a certificate ends. */
+const START = Date.parse("2031-01-01T06:00:00.500Z");
 /** People act from one day to this many days after they have read a step. */
 const MAX_DELAY_DAYS = 5;
 

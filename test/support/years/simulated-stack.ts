@@ -12,7 +12,7 @@ import { createProviders } from "../../../sdk/testing/providers/create-providers
 import { Run } from "../../../sdk/testing/run";
 import { withLocalStorage } from "../../../sdk/testing/sdk-internals";
 import { EMPTY_STATE, type StackState } from "../../../sdk/testing/state";
-import { asProperties, revealSecrets, type Properties } from "../../../sdk/testing/values";
+import { asProperties, markSecrets, revealSecrets, type Properties } from "../../../sdk/testing/values";
 import { DAY_MS } from "./calendar";
 
 export interface UpResult {
@@ -63,12 +63,23 @@ export class SimulatedStack {
     /** Returns what `pulumi stack export` prints. Each secret is replaced by as many meaningless characters. */
     export(): string {
         const resources = this.state.resources.map(
-            ({ urn, type, id, parent, provider, isCustom, inputs, outputs, dependencies }) => ({
+            ({
+                urn,
+                type,
+                id,
+                parent,
+                provider,
+                isCustom,
+                inputs,
+                checkedInputs,
+                outputs,
+                dependencies,
+            }) => ({
                 urn,
                 custom: isCustom,
                 ...(isCustom && { id }),
                 type,
-                inputs,
+                inputs: markSecrets(checkedInputs ?? inputs, inputs, []),
                 outputs,
                 parent,
                 dependencies,
