@@ -1,17 +1,13 @@
 /** Defines the zod schemas of inputs that several OUTSCALE resources share. */
 import { z } from "zod";
-import { readCommonName } from "../pki/x509/chain";
 import { findKeyPairProblem } from "../pki/x509/keys";
-import { normalisePem } from "../pki/x509/pem";
 import { isRange } from "../shared/ranges";
+import { readSingleCertificate } from "../pki/x509/file-formats";
 
 /** A PEM certificate, normalised so that white space and surrounding text never cause a diff. */
 export const pemSchema = z.string().transform((text, context) => {
     try {
-        const pem = normalisePem(text);
-        // Called only to throw if the certificate cannot be parsed.
-        readCommonName(pem);
-        return pem;
+        return readSingleCertificate(text);
     } catch (error) {
         context.addIssue({ code: "custom", message: error instanceof Error ? error.message : String(error) });
         return z.NEVER;

@@ -17,8 +17,8 @@ import { normaliseRange } from "./offline/ip-ranges";
 import { normaliseListFolder } from "./offline/list-address";
 import { createCsr } from "./offline/create-csr";
 import { parseCertificate } from "./x509/parsed-certificate";
-import { normalisePem } from "./x509/pem";
 import { readRequestPublicKey } from "./x509/request";
+import { readSingleCertificate } from "./x509/file-formats";
 
 /** The roles that a CSR can be for: an intermediate CA, an issuing CA below it, or a TLS server. */
 export const REQUESTED_TIERS = ["intermediate", "issuer", "server"] as const;
@@ -115,7 +115,7 @@ const inputsSchema = z.object({
         .min(1, { error: GENERATION_MESSAGE })
         .default(1),
     privateKeyFile: keyFileSchema.optional(),
-    certificatePem: pemSchema("certificate in use", (pem) => normalisePem(pem)).optional(),
+    certificatePem: pemSchema("certificate in use", (pem) => readSingleCertificate(pem)).optional(),
 });
 
 const KEY_PROPERTIES = ["keyAlgorithm", "generation"] as const;

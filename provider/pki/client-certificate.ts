@@ -23,7 +23,6 @@ import {
     type KeyAlgorithm,
 } from "./x509/keys";
 import { invalidInput } from "../shared/errors";
-import { normalisePem } from "./x509/pem";
 import { isRenewalDue, DURATION_COMPARATORS } from "./renewal-timing";
 import { normaliseRequest } from "./x509/request";
 import { HINTS_INPUT } from "../engine/engine-names";
@@ -39,6 +38,7 @@ import {
 import { mergeHistories, type CertificateList } from "./clients/history";
 import { hasUnlistedCertificates } from "./clients/stored-clients";
 import { isConfirmed } from "./valid-certificates";
+import { readSingleCertificate } from "./x509/file-formats";
 
 export interface ClientCertificateInputs {
     /** The subject's common name, used verbatim: 1 to 64 characters. */
@@ -291,7 +291,7 @@ function isStillTrusted(state: ClientCertificateState, inputs: ClientCertificate
 
 /** Normalises and validates a CA certificate. Its validity period is only checked when a certificate is issued. */
 function normaliseAuthorityPem(text: string): string {
-    const pem = normalisePem(text);
+    const pem = readSingleCertificate(text);
     const problem = findAuthorityProblem(pem);
     if (problem === undefined) return pem;
     throw invalidInput(undefined, problem, "Give the certificate of a root CA.");

@@ -7,8 +7,10 @@ import { readCommonName } from "./x509/chain";
 import * as fields from "./fields";
 import { keyMatchesCertificate, normalisePrivateKey } from "./x509/keys";
 import { parseCertificate } from "./x509/parsed-certificate";
-import { fingerprintSha1, normalisePem } from "./x509/pem";
+import { fingerprintSha1 } from "./x509/pem";
 import { createPkcs12, PKCS12_ENCRYPTIONS, type Pkcs12Contents } from "./x509/pkcs12";
+import { readSingleCertificate } from "./x509/file-formats";
+import { isIssuedBy } from "./x509/issuance";
 
 /**
  * The validated inputs: an ordered chain, a password of 12 to 128 printable ASCII characters, and 10,000 to 600,000
@@ -39,9 +41,11 @@ const FRIENDLY_NAME_MESSAGE =
     "Give a name without characters beyond U+FFFF, such as emoji: importers read them differently.";
 
 const inputsSchema = z.object({
-    certificatePem: fields.pemSchema("certificate", (pem) => normalisePem(pem)),
+    certificatePem: fields.pemSchema("certificate", (pem) => readSingleCertificate(pem)),
     privateKeyPem: fields.pemSchema("certificate's private key", (pem) => normalisePrivateKey(pem)),
-    chainPems: z.array(fields.pemSchema("authority's certificate", (pem) => normalisePem(pem))).default([]),
+    chainPems: z
+        .array(fields.pemSchema("authority's certificate", (pem) => readSingleCertificate(pem)))
+        .default([]),
     password: z
         .string({ error: PASSWORD_MESSAGE })
         .refine((text) => /^[!-~][ -~]{10,126}[!-~]$/.test(text), { error: PASSWORD_MESSAGE }),
@@ -137,7 +141,7 @@ function findChainFailures(certificatePem: string, chainPems: readonly string[])
         // At index 0 there is no previous entry, so the bundle's own certificate is checked.
         const issued = parseCertificate(chainPems[index - 1] ?? certificatePem);
         const issuer = parseCertificate(pem);
-        if (issued.x509.checkIssued(issuer.x509) && issued.x509.verify(issuer.publicKey)) return [];
+        if (isIssuedBy(issued, issuer)) return [];
         const issuedLabel = index === 0 ? "the certificate" : `chainPems[${index - 1}]`;
         const reason = `It did not issue ${issuedLabel}. Give the chain in order, from the certificate's issuer upwards.`;
         return [{ property: `chainPems[${index}]`, reason }];

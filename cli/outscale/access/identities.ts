@@ -3,13 +3,12 @@ import { dirname, resolve } from "node:path";
 import { z } from "zod";
 import type { ProtectedIdentity } from "../../../provider/outscale/lockout/protection";
 import { identitySchema } from "../../../provider/outscale/schemas";
-import { findCertificateBlocks, normalisePem } from "../../../provider/pki/x509/pem";
-import { looksLikePrivateKey } from "../../../provider/pki/x509/private-key-text";
-import type { PortcullisError } from "../../../provider/shared/errors";
+import { PortcullisError } from "../../../provider/shared/errors";
 import { parseJson } from "../../../provider/shared/input/json";
 import { LIMITS } from "../../../provider/shared/input/limits";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { describeFile, readText, invalidFlagError } from "../../shared/files";
+import { readBundle } from "../../../provider/pki/x509/file-formats";
 
 const FIELDS = ["name", "certificate", "ip"] as const;
 type Field = (typeof FIELDS)[number];
@@ -95,19 +94,20 @@ function parseIdentity(fields: object, flag: string, label: string): ProtectedId
     throw invalidFlagError(flag, problem, "Correct it.");
 }
 
-/** Reads the CA certificates from PEM files, each of which may contain several. */
+/** Reads the CA certificates from files, each of which may contain several. */
 export async function readAuthorities(files: readonly string[]): Promise<readonly string[]> {
     const pendingReads = files.map(async (file) => {
         const text = await readText(file, "--authority");
-        const blocks = findCertificateBlocks(text);
-        if (blocks.length === 0 || looksLikePrivateKey(text)) {
+        try {
+            return readBundle(text);
+        } catch (error) {
+            if (!(error instanceof PortcullisError)) throw error;
             throw invalidFlagError(
                 "--authority",
-                `The file ${file}, named by --authority, ${blocks.length === 0 ? "contains no PEM certificate" : "contains a private key"}.`,
-                "Use a file that contains only certificates.",
+                `The file ${file}, named by --authority, cannot be used. ${error.problem}`,
+                error.remedy,
             );
         }
-        return blocks.map((block) => normalisePem(block, "--authority"));
     });
     return (await Promise.all(pendingReads)).flat();
 }

@@ -17,11 +17,15 @@ import {
     type CsrSigningOptions,
 } from "./certificate-template";
 import { formatListAddress } from "../../../provider/pki/offline/list-address";
-import { openIssuerSigner, readCertificate } from "./authority";
+import { openIssuerSigner } from "./authority";
 import type { Tier } from "../../../provider/pki/offline/tiers";
 import { readText, invalidFlagError } from "../../shared/files";
 import { openOrCreateSigner, type KeyFlags } from "../signing/signing-key";
 import { assertNoOutputFile, confirmAndSign, type SigningFlags } from "./sign";
+import { decodeCertificates } from "../../../provider/pki/x509/file-formats";
+import { findLowest } from "../../../provider/pki/x509/issuance";
+import { checkDraft } from "./check-draft";
+import { escapeMultiline } from "../../../provider/shared/text/escape-controls";
 
 export interface CsrFlags extends KeyFlags, SigningFlags {
     readonly csr: string;
@@ -45,10 +49,12 @@ export async function signCsr(flags: CsrFlags): Promise<void> {
             "Remove the flag.",
         );
     }
+    const csrPem = await readText(flags.csr, "--csr");
+    const authorities = decodeCertificates(await readText(flags.ca, "--ca"), "--ca");
     const options: CsrSigningOptions = {
         tier: flags.tier,
-        csrPem: await readText(flags.csr, "--csr"),
-        issuerPem: await readCertificate(flags.ca, "--ca"),
+        csrPem,
+        issuerPem: findLowest(authorities, "--ca"),
         validityMs: flags.validity,
         permittedDnsDomains: flags.permittedDns,
         permittedIpRanges: flags.permittedIp,
@@ -56,6 +62,8 @@ export async function signCsr(flags: CsrFlags): Promise<void> {
         now: new Date(),
     };
     const template = buildCertificateTemplate(options);
+    for (const warning of await checkDraft(template, options.issuerPem, authorities, options.now))
+        process.stderr.write(`Warning: ${escapeMultiline(warning)}\n`);
     // Open the key first, so that an unusable key is reported before the user is asked to confirm.
     const signer = await openIssuerSigner(flags, options.issuerPem);
     await confirmAndSign(template, signer, flags, (pem) => {

@@ -14,21 +14,25 @@ import {
 import { readRequest, type RequestedCertificate } from "../../../provider/pki/x509/request";
 import { assertValidNow } from "./clock";
 import { findTierConflict } from "./tier-conflict";
-import { readNameConstraints } from "../../../provider/pki/offline/certificate-rules";
 import { checkSignedCertificates, throwIfProblems } from "../../../provider/pki/offline/check-signed";
 import type { CertificateTemplate } from "./create-certificate";
+import { exportPublicKeyDer, readSubjectAltNames } from "../../../provider/pki/offline/match-request";
 import {
-    exportPublicKeyDer,
+    isDnsName,
+    NO_NAMES,
+    type GeneralNames,
     quoteNames,
-    readSubjectAltNames,
-} from "../../../provider/pki/offline/match-request";
-import { isDnsName, NO_NAMES, type GeneralNames } from "../../../provider/pki/offline/general-names";
+} from "../../../provider/pki/offline/general-names";
 import {
     constrainsIpAddresses,
     formatIpRange,
     withoutPlaceholders,
 } from "../../../provider/pki/offline/ip-ranges";
-import { parseNameConstraints, findDisallowedNames } from "../../../provider/pki/offline/name-constraints";
+import {
+    parseNameConstraints,
+    findDisallowedNames,
+    readNameConstraints,
+} from "../../../provider/pki/offline/name-constraints";
 import { findSubjectProblem } from "./subject";
 import { isSelfSigned } from "../../../provider/pki/x509/issuance";
 import {

@@ -11,7 +11,7 @@ import { parseChildren, requireElement, TAG } from "../../../provider/pki/x509/d
 import { element, NULL, oid, sequence } from "../../../provider/pki/x509/der-writer";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { invalidInput } from "../../../provider/shared/errors";
-import { encodePem } from "../../../provider/pki/x509/pem";
+import { decodeCertificatePem, encodePem } from "../../../provider/pki/x509/pem";
 import { verifySignature } from "../../../provider/pki/x509/signature-scheme";
 import { buildExtensions, type ExtensionOptions } from "../../../provider/pki/offline/extensions";
 
@@ -42,8 +42,14 @@ export interface CertificateTemplate extends ExtensionOptions {
  * @throws PortcullisError `InvalidInput` if the signer's key type is unsupported, or the signature does not verify
  */
 export async function createCertificate(template: CertificateTemplate, signer: Signer): Promise<string> {
+    const [toBeSigned] = parseChildren(decodeCertificatePem(await createDraft(template, signer.publicKey)));
+    return encodePem("CERTIFICATE", await addSignature(requireElement(toBeSigned).raw, signer));
+}
+
+/** Returns the certificate as PEM, with a placeholder for its signature. */
+export async function createDraft(template: CertificateTemplate, issuerKey: KeyObject): Promise<string> {
     const library = await loadX509Library();
-    const { algorithm, placeholder } = selectSignatureScheme(signer.publicKey);
+    const { algorithm, placeholder } = selectSignatureScheme(issuerKey);
     const issuer = template.issuerPem === undefined ? undefined : parseCertificate(template.issuerPem);
     const keyId = computeKeyIdentifier(template.publicKey);
     const issuerKeyId = issuer === undefined ? keyId : getIssuerKeyIdentifier(issuer);
@@ -63,8 +69,7 @@ export async function createCertificate(template: CertificateTemplate, signer: S
             new library.AuthorityKeyIdentifierExtension(issuerKeyId),
         ],
     });
-    const [toBeSigned] = parseChildren(Buffer.from(draft.rawData));
-    return encodePem("CERTIFICATE", await addSignature(requireElement(toBeSigned).raw, signer));
+    return encodePem("CERTIFICATE", Buffer.from(draft.rawData));
 }
 
 /** Returns the DER of the signed certificate or revocation list. */

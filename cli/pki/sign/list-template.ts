@@ -1,5 +1,4 @@
 /** Decides what the next revocation list of an authority contains, and encodes it (RFC 5280, section 5). */
-import { KEY_USAGE_BIT } from "../../../provider/pki/offline/certificate-rules";
 import { BACKDATE_MS, floorToSecond, getIssuerKeyIdentifier } from "../../../provider/pki/x509/certificates";
 import { decodeTime, parseChildren, requireElement } from "../../../provider/pki/x509/der";
 import {
@@ -12,7 +11,11 @@ import {
     time,
 } from "../../../provider/pki/x509/der-writer";
 import { isSelfSigned } from "../../../provider/pki/x509/issuance";
-import { EXTENSION, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
+import {
+    EXTENSION,
+    type ParsedCertificate,
+    KEY_USAGE_BIT,
+} from "../../../provider/pki/x509/parsed-certificate";
 import { isSignedBy, type RevocationList } from "../../../provider/pki/x509/revocation-list";
 import { invalidInput } from "../../../provider/shared/errors";
 import { assertValidNow } from "./clock";

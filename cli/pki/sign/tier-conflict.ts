@@ -5,9 +5,9 @@ import {
     EXTENSION,
     readBasicConstraints,
     readExtendedKeyUsage,
+    PURPOSE,
 } from "../../../provider/pki/x509/parsed-certificate";
 import type { RequestedCertificate } from "../../../provider/pki/x509/request";
-import { PURPOSE } from "../../../provider/pki/offline/certificate-rules";
 import type { Tier } from "../../../provider/pki/offline/tiers";
 
 /**

@@ -6,6 +6,7 @@ import type { Login } from "../../../provider/vault/snapshot/login";
 import type { SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import { invalidSettingError } from "../../../provider/vault/snapshot/errors";
 import { readFileText } from "../../../provider/shared/input/file-text";
+import { readSettingCertificates } from "../../../provider/pki/setting-certificates";
 
 export interface BucketFlags {
     readonly bucket: string;
@@ -103,7 +104,14 @@ export function readVaultTarget(flags: VaultFlags, environment: Environment): Va
     return {
         address,
         serverName: flags.vaultServerName ?? readVariable("TLS_SERVER_NAME"),
-        ...(caFile !== undefined && { caCertificatePem: readFlagFile(caFile, "VAULT_CACERT") }),
+        ...(caFile !== undefined && {
+            caCertificatePem: readSettingCertificates(
+                "VAULT_CACERT",
+                readFlagFile(caFile, "VAULT_CACERT"),
+                "trusted",
+                caFile,
+            ),
+        }),
     };
 }
 

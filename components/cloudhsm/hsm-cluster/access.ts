@@ -6,6 +6,7 @@ import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { SignedCluster } from "./args";
 import { parseAuthorityChain } from "./authority-chain";
 import { readSecret, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
+import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
 
 /** What precedes a client's label in the name of its rule. */
 export const CLIENT_PREFIX = "client-";
@@ -74,7 +75,9 @@ function listExpiries(name: string, { cluster, authority }: SignedCluster<Planne
         hasOwnStep: true,
     });
     return [
-        ...(cluster === UNKNOWN ? [] : [describe("the certificate", parseCertificate(cluster))]),
+        ...(cluster === UNKNOWN
+            ? []
+            : [describe("the certificate", parseCertificate(readSingleCertificate(cluster)))]),
         ...parseAuthorityChain(authority).certificates.map((certificate) =>
             describe(
                 `the authority ${JSON.stringify(certificate.commonNames[0] ?? certificate.x509.subject)}`,

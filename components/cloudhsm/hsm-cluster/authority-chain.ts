@@ -1,8 +1,9 @@
 /** Parses HsmCluster's `signed.authority`, and orders its CA certificates as AWS requires: issuer first, root last. */
-import { KEY_USAGE_BIT } from "../../../provider/pki/offline/certificate-rules";
 import { parseCertificate, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { invalidInput } from "../../../provider/shared/errors";
-import { normalisePem, assertNoPrivateKey } from "../../../provider/pki/x509/pem";
+import { readBundle } from "../../../provider/pki/x509/file-formats";
+import { isSelfSigned } from "../../../provider/pki/x509/issuance";
+import { listPaths } from "../../../provider/pki/chains/paths";
 
 const PROPERTY = "signed.authority";
 /** AWS's limits for the chain. Source: "Initialize the cluster" in the CloudHSM user guide. */
@@ -17,11 +18,7 @@ export interface AuthorityChain {
 
 /** @throws PortcullisError `InvalidInput` unless the text is one chain, in any order, within AWS's limits */
 export function parseAuthorityChain(text: string): AuthorityChain {
-    assertNoPrivateKey(text, PROPERTY);
-    // Split a text with several PEM blocks. Pass any other text on whole, so that `normalisePem` reports its faults.
-    const blocks =
-        text.split("-----BEGIN ").length > 2 ? text.split(/(?=-----BEGIN )/).filter(isPemBlock) : [text];
-    const distinctPems = [...new Set(blocks.map((block) => normalisePem(block, PROPERTY)))];
+    const distinctPems = [...new Set(readBundle(text, PROPERTY))];
     const { length: characterCount } = distinctPems.join("");
     if (distinctPems.length > MAX_CERTIFICATES || characterCount > MAX_PEM_CHARACTERS) {
         const problem = `It has ${distinctPems.length} certificates and ${characterCount} characters, and AWS allows at most ${MAX_CERTIFICATES} and ${MAX_PEM_CHARACTERS}.`;
@@ -49,42 +46,18 @@ export function checkChainLengthForKms(authority: string): readonly string[] {
     ];
 }
 
-const isPemBlock = (part: string): boolean => part.startsWith("-----BEGIN ");
-
 function orderChain(unordered: readonly ParsedCertificate[]): AuthorityChain["certificates"] {
-    const root = unordered.find((certificate) => isIssuedBy(certificate, certificate));
-    if (root === undefined) {
+    if (!unordered.some(isSelfSigned)) {
         const remedy = "Append the certificates of the authorities above it, up to the root.";
         throw invalidInput(PROPERTY, "It has no self-signed root.", remedy);
     }
-    const chain: [ParsedCertificate, ...ParsedCertificate[]] = [root];
-    while (chain.length < unordered.length) {
-        const remaining = unordered.filter((certificate) => !chain.includes(certificate));
-        const next = remaining.find((certificate) => isIssuedBy(certificate, chain[0]));
-        if (next === undefined) {
-            const remedy =
-                "Give the authority that signed the cluster's certificate, each one above it up to the root, and no others.";
-            throw invalidInput(PROPERTY, "Its certificates are not one chain.", remedy);
-        }
-        chain.unshift(next);
-    }
-    return chain;
-}
-
-export function isIssuedBy(certificate: ParsedCertificate, issuer: ParsedCertificate): boolean {
-    return certificate.issuer.equals(issuer.subject) && certificate.x509.verify(issuer.publicKey);
-}
-
-/** Returns the reasons why a certificate cannot be a CA with `depth` intermediate CAs below it. */
-export function findAuthorityProblems(
-    { basicConstraints, keyUsage }: ParsedCertificate,
-    depth: number,
-): readonly string[] {
-    if (basicConstraints?.ca !== true) return ["It is not a CA certificate (CA:TRUE)."];
-    const { pathLength = Infinity } = basicConstraints;
-    const problems: string[] = [];
-    if (pathLength < depth)
-        problems.push(`Its path length allows ${pathLength} authorities below it, not ${depth}.`);
-    if (keyUsage?.has(KEY_USAGE_BIT.keyCertSign) === false) problems.push("Its keyUsage lacks keyCertSign.");
-    return problems;
+    // Of a root and its renewal, each has issued the other. The one that is given first comes last.
+    const chain = unordered
+        .toReversed()
+        .flatMap((lowest) => listPaths(lowest, unordered.toReversed()))
+        .find(({ length }) => length === unordered.length);
+    if (chain !== undefined) return chain;
+    const remedy =
+        "Give the authority that signed the cluster's certificate, each one above it up to the root, and no others.";
+    throw invalidInput(PROPERTY, "Its certificates are not one chain.", remedy);
 }

@@ -1,19 +1,14 @@
 /** Validates the externally signed certificates that initialise a CloudHSM cluster, before they are uploaded. */
 import type { KeyObject } from "node:crypto";
 import { invalidInput, PortcullisError } from "../../../provider/shared/errors";
-import { isMalformedDerError } from "../../../provider/pki/x509/der";
-import { findWeaknesses } from "../../../provider/pki/offline/certificate-rules";
 import { parseCertificate, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
-import { normalisePem, assertNoPrivateKey } from "../../../provider/pki/x509/pem";
 import { readRequestPublicKey } from "../../../provider/pki/x509/request";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import type { SignedCluster } from "./args";
-import {
-    findAuthorityProblems,
-    isIssuedBy,
-    parseAuthorityChain,
-    type AuthorityChain,
-} from "./authority-chain";
+import { parseAuthorityChain, type AuthorityChain } from "./authority-chain";
+import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
+import { validatePath, type Fault } from "../../../provider/pki/chains/validate";
+import { CLOUDHSM } from "../../../provider/pki/chains/profiles";
 
 /** The current time and the cluster's state, which the certificates are checked against. */
 export interface ClusterFacts {
@@ -42,16 +37,16 @@ export function validateClusterCertificates(
 ): { readonly failures: readonly CheckFailure[]; readonly warnings: readonly string[] } {
     const chain = parseAuthorityChain(signed.authority);
     const clusterCert = parseClusterCertificate(signed.cluster);
-    const [issuer] = chain.certificates;
-    const dateFailures = [
-        ...checkChain(chain, (certificate) => checkDates("signed.authority", certificate, facts)),
-        ...checkDates("signed.cluster", clusterCert, facts),
-    ];
+    const { problems } = validatePath([clusterCert, ...chain.certificates], CLOUDHSM, { now: facts.now });
+    const isAboutDates = ({ rule }: Fault): boolean => rule === "early" || rule === "expired";
+    const faults = problems.toReversed();
+    const dateFailures = faults.filter(isAboutDates).map((fault) => toFailure(fault, chain));
+    const failures = faults.filter((fault) => !isAboutDates(fault)).map((fault) => toFailure(fault, chain));
     const requestKey = facts.csr === undefined ? undefined : readRequestKey(facts.csr);
-    const failures = [
-        ...checkChain(chain, checkAuthority),
-        ...checkClusterCertificate(clusterCert, issuer, requestKey),
-    ];
+    if (requestKey?.equals(clusterCert.publicKey) === false) {
+        const reason = `Its key is not the one in the cluster's request. The request changes when AWS replaces the first HSM. ${SIGN_AGAIN_REMEDY}`;
+        failures.push({ property: "signed.cluster", reason });
+    }
     if (facts.installedCertificate !== undefined && !isSamePem(facts.installedCertificate, signed.cluster)) {
         const reason =
             "The cluster was initialised with a different certificate. Use that certificate and its CA chain.";
@@ -70,75 +65,33 @@ export function validateClusterCertificates(
     return { failures, warnings };
 }
 
-export function parseClusterCertificate(pem: string): ParsedCertificate {
+export function parseClusterCertificate(content: string): ParsedCertificate {
     const property = "signed.cluster";
-    assertNoPrivateKey(pem, property);
-    const certificate = parseCertificate(pem, property);
-    const { length } = normalisePem(pem);
-    if (length <= MAX_CERTIFICATE_LENGTH) return certificate;
+    const pem = readSingleCertificate(content, property);
+    const { length } = pem;
+    if (length <= MAX_CERTIFICATE_LENGTH) return parseCertificate(pem);
     const problem = `It has ${length} characters, and AWS allows at most ${MAX_CERTIFICATE_LENGTH}.`;
     throw invalidInput(property, problem, "Issue it with fewer extensions.");
 }
 
-/** Runs a check on each certificate of the chain. If there are several, each failure names its certificate. */
-function checkChain(
-    { certificates }: AuthorityChain,
-    check: (certificate: ParsedCertificate, depth: number) => readonly CheckFailure[],
-): readonly CheckFailure[] {
-    return certificates.flatMap((certificate, depth) => {
-        const name = JSON.stringify(certificate.commonNames[0] ?? certificate.x509.subject);
-        const prefix = certificates.length === 1 ? "" : `${name}: `;
-        return check(certificate, depth).map((failure) => ({ ...failure, reason: prefix + failure.reason }));
-    });
-}
-
-function checkAuthority(authority: ParsedCertificate, depth: number): readonly CheckFailure[] {
-    return toFailures("signed.authority", "Sign the request with another authority.", [
-        ...findAuthorityProblems(authority, depth),
-        ...listSecurityProblems(authority),
-    ]);
-}
-
-function checkClusterCertificate(
-    cluster: ParsedCertificate,
-    issuer: ParsedCertificate,
-    requestKey: KeyObject | undefined,
-): readonly CheckFailure[] {
-    const problems = [...listSecurityProblems(cluster)];
-    if (requestKey !== undefined && !requestKey.equals(cluster.publicKey)) {
-        problems.unshift(
-            "Its key is not the one in the cluster's request. The request changes when AWS replaces the first HSM.",
-        );
-    }
-    const failures = toFailures("signed.cluster", SIGN_AGAIN_REMEDY, problems);
-    if (isIssuedBy(cluster, issuer)) return failures;
-    const reason = `It was not signed by the key of signed.authority. ${WRONG_ISSUER_REMEDY}`;
-    return [...failures, { property: "signed.cluster", reason }];
-}
-
-function listSecurityProblems(certificate: ParsedCertificate): readonly string[] {
-    try {
-        return findWeaknesses(certificate);
-    } catch (error) {
-        if (!isMalformedDerError(error)) throw error;
-        return ["One of its extensions is not valid DER."];
-    }
-}
-
-const toFailures = (property: string, remedy: string, problems: readonly string[]): readonly CheckFailure[] =>
-    problems.map((problem) => ({ property, reason: `${problem} ${remedy}` }));
-
-function checkDates(
-    property: string,
-    { notBefore, notAfter }: ParsedCertificate,
-    { now }: ClusterFacts,
-): readonly CheckFailure[] {
-    if (now < notBefore) {
-        const reason = `It is not valid before ${notBefore.toISOString()}. Wait until then, or check the clocks of this machine and of the one that signed it.`;
-        return [{ property, reason }];
-    }
-    if (now < notAfter) return [];
-    return [{ property, reason: `It expired on ${notAfter.toISOString()}. ${SIGN_AGAIN_REMEDY}` }];
+function toFailure({ certificate, rule, problem }: Fault, { certificates }: AuthorityChain): CheckFailure {
+    if (rule === "notIssued")
+        return {
+            property: "signed.cluster",
+            reason: `It was not signed by the key of signed.authority. ${WRONG_ISSUER_REMEDY}`,
+        };
+    const remedy =
+        rule === "early"
+            ? "Wait until then, or check the clocks of this machine and of the one that signed it."
+            : undefined;
+    if (!certificates.includes(certificate))
+        return { property: "signed.cluster", reason: `${problem} ${remedy ?? SIGN_AGAIN_REMEDY}` };
+    const name = JSON.stringify(certificate.commonNames[0] ?? certificate.x509.subject);
+    const reason = `${problem} ${remedy ?? "Sign the request with another authority."}`;
+    return {
+        property: "signed.authority",
+        reason: certificates.length === 1 ? reason : `${name}: ${reason}`,
+    };
 }
 
 function listExpiryWarnings(certificates: readonly ParsedCertificate[], now: Date): readonly string[] {
@@ -161,7 +114,7 @@ function readRequestKey(pem: string): KeyObject | undefined {
 
 function isSamePem(a: string, b: string): boolean {
     try {
-        return normalisePem(a) === normalisePem(b);
+        return readSingleCertificate(a) === readSingleCertificate(b);
     } catch (error) {
         if (!(error instanceof PortcullisError)) throw error;
         return false;

@@ -1,10 +1,10 @@
 /** Derives an HsmCluster's stage, size and warnings from its checked arguments. */
 import * as pulumi from "@pulumi/pulumi";
-import { normalisePem } from "../../../provider/pki/x509/pem";
 import type { SignedCluster, SignedClusterArgs } from "./args";
 import { checkChainLengthForKms, parseAuthorityChain } from "./authority-chain";
 import { validateClusterCertificates } from "./certificates";
 import { defaultKeyStoreName, type ClusterSettings } from "./schema";
+import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
 
 /** "requested" until the cluster's CSR is signed, "signed" until the cluster is activated, then "active". */
 export type ClusterStage = "requested" | "signed" | "active";
@@ -48,7 +48,9 @@ export function planCluster(name: string, settings: ClusterSettings, now: Date):
 function normalizeSigned({ cluster, authority = "" }: SignedClusterArgs): ClusterPlan["signed"] {
     return {
         cluster:
-            typeof cluster === "string" ? normalisePem(cluster) : pulumi.output(cluster).apply(normalisePem),
+            typeof cluster === "string"
+                ? readSingleCertificate(cluster)
+                : pulumi.output(cluster).apply(readSingleCertificate),
         authority: parseAuthorityChain(authority).pem,
     };
 }

@@ -25,6 +25,7 @@ import { declareTokenAccounts } from "./token-accounts";
 import { getVaultServiceAccount, buildVaultIssuer } from "./vault";
 import type { VaultIssuerSettings } from "./vault-schema";
 import { Component } from "../../shared/component";
+import { warnAboutBundle } from "../../pki/certificate-warnings";
 
 export type { IssuerHandle };
 
@@ -67,6 +68,9 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         const given: IssuersArgs = args;
         const parsed = this.parseArgs(given, createIssuersSchema(name, new Date()));
         const { letsEncrypt } = parsed;
+        warnAboutBundle(this, "letsEncrypt.caBundle", letsEncrypt?.caBundle);
+        for (const [label, { caBundle }] of Object.entries(parsed.vault))
+            warnAboutBundle(this, `vault["${label}"].caBundle`, caBundle);
         const deployedContext = this.createChildContext(parsed);
         const validation = resolvePlanned({ ...parsed, tags: undefined });
         const manager = resolveCertManager(parsed.certManager);

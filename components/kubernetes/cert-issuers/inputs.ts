@@ -1,7 +1,7 @@
 /** Converts each input of CertIssuers separately, so that one unknown input does not make the others unknown. */
 import * as pulumi from "@pulumi/pulumi";
-import { normaliseBundleForGo } from "../../../provider/pki/x509/pem";
 import { isDeferred } from "../../shared/arguments/type-guards";
+import { toReadablePem } from "../../../provider/pki/x509/file-formats";
 
 /** Converts a plain string immediately, and an output or promise once it resolves. */
 export function mapInput<Result>(
@@ -14,5 +14,5 @@ export function mapInput<Result>(
 
 /** Encodes PEM CA certificates as base64, for an issuer's `caBundle` field. */
 export function encodeCaBundle(pem: string): string {
-    return Buffer.from(normaliseBundleForGo(pem)).toString("base64");
+    return Buffer.from(toReadablePem(pem)).toString("base64");
 }

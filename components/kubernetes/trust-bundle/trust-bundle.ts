@@ -3,12 +3,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
-import { warn } from "../../shared/warn";
 import type { TrustBundleArgs } from "./args";
 import { buildSources, buildTarget } from "./manifest";
 import { parseRoots } from "./roots";
 import { createBundleSchema } from "./schema";
 import { Component } from "../../shared/component";
+import { warnAboutCertificates } from "../../pki/certificate-warnings";
 
 const kubernetes = createKubernetesLoader("TrustBundle");
 
@@ -35,7 +35,7 @@ export class TrustBundle extends Component {
         const { configMapName = name, key, pkcs12Key } = settings;
         const pem = pulumi.output(settings.roots).apply((roots) => {
             const parsed = parseRoots(roots, now);
-            for (const warning of parsed.warnings) warn(`roots: ${warning}`, this);
+            warnAboutCertificates(this, "roots", parsed.warnings);
             return parsed.pem;
         });
         const gate = createInputGate(rejectBundleRename(this.createChildContext(), settings));

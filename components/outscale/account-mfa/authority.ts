@@ -10,6 +10,7 @@ import { warn } from "../../shared/warn";
 import type { GivenAuthorityArgs, MadeAuthorityArgs } from "./args";
 import { UNPROTECTED } from "./options";
 import { withHints, type HintArgs } from "./hints";
+import { toCertificatePem } from "../../../provider/pki/x509/file-formats";
 
 /** An authority whose client certificates the account's API access rules accept. */
 export interface AcceptedAuthority {
@@ -89,7 +90,7 @@ function createGenerations(
 function useExistingAuthorities(args: GivenAuthorityArgs, parent: pulumi.Resource): Authorities {
     const accepted = Object.entries(args.certificates).map(([label, pem]) => ({
         label,
-        certificatePem: pulumi.output(pem),
+        certificatePem: pulumi.output(pem).apply(toCertificatePem),
     }));
     const issuer = findIssuer(accepted, args);
     const isIssuerAmbiguous = args.issuer === undefined && accepted.length > 1;

@@ -13,6 +13,7 @@ import type { Authorities, Issuer } from "./authority";
 import { UNPROTECTED } from "./options";
 import { findClient } from "./references";
 import { withHints } from "./hints";
+import { toCertificatePem } from "../../../provider/pki/x509/file-formats";
 
 export interface Client {
     readonly name: string;
@@ -41,7 +42,7 @@ export function createClients(
 }
 
 function useExistingCertificate(name: string, { certificatePem, privateKeyPem }: GivenClientArgs): Client {
-    const certificate = pulumi.output(certificatePem);
+    const certificate = pulumi.output(certificatePem).apply(toCertificatePem);
     const commonName = certificate.apply((pem) => certificateFieldOrEmpty(pem, readCommonName));
     const client = { name, certificatePem: certificate, commonName };
     if (privateKeyPem === undefined) return client;

@@ -16,7 +16,6 @@ import { parseDeclaredTrust, withoutUnsignedLists } from "./trust/declared-trust
 import { planHistory } from "./trust/deployed-trust";
 import { listValidCertificates, type AuthorityCertificate } from "./valid-certificates";
 import { publishTrust } from "./trust/publish-trust";
-import { findExhaustedAuthority } from "../../../provider/pki/offline/chain-rules";
 import type { PublishedList } from "../../../provider/pki/trust-record";
 import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
 import { registerTrust } from "../stack-trust";
@@ -25,6 +24,7 @@ import { createInputGate } from "../../shared/guard";
 import { warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { Component } from "../../shared/component";
+import { findExhaustedAuthority } from "../../../provider/pki/chains/rules";
 
 /** "requests" while the root, intermediate or server certificate is still missing, then "signed". */
 export type AuthorityStage = "requests" | "signed";

@@ -1,8 +1,7 @@
 /** Reads the arguments that can affect who gets in, but are in no entry of a gate. A preview names those that change. */
 import * as pulumi from "@pulumi/pulumi";
 import { hasUnknown } from "../../../provider/engine/inputs";
-import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
-import { tryParseCertificate, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
+import { type ParsedCertificate, parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { digestValue } from "../../../provider/shared/access/confirmation";
 import type { PlannedSetting, Setting } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
@@ -10,6 +9,7 @@ import { tryParseDuration } from "../../../provider/shared/duration";
 import { isDeferred, isObject } from "../arguments/type-guards";
 import { resolvePlanned } from "./planned-values";
 import { quotesSecret } from "../arguments/unwrapped-secrets";
+import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
 
 /** Converts an argument's value, which is undefined if the program omits it. Returns undefined to skip it. */
 export type ReadSetting = (value: unknown) => Setting | undefined;
@@ -102,5 +102,5 @@ export const readServerNames: ReadSetting = (pem) => ({
 
 /** The component's validation reports what cannot be parsed. */
 function parseCertificates(pem: unknown): readonly ParsedCertificate[] {
-    return findCertificateBlocks(String(pem)).flatMap((block) => tryParseCertificate(block) ?? []);
+    return tryReadBundle(pem).map((block) => parseCertificate(block));
 }

@@ -1,13 +1,13 @@
 /** Declares the OpenID Connect auth method through which people sign in, its role, and a Vault group for each group. */
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
-import { normaliseBundleForGo } from "../../../provider/pki/x509/pem";
 import { isObject } from "../../shared/arguments/type-guards";
 import { createLabelAliases } from "../../shared/labels";
 import { loadVault } from "../vault-pki/vault";
 import { createAuthMount, type AccessContext } from "./auth-mount";
 import { listScopes, normalizePolicies, PEOPLE_ROLE, type PeopleSettings } from "./settings";
 import { toSeconds } from "../vault-pki/settings";
+import { toReadablePem } from "../../../provider/pki/x509/file-formats";
 
 /** Where `bao login` and `vault login` listen for the browser. */
 const CLI_REDIRECT_URI = "http://localhost:8250/oidc/callback";
@@ -32,7 +32,7 @@ export function createPeople(
         description: "People, by OpenID Connect",
         config: {
             oidc_discovery_url: people.issuer,
-            oidc_discovery_ca_pem: whenValid(people.caBundle).apply((pem) => normaliseBundleForGo(pem ?? "")),
+            oidc_discovery_ca_pem: whenValid(people.caBundle).apply((pem) => toReadablePem(pem ?? "")),
             oidc_client_id: people.clientId,
             oidc_client_secret: pulumi.secret(clientSecret),
             default_role: PEOPLE_ROLE,

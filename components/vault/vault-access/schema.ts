@@ -1,8 +1,5 @@
 /** Defines the defaults and limits of VaultAccess's arguments. */
-import { X509Certificate } from "node:crypto";
 import { z } from "zod";
-import { assertNoPrivateKey, findCertificateBlocks } from "../../../provider/pki/x509/pem";
-import { invalidInput } from "../../../provider/shared/errors";
 import { NODE_POLICY } from "../../../provider/vault/initialization/policies";
 import { namespaceField, objectNameField } from "../../kubernetes/api/fields";
 import {
@@ -32,6 +29,7 @@ import type {
 } from "./args";
 import { isMistakenEksIssuer } from "./eks";
 import { parseSigningKeys } from "./public-keys";
+import { checkTrustedRoots } from "../../../provider/pki/chains/trusted-roots";
 
 const RESERVED_MOUNTS = new Map([
     ["cert", "Administrators and nodes sign in there with their certificates."],
@@ -69,16 +67,7 @@ const policyField = checkedText((name) => {
         return `"${NODE_POLICY}" is for the cluster's nodes. Leave it out.`;
     return /^[^\s,\p{C}]+$/u.test(name) ? undefined : "Give the name of one policy, not its text.";
 });
-const caBundleField = parsedText((bundle) => {
-    assertNoPrivateKey(bundle, "caBundle");
-    const blocks = findCertificateBlocks(bundle);
-    if (blocks.length === 0 || !blocks.every(isCertificate))
-        throw invalidInput(
-            undefined,
-            "It is not a list of certificates.",
-            "Give the PEM text, not a file's name or base64.",
-        );
-});
+const caBundleField = parsedText((bundle) => checkTrustedRoots(bundle, new Date(), { allowsLeaves: true }));
 
 const mfaSchema = schemaFor<VaultMfaArgs>()
     .fields({
@@ -222,12 +211,4 @@ function isIssuerUrl(text: string): boolean {
         URL.canParse(text) &&
         !text.includes("/.well-known")
     );
-}
-
-function isCertificate(pem: string): boolean {
-    try {
-        return new X509Certificate(pem).raw.length > 0;
-    } catch {
-        return false;
-    }
 }

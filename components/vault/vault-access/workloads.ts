@@ -1,6 +1,5 @@
 /** Declares the JWT auth method of a Kubernetes cluster, and a role for each of its service accounts. */
 import * as pulumi from "@pulumi/pulumi";
-import { normaliseBundleForGo } from "../../../provider/pki/x509/pem";
 import { normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
 import { loadVault } from "../vault-pki/vault";
 import type { WorkloadsByLabel } from "./args";
@@ -8,6 +7,7 @@ import { createAuthMount, type AccessContext } from "./auth-mount";
 import { parseSigningKeys } from "./public-keys";
 import { formatSubject, normalizePolicies, type ClusterSettings, type RoleSettings } from "./settings";
 import { toSeconds } from "../vault-pki/settings";
+import { toReadablePem } from "../../../provider/pki/x509/file-formats";
 
 /** What a workload needs to sign in. Pass it to CertIssuers or VaultBackup as `auth: { jwt }`. */
 export interface WorkloadRoleAccess {
@@ -47,9 +47,7 @@ export function createWorkloads(context: AccessContext, cluster: ClusterSettings
         publicKeys === undefined
             ? {
                   oidc_discovery_url: issuer,
-                  oidc_discovery_ca_pem: config.apply((values) =>
-                      normaliseBundleForGo(values.caBundle ?? ""),
-                  ),
+                  oidc_discovery_ca_pem: config.apply((values) => toReadablePem(values.caBundle ?? "")),
               }
             : { jwt_validation_pubkeys: config.apply((values) => listKeyPems(values.publicKeys ?? [])) };
     createAuthMount(context, {

@@ -22,6 +22,7 @@ import type { BackupLocation } from "./storage/policies";
 import { loadSnapshotProgram } from "./jobs/program";
 import { Workloads } from "./jobs/workloads";
 import { Component } from "../../shared/component";
+import { warnAboutBundle } from "../../pki/certificate-warnings";
 
 /**
  * Saves verified snapshots of Vault or OpenBao to an S3 bucket. One CronJob saves snapshots, and another deletes all
@@ -80,6 +81,7 @@ export class VaultBackup extends Component {
         const options = shouldAdopt ? withImports(opts, async (child) => findId?.(child)) : opts;
         super({ type: "portcullis:index:VaultBackup" }, name, options);
         const parsed = this.parseArgs(args, createBackupSchema(name, new Date()));
+        warnAboutBundle(this, "vault.caBundle", parsed.vault.caBundle);
         const context = this.createChildContext(parsed);
         const settings = resolveBackupSettings(name, parsed);
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.

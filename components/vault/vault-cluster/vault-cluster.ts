@@ -17,6 +17,8 @@ import { createClusterSchema, type ClusterSettings } from "./schema";
 import { warn } from "../../shared/warn";
 import { GateComponent } from "../../shared/access/gate-component";
 import { createNodes, createNodeSupport, surveySite } from "./assemble";
+import { warnAboutCertificates } from "../../pki/certificate-warnings";
+import { listTlsWarnings } from "../../../provider/vault/nodes/tls-files";
 
 /**
  * A Vault cluster on Raft storage that survives the loss of spot instances at any time. It uses several spot pools in
@@ -69,6 +71,9 @@ export class VaultCluster extends GateComponent {
         const parsed = this.parseArgs(args, createClusterSchema(name, tlsDate));
         const plan = planCluster(name, parsed);
         for (const warning of listWarnings(parsed, plan)) warn(`VaultCluster: ${warning}`, this);
+        pulumi.all([parsed.tls.certificate, parsed.tls.authorities]).apply(([certificate, authorities]) => {
+            warnAboutCertificates(this, "tls", listTlsWarnings(certificate, authorities, new Date()));
+        });
         const context = this.createChildContext(parsed);
 
         const site = surveySite(context, parsed, plan);

@@ -1,10 +1,10 @@
 /** Reads when certificates, revocation lists and AppRole secret ids expire. */
-import { decodeCertificates } from "../../../provider/pki/x509/file-formats";
+import { splitBundle } from "../../../provider/pki/x509/file-formats";
 import { findLowest } from "../../../provider/pki/x509/issuance";
-import { parseCertificate, tryParseCertificate } from "../../../provider/pki/x509/parsed-certificate";
+import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { parseRevocationList } from "../../../provider/pki/x509/revocation-list";
-import { splitCertificates } from "../../../provider/vault/initialization/administrators";
 import type { Expiry } from "./alerts";
+import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 
 /** Leaves out the entries without a value. */
 export function listExpiries(
@@ -19,10 +19,10 @@ export function listExpiries(
 
 export function readNotAfter(pem: string): Date | undefined {
     try {
-        // A PKCS#7 file has its certificates in any order.
-        const first =
-            splitCertificates(pem).slice(0, 1).find(tryParseCertificate) ??
-            findLowest(decodeCertificates(pem), "certificates");
+        const pems = splitBundle(pem, { isLocal: true });
+        // Of PEM the first certificate counts. A PKCS#7 file has no order.
+        const isOrdered = findCertificateBlocks(pem).length === pems.length;
+        const [first = ""] = isOrdered ? pems : [findLowest(pems, "certificates")];
         return parseCertificate(first).notAfter;
     } catch {
         return undefined;

@@ -9,8 +9,8 @@ import type { NamedSetting } from "../../shared/settings/sources";
 import type { ClientCertificate } from "../api/identity";
 import type { Layer, PemSetting } from "./layers";
 import type { SettingSources } from "./settings";
+import { readSettingCertificates } from "../../pki/setting-certificates";
 
-const CERTIFICATE_BLOCKS = /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g;
 const PRIVATE_KEY_BLOCKS =
     /-----BEGIN (?:[A-Z]+ )*PRIVATE KEY-----[\s\S]*?-----END (?:[A-Z]+ )*PRIVATE KEY-----/g;
 
@@ -29,9 +29,14 @@ export function loadClientCertificate(layer: Layer, sources: SettingSources): Cl
     for (const { file, base64 } of [layer.privateKey, layer.certificate]) refuseTokenUri(file ?? base64);
     const certificate = readPemSetting(layer.certificate, layer.privateKey, sources);
     const privateKey = readPemSetting(layer.privateKey, layer.certificate, sources);
-    const certificatePem = extractPemBlocks(certificate.value, CERTIFICATE_BLOCKS).join("");
+    const certificatePem = readSettingCertificates(
+        certificate.name,
+        certificate.value,
+        "client",
+        certificate.file,
+    );
     const [privateKeyPem = ""] = extractPemBlocks(privateKey.value, PRIVATE_KEY_BLOCKS);
-    const leaf = parseCertificate(certificatePem, certificate);
+    const leaf = new X509Certificate(certificatePem);
     const key = parseKey(privateKeyPem, privateKey);
     if (!leaf.checkPrivateKey(key)) {
         rejectSetting(
@@ -44,12 +49,8 @@ export function loadClientCertificate(layer: Layer, sources: SettingSources): Cl
 }
 
 export function loadCaCertificates(caFile: NamedSetting, sources: SettingSources): string {
-    const pemText = readPemFile(caFile, sources);
-    const blocks = extractPemBlocks(pemText.value, CERTIFICATE_BLOCKS);
-    // If the file has no certificate, parse "" only to throw the usual "no valid PEM certificate" error.
-    if (blocks.length === 0) parseCertificate("", pemText);
-    for (const block of blocks) parseCertificate(block, pemText);
-    return blocks.join("");
+    const { name, value, file } = readPemFile(caFile, sources);
+    return readSettingCertificates(name, value, "trusted", file);
 }
 
 /** The error does not quote the URI, which may contain a PIN. */
@@ -89,20 +90,6 @@ function decodeBase64({ name, value }: NamedSetting): string {
 
 function extractPemBlocks(text: string, pattern: RegExp): readonly string[] {
     return [...text.matchAll(pattern)].map(([block]) => `${block.replaceAll("\r", "")}\n`);
-}
-
-function parseCertificate(pem: string, { name, value, file }: PemText): X509Certificate {
-    try {
-        return new X509Certificate(pem);
-    } catch {
-        const wrongFormat = detectOtherFormat(value, "certificate", file);
-        return rejectSetting(
-            name,
-            `${name} contains no valid PEM certificate.${wrongFormat === undefined ? "" : ` ${wrongFormat.problem}`}`,
-            wrongFormat?.remedy ??
-                "Use a file with the lines from -----BEGIN CERTIFICATE----- to -----END CERTIFICATE-----, unchanged.",
-        );
-    }
 }
 
 function parseKey(pem: string, { name, value, file }: PemText): KeyObject {

@@ -1,18 +1,14 @@
-/** Checks a certificate against the authorities above it: signature, path lengths, purposes and name constraints. */
+/** Validates a tier's certificate below the authorities above it, with the profile of those who will use it. */
 import { formatTime } from "../x509/chain";
-import { parseChildren } from "../x509/der";
-import { isSelfSigned } from "../x509/issuance";
-import {
-    EXTENSION,
-    readAuthorityKeyIdentifier,
-    readSubjectKeyIdentifier,
-    type ParsedCertificate,
-} from "../x509/parsed-certificate";
-import { allowsPurpose, readNameConstraints, reissueRemedy, type Finding } from "./certificate-rules";
-import { NO_NAMES } from "./general-names";
-import { quoteNames, readSubjectAltNames } from "./match-request";
-import { findDisallowedNames, type NameConstraints } from "./name-constraints";
+import type { ParsedCertificate } from "../x509/parsed-certificate";
+import { reissueRemedy, type Finding } from "./certificate-rules";
+import { NO_NAMES, quoteNames } from "./general-names";
+import { findDisallowedNames, type NameConstraints, readNameConstraints } from "./name-constraints";
 import type { Tier } from "./tiers";
+import { validatePath, describeFault, type Fault, type Verdict, STRICT_REMEDY } from "../chains/validate";
+import { NODE_CERTIFICATE, TLS_CLIENTS } from "../chains/profiles";
+
+const NAMES_REMEDY = "Remove those names, or widen the constraints.";
 
 export interface ChainLink {
     readonly tier: Tier;
@@ -23,117 +19,99 @@ export interface ChainLink {
     readonly issuesFor?: readonly string[] | undefined;
 }
 
-/** @param above the authorities above the certificate, its issuer first */
-export function findChainProblems(link: ChainLink, above: readonly ChainLink[]): readonly Finding[] {
-    return [
-        ...findIssuerProblems(link, above[0]),
-        ...(link.tier === "server" ? findPurposeProblems(above) : findPathLengthProblems(above)),
-        ...findConstraintProblems(link, above),
-    ];
+/**
+ * Returns what is wrong with this certificate. Each authority's own faults are left to its own check.
+ * @param above the authorities above the certificate, its issuer first
+ */
+export function checkLink(
+    link: ChainLink,
+    above: readonly ChainLink[],
+    now: Date,
+): Record<"problems" | "warnings", readonly Finding[]> {
+    const { tier, certificate } = link;
+    const { problems, warnings } = validateLinks([link, ...above], now);
+    const isOwn = (fault: Fault): boolean => fault.certificate === certificate;
+    const reported = validateLinks(above, now).problems.map((fault) => fault.certificate);
+    const onlyForNodes = above
+        .filter(
+            (authority) =>
+                tier === "server" &&
+                authority.certificate !== certificate &&
+                !reported.includes(authority.certificate),
+        )
+        .flatMap((authority) =>
+            problems
+                .filter((fault) => fault.certificate === authority.certificate)
+                .map((fault) => ({
+                    problem: `Vault's nodes, which serve and sign in with it, would refuse its chain. ${describeFault(fault, authority.property)}`,
+                    remedy: "Have the request signed by an authority whose chain does not have that fault.",
+                })),
+        );
+    return {
+        problems: [
+            ...problems.filter(isOwn).map((fault) => ({
+                problem: fault.problem,
+                remedy: chooseRemedy(fault, tier, above[0]),
+                ...(fault.rule === "expired" && { isExpired: true }),
+            })),
+            ...onlyForNodes,
+            ...findConstraintProblems(link, above),
+        ],
+        warnings: [
+            ...warnings.filter(isOwn).map(({ problem }) => ({ problem, remedy: STRICT_REMEDY })),
+            ...findOverrunWarnings(link, above),
+        ],
+    };
 }
 
-export function findChainWarnings(
-    { certificate }: ChainLink,
-    [issuer]: readonly ChainLink[],
-): readonly Finding[] {
+function validateLinks(links: readonly ChainLink[], now: Date): Verdict {
+    const hasLeaf = links[0]?.tier === "server";
+    return validatePath(
+        links.map(({ certificate }) => certificate),
+        hasLeaf ? NODE_CERTIFICATE : TLS_CLIENTS,
+        {
+            now,
+            hasLeaf,
+            isAnchored: links.at(-1)?.tier === "root",
+            labels: links.map(({ property }) => property),
+        },
+    );
+}
+
+function chooseRemedy({ rule, certificate }: Fault, tier: Tier, issuer: ChainLink | undefined): string {
+    if (rule === "early") return "Wait until then, or correct the clock.";
+    if (rule === "pathLength") return "Have the request signed by an authority higher up.";
+    if (rule === "names" || rule === "exactNames") return NAMES_REMEDY;
+    if (issuer === undefined || (rule !== "notIssued" && rule !== "issuerIdentifier"))
+        return reissueRemedy(tier);
+    const gapRemedy = certificate.issuer.equals(issuer.certificate.subject)
+        ? ""
+        : " If other authorities are between the two, add their certificates to the intermediate's.";
+    return `${reissueRemedy(tier).replace(/\.$/, "")}, with the key of ${issuer.property}; or correct ${issuer.property}.${gapRemedy}`;
+}
+
+function findOverrunWarnings({ certificate }: ChainLink, [issuer]: readonly ChainLink[]): readonly Finding[] {
     if (issuer === undefined || certificate.notAfter <= issuer.certificate.notAfter) return [];
     const problem = `It expires on ${formatTime(certificate.notAfter)}, after ${issuer.property} (${formatTime(issuer.certificate.notAfter)}).`;
     return [{ problem, remedy: "Renew the chain before the earlier date." }];
 }
 
-/** Returns the authority whose path length forbids a further CA below the first one of the chain. */
-export function findExhaustedAuthority<Link extends Pick<ChainLink, "certificate">>(
-    chain: readonly Link[],
-): Link | undefined {
-    return chain.find(
-        ({ certificate }, index) => (certificate.basicConstraints?.pathLength ?? Infinity) <= index,
-    );
-}
-
-function findPathLengthProblems(above: readonly ChainLink[]): readonly Finding[] {
-    const exhausted = findExhaustedAuthority(above);
-    if (exhausted === undefined) return [];
-    const problem = `The path length of ${exhausted.property} is ${String(exhausted.certificate.basicConstraints?.pathLength)}, which allows no authority this far below it.`;
-    return [{ problem, remedy: "Have the request signed by an authority higher up." }];
-}
-
-function findPurposeProblems(above: readonly ChainLink[]): readonly Finding[] {
-    return above
-        .filter(({ certificate }) => !allowsPurpose(certificate, "clientAuth"))
-        .map(({ property }) => ({
-            problem: `Vault's nodes also sign in with it, but the extendedKeyUsage of ${property} lacks clientAuth.`,
-            remedy: "Use an authority that allows both serverAuth and clientAuth.",
-        }));
-}
-
-function findIssuerProblems(
-    { tier, certificate }: ChainLink,
-    issuer: ChainLink | undefined,
-): readonly Finding[] {
-    const remedy = reissueRemedy(tier);
-    if (tier === "root") {
-        const isRoot = isSelfSigned(certificate) && refersToKey(certificate, certificate);
-        return isRoot ? [] : [{ problem: "It is not self-signed, so it is not a root.", remedy }];
-    }
-    const problem = issuer && compareWithIssuer(certificate, issuer);
-    if (issuer === undefined || problem === undefined) return [];
-    const { property } = issuer;
-    const gapRemedy = certificate.issuer.equals(issuer.certificate.subject)
-        ? ""
-        : " If other authorities are between the two, add their certificates to the intermediate's.";
-    return [
-        {
-            problem,
-            remedy: `${remedy.replace(/\.$/, "")}, with the key of ${property}; or correct ${property}.${gapRemedy}`,
-        },
-    ];
-}
-
-function compareWithIssuer(
-    certificate: ParsedCertificate,
-    { certificate: issuer, property }: ChainLink,
-): string | undefined {
-    if (!certificate.issuer.equals(issuer.subject))
-        return `It was not issued by ${property}: it names another issuer.`;
-    if (!certificate.x509.verify(issuer.publicKey))
-        return `It was not issued by ${property}: it was not signed with that key.`;
-    const identifier = certificate.extensions.get(EXTENSION.authorityKeyIdentifier);
-    if (identifier === undefined || !refersToKey(certificate, issuer))
-        return `Its authorityKeyIdentifier does not match the key of ${property}.`;
-    // Tag 0x82 marks the serial number of the issuer's certificate, which OpenSSL compares too.
-    if (
-        !parseChildren(identifier.value).some(({ tag }) => tag === 0x82) ||
-        certificate.x509.checkIssued(issuer.x509)
-    )
-        return undefined;
-    return `Its authorityKeyIdentifier has the serial number of another certificate than ${property}.`;
-}
-
-/** An authorityKeyIdentifier may name the issuer's certificate instead of its key. */
-function refersToKey(certificate: ParsedCertificate, issuer: ParsedCertificate): boolean {
-    const keyId = readAuthorityKeyIdentifier(certificate);
-    return keyId === undefined || keyId === readSubjectKeyIdentifier(issuer);
-}
-
-/** Reports names that any CA's constraints exclude. For a CA, the names are the domains that it will issue for. */
-function findConstraintProblems(entry: ChainLink, above: readonly ChainLink[]): readonly Finding[] {
-    const { tier, certificate, issuesFor = [] } = entry;
-    const isServer = tier === "server";
-    const names = isServer
-        ? readSubjectAltNames(certificate.extensions)
-        : { ...NO_NAMES, dnsNames: issuesFor };
-    return (isServer ? above : [entry, ...above]).flatMap((authority) => {
+/** Reports the domains that a CA will issue for, and that its own constraints or those above it exclude. */
+function findConstraintProblems(link: ChainLink, above: readonly ChainLink[]): readonly Finding[] {
+    const names = { ...NO_NAMES, dnsNames: link.issuesFor ?? [] };
+    return [link, ...above].flatMap((authority) => {
         const constraints = readNameConstraints(authority.certificate);
         const disallowed =
-            constraints === undefined
-                ? []
-                : findDisallowedNames(isServer ? constraints : includeBareDomains(constraints), names);
+            constraints === undefined ? [] : findDisallowedNames(includeBareDomains(constraints), names);
         if (disallowed.length === 0) return [];
-        const constraintsLabel =
-            authority === entry ? "its own name constraints" : `the constraints of ${authority.property}`;
-        const prefix = isServer ? "It has names outside" : "It must issue for names outside";
-        const problem = `${prefix} ${constraintsLabel}: ${quoteNames(disallowed)}.`;
-        return [{ problem, remedy: "Remove those names, or widen the constraints." }];
+        const owner =
+            authority === link ? "its own name constraints" : `the constraints of ${authority.property}`;
+        return [
+            {
+                problem: `It must issue for names outside ${owner}: ${quoteNames(disallowed)}.`,
+                remedy: NAMES_REMEDY,
+            },
+        ];
     });
 }
 

@@ -3,21 +3,17 @@ import { invalidInput, PortcullisError } from "../../shared/errors";
 import { formatTime } from "../x509/chain";
 import { isMalformedDerError } from "../x509/der";
 import { decodeCertificates } from "../x509/file-formats";
-import { formatCertificate } from "../x509/issuance";
+import { formatCertificate, isSelfSigned } from "../x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../x509/parsed-certificate";
 import { listAuthoritiesAbove, pickCertificate } from "./assign-tiers";
-import { findMatchingRequest, quoteNames, exportPublicKeyDer } from "./match-request";
-import {
-    readNameConstraints,
-    findTierProblems,
-    findTierWarnings,
-    reissueRemedy,
-    type Finding,
-} from "./certificate-rules";
-import { findChainProblems, findChainWarnings } from "./chain-rules";
+import { findMatchingRequest, exportPublicKeyDer } from "./match-request";
+import { findTierProblems, findTierWarnings, reissueRemedy, type Finding } from "./certificate-rules";
+import { checkLink } from "./chain-rules";
 import { constrainsIpAddresses } from "./ip-ranges";
-import { isInSubtree } from "./name-constraints";
+import { isInSubtree, readNameConstraints } from "./name-constraints";
 import { TIERS, type Tier } from "./tiers";
+import { describeFault, findDateFault } from "../chains/validate";
+import { quoteNames } from "./general-names";
 
 /** A certificate to check, and its requirements. */
 export interface ExpectedCertificate {
@@ -87,7 +83,7 @@ export function checkSignedCertificates(
     expected: readonly ExpectedCertificate[],
     now: Date,
 ): SignedCheckResult {
-    const { entries, unreadable } = parseEntries(expected);
+    const { entries, unreadable } = parseEntries(expected, now);
     const problems = [...unreadable];
     const warnings: SignedFinding[] = [];
     const answered: Partial<Record<Tier, number>> = {};
@@ -103,26 +99,27 @@ export function checkSignedCertificates(
             if (requestIndex !== undefined) answered[tier] = requestIndex;
             if (requestIndex !== undefined && requestIndex > 0)
                 warnings.push(withTierAndProperty(PREVIOUS_REQUEST_WARNING));
-            const risks = [...findTierWarnings(certificate, tier), ...findChainWarnings(entry, above)];
+            const verdict = checkLink(entry, above, now);
+            const risks = [...findTierWarnings(certificate, tier), ...verdict.warnings];
             warnings.push(...risks.map(withTierAndProperty));
             return [
                 ...match.findings,
                 ...findTierProblems(certificate, tier),
                 ...findDomainProblems(entry),
-                ...findChainProblems(entry, above),
+                ...verdict.problems,
             ];
         });
         if ("finding" in outcome) problems.push(outcome.finding);
         else problems.push(...outcome.value.map(withTierAndProperty));
-        problems.push(...findValidityProblems(certificate, tier, now).map(withTierAndProperty));
         warnings.push(...findExpiryWarnings(certificate, tier, now).map(withTierAndProperty));
     }
     problems.push(...findSharedKeys(entries));
+    warnings.push(...expected.flatMap((file) => findUnusedRoots(file, certificates.root, now)));
     return { problems, warnings, certificates, answered };
 }
 
 /** Returns an entry for each tier, followed by one for each further authority between those and the root. */
-function parseEntries(expected: readonly ExpectedCertificate[]) {
+function parseEntries(expected: readonly ExpectedCertificate[], now: Date) {
     const unreadable: SignedFinding[] = [];
     const entries: ParsedEntry[] = [];
     const available: string[] = [];
@@ -137,6 +134,7 @@ function parseEntries(expected: readonly ExpectedCertificate[]) {
                 pems,
                 entries.map(({ pem }) => pem),
                 property,
+                now,
             );
         });
         if ("finding" in outcome) unreadable.unshift(outcome.finding);
@@ -230,26 +228,15 @@ function findDomainProblems(entry: ParsedEntry): readonly Finding[] {
     return problems.map((problem) => ({ problem, remedy }));
 }
 
-function findValidityProblems(certificate: ParsedCertificate, tier: Tier, now: Date): readonly Finding[] {
-    const { notBefore, notAfter } = certificate;
-    // The comparison is negated so that an invalid date also counts as a problem.
-    if (!(now >= notBefore)) {
-        const problem = `It is not valid before ${formatTime(notBefore)} (it is ${formatTime(now)}).`;
-        return [{ problem, remedy: "Wait until then, or correct the clock." }];
-    }
-    if (now < notAfter) return [];
-    const problem = `It expired on ${formatTime(notAfter)} (it is ${formatTime(now)}).`;
-    const finding = { problem, remedy: reissueRemedy(tier), isExpired: true };
-    return [finding];
-}
-
 /** Returns a warning if the certificate expires soon. */
 function findExpiryWarnings({ notAfter }: ParsedCertificate, tier: Tier, now: Date): readonly Finding[] {
     const remainingMs = notAfter.getTime() - now.getTime();
     if (remainingMs <= 0 || remainingMs > EXPIRY_WARNING_MS[tier]) return [];
     const days = Math.floor(remainingMs / DAY_MS);
     const problem = `It expires on ${formatTime(notAfter)}, in ${days} ${days === 1 ? "day" : "days"}.`;
-    return [{ problem, remedy: reissueRemedy(tier) }];
+    const rootRemedy =
+        'Move to a new root while this one is valid: follow "A new root" in docs/authority.md.';
+    return [{ problem, remedy: tier === "root" ? rootRemedy : reissueRemedy(tier) }];
 }
 
 function findSharedKeys(entries: readonly ParsedEntry[]): readonly SignedFinding[] {
@@ -261,5 +248,19 @@ function findSharedKeys(entries: readonly ParsedEntry[]): readonly SignedFinding
         const problem = `It has the same key as ${other.property}.`;
         const remedy = "Give each certificate its own key.";
         return [{ tier: entry.tier, property: entry.property, problem, remedy }];
+    });
+}
+
+/** Warns about the expired roots in the file of the root in use. */
+function findUnusedRoots(
+    { tier, property, pem }: ExpectedCertificate,
+    root: string | undefined,
+    now: Date,
+): readonly SignedFinding[] {
+    if (tier !== "root" || root === undefined) return [];
+    return decodeCertificates(pem).flatMap((other) => {
+        const fault = findDateFault(parseCertificate(other), now);
+        if (other === root || fault?.rule !== "expired" || !isSelfSigned(fault.certificate)) return [];
+        return { tier, property, problem: `The unused root ${describeFault(fault)}`, remedy: "Remove it." };
     });
 }

@@ -65,3 +65,8 @@ export function isDnsName(text: string): boolean {
         !/^[0-9]+$/.test(literalLabels.at(-1) ?? "")
     );
 }
+
+/** Quotes and truncates untrusted names, so that they are safe to print. */
+export function quoteNames(names: readonly string[]): string {
+    return names.map((name) => JSON.stringify(name.slice(0, 255))).join(", ");
+}

@@ -2,8 +2,9 @@
 import { EXTENSION, type ParsedCertificate } from "../x509/parsed-certificate";
 import { readRequest } from "../x509/request";
 import { reissueRemedy, type Finding } from "./certificate-rules";
-import { parseGeneralNames, NO_NAMES, type GeneralNames } from "./general-names";
+import { parseGeneralNames, NO_NAMES, type GeneralNames, quoteNames } from "./general-names";
 import type { Tier } from "./tiers";
+import { exportSpki } from "../x509/key-encoding";
 
 export interface RequestMatch {
     /** The index of the matching CSR; undefined if none matches. */
@@ -42,7 +43,7 @@ export function findMatchingRequest(
 
 /** Returns the public key of a certificate or CSR as DER (SubjectPublicKeyInfo), for comparing keys. */
 export function exportPublicKeyDer({ publicKey }: Pick<ParsedCertificate, "publicKey">): Buffer {
-    return publicKey.export({ type: "spki", format: "der" });
+    return exportSpki(publicKey);
 }
 
 /** Returns the subject alternative names of a certificate or CSR. Throws a RangeError if they are malformed. */
@@ -61,9 +62,4 @@ function compareNames(actual: GeneralNames, requested: GeneralNames): string[] {
         ...(extra.length > 0 ? [`It has names that were not requested: ${quoteNames(extra)}.`] : []),
         ...(actual.otherNameCount > 0 ? ["It has names that are neither DNS names nor IP addresses."] : []),
     ];
-}
-
-/** Quotes and truncates untrusted names, so that they are safe to print. */
-export function quoteNames(names: readonly string[]): string {
-    return names.map((name) => JSON.stringify(name.slice(0, 255))).join(", ");
 }

@@ -1,20 +1,30 @@
 /** Parses a CA's name constraints, and checks DNS names and IP addresses against them (RFC 5280, 4.2.1.10). */
-import { parseChildren } from "../x509/der";
+import { parseChildren, type DerElement } from "../x509/der";
 import { decodeDnsName, encodeIp, NAME_TAG, type GeneralNames } from "./general-names";
+import { EXTENSION, type ParsedCertificate } from "../x509/parsed-certificate";
 
 export interface NameConstraints {
+    /** The subtrees of all types. */
+    readonly permitted: readonly DerElement[];
+    readonly excluded: readonly DerElement[];
     /** The permitted DNS subtrees, in lower case; undefined if the extension lists none. */
     readonly permittedDns: readonly string[] | undefined;
     readonly excludedDns: readonly string[];
     /** The permitted ranges as address and mask, 4 or 16 bytes each; undefined if the extension lists none. */
     readonly permittedIps: readonly Buffer[] | undefined;
     readonly excludedIps: readonly Buffer[];
-    /** Whether there are constraints on directory names, which this module does not evaluate. */
+    /** Whether there are constraints on directory names. */
     readonly hasDirectoryNames: boolean;
     /** Whether there are constraints on other name types (e-mail, URI), which our certificates never contain. */
     readonly hasOtherNameTypes: boolean;
     /** Whether all constraints are on DNS names, IP addresses, e-mail addresses or URIs. */
     readonly isSupportedByGo: boolean;
+}
+
+/** Returns a CA's name constraints, or undefined if it has none. Throws if they are malformed. */
+export function readNameConstraints({ extensions }: ParsedCertificate): NameConstraints | undefined {
+    const extension = extensions.get(EXTENSION.nameConstraints);
+    return extension === undefined ? undefined : parseNameConstraints(extension.value);
 }
 
 /** Parses the value of a nameConstraints extension. Throws if it is malformed. */
@@ -42,6 +52,8 @@ export function parseNameConstraints(value: Buffer): NameConstraints {
     const knownTags: readonly number[] = [NAME_TAG.dns, NAME_TAG.ip, NAME_TAG.directory];
     const goTags: readonly number[] = [NAME_TAG.dns, NAME_TAG.ip, NAME_TAG.email, NAME_TAG.uri];
     return {
+        permitted,
+        excluded,
         isSupportedByGo: [...permitted, ...excluded].every(({ tag }) => goTags.includes(tag)),
         permittedDns: undefinedIfEmpty(pickDnsNames(permitted)),
         excludedDns: pickDnsNames(excluded),

@@ -1,10 +1,36 @@
 /** Tells how certificates are related: which one issued which, and which stand for the same authority. */
 import { invalidInput } from "../../shared/errors";
-import { parseCertificate, type ParsedCertificate } from "./parsed-certificate";
+import { parseCertificate, type ParsedCertificate, KEY_USAGE_BIT } from "./parsed-certificate";
 import { findCertificateBlocks } from "./pem";
+import { memoizeWeak } from "../../shared/memo";
+import { parseChildren } from "./der";
+import { exportSpki } from "./key-encoding";
 
+/** Checks the issuer's name and the signature. Whether the issuer may issue is for the validator to say. */
 export function isIssuedBy(certificate: ParsedCertificate, issuer: ParsedCertificate): boolean {
-    return certificate.issuer.equals(issuer.subject) && certificate.x509.verify(issuer.publicKey);
+    return certificate.issuer.equals(issuer.subject) && isSignedBy(certificate)(issuer);
+}
+
+const isSignedBy = memoizeWeak(({ x509 }: ParsedCertificate) =>
+    memoizeWeak(({ publicKey }: ParsedCertificate) => x509.verify(publicKey)),
+);
+
+/** Checks the key and the serial number in the authorityKeyIdentifier, as OpenSSL does and Go does not. */
+export function matchesKeyIdentifier({ x509 }: ParsedCertificate, issuer: ParsedCertificate): boolean {
+    // `checkIssued` also fails without keyCertSign, which is another fault.
+    return issuer.keyUsage?.has(KEY_USAGE_BIT.keyCertSign) === false || x509.checkIssued(issuer.x509);
+}
+
+/** A version 1 root has no extensions with which to declare itself a CA. Its first field is not the version (0xa0). */
+export function isVersion1Root({ x509, issuer, subject }: ParsedCertificate): boolean {
+    return issuer.equals(subject) && parseChildren(x509.raw)[0]?.content[0] !== 0xa0;
+}
+
+/** TLS takes the first certificate for the holder's own, but a PKCS#7 file has no order. */
+export function withLeafFirst(pems: readonly string[]): readonly string[] {
+    const certificates = pems.map((pem) => parseCertificate(pem));
+    const index = certificates.findIndex((one) => one.basicConstraints?.ca !== true && !isVersion1Root(one));
+    return index <= 0 ? pems : [...pems.slice(index, index + 1), ...pems.toSpliced(index, 1)];
 }
 
 export function isSelfSigned(certificate: ParsedCertificate): boolean {
@@ -13,8 +39,7 @@ export function isSelfSigned(certificate: ParsedCertificate): boolean {
 
 /** An authority that is renewed with its name and key stays the same: what it has issued is still valid. */
 export function isSameAuthority(a: ParsedCertificate, b: ParsedCertificate): boolean {
-    const exportKey = ({ publicKey }: ParsedCertificate) => publicKey.export({ type: "spki", format: "der" });
-    return a.subject.equals(b.subject) && exportKey(a).equals(exportKey(b));
+    return a.subject.equals(b.subject) && exportSpki(a.publicKey).equals(exportSpki(b.publicKey));
 }
 
 export function isSameCertificate(a: ParsedCertificate, b: ParsedCertificate): boolean {
@@ -56,4 +81,8 @@ export function getShortFingerprint({ x509 }: ParsedCertificate): string {
 /** Names a certificate in a message. The fingerprint tells it from a successor of the same name. */
 export function formatCertificate(certificate: ParsedCertificate): string {
     return `${JSON.stringify(certificate.commonNames[0]?.slice(0, 64) ?? "")} (${getShortFingerprint(certificate)})`;
+}
+
+export function formatTime(time: Date): string {
+    return Number.isNaN(time.getTime()) ? "an invalid date" : time.toISOString().replace(".000", "");
 }

@@ -32,6 +32,15 @@ export const EXTENSION = {
     netscapeCertType: "2.16.840.1.113730.1.1",
 } as const;
 
+/** Bits of keyUsage (RFC 5280, 4.2.1.3). */
+export const KEY_USAGE_BIT = { digitalSignature: 0, keyCertSign: 5, cRLSign: 6 } as const;
+/** OIDs of the extendedKeyUsage purposes. */
+export const PURPOSE = {
+    serverAuth: "1.3.6.1.5.5.7.3.1",
+    clientAuth: "1.3.6.1.5.5.7.3.2",
+    any: "2.5.29.37.0",
+} as const;
+
 const COMMON_NAME_OID = "2.5.4.3";
 
 export interface Extension {

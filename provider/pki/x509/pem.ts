@@ -14,6 +14,8 @@ const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END ([A-Z0-9 ]+)-----/;
 export interface PemKind {
     readonly labels: readonly string[];
     readonly noun: string;
+    /** Default: to give exactly one in PEM form. */
+    readonly remedy?: string;
 }
 
 export const CERTIFICATE: PemKind = { labels: ["CERTIFICATE"], noun: "certificate" };
@@ -29,7 +31,9 @@ export const CERTIFICATE_REQUEST: PemKind = {
  * @throws PortcullisError `InvalidInput`, which never quotes the text
  */
 export function decodePem(text: string, kind: PemKind, property?: string): Buffer {
-    const defaultRemedy = `Give exactly one ${kind.noun} in PEM form (-----BEGIN ${String(kind.labels[0])}-----).`;
+    const defaultRemedy =
+        kind.remedy ??
+        `Give exactly one ${kind.noun} in PEM form (-----BEGIN ${String(kind.labels[0])}-----).`;
     const pemError = (problem: string, remedy = defaultRemedy) => invalidInput(property, problem, remedy);
     if (text.length > MAX_LENGTH) throw pemError(`The text is too long to be one ${kind.noun}.`);
     if (looksLikePrivateKey(text)) {
@@ -84,7 +88,7 @@ export function decodeCertificatePem(pem: string, property?: string): Buffer {
 }
 
 /** Runs the action, and adds the property to any PortcullisError that it throws. */
-function withPropertyInErrors<T>(property: string | undefined, action: () => T): T {
+export function withPropertyInErrors<T>(property: string | undefined, action: () => T): T {
     try {
         return action();
     } catch (error) {
@@ -119,25 +123,13 @@ export function normalisePem(pem: string, property?: string): string {
 /** Cached, because the resources of a stack all normalise the same few certificates. */
 const normaliseCached = memoize((pem) => encodePem("CERTIFICATE", decodeCached(pem)));
 
-/**
- * Normalises a certificate bundle for Go programs, which silently skip a certificate that follows a byte order mark or
- * white space. A bundle that Go already reads completely is returned unchanged.
- */
-export function normaliseBundleForGo(text: string): string {
-    const blocks = findCertificateBlocks(text);
-    const markerLines = text.match(/^-----(BEGIN|END) CERTIFICATE-----\r?$/gm) ?? [];
-    return markerLines.length === 2 * blocks.length
-        ? text
-        : blocks.map((block) => normalisePem(block)).join("");
-}
-
 /** Returns the SHA-1 of the certificate's DER in lower-case hexadecimal, like OUTSCALE's `CaFingerprint`. */
 export function fingerprintSha1(pem: string): string {
     return createHash("sha1").update(decodeCertificatePem(pem)).digest("hex");
 }
 
 /** Throws `InvalidInput` if the text contains a private key. The error never quotes the text. */
-export function assertNoPrivateKey(text: string, property: string): void {
+export function assertNoPrivateKey(text: string, property?: string): void {
     if (!looksLikePrivateKey(text)) return;
     throw invalidInput(
         property,

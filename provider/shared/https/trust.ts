@@ -1,9 +1,10 @@
 /** Builds TLS contexts that trust either Node's CAs plus the user's CA bundles, or only explicitly given CAs. */
-import { X509Certificate } from "node:crypto";
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
 import { readFileBytes, decodeBytes } from "../input/file-text";
 import { memoize } from "../memo";
 import { errorCode } from "../error-code";
+import { splitBundle } from "../../pki/x509/file-formats";
+import { PortcullisError } from "../errors";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -25,10 +26,13 @@ export interface TlsSettings {
     readonly identity?: { readonly certificatePem: string; readonly privateKeyPem: string } | undefined;
 }
 
-/** A CA bundle's certificates in PEM, or the reason why it is unusable, such as "cannot be read". */
+/**
+ * A CA bundle's certificates in PEM, or its fault, such as "cannot be read". One with a damaged certificate has both:
+ * the machine's bundles are often not the user's to repair, so their intact certificates stay trusted.
+ */
 export type CaBundle = { readonly pem: string } | { readonly fault: string };
 
-/** Reads a file that contains PEM certificates or one DER certificate. */
+/** Reads a file of certificates. */
 export function readCaBundle(path: string): CaBundle {
     let bytes: Buffer;
     try {
@@ -36,22 +40,18 @@ export function readCaBundle(path: string): CaBundle {
     } catch (error) {
         return { fault: `cannot be read (${errorCode(error)})` };
     }
-    const certificates = splitCertificates(decodeBytes(bytes));
-    if (certificates.length > 0) return { pem: certificates.join("") };
+    const toClause = (problem: string): string => problem.charAt(0).toLowerCase() + problem.slice(1, -1);
     try {
-        return { pem: new X509Certificate(bytes).toString() };
-    } catch {
-        return { fault: "contains no certificate in PEM or DER format" };
+        const damage: string[] = [];
+        const pem = splitBundle(decodeBytes(bytes), {
+            isLocal: true,
+            onDamage: (problem) => damage.push(problem),
+        }).join("");
+        return damage[0] === undefined ? { pem } : { pem, fault: `is damaged: ${toClause(damage[0])}` };
+    } catch (error) {
+        if (!(error instanceof PortcullisError)) throw error;
+        return { fault: `cannot be used: ${toClause(error.problem)}` };
     }
-}
-
-/** Reformats each PEM block, since OpenSSL rejects blocks that are indented or joined without a newline. */
-function splitCertificates(text: string): readonly string[] {
-    const blocks = text.matchAll(/-----BEGIN ((?:TRUSTED )?CERTIFICATE)-----([^-]+)-----END \1-----/g);
-    return [...blocks].map(([, label = "", body = ""]) => {
-        const lines = body.replaceAll(/\s/g, "").match(/.{1,64}/g) ?? [];
-        return [`-----BEGIN ${label}-----`, ...lines, `-----END ${label}-----\n`].join("\n");
-    });
 }
 
 const readBundleCached = memoize(readCaBundle);
@@ -85,9 +85,7 @@ export function describeSkippedBundles(environment: Environment = process.env): 
  */
 export function createTlsContext({ caPem = "", pinnedCaPem, identity }: TlsSettings): SecureContext {
     if (pinnedCaPem !== undefined) {
-        // OpenSSL rejects certificates that were joined without a newline. Ten dashes mark where an END line meets a
-        // BEGIN line.
-        const ca = pinnedCaPem.replaceAll("----------", "-----\n-----");
+        const ca = splitBundle(pinnedCaPem, { isLocal: true }).join("");
         return createSecureContext({ ...contextOptions(identity), ca });
     }
     const extraCaPem = readEnvironmentCas() + caPem;
@@ -117,6 +115,9 @@ function createExtendedContext(extraCaPem: string, identity: TlsSettings["identi
  * Returns the certificates that Node does not already trust, as most bundles repeat the public CAs. Caches 16 results.
  */
 const findNewCertificates = memoize((pem) => {
-    const builtIn = new Set(pem === "" ? [] : splitCertificates(rootCertificates.join("\n")));
-    return [...new Set(splitCertificates(pem))].filter((certificate) => !builtIn.has(certificate));
+    if (pem === "") return [];
+    const builtIn = new Set(splitBundle(rootCertificates.join("\n")));
+    return [...new Set(splitBundle(pem, { isLocal: true, maxMegabytes: Infinity }))].filter(
+        (certificate) => !builtIn.has(certificate),
+    );
 }, 16);

@@ -3,11 +3,10 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { homedir } from "node:os";
 import { readFileText } from "../../shared/input/file-text";
 import { readAdoptedClusterId } from "../../shared/settings/adopted-cluster";
-import { readSettingFile } from "../../shared/settings/files";
+import { readSettingFile, resolveSettingPath } from "../../shared/settings/files";
 import { rejectSetting } from "../../shared/settings/reject";
 import type { FileSources, NamedSetting } from "../../shared/settings/sources";
 import type { ReadConfig } from "../../engine/serve";
-import { splitCertificates } from "../initialization/administrators";
 import {
     createVaultClient,
     type ClientIdentity,
@@ -15,6 +14,7 @@ import {
     type VaultServer,
     type VaultTarget,
 } from "./client";
+import { readSettingCertificates } from "../../pki/setting-certificates";
 
 /** The credentials and the client factory that resources use to reach a cluster. */
 export interface VaultAccess {
@@ -59,7 +59,7 @@ export function loadVaultAccess(
     const certificateSetting = findSetting(SETTING_NAMES.certificate);
     const identity = loadIdentity(certificateSetting, findSetting(SETTING_NAMES.privateKey), sources);
     const caSetting = findSetting(SETTING_NAMES.authorities);
-    const caCertificatePem = caSetting && readSettingFile(caSetting, sources);
+    const caCertificatePem = caSetting && loadCertificates(caSetting, "trusted", sources);
     const recoveryToken = environment[RECOVERY_TOKEN_VARIABLE]?.trim();
     return {
         identity,
@@ -88,7 +88,7 @@ function loadIdentity(
         const problem = `${configuredName} is set, but ${missingName} is not.`;
         return rejectSetting(missingName, problem, "Set both, or neither.");
     }
-    const certificatePem = loadCertificateChain(certificate, sources);
+    const certificatePem = loadCertificates(certificate, "client", sources);
     const privateKeyPem = readSettingFile(privateKey, sources);
     try {
         if (new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(privateKeyPem)))
@@ -108,15 +108,11 @@ function loadIdentity(
     );
 }
 
-function loadCertificateChain(certificate: NamedSetting, sources: FileSources): string {
-    const text = readSettingFile(certificate, sources);
-    const problem = `Cannot read a PEM certificate from the file in ${certificate.name}.`;
-    const remedy = "Use the client's certificate, followed by its intermediates, if any.";
-    try {
-        const pems = splitCertificates(text);
-        if (pems.length > 0) return pems.join("");
-    } catch {
-        // A malformed certificate is reported like a missing one.
-    }
-    return rejectSetting(certificate.name, problem, remedy);
+function loadCertificates(setting: NamedSetting, kind: "client" | "trusted", sources: FileSources): string {
+    return readSettingCertificates(
+        setting.name,
+        readSettingFile(setting, sources),
+        kind,
+        resolveSettingPath(setting, sources.home),
+    );
 }

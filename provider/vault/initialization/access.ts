@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { z } from "zod";
-import { parseBundle } from "../../pki/x509/issuance";
+import { parseBundle, isIssuedBy } from "../../pki/x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../shared/access/gate";
 import {
@@ -13,7 +13,6 @@ import {
     getPartnerName,
     NEXT_SUFFIX,
     parseCredential,
-    isIssuedBy,
     type Administrator,
 } from "./administrators";
 import { DEVELOPMENT_RECOVERY } from "./development";

@@ -2,16 +2,16 @@
 import { z } from "zod";
 import { isSameJson } from "../../engine/changes";
 import { invalidInput, PortcullisError } from "../../shared/errors";
-import { decodeCertificates } from "../../pki/x509/file-formats";
+import { readBundle, tryReadBundle, readSingleCertificate } from "../../pki/x509/file-formats";
 import { pemSchema } from "../../pki/fields";
-import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
-import { findCertificateBlocks, normalisePem } from "../../pki/x509/pem";
+import { parseCertificate, type ParsedCertificate, PURPOSE } from "../../pki/x509/parsed-certificate";
 import { joinNames } from "../../shared/text/join-names";
 import { ADMINISTRATOR_POLICY } from "./policies";
+import { isSameCertificate } from "../../pki/x509/issuance";
+import { validatePath, validateChain, describeFault } from "../../pki/chains/validate";
+import { VAULT_SIGN_IN } from "../../pki/chains/profiles";
 
 export const ROLE_PREFIX = "administrator-";
-
-const CLIENT_AUTH_OID = "1.3.6.1.5.5.7.3.2";
 
 /** An administrator is either one client certificate, or a CA plus the common names accepted from that CA. */
 export interface Administrator {
@@ -25,11 +25,11 @@ const caCertificateSchema = pemSchema("authority's certificate", normaliseAuthor
 
 /** One authority or several. */
 export const caCertificatesSchema = pemSchema("authority's certificate", (pem) =>
-    decodeCertificates(pem).map(normaliseAuthority).join(""),
+    [...new Set(readBundle(pem))].map(normaliseAuthority).join(""),
 );
 
 function normaliseAuthority(pem: string): string {
-    const normalised = normalisePem(pem);
+    const normalised = readSingleCertificate(pem);
     if (parseCertificate(normalised).basicConstraints?.ca === true) return normalised;
     throw invalidInput(
         undefined,
@@ -39,7 +39,7 @@ function normaliseAuthority(pem: string): string {
 }
 
 const clientCertificateSchema = pemSchema("client certificate", (pem) => {
-    const normalised = normalisePem(pem);
+    const normalised = readSingleCertificate(pem);
     const { basicConstraints, extendedKeyUsage } = parseCertificate(normalised);
     if (basicConstraints?.ca === true) {
         throw invalidInput(
@@ -48,7 +48,7 @@ const clientCertificateSchema = pemSchema("client certificate", (pem) => {
             "Issue a certificate for this administrator, with basicConstraints CA:FALSE and extendedKeyUsage clientAuth. If this CA issues certificates for administrators, set it in `authorityPem`, with `commonNames`.",
         );
     }
-    if (extendedKeyUsage?.includes(CLIENT_AUTH_OID) === true) return normalised;
+    if (extendedKeyUsage?.includes(PURPOSE.clientAuth) === true) return normalised;
     throw invalidInput(
         undefined,
         "Not a client certificate: its extendedKeyUsage lacks clientAuth.",
@@ -97,11 +97,6 @@ export function buildAdministratorRole(administrator: Administrator): Readonly<R
     };
 }
 
-/** Splits a PEM text into its certificates, in order. */
-export function splitCertificates(pem: string): readonly string[] {
-    return findCertificateBlocks(pem).map((block) => normalisePem(block));
-}
-
 /**
  * Predicts the result of a login. Returns the first administrator that the client certificate matches, or the reason
  * why it matches none.
@@ -112,28 +107,41 @@ export function matchAdministrator(
     chainPem: string,
     now: Date,
 ): Administrator | { readonly refusal: string } {
-    const [leaf, ...intermediates] = splitCertificates(chainPem).map((pem) => parseCertificate(pem));
+    const [leaf, ...presented] = tryReadBundle(chainPem).map((pem) => parseCertificate(pem));
     if (leaf === undefined) return { refusal: "it contains no certificate" };
-    const validityProblem = findValidityProblem(leaf, now);
-    if (validityProblem !== undefined) return { refusal: validityProblem };
-    if (leaf.extendedKeyUsage?.includes(CLIENT_AUTH_OID) === false)
-        return { refusal: "its extendedKeyUsage lacks clientAuth" };
-    const validIntermediates = intermediates.filter((ca) => findValidityProblem(ca, now) === undefined);
-    const matches = administrators.filter((admin) => matchesCertificate(admin, leaf, validIntermediates));
-    const validMatch = matches.find((admin) => findExpiryProblem(admin, now) === undefined);
-    if (validMatch !== undefined) return validMatch;
-    const [firstMatch] = matches;
-    if (firstMatch === undefined) return { refusal: "it matches none of `administrators`" };
-    const problem = findExpiryProblem(firstMatch, now) ?? "";
-    return { refusal: `the authority of administrator "${firstMatch.name}" cannot be used: ${problem}` };
+    const [ownFault] = validatePath([leaf], VAULT_SIGN_IN, { now, isAnchored: true }).problems;
+    if (ownFault !== undefined) return { refusal: toClause(ownFault.problem) };
+    let refusal: string | undefined;
+    for (const administrator of administrators.filter((admin) => isNamedBy(admin, leaf))) {
+        const trusted = parseCertificate(administrator.certificatePem ?? administrator.authorityPem ?? "");
+        const verdict = validateChain(leaf, { presented, trusted: [trusted] }, VAULT_SIGN_IN, now);
+        if (verdict === undefined) continue;
+        const [fault] = verdict.problems;
+        if (fault === undefined) return administrator;
+        refusal ??=
+            fault.certificate === trusted
+                ? `the authority of administrator "${administrator.name}" cannot be used: ${toClause(fault.problem)}`
+                : `in its chain, ${toClause(describeFault(fault))}`;
+    }
+    return { refusal: refusal ?? "it matches none of `administrators`" };
 }
 
-/** Returns why the administrator's certificate or CA is not valid at `now`, or undefined if it is valid. */
-export function findExpiryProblem(
+/**
+ * Returns why nobody can sign in with the administrator's certificate or CA, or undefined if someone can.
+ * @param now if omitted, dates are not checked
+ */
+export function findSignInProblem(
     { certificatePem, authorityPem }: Administrator,
-    now: Date,
+    now?: Date,
 ): string | undefined {
-    return findValidityProblem(parseCertificate(certificatePem ?? authorityPem ?? ""), now);
+    const certificate = parseCertificate(certificatePem ?? authorityPem ?? "");
+    const options = { now, hasLeaf: certificatePem !== undefined, isAnchored: true };
+    const [fault] = validatePath([certificate], VAULT_SIGN_IN, options).problems;
+    return fault && toClause(fault.problem);
+}
+
+function toClause(sentence: string): string {
+    return sentence.replace(/^(?:It|An)/, (word) => word.toLowerCase()).replace(/\.$/, "");
 }
 
 const EXPIRED_STEP =
@@ -158,41 +166,11 @@ export function buildExpiryWarning(administrators: readonly Administrator[], now
     ].join("\n");
 }
 
-function findValidityProblem({ notBefore, notAfter }: ParsedCertificate, now: Date): string | undefined {
-    if (now < notBefore) return `it is not valid before ${notBefore.toISOString()}`;
-    if (now >= notAfter) return `it expired on ${notAfter.toISOString()}`;
-    return undefined;
-}
-
-function matchesCertificate(
-    { certificatePem, authorityPem, commonNames }: Administrator,
-    leaf: ParsedCertificate,
-    intermediates: readonly ParsedCertificate[],
-): boolean {
-    if (certificatePem !== undefined) return parseCertificate(certificatePem).x509.raw.equals(leaf.x509.raw);
+function isNamedBy({ certificatePem, commonNames = [] }: Administrator, leaf: ParsedCertificate): boolean {
+    if (certificatePem !== undefined) return isSameCertificate(parseCertificate(certificatePem), leaf);
     // A certificate that is matched through its CA must have exactly one common name.
     const [name, secondName] = leaf.commonNames;
-    if (authorityPem === undefined || name === undefined || secondName !== undefined) return false;
-    return (
-        commonNames?.includes(name) === true && chainsTo(leaf, intermediates, parseCertificate(authorityPem))
-    );
-}
-
-/** Checks whether the authority issued the certificate, directly or through the intermediates. */
-function chainsTo(
-    certificate: ParsedCertificate,
-    intermediates: readonly ParsedCertificate[],
-    authority: ParsedCertificate,
-): boolean {
-    if (isIssuedBy(certificate, authority)) return true;
-    return intermediates.some((issuer) => {
-        const remaining = intermediates.filter((other) => other !== issuer);
-        return isIssuedBy(certificate, issuer) && chainsTo(issuer, remaining, authority);
-    });
-}
-
-export function isIssuedBy({ x509 }: ParsedCertificate, ca: ParsedCertificate): boolean {
-    return ca.basicConstraints?.ca === true && x509.checkIssued(ca.x509) && x509.verify(ca.publicKey);
+    return name !== undefined && secondName === undefined && commonNames.includes(name);
 }
 
 /**
@@ -209,7 +187,7 @@ export function findAdministratorsToRemove(
 ): readonly Administrator[] {
     const changed = findChangedOrRemoved(previous, declared);
     const unchanged = previous.filter((admin) => !changed.includes(admin));
-    const hasValidUnchanged = unchanged.some((admin) => findExpiryProblem(admin, now) === undefined);
+    const hasValidUnchanged = unchanged.some((admin) => findSignInProblem(admin, now) === undefined);
     if (changed.length > 0 && currentAdmin === undefined && !hasValidUnchanged)
         throw administratorLockoutError(changed, unchanged, now);
     return findRemoved(previous, declared);
@@ -243,7 +221,7 @@ export function administratorLockoutError(
     const names = changed.map(({ name }) => `"${name}"`).join(", ");
     const expiryProblems = unchanged.map(
         (admin) =>
-            `; the certificate of "${admin.name}" cannot be used: ${findExpiryProblem(admin, now) ?? ""}`,
+            `; the certificate of "${admin.name}" cannot be used: ${findSignInProblem(admin, now) ?? ""}`,
     );
     return new PortcullisError({
         code: "Lockout",

@@ -5,8 +5,12 @@ import { isKnown } from "../../engine/inputs";
 import { UNKNOWN, type CheckFailure, type Context, type Planned } from "../../engine/resource";
 import type { ClientIdentity } from "../client/client";
 import type { VaultAccess } from "../client/connect";
+import { toReadablePem } from "../../pki/x509/file-formats";
 
-export const developmentSchema = z.strictObject({ certificatePem: z.string(), privateKeyPem: z.string() });
+export const developmentSchema = z.strictObject({
+    certificatePem: z.string().transform(toReadablePem),
+    privateKeyPem: z.string(),
+});
 
 export const DEVELOPMENT_RECOVERY = "It has no recovery shares: run `pulumi destroy`, then `pulumi up`.";
 

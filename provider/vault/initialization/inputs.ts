@@ -2,36 +2,21 @@
 import { z } from "zod";
 import { isSameJson } from "../../engine/changes";
 import { isKnown } from "../../engine/inputs";
-import { invalidInput, PortcullisError } from "../../shared/errors";
+import { PortcullisError } from "../../shared/errors";
 import { pemSchema } from "../../pki/fields";
-import { looksLikePrivateKey } from "../../pki/x509/private-key-text";
 import { isRegion } from "../../shared/region";
 import { UNKNOWN, type CheckFailure, type PlannedInputs } from "../../engine/resource";
-import { administratorSchema, caCertificatesSchema, splitCertificates } from "./administrators";
+import { administratorSchema, caCertificatesSchema, findSignInProblem } from "./administrators";
 import { CLUSTER_SIZES, resolveAutopilot, type AutopilotChoice, type ClusterSize } from "./autopilot";
 import { developmentSchema, validateDevelopment } from "./development";
 import { normalisePgpKey } from "./pgp";
+import { readBundle } from "../../pki/x509/file-formats";
 
 const HOST_NAME =
     /^(?=.{1,253}$)([a-z0-9_]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/i;
 const dnsNameSchema = z.string().regex(HOST_NAME, { error: "Use a full DNS name, without an asterisk." });
 
-const caBundleSchema = pemSchema("authorities' certificates", (text) => {
-    if (looksLikePrivateKey(text))
-        throw invalidInput(
-            undefined,
-            "Expected certificates, found a private key.",
-            "Use only the certificates, and treat that key as exposed if this text was ever stored or shared.",
-        );
-    const pems = splitCertificates(text);
-    if (pems.length === 0)
-        throw invalidInput(
-            undefined,
-            "The text contains no PEM certificate.",
-            "Give one or more certificates in PEM form (-----BEGIN CERTIFICATE-----).",
-        );
-    return pems.join("");
-});
+const caBundleSchema = pemSchema("authorities' certificates", (text) => readBundle(text).join(""));
 
 const pgpKeySchema = z
     .string({ error: "Give a PGP public key, armored or in base64." })
@@ -169,12 +154,24 @@ export function withShareDefaults<Inputs extends ShareInputs>(inputs: Inputs): I
 export function validateInitialization(inputs: Planned, lastInputs: unknown): readonly CheckFailure[] {
     return [
         ...validateDevelopment(inputs),
+        ...validateAdministrators(inputs),
         ...validateShareDelivery(inputs),
         ...validateShares(inputs),
         ...validateAutopilot(inputs),
         ...validateAuditDevices(inputs),
         ...validateShareChange(withShareDefaults(inputs), lastInputs),
     ];
+}
+
+/** Dates are left out: an expired administrator only causes a warning, so that the others can still deploy. */
+function validateAdministrators({ administrators }: Planned): readonly CheckFailure[] {
+    return (Array.isArray(administrators) ? administrators : []).flatMap((item, index) => {
+        const administrator = administratorSchema.safeParse(item).data;
+        const problem = administrator && findSignInProblem(administrator);
+        if (problem === undefined) return [];
+        const reason = `Vault would let nobody sign in with this certificate: ${problem}. Give another one, or remove this administrator.`;
+        return { property: `administrators[${index}]`, reason };
+    });
 }
 
 function validateShareDelivery({ pgpKeys, secretsManager, development }: Planned): readonly CheckFailure[] {

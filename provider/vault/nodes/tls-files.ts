@@ -1,15 +1,22 @@
 /** Validates the TLS files of Vault nodes: the certificate's name, usages and validity, its key, and its chain. */
-import { PortcullisError } from "../../shared/errors";
+import { type Pools, followIssuers } from "../../pki/chains/paths";
+import { collectFailures } from "../../shared/invalid-args";
 import { isKnown } from "../../engine/inputs";
-import { isMalformedDerError } from "../../pki/x509/der";
-import { PURPOSE, KEY_USAGE_BIT, findWeaknesses } from "../../pki/offline/certificate-rules";
-import { detectOtherFormat } from "../../pki/x509/other-formats";
-import { parseCertificate } from "../../pki/x509/parsed-certificate";
-import { findCertificateBlocks, normalisePem } from "../../pki/x509/pem";
-import { looksLikePrivateKey } from "../../pki/x509/private-key-text";
+import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
 import type { CheckFailure, PlannedInputs } from "../../engine/resource";
-import { completeChain, validateChain, formatDay } from "./tls-chain";
-import { exportPublicKeyPem, readPrivateKey, withNamedCurve, withoutZeroBytes } from "./tls-pem";
+import { readPrivateKey } from "./tls-pem";
+import { readBundle, tryReadBundle } from "../../pki/x509/file-formats";
+import { isSelfSigned, withLeafFirst } from "../../pki/x509/issuance";
+import {
+    validatePath,
+    validateChain,
+    describeFault,
+    type Fault,
+    STRICT_REMEDY,
+} from "../../pki/chains/validate";
+import { listRootWarnings, type CertificateWarning } from "../../pki/chains/trusted-roots";
+import { NODE_SERVER, NODE_SERVICE, NODE_CERTIFICATE, NODE_EXTRAS } from "../../pki/chains/profiles";
+import { exportPublicKeyPem, withNamedCurve } from "../../pki/x509/key-encoding";
 
 /** The files to validate. They contain no secret, because the private key is represented by its public key. */
 export interface TlsFiles {
@@ -23,8 +30,17 @@ export interface TlsFiles {
     readonly authorities: string;
 }
 
-/** Nodes use the same certificate as servers and as clients. */
-const REQUIRED_USAGES = ["serverAuth", "clientAuth"] as const;
+const NAMES_REMEDY = "Issue it without those names, or from another authority.";
+const REMEDIES: Partial<Record<Fault["rule"], string>> = {
+    early: "Wait until then, or correct the clock that is wrong.",
+    purpose: "Issue one with both serverAuth and clientAuth: nodes also sign in with it.",
+    names: NAMES_REMEDY,
+    exactNames: NAMES_REMEDY,
+    pathLength: "Issue the nodes' certificate from an authority higher up.",
+    notRoot: "Nodes only trust a root: add the authorities above it, up to the root.",
+    notIssued:
+        "Nodes try only the first authority of that name: remove the other one, or issue this certificate with an authorityKeyIdentifier.",
+};
 
 /** Returns the PEM public key of an unencrypted private key, or "" if there is no such key. Never throws. */
 export function derivePublicKeyPem(privateKey: string): string {
@@ -35,114 +51,115 @@ export function derivePublicKeyPem(privateKey: string): string {
 /** Validates the files whose values are already known. Failures never quote their content. */
 export function validateTlsFiles(files: PlannedInputs<TlsFiles>, now: Date): readonly CheckFailure[] {
     const { serverName, certificate, authorities, publicKey } = files;
-    const exposedKeyFailures = (["certificate", "authorities"] as const)
-        .filter((property) => looksLikePrivateKey(withoutZeroBytes(String(files[property]))))
-        .map((property) => ({
-            property,
-            reason: "Contains a private key, which everyone with access to the state can read. Use only certificates, and treat that key as exposed.",
-        }));
-    if (exposedKeyFailures.length > 0) return exposedKeyFailures;
-    const chain = isKnown(certificate) ? parseBundle(certificate, "certificate") : undefined;
-    const roots = isKnown(authorities) ? parseBundle(authorities, "authorities") : undefined;
-    const failures = [chain, roots].filter((part) => part !== undefined && "reason" in part);
-    if (chain === undefined || "reason" in chain) return failures;
+    const failures = (["certificate", "authorities"] as const).flatMap((property) => {
+        const content = files[property];
+        return isKnown(content) ? collectFailures(() => readBundle(content, property)) : [];
+    });
+    const { leaf, ...pools } = parseFiles(
+        isKnown(certificate) ? certificate : "",
+        isKnown(authorities) ? authorities : "",
+    );
+    if (leaf === undefined) return failures;
     return [
         ...failures,
-        ...(isKnown(serverName) ? validateServerName(chain.pems[0], serverName) : []),
-        ...validateLeaf(chain.pems[0], now),
-        ...(isKnown(publicKey) ? validateKeyMatch(publicKey, chain.pems[0]) : []),
-        ...(roots === undefined || "reason" in roots
-            ? []
-            : catchMalformedExtension(() =>
-                  validateChain(chain.pems, roots.pems, isKnown(serverName) ? serverName : undefined, now),
-              )),
+        ...(isKnown(serverName) ? validateServerName(leaf, serverName) : []),
+        ...findChainFailures(leaf, pools, now),
+        ...(isKnown(publicKey) ? validateKeyMatch(publicKey, leaf) : []),
     ];
 }
 
-/** Returns the server's certificate and those above it, up to the root. Returns none if a file is malformed. */
+/** Lists expired authorities, and what only strict clients refuse. Lists nothing for files that are refused. */
+export function listTlsWarnings(
+    certificate: string,
+    authorities: string,
+    now: Date,
+): readonly CertificateWarning[] {
+    const { leaf, ...pools } = parseFiles(certificate, authorities);
+    const verdict = leaf && validateChain(leaf, pools, NODE_SERVICE, now);
+    if (verdict === undefined || verdict.problems.length > 0) return [];
+    return [
+        ...listRootWarnings(pools.trusted, now),
+        ...verdict.warnings.map((fault) => ({
+            certificate: fault.certificate,
+            message: `The certificate ${describeFault(fault)} ${STRICT_REMEDY}`,
+        })),
+    ];
+}
+
+/**
+ * Returns the server's certificate and those above it, up to the root. Of an authority and its renewal, it takes the
+ * one that expires last. Returns none if a file is malformed.
+ */
 export function listChainToRoot(certificate: string, authorities: string): readonly string[] {
-    const [chain, roots] = [parseBundle(certificate, "certificate"), parseBundle(authorities, "authorities")];
-    return "reason" in chain || "reason" in roots ? [] : completeChain(chain.pems, roots.pems);
+    const { leaf, presented, trusted } = parseFiles(certificate, authorities);
+    if (leaf === undefined || trusted.length === 0) return [];
+    const sort = (pool: Pools["trusted"]) =>
+        pool.toSorted((a, b) => b.notAfter.getTime() - a.notAfter.getTime());
+    const intermediates = presented.filter((authority) => !isSelfSigned(authority));
+    return followIssuers(leaf, [...sort(trusted), ...sort(intermediates)]).map(({ x509 }) => x509.toString());
 }
 
-interface ParsedBundle {
-    readonly pems: readonly [string, ...string[]];
+function parseFiles(
+    certificate: string,
+    authorities: string,
+): Pools & { readonly leaf: ParsedCertificate | undefined } {
+    const [leaf, ...presented] = withLeafFirst(tryReadBundle(certificate)).map((pem) =>
+        parseCertificate(pem),
+    );
+    return { leaf, presented, trusted: tryReadBundle(authorities).map((pem) => parseCertificate(pem)) };
 }
 
-function parseBundle(input: string, property: string): ParsedBundle | CheckFailure {
-    const text = withoutZeroBytes(input);
-    const blocks = findCertificateBlocks(text);
-    const markerCount = text.match(/(?:BEGIN|END) CERTIFICATE(?! REQUEST)/g)?.length ?? 0;
-    if (markerCount !== 2 * blocks.length) {
+function findChainFailures(leaf: ParsedCertificate, pools: Pools, now: Date): readonly CheckFailure[] {
+    const [server, service] = [NODE_SERVER, NODE_SERVICE].map((profile) =>
+        validateChain(leaf, pools, profile, now),
+    );
+    // If OpenSSL finds no path, the one that Go would take shows why.
+    const fallback =
+        service ??
+        validateChain(leaf, pools, NODE_CERTIFICATE, now) ??
+        validatePath([leaf], NODE_CERTIFICATE, { now });
+    const faults = [
+        ...(server?.problems ?? []),
+        ...fallback.problems,
+        ...pools.presented.flatMap(
+            (extra) => validatePath([extra], NODE_EXTRAS, { hasLeaf: false }).problems,
+        ),
+    ];
+    const failures = faults.map((fault) => toFailure(fault, leaf, pools));
+    if (
+        pools.trusted.length > 0 &&
+        (server === undefined || (service === undefined && faults.length === 0))
+    ) {
         const reason =
-            "A certificate is cut short, or its BEGIN or END line is damaged. Copy each certificate completely, with five hyphens on each side of both lines.";
-        return { property, reason };
+            "None of these authorities issued the last certificate of the chain. Give the chain's root, and put every intermediate after the leaf.";
+        failures.push({ property: "authorities", reason });
     }
-    try {
-        const [first, ...rest] = blocks.map((block) => normalisePem(block));
-        if (first === undefined) {
-            const formatHint = detectOtherFormat(text, "certificate");
-            const remedy = formatHint
-                ? `${formatHint.problem} ${formatHint.remedy}`
-                : "Use the certificate's PEM text.";
-            return { property, reason: `Contains no certificate. ${remedy}` };
-        }
-        for (const pem of [first, ...rest]) parseCertificate(pem);
-        return { pems: [first, ...rest] };
-    } catch (error) {
-        if (!(error instanceof PortcullisError)) throw error;
-        return { property, reason: error.message };
-    }
+    return [...new Map(failures.map((failure) => [failure.reason, failure])).values()];
 }
 
-function validateServerName(leaf: string, serverName: string): readonly CheckFailure[] {
-    if (parseCertificate(leaf).x509.checkHost(serverName, { subject: "never" }) !== undefined) return [];
+function toFailure(fault: Fault, leaf: ParsedCertificate, { trusted }: Pools): CheckFailure {
+    const { certificate, rule, problem } = fault;
+    const remedy = REMEDIES[rule];
+    if (certificate === leaf)
+        return { property: "certificate", reason: `${problem} ${remedy ?? "Issue a new certificate."}` };
+    return {
+        property: trusted.includes(certificate) ? "authorities" : "certificate",
+        reason: `The authority ${describeFault(fault)} ${remedy ?? "Replace it with a new certificate of that authority."}`,
+    };
+}
+
+function validateServerName({ x509 }: ParsedCertificate, serverName: string): readonly CheckFailure[] {
+    // Go knows no wildcard within a label, and Python turns it off.
+    if (x509.checkHost(serverName, { subject: "never", partialWildcards: false }) !== undefined) return [];
     const reason = `Not valid for ${serverName}, the name that nodes and clients connect to. Issue one with that DNS name, or correct serverName.`;
     return [{ property: "certificate", reason }];
 }
 
-/** Runs `validate`, and reports a malformed certificate extension as a failure instead of throwing. */
-function catchMalformedExtension(validate: () => readonly CheckFailure[]): readonly CheckFailure[] {
-    try {
-        return validate();
-    } catch (error) {
-        if (!isMalformedDerError(error)) throw error;
-        const reason = "Cannot read an extension in its chain. Issue a new certificate.";
-        return [{ property: "certificate", reason }];
-    }
-}
-
-function validateLeaf(leaf: string, now: Date): readonly CheckFailure[] {
-    const certificate = parseCertificate(leaf);
-    const { basicConstraints, extendedKeyUsage = [], keyUsage, notBefore, notAfter } = certificate;
-    const missingUsages = REQUIRED_USAGES.filter((usage) => !extendedKeyUsage.includes(PURPOSE[usage]));
-    const { publicKey } = certificate;
-    const hasStandardEncoding =
-        exportPublicKeyPem(publicKey) === exportPublicKeyPem(withNamedCurve(publicKey));
-    const reasons = [
-        basicConstraints?.ca === true &&
-            "This is a CA certificate (CA:TRUE): anyone who steals it from a node could issue certificates. Issue one that is only for servers and clients.",
-        missingUsages.length > 0 &&
-            `Its extended key usage lacks ${missingUsages.join(" and ")}. Issue one with both serverAuth and clientAuth: nodes also sign in with it.`,
-        keyUsage?.has(KEY_USAGE_BIT.digitalSignature) === false &&
-            "Its keyUsage lacks digitalSignature, which TLS 1.3 requires. Issue one that has it.",
-        now < notBefore &&
-            `Not valid before ${formatDay(notBefore)}. Wait until then, or correct the clock that is wrong.`,
-        notAfter <= now && `Expired on ${formatDay(notAfter)}. Issue a new one, and use that.`,
-        !hasStandardEncoding &&
-            "Its key has explicit curve parameters or a compressed point, which the server cannot read. Convert the key (`openssl ec -param_enc named_curve -conv_form uncompressed`), and issue a new certificate.",
-        ...findWeaknesses(certificate).map((weakness) => `${weakness} Issue a new certificate.`),
-    ];
-    return reasons
-        .filter((reason) => reason !== false)
-        .map((reason) => ({ property: "certificate", reason }));
-}
-
-function validateKeyMatch(publicKey: string, leaf: string): readonly CheckFailure[] {
+function validateKeyMatch(publicKey: string, leaf: ParsedCertificate): readonly CheckFailure[] {
     const fail = (reason: string): readonly CheckFailure[] => [{ property: "privateKey", reason }];
     if (publicKey === "")
         return fail("Not a PEM private key, or an encrypted one. Use the unencrypted text of the key file.");
-    const certificateKey = exportPublicKeyPem(withNamedCurve(parseCertificate(leaf).publicKey));
+    const certificateKey = exportPublicKeyPem(withNamedCurve(leaf.publicKey));
     if (certificateKey === publicKey) return [];
     return fail(
         "The private key does not match the certificate. Use the key that the certificate was requested with.",

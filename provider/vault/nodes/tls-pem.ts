@@ -2,29 +2,33 @@
  * Normalises the Vault nodes' TLS files so that both the server (Go) and this package's service on the node (OpenSSL)
  * can read them. A file that needs no change is returned as it is, so that the AWS secret that holds it is not updated.
  */
-import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
-import { PortcullisError } from "../../shared/errors";
-import { findCertificateBlocks, encodePem, normalisePem } from "../../pki/x509/pem";
+import { createPrivateKey, type KeyObject } from "node:crypto";
+import { encodePem } from "../../pki/x509/pem";
+import { tryReadBundle } from "../../pki/x509/file-formats";
+import { withLeafFirst } from "../../pki/x509/issuance";
+import { exportPublicKeyPem, withNamedCurve } from "../../pki/x509/key-encoding";
 
 const KEY_BLOCK = /-----BEGIN ((?:RSA |EC )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]*)-----END \1-----/;
 /** The block that `openssl ecparam -genkey` writes before the key. Go and OpenSSL both skip it. */
 const CURVE_BLOCK = /^-----BEGIN EC PARAMETERS-----\n[A-Za-z0-9+/=]+\n-----END EC PARAMETERS-----\n/;
 
 /** Removes the zero bytes from ASCII text that was saved as UTF-16, as Windows PowerShell does. */
-export function withoutZeroBytes(text: string): string {
+function withoutZeroBytes(text: string): string {
     return text.replaceAll("\0", "");
 }
 
 /** Strips everything but the certificates. Invalid text is returned unchanged, for validation to reject. */
 export function normaliseNodeCertificates(text: string): string {
-    try {
-        const blocks = findCertificateBlocks(withoutZeroBytes(text));
-        const canonical = blocks.map((block) => normalisePem(block)).join("");
-        return blocks.length === 0 || differsOnlyInEmptyLines(text, canonical) ? text : canonical;
-    } catch (error) {
-        if (error instanceof PortcullisError) return text;
-        throw error;
-    }
+    return keepIfClean(text, tryReadBundle(text));
+}
+
+/** Like `normaliseNodeCertificates`, and puts the nodes' own certificate first. */
+export function normaliseNodeChain(text: string): string {
+    return keepIfClean(text, withLeafFirst(tryReadBundle(text)));
+}
+
+function keepIfClean(text: string, pems: readonly string[]): string {
+    return pems.length === 0 || differsOnlyInEmptyLines(text, pems.join("")) ? text : pems.join("");
 }
 
 /** Strips everything but the private key. Invalid text is returned unchanged, for validation to reject. */
@@ -49,18 +53,6 @@ export function readPrivateKey(text: string): { readonly key: KeyObject; readonl
         // OpenSSL's message adds nothing to the validation error, and could leak details of the key.
         return undefined;
     }
-}
-
-export function exportPublicKeyPem(key: KeyObject): string {
-    const publicKey = key.type === "private" ? createPublicKey(key) : key;
-    return publicKey.export({ type: "spki", format: "pem" }).toString();
-}
-
-/** Re-encodes an EC key with a named curve and an uncompressed point, as Go requires, by a round trip through JWK. */
-export function withNamedCurve(key: KeyObject): KeyObject {
-    if (!/^(?:prime256v1|secp384r1|secp521r1)$/.test(key.asymmetricKeyDetails?.namedCurve ?? "")) return key;
-    const jwk = { key: key.export({ format: "jwk" }), format: "jwk" } as const;
-    return key.type === "private" ? createPrivateKey(jwk) : createPublicKey(jwk);
 }
 
 /** Checks whether `text` equals `canonical`, apart from empty lines outside the base64 data. */

@@ -106,7 +106,7 @@ describe("portcullis credentials on its way out", () => {
             ],
             [
                 { AWS_CA_BUNDLE: scene.environment.PORTCULLIS_ASKPASS ?? "" },
-                /contains no certificate.* Correct AWS_CA_BUNDLE/,
+                /is not a PEM certificate.* Correct AWS_CA_BUNDLE/,
             ],
             [
                 { AWS_ENDPOINT_URL_STS: "", AWS_ENDPOINT_URL: "http://sts.test" },

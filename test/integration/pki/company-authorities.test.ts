@@ -1,11 +1,18 @@
-/** Others' authorities are accepted exactly if OpenSSL's strict check and Go accept a leaf below them. */
+/** Others' authorities are accepted exactly if OpenSSL and Go accept a leaf below them. What is not strict warns. */
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { after, before, describe, it } from "mocha";
 import { checkSignedCertificates } from "../../../provider/pki/offline/check-signed";
 import { encodePem } from "../../../provider/pki/x509/pem";
 import { fetchDebianPackages, findPackagedFile } from "../../../tools/services/shared/debian";
-import { BUILDING_VERIFIERS, findVerifiers, type Verifiers } from "../../oracles/pki/verifiers";
+import {
+    BUILDING_VERIFIERS,
+    findVerifiers,
+    verifyWithOpenSsl,
+    type Verifiers,
+} from "../../oracles/pki/verifiers";
 import {
     packChain,
     PSS,
@@ -16,7 +23,7 @@ import {
     signWithStep,
     type Profile,
 } from "../../support/pki/company-authorities";
-import { EC, openOperator, type Operator } from "../../support/pki/signing";
+import { EC, openOperator, YES, type Operator } from "../../support/pki/signing";
 import { foundOrSkip } from "../../support/shared/skip";
 
 const having = (extensions: Profile["extensions"]): Profile => ({ extensions });
@@ -60,6 +67,15 @@ const ACCEPTED: Record<string, Profile[]> = {
         }),
     ],
 };
+const NOT_STRICT: Record<string, Profile[]> = {
+    "basicConstraints that are not critical": [having({ basicConstraints: "CA:TRUE" }), {}],
+    "no keyUsage": [having({ keyUsage: "" }), {}],
+    "no authority identifier": [{}, having({ authorityKeyIdentifier: "none" })],
+    "no key identifiers": [
+        having({ subjectKeyIdentifier: "none" }),
+        having({ authorityKeyIdentifier: "none" }),
+    ],
+};
 const REFUSED: Record<string, Profile[]> = {
     "a path length that is used up": [{}, pathLength(0), {}],
     "a root's path length that is used up": [pathLength(2), {}, {}, {}],
@@ -68,9 +84,6 @@ const REFUSED: Record<string, Profile[]> = {
     "SHA-1 below the root": [{}, { flags: "-sha1" }, {}, {}],
     "a Brainpool key": [{ key: "EC -pkeyopt ec_paramgen_curve:brainpoolP256r1" }, {}],
     "a negative serial number": [{}, { flags: "-set_serial -5" }],
-    "basicConstraints that are not critical": [having({ basicConstraints: "CA:TRUE" }), {}],
-    "no keyUsage": [having({ keyUsage: "" }), {}],
-    "no authority identifier": [{}, having({ authorityKeyIdentifier: "none" })],
     "only clientAuth": [{}, having({ extendedKeyUsage: "clientAuth" }), {}],
     "an unknown critical extension": [{}, having({ "1.2.3.4": "critical,ASN1:NULL" })],
     "a critical constraint on directory names": [
@@ -127,17 +140,24 @@ describe("a company's authorities", function () {
             ..."x509 -req -in leaf.csr -CA issuer.pem -CAkey issuer.plain -extfile leaf.ext".split(" "),
         );
         const presented = { roots, chain: leaf + authorities };
-        const verdicts = [await verifiers.openssl(presented), await verifiers.go(presented)];
+        const verdicts = [await verifyWithOpenSsl(presented), await verifiers.go(presented)];
         assert.equal(
             verdicts.every((verdict) => verdict === "valid"),
             isAccepted,
             verdicts.join("\n"),
         );
-        const { problems } = check(authorities, roots);
+        const { problems, warnings } = check(authorities, roots);
         assert.equal(problems.length === 0, isAccepted, JSON.stringify(problems));
+        if (!isAccepted) return;
+        const strict = await verifiers.openssl(presented, "-auth_level", "2");
+        assert.equal(
+            warnings.some(({ problem }) => problem.includes("Strict clients")),
+            strict !== "valid",
+            strict,
+        );
     }
 
-    for (const [name, profiles] of Object.entries(ACCEPTED))
+    for (const [name, profiles] of Object.entries({ ...ACCEPTED, ...NOT_STRICT }))
         it(`are accepted with ${name}`, () => assertVerdict(signWithOpenSsl(operator, profiles), true));
     for (const [name, profiles] of Object.entries(REFUSED))
         it(`are refused with ${name}`, () => assertVerdict(signWithOpenSsl(operator, profiles), false));
@@ -151,6 +171,30 @@ describe("a company's authorities", function () {
             [issuer, operator.openssl(..."x509 -in 0.pem -key 0.key -set_serial 2 -days 3000".split(" "))],
             false,
         );
+    });
+
+    it("sign with the root of a plain `openssl req -x509`, and the manual's command makes that root strict", async () => {
+        operator.request("plain", "/CN=Plain", EC);
+        operator.write("root.key", operator.read("plain.plain"));
+        operator.write(
+            "root.pem",
+            operator.openssl(..."req -x509 -key root.key -subj /CN=Plain -days 900".split(" ")),
+        );
+        const authority = ["--ca", "root.pem", "--key", "plain.key", ...YES];
+        const { stderr } = await operator.signed(
+            ..."csr --tier issuer --csr issuer.csr --out below.pem".split(" "),
+            ...authority,
+        );
+        assert.equal(stderr.match(/no keyUsage\. Strict clients/g)?.length, 1, stderr);
+        await operator.signed("crl", "--out", "root.crl", ...authority);
+        operator.openssl(..."verify -crl_check -CRLfile root.crl -CAfile root.pem below.pem".split(" "));
+        const issuer = operator.read("below.pem");
+        await assertVerdict([issuer, operator.read("root.pem")], true);
+        const [commands = ""] =
+            /^printf 'keyUsage[^`]+/m.exec(readFileSync("docs/authority.md", "utf8")) ?? [];
+        execFileSync("sh", ["-ec", commands], { cwd: operator.folder, stdio: "pipe" });
+        await assertVerdict([issuer, operator.read("new-root.pem")], true);
+        assert.deepEqual(check(issuer, operator.read("new-root.pem")).warnings, []);
     });
 
     it("are accepted from step-ca's library", () =>

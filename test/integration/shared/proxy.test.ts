@@ -247,7 +247,7 @@ describe("the way to the network", () => {
             const { text } = await failureOf(get(secure, createAgent(new URL(secure))));
             assert.match(
                 text,
-                /SSL_CERT_FILE \(\S+gone\) cannot be read \(ENOENT\)\..*CURL_CA_BUNDLE \S+ contains no certificate/,
+                /SSL_CERT_FILE \(\S+gone\) cannot be read \(ENOENT\)\..*CURL_CA_BUNDLE \S+ cannot be used: expected a certificate, but found a private key/,
             );
             assert.doesNotMatch(text, /proxy/i);
         });

@@ -54,11 +54,16 @@ export async function findVerifiers(): Promise<Verifiers | { readonly missing: s
     return { goProgram: cached.path, openssl, go, java, all };
 }
 
-async function openssl(presented: Presented, ...flags: readonly string[]): Promise<string> {
+function openssl(presented: Presented, ...flags: readonly string[]): Promise<string> {
+    return verifyWithOpenSsl(presented, "-x509_strict", ...flags);
+}
+
+/** OpenSSL's usual check, as curl runs it. */
+export async function verifyWithOpenSsl(presented: Presented, ...flags: readonly string[]): Promise<string> {
     const revocation = presented.lists === undefined ? [] : ["-crl_check_all", "-CRLfile", "lists"];
-    const strict = ["verify", "-x509_strict", "-purpose", "sslserver", ...revocation, ...flags];
+    const verify = ["verify", "-purpose", "sslserver", ...revocation, ...flags];
     const printed = await run(presented, "openssl", [
-        ...strict,
+        ...verify,
         "-trusted",
         "roots",
         "-untrusted",

@@ -200,7 +200,7 @@ export async function cases(): Promise<readonly Case[]> {
         {
             title: "an authority for servers alone",
             trusted: false,
-            reason: /may not issue for TLS clients/,
+            reason: /authority.* lacks clientAuth/,
             ...(await under({ extendedKeyUsage: [SERVER_AUTH] })),
         },
         {
@@ -228,21 +228,21 @@ export async function cases(): Promise<readonly Case[]> {
         {
             title: "another authority of the same name",
             trusted: false,
-            reason: /another key/,
+            reason: /was not signed with that key/,
             client: good.pem,
             authority: stranger.pem,
         },
         {
             title: "the same, without key identifiers",
             trusted: false,
-            reason: /was not signed with that authority's key/,
+            reason: /was not signed with that key/,
             client: (await client(stranger.key, { authorityKeyId: null })).pem,
             authority: ca.pem,
         },
         {
             title: "the same, with a forged key identifier",
             trusted: false,
-            reason: /was not signed with that authority's key/,
+            reason: /was not signed with that key/,
             client: (
                 await client(stranger.key, { authorityKeyId: computeKeyIdentifier(createPublicKey(ca.key)) })
             ).pem,

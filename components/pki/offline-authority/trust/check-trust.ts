@@ -10,6 +10,8 @@ import { planHistory, type DeployedTrust } from "./deployed-trust";
 import { checkLists, findConflicts } from "./lists";
 import { listNotices } from "./notices";
 import { findOutages } from "./outages";
+import { listRootWarnings } from "../../../../provider/pki/chains/trusted-roots";
+import { parseBundle } from "../../../../provider/pki/x509/issuance";
 
 /** Resolves to the lists to publish, once the change has passed. */
 export function checkTrust(
@@ -33,6 +35,10 @@ export function checkTrust(
             }));
         throwIfFailures(kind, name, refusals);
         for (const warning of warnings) warn(warning, component);
+        for (const { message } of listRootWarnings(parseBundle(declared.otherRoots), now, {
+            isForAnyClient: true,
+        }))
+            warn(`trustedRoots: ${message}`, component);
         for (const { property, problem, remedy, isDeployed = false } of outages)
             warn(
                 `${property}: ${problem} ${isDeployed ? remedy : "`allowOutage` confirms this."}`,

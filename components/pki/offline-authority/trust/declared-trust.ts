@@ -2,7 +2,7 @@
 import { checkSignedCertificates, throwIfProblems } from "../../../../provider/pki/offline/check-signed";
 import { normaliseListFolder } from "../../../../provider/pki/offline/list-address";
 import { joinChain } from "../../../../provider/pki/replaced-chains";
-import { decodeCertificates } from "../../../../provider/pki/x509/file-formats";
+import { readBundle } from "../../../../provider/pki/x509/file-formats";
 import { isSelfSigned, parseBundle } from "../../../../provider/pki/x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { parseRevocationList, type RevocationList } from "../../../../provider/pki/x509/revocation-list";
@@ -72,7 +72,7 @@ function parseList([label, content = ""]: readonly [string, string | undefined])
 
 export function parseRoots(content: string): readonly string[] {
     const property = "trustedRoots";
-    const roots = decodeCertificates(content, property).filter((pem) => isSelfSigned(parseCertificate(pem)));
+    const roots = readBundle(content, property).filter((pem) => isSelfSigned(parseCertificate(pem)));
     if (roots.length === 0)
         throw invalidInput(
             property,

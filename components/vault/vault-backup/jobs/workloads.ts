@@ -1,6 +1,5 @@
 /** Creates the Kubernetes objects that back up Vault. Each object depends only on the arguments that it uses. */
 import * as pulumi from "@pulumi/pulumi";
-import { normaliseBundleForGo } from "../../../../provider/pki/x509/pem";
 import { NO_SUBSTITUTION, buildPrometheusRule } from "../../../kubernetes/alerts";
 import type { ComponentContext } from "../../../shared/component-context";
 import type { InputGate } from "../../../shared/guard";
@@ -25,6 +24,7 @@ import { CA_FILE, buildPruneJobSpec, buildSaveJobSpec } from "./save-and-prune";
 import type { ParsedBackupArgs } from "../schema";
 import { pickJobSettings, type BackupSettings, type DrillSettings } from "../settings";
 import { PROGRAM_FILE, type SnapshotProgram } from "./program";
+import { toReadablePem } from "../../../../provider/pki/x509/file-formats";
 
 /** The annotation that makes Argo CD use server-side apply. The snapshot program is too large for client-side apply. */
 const SERVER_SIDE_APPLY = { "argocd.argoproj.io/sync-options": "ServerSideApply=true" } as const;
@@ -68,7 +68,7 @@ export class Workloads {
                 `${context.name}-vault-ca`,
                 {
                     metadata: this.metadata(names.authorities, NO_SUBSTITUTION),
-                    data: { [CA_FILE]: gate(args.vault.caBundle).apply(normaliseBundleForGo) },
+                    data: { [CA_FILE]: gate(args.vault.caBundle).apply(toReadablePem) },
                 },
                 opts,
             ),

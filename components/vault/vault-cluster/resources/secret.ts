@@ -3,7 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import { TlsFilesCheck } from "../../../../provider/vault/classes/tls-files-check";
 import { derivePublicKeyPem } from "../../../../provider/vault/nodes/tls-files";
-import { normaliseNodeCertificates, normaliseNodePrivateKey } from "../../../../provider/vault/nodes/tls-pem";
+import {
+    normaliseNodeCertificates,
+    normaliseNodePrivateKey,
+    normaliseNodeChain,
+} from "../../../../provider/vault/nodes/tls-pem";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ComponentContext } from "../../../shared/component-context";
@@ -53,7 +57,7 @@ export function createTlsSecret(
             secretId: secret.arn,
             secretString: pulumi.all([certificate, privateKey, authorities]).apply(([leaf, key, roots]) =>
                 JSON.stringify({
-                    certificate: normaliseNodeCertificates(leaf),
+                    certificate: normaliseNodeChain(leaf),
                     privateKey: normaliseNodePrivateKey(key),
                     authorities: normaliseNodeCertificates(roots),
                 }),

@@ -1,7 +1,9 @@
 /** Chooses a single path to the root for each issuer in a PKI mount. Vault's default chain mixes all possible paths. */
-import { X509Certificate } from "node:crypto";
 import { findCertificateBlocks } from "../../../../provider/pki/x509/pem";
 import { deriveIssuerName, type ValidatedIssuer } from "./issuer";
+import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
+import { isSelfSigned } from "../../../../provider/pki/x509/issuance";
+import { followIssuers } from "../../../../provider/pki/chains/paths";
 
 /** A certificate in the mount. Vault also stores the intermediate and the root as issuers, without a key. */
 export interface StoredIssuer {
@@ -22,7 +24,7 @@ export interface IssuerChain extends Pick<StoredIssuer, "usage" | "leafNotAfterB
 export type IssuerChains = Readonly<Record<string, IssuerChain>>;
 
 interface Candidate extends StoredIssuer {
-    readonly x509: X509Certificate;
+    readonly parsed: ParsedCertificate;
 }
 
 /**
@@ -34,12 +36,12 @@ export function chooseChains(storedIssuers: readonly StoredIssuer[], current: Va
     const declaredNames = findCertificateBlocks(current.parents.intermediate + current.parents.root).map(
         deriveIssuerName,
     );
-    const rank = ({ certificate, x509 }: Candidate): number =>
+    const rank = ({ certificate, parsed }: Candidate): number =>
         declaredNames.includes(deriveIssuerName(certificate))
             ? Number.MAX_SAFE_INTEGER
-            : Date.parse(x509.validTo);
+            : parsed.notAfter.getTime();
     const candidates = storedIssuers
-        .map((issuer) => ({ ...issuer, x509: new X509Certificate(issuer.certificate) }))
+        .map((issuer) => ({ ...issuer, parsed: parseCertificate(issuer.certificate) }))
         .sort((a, b) => rank(b) - rank(a) || a.issuerId.localeCompare(b.issuerId));
     const chains: Record<string, IssuerChain> = {};
     for (const issuer of candidates) {
@@ -54,13 +56,12 @@ export function chooseChains(storedIssuers: readonly StoredIssuer[], current: Va
 }
 
 function findPathToRoot(child: Candidate, candidates: readonly Candidate[]): string[] | undefined {
-    if (isSignedBy(child, child)) return [child.issuerId];
-    const others = candidates.filter((candidate) => candidate !== child);
-    const parent = others.find((candidate) => isSignedBy(child, candidate));
-    const parentPath = parent && findPathToRoot(parent, others);
-    return parentPath && [child.issuerId, ...parentPath];
-}
-
-function isSignedBy({ x509 }: Candidate, parent: Candidate): boolean {
-    return x509.issuer === parent.x509.subject && x509.verify(parent.x509.publicKey);
+    const path = followIssuers(
+        child.parsed,
+        candidates.map(({ parsed }) => parsed),
+    );
+    if (!path.some(isSelfSigned)) return undefined;
+    return path.flatMap(
+        (link) => [child, ...candidates].find(({ parsed }) => parsed === link)?.issuerId ?? [],
+    );
 }

@@ -1,16 +1,20 @@
 /** Validates the certificate of VaultPki's issuer (the CA in Vault), which is signed offline, and builds warnings. */
 import { X509Certificate } from "node:crypto";
 import { readSubjectAltNames } from "../../../../provider/pki/offline/match-request";
-import { KEY_USAGE_BIT, readNameConstraints } from "../../../../provider/pki/offline/certificate-rules";
 import { checkSignedCertificates, throwIfProblems } from "../../../../provider/pki/offline/check-signed";
-import { findDisallowedNames } from "../../../../provider/pki/offline/name-constraints";
+import { findDisallowedNames, readNameConstraints } from "../../../../provider/pki/offline/name-constraints";
 import { formatSignCommand } from "../../../../provider/pki/offline/tiers";
 import { findListFolder, readListAddresses } from "../../../../provider/pki/offline/list-address";
 import { isIssuedBy, parseBundle } from "../../../../provider/pki/x509/issuance";
-import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
+import {
+    parseCertificate,
+    type ParsedCertificate,
+    KEY_USAGE_BIT,
+} from "../../../../provider/pki/x509/parsed-certificate";
 import { findCertificateBlocks } from "../../../../provider/pki/x509/pem";
 import { invalidInput } from "../../../../provider/shared/errors";
 import type { SignedIssuerArgs } from "../args";
+import { isDeclaredRoot } from "../../../pki/certificate-warnings";
 
 /** A validated issuer certificate and its chain, in normalised PEM. */
 export interface ValidatedIssuer {
@@ -59,9 +63,10 @@ export function validateIssuer(
             "It is missing, and signed.root did not issue signed.issuer.",
             "Give the certificates of the authorities between the two.",
         );
-    const warnings = [...result.problems, ...result.warnings].map(
-        ({ property, problem, remedy }) => `${property}: ${problem} ${remedy}`,
-    );
+    const isRootReported = isDeclaredRoot(parseCertificate(root));
+    const warnings = [...result.problems, ...result.warnings]
+        .filter(({ tier }) => tier !== "root" || !isRootReported)
+        .map(({ property, problem, remedy }) => `${property}: ${problem} ${remedy}`);
     return {
         certificate: issuer,
         parents: { intermediate, root },

@@ -6,7 +6,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { derivePublicKeyPem, validateTlsFiles } from "../../../../provider/vault/nodes/tls-files";
-import { normaliseNodeCertificates, normaliseNodePrivateKey } from "../../../../provider/vault/nodes/tls-pem";
+import {
+    normaliseNodeChain,
+    normaliseNodeCertificates,
+    normaliseNodePrivateKey,
+} from "../../../../provider/vault/nodes/tls-pem";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { findOpenBao } from "../../../../tools/services/vault/programs";
 import { startSingleNode, type RunningVault } from "../../../../tools/services/vault/single-node";
@@ -84,7 +88,7 @@ describe("the nodes' TLS files", function () {
             .map(({ property, reason }) => `${property}: ${reason}`)
             .join("\n");
     const secretOf = ({ certificate, privateKey, authorities }: Files): Files => ({
-        certificate: normaliseNodeCertificates(certificate),
+        certificate: normaliseNodeChain(certificate),
         privateKey: normaliseNodePrivateKey(privateKey),
         authorities: normaliseNodeCertificates(authorities),
     });
@@ -178,9 +182,17 @@ describe("the nodes' TLS files", function () {
         });
     });
 
+    it("are served from PKCS#7 files, in which the leaf comes last", async () => {
+        await assertServed({
+            ...newFiles(),
+            certificate: openssl("crl2pkcs7 -nocrl -certfile intermediate.pem -certfile leaf.pem"),
+            authorities: btoa(openssl("crl2pkcs7 -nocrl -certfile root.pem")),
+        });
+    });
+
     it("are refused without the root, which the node service needs", () => {
         const files = { ...newFiles(), certificate: read("leaf.pem"), authorities: read("intermediate.pem") };
-        assert.match(reasonsOf(files), /^authorities: The chain ends at an intermediate/);
+        assert.match(reasonsOf(files), /^authorities: .* is not self-signed.* up to the root/);
         assert.throws(() => {
             install(files);
         }, /unable to get issuer certificate/);
@@ -197,12 +209,10 @@ describe("the nodes' TLS files", function () {
                 { certificate: files.certificate.replace("-----END", "—END") },
                 /^certificate: .* END line is damaged/,
             ],
-            [{ certificate: read("intermediate.pem") + read("leaf.pem") }, /Put the leaf first/],
-            [{ authorities: openssl("crl2pkcs7 -nocrl -certfile root.pem") }, /PKCS#7 file\. Convert it/],
             [{ certificate: files.certificate.replaceAll("\n", "\\n") }, /Use real line breaks/],
             [
                 { certificate: Buffer.from(files.certificate + files.privateKey, "utf16le").toString() },
-                /Contains a private key/,
+                /contains a private key/,
             ],
         ];
         for (const [changes, cause] of refusals) assert.match(reasonsOf({ ...files, ...changes }), cause);

@@ -7,7 +7,6 @@ import { generatePrivateKey } from "../../../../provider/pki/x509/keys";
 import { createCertificate } from "../../../../cli/pki/sign/create-certificate";
 import { createCsr } from "../../../../provider/pki/offline/create-csr";
 import { parseCertificate } from "../../../../provider/pki/x509/parsed-certificate";
-import { splitCertificates } from "../../../../provider/vault/initialization/administrators";
 import type { SignedIssuerArgs } from "../../../../components/vault/vault-pki/args";
 import { daysFromNow } from "../../pki/certificates";
 import { certified, signerOf } from "../../pki/tiers";
@@ -15,6 +14,7 @@ import { failureOf } from "../../shared/secrets";
 import { readStatus } from "../../status/stack-status";
 import { DOMAIN } from "../vault-pki-program";
 import { BOUND_CIDRS, MOUNT, type DeployedPki } from "./deployed-pki";
+import { readBundle } from "../../../../provider/pki/x509/file-formats";
 
 /** They start with the first issuer, and end in the second generation. */
 export function addRenewalCases(pki: DeployedPki): void {
@@ -52,7 +52,7 @@ export function addRenewalCases(pki: DeployedPki): void {
         });
         assert.deepEqual(fingerprints(leaf.ca_chain), expected);
         assert.deepEqual(
-            fingerprints(splitCertificates(String(await pki.api.bytes(`${MOUNT}/ca_chain`)))),
+            fingerprints(readBundle(String(await pki.api.bytes(`${MOUNT}/ca_chain`)))),
             expected,
         );
     }

@@ -23,7 +23,7 @@ interface Checked {
 
 const CIDR = 'Not an IP address or CIDR range. Use the form "192.0.2.7", "192.0.2.0/24" or "2001:db8::/32".';
 const NO_PEM =
-    "The text is not a PEM certificate. Give exactly one certificate in PEM form (-----BEGIN CERTIFICATE-----).";
+    "The text is not a PEM certificate. Give the PEM text of the certificate, or the base64 of its DER or PKCS#7 file.";
 const FILE_NAME = "The text is not a PEM certificate: it looks like a file name. Give the file's content.";
 const TEXT = "It has the wrong type. Give a string.";
 const LIST = "It has the wrong type. Give a list.";
@@ -53,7 +53,7 @@ const cases: [Checked, string, () => object, [string, string | RegExp][]][] = [
         ca,
         "a certificate cut short",
         () => ({ caPem: pemOf().slice(0, 200) }),
-        [["caPem", /cut short.*Give exactly one/]],
+        [["caPem", /cut short.*Copy each certificate/]],
     ],
     [
         ca,

@@ -4,10 +4,10 @@ import { generateKeyPairSync } from "node:crypto";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { looksLikePrivateKey } from "../../../../provider/pki/x509/private-key-text";
 import { decodePem, CERTIFICATE, assertNoPrivateKey } from "../../../../provider/pki/x509/pem";
-import { findCaBundleProblem } from "../../../../components/vault/connection-validation";
 import { vaultInitialization } from "../../../../provider/vault/initialization/initialization";
 import { derivePublicKeyPem, validateTlsFiles } from "../../../../provider/vault/nodes/tls-files";
 import { SERVER_NAME, tlsFiles, type TlsFixture } from "../../../support/vault/cluster/cluster-arguments";
+import { checkTrustedRoots } from "../../../../provider/pki/chains/trusted-roots";
 
 const NOW = new Date();
 const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
@@ -53,14 +53,16 @@ describe.each(FORMS)("a private key as %s", (_form, key) => {
     });
 
     test("is refused beside the nodes' certificates", () => {
-        const reason = expect.stringContaining("Contains a private key");
+        const reason = expect.stringContaining("It contains a private key");
         const beside = (text: string): string => `${text}\n${key}`;
         expect(tls({ certificate: beside(good.certificate) })).toEqual([{ property: "certificate", reason }]);
         expect(tls({ authorities: beside(good.authorities) })).toEqual([{ property: "authorities", reason }]);
     });
 
     test("is refused beside the authorities that verify Vault", () => {
-        expect(findCaBundleProblem(`${good.authorities}\n${key}`, NOW)).toMatch(/^Contains a private key\./);
+        expect(() => checkTrustedRoots(`${good.authorities}\n${key}`, NOW)).toThrow(
+            /^It contains a private key\./,
+        );
     });
 
     test("is refused beside the authorities of an initialisation", () => {
@@ -71,7 +73,7 @@ describe.each(FORMS)("a private key as %s", (_form, key) => {
         );
         expect(failures).toContainEqual({
             property: "caCertificatePem",
-            reason: expect.stringContaining("Expected certificates, found a private key."),
+            reason: expect.stringContaining("It contains a private key."),
         });
     });
 

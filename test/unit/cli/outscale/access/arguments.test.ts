@@ -139,8 +139,8 @@ describe("--authority", () => {
     });
 
     test.each([
-        ["secret.txt", "contains no PEM certificate."],
-        ["key.pem", "contains a private key."],
+        ["secret.txt", "cannot be used. The text is not a PEM certificate."],
+        ["key.pem", "cannot be used. It contains a private key."],
         ["none.pem", "does not exist."],
         [".", "is a folder."],
     ])("refuses %s", async (name, message) => {

@@ -22,7 +22,7 @@ import {
 import { EXTENSION, parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
 import { encodePem } from "../../../../../provider/pki/x509/pem";
 import { parseRevocationList, readSerialNumber } from "../../../../../provider/pki/x509/revocation-list";
-import { authority, DAY, daysFromNow, NOW } from "../../../../support/pki/certificates";
+import { authority, DAY, daysFromNow, NOW, SERVER_AUTH } from "../../../../support/pki/certificates";
 import { makeTiers, signerOf, type Tiers } from "../../../../support/pki/tiers";
 import { useEnvironment, useTemporaryFolders } from "../../../cleanup";
 
@@ -143,6 +143,20 @@ describe("sign csr", () => {
         expect(readMessages()).toMatch(DATE_FIRST);
     });
 
+    it("refuses a server below any authority without clientAuth, before it opens the key", async () => {
+        const root = await authority({ extendedKeyUsage: [SERVER_AUTH] });
+        const names = { subject: [{ CN: ["Below"] }], issuer: [{ CN: ["Test authority"] }] };
+        const below = await authority(names, undefined, root.key);
+        for (const chain of [root.pem, root.pem + below.pem]) {
+            fs.writeFileSync(at("chain.pem"), chain);
+            await expectRefusal(() => sign({ ca: "chain.pem", key: "missing.key" }), "lacks clientAuth");
+        }
+        await expectRefusal(
+            () => sign({ ca: "chain.pem", tier: "issuer", csr: "issuer.csr" }),
+            'The path length of "Test authority"',
+        );
+    });
+
     it.each([-9000, 9000])("suspects a clock that is off by %d days", async (days) => {
         mock.timers.setTime(daysFromNow(days).getTime());
         await expectRefusal(sign, "If that date is wrong, correct the clock.");
@@ -173,7 +187,7 @@ describe("sign csr", () => {
         ["would outlive its issuer", { validity: 3000 * DAY }],
         ["not for an authority", { tier: "issuer" }],
         ["no effect without DNS domains", { tier: "issuer", csr: "issuer.csr", permittedIp: ["10.0.0.0/8"] }],
-        ["the new certificate", { validity: -1_000 }],
+        ["The new certificate expired", { validity: -1_000 }],
     ])("refuses: %s", (reason, change) => expectRefusal(() => sign(change), reason));
 
     const [dnsName, email] = [

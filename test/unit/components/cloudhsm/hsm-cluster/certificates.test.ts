@@ -64,8 +64,8 @@ test.each([
         "not a CA",
     ],
     [
-        "a chain with a request",
-        { authority: authority + request },
+        "a request instead of the chain",
+        { authority: request },
         {},
         "signed.authority",
         "found CERTIFICATE REQUEST",
@@ -83,7 +83,7 @@ test.each([
         { cluster: belowThird, authority: third + second + first + authority },
         {},
         "signed.authority",
-        '"ca1": Its path length allows 1 authorities below it, not 2.',
+        '"ca3": The path length of "ca1"',
     ],
     [
         "an intermediate that ended",

@@ -167,7 +167,7 @@ describe("refused, with what to do", () => {
         [
             "authorities that are none",
             acme({ caBundle: "UEVN", servers: { staging: "https://ca.example.org/dir" } }),
-            "letsEncrypt.caBundle: Contains no certificate. Use the PEM text of CA certificates; it is encoded for Kubernetes automatically.",
+            "letsEncrypt.caBundle: The text is not a PEM certificate. Give the PEM text of the certificate, or the base64 of its DER or PKCS#7 file.",
         ],
         [
             "a lifetime in words",

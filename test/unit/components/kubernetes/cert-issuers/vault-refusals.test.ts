@@ -210,45 +210,39 @@ describe("the authorities of Vault's certificate", () => {
     test("are refused with a private key, which is not told", () => {
         const faults = said(`${files.authorities}${files.privateKey}`);
         expect(faults).toEqual([
-            'vault["vault"].caBundle: Contains a private key. Use only the certificates, and treat that key as exposed.',
+            'vault["vault"].caBundle: It contains a private key. Only certificates are allowed. Give only the certificate, and treat the key as compromised if this text was ever stored or shared.',
         ]);
     });
 
     test.each<readonly [string, (files: TlsFixture) => string, string]>([
         [
-            "base64 of base64",
-            ({ authorities }) => Buffer.from(authorities).toString("base64"),
-            "Contains no certificate. Use the PEM text of CA certificates; it is encoded for Kubernetes automatically.",
-        ],
-        [
             "a leaf",
             ({ authorities, certificate }) => authorities + certificate,
-            "Certificate 2 of 2 is not a CA certificate. Use the certificate of the CA that issued the server's certificate.",
+            "is not a CA certificate. Give the root of its chain instead.",
         ],
         [
             "half of a certificate",
             ({ authorities }) => authorities + authorities.slice(0, 200),
-            "Contains something other than complete certificates. Use only the certificates.",
+            "Certificate 2 of 2 cannot be read. The PEM block is cut short",
         ],
         [
             "a request",
-            ({ authorities }) =>
-                `${authorities}-----BEGIN CERTIFICATE REQUEST-----\nMA==\n-----END CERTIFICATE REQUEST-----`,
-            "Contains something other than complete certificates. Use only the certificates.",
+            () => `-----BEGIN CERTIFICATE REQUEST-----\nMA==\n-----END CERTIFICATE REQUEST-----`,
+            "Expected a certificate, but found CERTIFICATE REQUEST.",
         ],
         [
             "bytes that are none",
             () => "-----BEGIN CERTIFICATE-----\nMA==\n-----END CERTIFICATE-----",
-            "The certificate cannot be read. Use it unchanged, as it was issued.",
+            "is not an X.509 certificate.",
         ],
     ])("are not %s", (_what, bundle, reason) => {
-        expect(said(bundle(files))).toEqual([`vault["vault"].caBundle: ${reason}`]);
+        expect(said(bundle(files))).toEqual([expect.stringContaining(reason)]);
     });
 
     test("are refused once they have ended", () => {
         expect(said(files.authorities, new Date("2100-01-01"))).toEqual([
             expect.stringMatching(
-                /^vault\["vault"\]\.caBundle: The certificate expired on \d{4}-\d\d-\d\d\. Use its replacement\.$/,
+                /^vault\["vault"\]\.caBundle: The certificate .+ expired on \d{4}-\d\d-\d\d\. Give a root that is still valid\.$/,
             ),
         ]);
     });

@@ -13,7 +13,10 @@ beforeAll(async () => {
     expired = (await currentAuthority("Old", validity)).certificatePem;
 });
 
-const parse = (text: unknown) => parseRoots(text, new Date());
+function parse(text: unknown) {
+    const { pem, warnings } = parseRoots(text, new Date());
+    return { pem, warnings: warnings.map(({ message }) => message) };
+}
 const misreadUtf16 = (text: string): string => Buffer.from(`\uFEFF${text}`, "utf16le").toString("utf8");
 
 test.each<[string, (text: string) => string]>([
@@ -41,15 +44,15 @@ test.each<[string, () => unknown, RegExp]>([
         () => both + expired.replaceAll("--", "–"),
         /3 of 3 cannot be read/,
     ],
-    ["PKCS#7", () => expired.replaceAll("CERTIFICATE", "PKCS7"), /openssl pkcs7/],
-    ["only expired roots", () => expired, /\("Old"\) expired on 2020-01-01\. Give a root/],
+    ["OpenSSL's own format", () => both + expired.replaceAll("CERT", "TRUSTED CERT"), /openssl x509/],
+    ["only expired roots", () => expired, /"Old" \(\w+\) expired on 2020-01-01\. Give a root/],
 ])("refuses %s", (_, getText, message) => {
     expect(() => parse(getText())).toThrow(message);
 });
 
 test("refuses a leaf", async () => {
     const { certificatePem } = await root.issue("shop");
-    expect(() => parse(certificatePem + both)).toThrow('Certificate 1 of 3 ("shop") is not a CA');
+    expect(() => parse(certificatePem + both)).toThrow(/"shop" \(\w+\) is not a CA/);
 });
 
 test("keeps an expired root and an intermediate, with a warning for each", async () => {
@@ -63,8 +66,8 @@ test("keeps an expired root and an intermediate, with a warning for each", async
     expect(parse(pem)).toEqual({
         pem,
         warnings: [
-            'Certificate 3 of 4 ("Old") expired on 2020-01-01. Remove it.',
-            expect.stringContaining('Certificate 4 of 4 ("Middle") is an intermediate'),
+            expect.stringMatching(/"Old" \(\w+\) expired on 2020-01-01\. Remove it\.$/),
+            expect.stringMatching(/"Middle" \(\w+\) is an intermediate/),
         ],
     });
 });

@@ -98,7 +98,7 @@ test.each<[Change, string]>([
     [withOidc({ mfa: { values: ["otp,pwd"] } }), "without commas"],
     [withOidc({ mfa: { values: [] } }), "oidc.mfa.values: Nobody"],
     [withOidc({ mfa: { claim: "groups", values: ["mfa"] } }), "It is the claim of the groups"],
-    [withOidc({ caBundle: "ca.pem" }), "not a list of certificates"],
+    [withOidc({ caBundle: "ca.pem" }), "looks like a file name"],
     [withOidc({ clientId: 123456789 }), "Put it in quotes"],
     [{ groups: {} }, "groups: Nobody could sign in"],
     [withGroup({ name: "CN=ops,OU=staff", policies: ["ops"] }), "without commas"],

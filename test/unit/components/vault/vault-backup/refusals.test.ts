@@ -183,7 +183,7 @@ describe("VaultBackup", () => {
         [
             "no authority",
             { caBundle: "" },
-            "vault.caBundle: Contains no certificate. Use the PEM text of CA certificates; it is encoded for Kubernetes automatically.",
+            "vault.caBundle: The text is not a PEM certificate. Give the PEM text of the certificate, or the base64 of its DER or PKCS#7 file.",
         ],
     ])("refuses %s", (_, changes, said) => {
         const { vault } = backup(tls.authorities);
@@ -192,7 +192,7 @@ describe("VaultBackup", () => {
 
     test("refuses a private key among the authorities, and does not repeat it", () => {
         expect(refusals(backup(`${tls.authorities}${tls.privateKey}`))).toEqual([
-            "vault.caBundle: Contains a private key. Use only the certificates, and treat that key as exposed.",
+            "vault.caBundle: It contains a private key. Only certificates are allowed. Give only the certificate, and treat the key as compromised if this text was ever stored or shared.",
         ]);
     });
 

@@ -99,7 +99,7 @@ describe("by certificate", () => {
             "aliceOfImpostor",
             () => ({ authorities: [ca.a] }),
             "refused",
-            `ca-a: ${notIssued} "Authority A": it names an issuer with the same name but another key.`,
+            `ca-a: ${notIssued} "Authority A": it was not signed with that key.`,
         ],
         [
             "an authority that is gone",
@@ -162,7 +162,7 @@ describe("by certificate", () => {
             "server",
             () => ({ authorities: [ca.a] }),
             "refused",
-            'ca-a: The client certificate "alice" is not for TLS clients: its extendedKeyUsage lacks clientAuth.',
+            'ca-a: The client certificate "alice": Its extendedKeyUsage lacks clientAuth.',
         ],
         [
             "one of an ended authority",

@@ -110,7 +110,7 @@ describe("a first deployment", () => {
             "for servers",
             { extendedKeyUsage: [SERVER_AUTH] },
             undefined,
-            /"visitor" is not for TLS clients: its extendedKeyUsage lacks clientAuth/,
+            /"visitor": Its extendedKeyUsage lacks clientAuth/,
         ],
         [
             "of another authority",

@@ -180,13 +180,13 @@ describe("refusals", () => {
             "a certificate that is none",
             () => args("/nonsense.pem", "/alice.key"),
             "x509CertPath",
-            "contains no valid PEM certificate",
+            "Cannot read the certificates in",
         ],
         [
             "a broken certificate",
             () => args("/broken.pem", "/alice.key"),
             "x509CertPath",
-            "contains no valid PEM certificate",
+            "Cannot read the certificates in",
         ],
         [
             "a missing file",
@@ -204,7 +204,7 @@ describe("refusals", () => {
             "no authority",
             () => ({ arguments: { caFile: "/nonsense.pem" } }),
             "caFile",
-            "contains no valid PEM certificate",
+            "Cannot read the certificates in",
         ],
         [
             "a missing authority",

@@ -39,28 +39,20 @@ describe("of a root", () => {
         [
             "no CA",
             () => root({ basicConstraints: basic(false) }),
-            ["root: Its basicConstraints do not say CA:TRUE."],
+            ["root: It is not a CA: its basicConstraints do not say CA:TRUE."],
         ],
         [
             "basicConstraints that are not critical",
             () => root({ basicConstraints: basic(true, 2, false) }),
-            ["root: Its basicConstraints are not marked critical."],
+            [],
         ],
-        [
-            "no keyUsage",
-            () => root({ keyUsage: null }),
-            ["root: It has no keyUsage; an authority needs keyCertSign and cRLSign."],
-        ],
+        ["no keyUsage", () => root({ keyUsage: null }), []],
         [
             "a keyUsage without keyCertSign",
             () => root({ keyUsage: cRLSign }),
             ["root: Its keyUsage lacks keyCertSign."],
         ],
-        [
-            "no subjectKeyIdentifier",
-            () => root({ subjectKeyId: null, authorityKeyId: null }),
-            ["root: It has no subjectKeyIdentifier."],
-        ],
+        ["no subjectKeyIdentifier", () => root({ subjectKeyId: null, authorityKeyId: null }), []],
         [
             "another issuer's name",
             () => root({ issuer: named("Other") }),
@@ -116,9 +108,11 @@ describe("of an intermediate", () => {
             ["intermediate: It was not issued by signed.root: it names another issuer."],
         ],
         [
-            "no authorityKeyIdentifier",
-            { authorityKeyId: null },
-            ["intermediate: Its authorityKeyIdentifier does not match the key of signed.root."],
+            "another key's identifier",
+            { authorityKeyId: "00ff" },
+            [
+                "intermediate: Its authorityKeyIdentifier does not match the key or the serial number of signed.root.",
+            ],
         ],
         ["the root's own subject", { subject: named("Root") }, []],
         ["an end after the root's", { notAfter: daysFromNow(3001) }, []],
@@ -158,6 +152,11 @@ describe("of an intermediate", () => {
 
     test.each<[Wishes, RegExp]>([
         [{ keyUsage: keyCertSign }, /lacks cRLSign/],
+        [
+            { keyUsage: null, authorityKeyId: null },
+            /no keyUsage. It has no authorityKeyIdentifier. Strict clients/,
+        ],
+        [{ subjectKeyId: null }, /no subjectKeyIdentifier. Strict clients/],
         [{ extendedKeyUsage: [SERVER_AUTH] }, /lacks clientAuth/],
         [{ notAfter: daysFromNow(3001) }, /after signed.root/],
         [{ extra: [constraints("3008a0063004a4023000", false)] }, /restrict subjects/],
@@ -174,7 +173,7 @@ describe("of an intermediate", () => {
     test("without clientAuth, it can have an issuer but not Vault's server", async () => {
         const authorities = await intermediate({ extendedKeyUsage: [SERVER_AUTH] });
         expect(faultsOf({ ...authorities, issuer: tiers.issuer.pem, server: tiers.server.pem })).toEqual([
-            "server: Vault's nodes also sign in with it, but the extendedKeyUsage of signed.intermediate lacks clientAuth.",
+            "server: Vault's nodes, which serve and sign in with it, would refuse its chain. signed.intermediate: Its extendedKeyUsage lacks clientAuth.",
         ]);
     });
 

@@ -97,18 +97,14 @@ describe("of a server", () => {
         [
             "an authority",
             () => server({ basicConstraints: basic(true, 0) }),
-            ["server: It is an authority's certificate (CA:TRUE)."],
+            ["server: It is itself a CA (CA:TRUE): anyone with its key could issue certificates."],
         ],
         [
             "no digitalSignature",
             () => server({ keyUsage: keyEncipherment }),
             ["server: Its keyUsage lacks digitalSignature."],
         ],
-        [
-            "keyCertSign",
-            () => server({ keyUsage: keyCertSign | digitalSignature }),
-            ["server: Its keyUsage must not have keyCertSign."],
-        ],
+        ["keyCertSign", () => server({ keyUsage: keyCertSign | digitalSignature }), []],
         ["a name too few", () => extra([ALTERNATIVES[0]]), ["server: It lacks requested names: 127.0.0.1."]],
         [
             "a name too many, outside the constraints",

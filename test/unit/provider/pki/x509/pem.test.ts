@@ -4,7 +4,6 @@ import { beforeAll, describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import { PortcullisError } from "../../../../../provider/shared/errors";
 import {
-    normaliseBundleForGo,
     CERTIFICATE_REQUEST,
     decodePem,
     decodeCertificatePem,
@@ -13,6 +12,7 @@ import {
     normalisePem,
 } from "../../../../../provider/pki/x509/pem";
 import { authority, type Made } from "../../../../support/pki/certificates";
+import { toReadablePem } from "../../../../../provider/pki/x509/file-formats";
 
 let made: Made;
 let body: string;
@@ -137,13 +137,13 @@ describe("a bundle for programs in Go", () => {
         ["indented, as in a YAML file", indented],
         ["with its end indented", (pem) => pem.replace("-----END", " -----END")],
     ])("is written anew where one of them would be passed over: %s", (_what, change) => {
-        expect(normaliseBundleForGo(change(made.pem) + made.pem)).toBe(made.pem + made.pem);
+        expect(toReadablePem(change(made.pem) + made.pem)).toBe(made.pem + made.pem);
     });
 
     test.each<[string, (pem: string) => string]>([
         ["as it was issued", (pem) => pem],
         ["with line ends of Windows and a comment", (pem) => `The root:\r\n${pem.replaceAll("\n", "\r\n")}`],
     ])("stays as it is otherwise: %s", (_what, change) => {
-        expect(normaliseBundleForGo(change(made.pem))).toBe(change(made.pem));
+        expect(toReadablePem(change(made.pem))).toBe(change(made.pem));
     });
 });

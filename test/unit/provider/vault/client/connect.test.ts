@@ -87,7 +87,7 @@ test.each([
         "a certificate that is none",
         { VAULT_CLIENT_CERT: "prose", VAULT_CLIENT_KEY: "aliceKey" },
         "VAULT_CLIENT_CERT",
-        /Cannot read a PEM certificate/,
+        /Cannot read the certificates in VAULT_CLIENT_CERT/,
     ],
     [
         "a file that is missing",

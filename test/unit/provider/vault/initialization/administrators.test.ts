@@ -4,10 +4,10 @@ import fc from "fast-check";
 import {
     matchAdministrator,
     findAdministratorsToRemove,
-    splitCertificates,
     type Administrator,
 } from "../../../../../provider/vault/initialization/administrators";
 import { makeHolders, NOW, type Holders, type Pair } from "../../../../support/shared/holders";
+import { readBundle } from "../../../../../provider/pki/x509/file-formats";
 
 let holders: Holders;
 beforeAll(async () => {
@@ -56,7 +56,7 @@ describe("by a certificate", () => {
         ];
         expect(by(two, holders.bob.certificatePem + a.certificatePem)).toBe("team");
         expect(by(two, holders.alice.certificatePem + holders.bob.certificatePem)).toBe(NOBODY);
-        expect(splitCertificates(`text\n${holders.bob.certificatePem}\n${a.certificatePem}`)).toEqual([
+        expect(readBundle(`text\n${holders.bob.certificatePem}\n${a.certificatePem}`)).toEqual([
             holders.bob.certificatePem,
             a.certificatePem,
         ]);

@@ -5,6 +5,7 @@ import { vaultInitialization } from "../../../../../provider/vault/initializatio
 import { normalisePgpKey } from "../../../../../provider/vault/initialization/pgp";
 import { makeHolders, NOW, type Holders } from "../../../../support/shared/holders";
 import { HOLDER_A, HOLDER_B, HOLDER_C } from "../../../../support/pki/pgp-keys";
+import { authority, SERVER_AUTH } from "../../../../support/pki/certificates";
 
 let holders: Holders;
 beforeAll(async () => {
@@ -92,13 +93,13 @@ describe("refusals", () => {
             "authorities that are none",
             () => ({ caCertificatePem: "x" }),
             "caCertificatePem",
-            /no PEM certificate/,
+            /not a PEM certificate/,
         ],
         [
             "a private key among authorities",
             () => ({ caCertificatePem: a() + holders.authorities.a.privateKeyPem }),
             "caCertificatePem",
-            /Expected certificates, found a private key/,
+            /It contains a private key/,
         ],
         ["an even number of nodes", () => ({ nodes: 4 }), "nodes", /Use 1, 3, 5 or 7/],
         ["another product", () => ({ product: "consul" }), "product", /Use one of/],
@@ -340,4 +341,13 @@ describe("development", () => {
         expect(listProperties(development, check(production).inputs)).toContain("pgpKeys");
         expect(listProperties(production, check(development).inputs)).toContain("pgpKeys");
     });
+});
+
+test("an administrator's authority that is only for servers is refused, and an expired one is not", async () => {
+    const checkAuthority = (authorityPem: string) =>
+        check(given({ administrators: [{ name: "team", authorityPem, commonNames: ["alice"] }] })).failures;
+    expect(checkAuthority((await authority({ extendedKeyUsage: [SERVER_AUTH] })).pem)).toEqual([
+        { property: "administrators[0]", reason: expect.stringContaining("lacks clientAuth") },
+    ]);
+    expect(checkAuthority(holders.authorities.ended.certificatePem)).toEqual([]);
 });

@@ -80,7 +80,9 @@ async function failures(parts: Parts = {}): Promise<string[]> {
         publicKey: derivePublicKeyPem(own.key),
         authorities: (parts.authorities ?? [root]).map(({ pem }) => pem).join(""),
     };
-    return validateTlsFiles(files, NOW).map(({ property, reason }) => `${property}: ${reason}`);
+    return validateTlsFiles(files, NOW).map(
+        ({ property, reason }) => `${property}: ${reason.replaceAll(/ \([0-9a-f]{8}\)/g, "")}`,
+    );
 }
 
 test("a chain in order, and one with its root behind it", async () => {
@@ -101,27 +103,27 @@ describe("a leaf", () => {
             "of an authority",
             { basicConstraints: basic(true) },
             [
-                "certificate: This is a CA certificate (CA:TRUE): anyone who steals it from a node could issue certificates. Issue one that is only for servers and clients.",
+                "certificate: It is itself a CA (CA:TRUE): anyone with its key could issue certificates. Issue a new certificate.",
             ],
         ],
         [
             "that begins tomorrow",
             { notBefore: daysFromNow(1) },
             [
-                "certificate: Not valid before 2026-06-16. Wait until then, or correct the clock that is wrong.",
+                "certificate: It is not valid before 2026-06-16T12:00:00Z (it is 2026-06-15T12:00:00Z). Wait until then, or correct the clock that is wrong.",
             ],
         ],
         [
             "that ended",
             { notAfter: daysFromNow(-1) },
-            ["certificate: Expired on 2026-06-14. Issue a new one, and use that."],
+            [
+                "certificate: It expired on 2026-06-14T12:00:00Z (it is 2026-06-15T12:00:00Z). Issue a new certificate.",
+            ],
         ],
         [
             "signed with SHA-1",
             { hash: "SHA-1" },
-            [
-                `certificate: Its signature algorithm (1.2.840.10045.4.1) is not RSA or ECDSA with SHA-2. ${ANEW}`,
-            ],
+            [`certificate: It is signed with SHA-1, and TLS programs require SHA-2. ${ANEW}`],
         ],
         [
             "with a critical extension of its own",
@@ -136,9 +138,7 @@ describe("a leaf", () => {
         [
             "whose key may not sign",
             { keyUsage: library.KeyUsageFlags.keyEncipherment },
-            [
-                "certificate: Its keyUsage lacks digitalSignature, which TLS 1.3 requires. Issue one that has it.",
-            ],
+            ["certificate: Its keyUsage lacks digitalSignature. Issue a new certificate."],
         ],
         ["without keyUsage", { keyUsage: null }, []],
     ])("%s", async (_title, wishes, said) => {
@@ -146,7 +146,9 @@ describe("a leaf", () => {
     });
 
     test("with an RSA key of 1024 bits or of 2048", async () => {
-        expect(await failures({ leaf: await leaf({}, await rsaKey(1024)) })).toEqual([WEAK]);
+        expect(await failures({ leaf: await leaf({}, await rsaKey(1024)) })).toEqual([
+            `certificate: It has a key of 1024 bits, and most TLS programs require 2048. ${ANEW}`,
+        ]);
         expect(await failures({ leaf: await leaf({}, await rsaKey(2048)) })).toEqual([]);
     });
 
@@ -166,34 +168,34 @@ describe("an intermediate", () => {
         "301ca11a30188216" + Buffer.from(SERVER_NAME).toString("hex"),
     ];
     const NAMES =
-        'certificate: Certificate 2 of its chain has name constraints that exclude "vault.priv.example.org". Issue the leaf from another authority.';
-    const ANEW = "Get a new certificate for that authority.";
+        'certificate: It has names outside the constraints of "Intermediate": "vault.priv.example.org". Issue it without those names, or from another authority.';
+    const ANEW = "Replace it with a new certificate of that authority.";
 
     test.each<[string, Wishes, string]>([
         [
             "that is no authority",
             { basicConstraints: basic(false) },
-            `certificate: Certificate 2 of its chain is not a CA certificate (CA:TRUE). ${ANEW}`,
+            `certificate: The authority "Intermediate" is not a CA: its basicConstraints do not say CA:TRUE. ${ANEW}`,
         ],
         [
             "that says nothing of it",
             { basicConstraints: null },
-            `certificate: Certificate 2 of its chain is not a CA certificate (CA:TRUE). ${ANEW}`,
+            `certificate: The authority "Intermediate" is not a CA: its basicConstraints do not say CA:TRUE. ${ANEW}`,
         ],
         [
             "that ended",
             { notAfter: daysFromNow(-1) },
-            `certificate: Certificate 2 of its chain expired on 2026-06-14. ${ANEW}`,
+            `certificate: The authority "Intermediate" expired on 2026-06-14T12:00:00Z (it is 2026-06-15T12:00:00Z). ${ANEW}`,
         ],
         [
             "that begins tomorrow",
             { notBefore: daysFromNow(1) },
-            `certificate: Certificate 2 of its chain is not valid before 2026-06-16. ${ANEW}`,
+            `certificate: The authority "Intermediate" is not valid before 2026-06-16T12:00:00Z (it is 2026-06-15T12:00:00Z). Wait until then, or correct the clock that is wrong.`,
         ],
         [
             "for servers alone",
             { extendedKeyUsage: [SERVER_AUTH] },
-            `certificate: Certificate 2 of its chain does not allow both serverAuth and clientAuth for certificates below it. ${ANEW}`,
+            `certificate: The authority "Intermediate": Its extendedKeyUsage lacks clientAuth. Issue one with both serverAuth and clientAuth: nodes also sign in with it.`,
         ],
         ["constrained to other names", { extra: [constraints(OTHER)] }, NAMES],
         ["that excludes the name", { extra: [constraints(NOT_VAULT)] }, NAMES],
@@ -204,20 +206,23 @@ describe("an intermediate", () => {
     test("that may not sign certificates, and one that cannot be read", async () => {
         const mute = await intermediate({ keyUsage: library.KeyUsageFlags.cRLSign });
         expect(await failures({ above: [mute] })).toEqual([
-            "certificate: Certificate 1 of its chain was not issued by the one after it. Put the leaf first, and each issuer after the certificate that it issued.",
+            `certificate: The authority "Intermediate": Its keyUsage lacks keyCertSign. ${ANEW}`,
         ]);
         expect(
             await failures({
                 above: [await intermediate({ extra: [constraints("300aa0083006820161800101")] })],
             }),
-        ).toEqual(["certificate: Cannot read an extension in its chain. Issue a new certificate."]);
+        ).toEqual([
+            "certificate: An extension in its chain is malformed (invalid DER). Issue a new certificate.",
+            `certificate: The authority "Intermediate": An extension in its chain is malformed (invalid DER). ${ANEW}`,
+        ]);
     });
 
     test("with a weak key", async () => {
         const weak = await rsaKey(1024);
         const files = { leaf: await leaf({}, undefined, weak), above: [await intermediate({}, weak)] };
         expect(await failures(files)).toEqual([
-            `certificate: Certificate 2 of its chain: Its key must be RSA of at least 2048 bits, P-256, P-384, P-521 or Ed25519. ${ANEW}`,
+            `certificate: The authority "Intermediate" has a key of 1024 bits, and most TLS programs require 2048. ${ANEW}`,
         ]);
     });
 
@@ -239,34 +244,42 @@ describe("an intermediate", () => {
             intermediateKey,
         );
         expect(await failures({ above: [lower, upper] })).toEqual([
-            `certificate: Certificate 3 of its chain has path length 0, but 1 authority is below it. ${ANEW}`,
+            `certificate: The authority "Intermediate": The path length of "Upper" is 0, which allows no authority this far below it. Issue the nodes' certificate from an authority higher up.`,
         ]);
     });
 });
 
 describe("a root", () => {
-    const GIVE = "Use the current root.";
+    const GIVE = "Replace it with a new certificate of that authority.";
 
     test.each<[string, Wishes, string[]]>([
         [
             "that ended",
             { notAfter: daysFromNow(-1) },
-            [`authorities: The root of the chain expired on 2026-06-14. ${GIVE}`],
+            [
+                `authorities: The authority "Root" expired on 2026-06-14T12:00:00Z (it is 2026-06-15T12:00:00Z). ${GIVE}`,
+            ],
         ],
         [
             "that begins tomorrow",
             { notBefore: daysFromNow(1) },
-            [`authorities: The root of the chain is not valid before 2026-06-16. ${GIVE}`],
+            [
+                `authorities: The authority "Root" is not valid before 2026-06-16T12:00:00Z (it is 2026-06-15T12:00:00Z). Wait until then, or correct the clock that is wrong.`,
+            ],
         ],
         [
             "that is no authority",
             { basicConstraints: basic(false) },
-            [`authorities: The root of the chain is not a CA certificate (CA:TRUE). ${GIVE}`],
+            [
+                `authorities: The authority "Root" is not a CA: its basicConstraints do not say CA:TRUE. ${GIVE}`,
+            ],
         ],
     ])("%s", async (_title, wishes, said) => {
         const other = await authority({ subject: ROOT, notAfter: daysFromNow(1000), ...wishes }, root.key);
         expect(await failures({ authorities: [other] })).toEqual(said);
-        expect(await failures({ authorities: [other, root] })).toEqual([]);
+        expect(await failures({ authorities: [root, other] })).toEqual([]);
+        // OpenSSL skips the first root only for its dates.
+        expect(await failures({ authorities: [other, root] })).toEqual(wishes.basicConstraints ? said : []);
     });
 
     test("of the same name and another key", async () => {

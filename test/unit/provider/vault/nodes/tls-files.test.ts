@@ -49,8 +49,8 @@ test("a chain over an intermediate, among several roots", async () => {
     expect(failures(files)).toEqual([]);
     expect(failures({ ...files, certificate: `${leaf.certificatePem}\n${root.certificatePem}` })).toEqual([
         {
-            property: "certificate",
-            reason: "Certificate 1 of its chain was not issued by the one after it. Put the leaf first, and each issuer after the certificate that it issued.",
+            property: "authorities",
+            reason: "None of these authorities issued the last certificate of the chain. Give the chain's root, and put every intermediate after the leaf.",
         },
     ]);
     expect(failures({ ...files, certificate: leaf.certificatePem })).toEqual([
@@ -64,7 +64,7 @@ test("a chain over an intermediate, among several roots", async () => {
 describe("refused", () => {
     const USAGES = "Issue one with both serverAuth and clientAuth: nodes also sign in with it.";
 
-    test.each<[string, Wishes, string]>([
+    test.each<[string, Wishes, unknown]>([
         [
             "another name",
             { extra: [alternativeNames("vault.example.org")] },
@@ -78,22 +78,22 @@ describe("refused", () => {
         [
             "for servers alone",
             { extendedKeyUsage: [SERVER_AUTH] },
-            `Its extended key usage lacks clientAuth. ${USAGES}`,
+            `Its extendedKeyUsage lacks clientAuth. ${USAGES}`,
         ],
         [
             "for clients alone",
             { extendedKeyUsage: [CLIENT_AUTH] },
-            `Its extended key usage lacks serverAuth. ${USAGES}`,
+            `Its extendedKeyUsage lacks serverAuth. ${USAGES}`,
         ],
         [
             "for nothing said",
             { extendedKeyUsage: null },
-            `Its extended key usage lacks serverAuth and clientAuth. ${USAGES}`,
+            "It has no extendedKeyUsage, and needs serverAuth and clientAuth. Issue a new certificate.",
         ],
         [
             "ended",
             { notAfter: new Date("2026-01-02T03:04:05Z") },
-            "Expired on 2026-01-02. Issue a new one, and use that.",
+            expect.stringMatching(/^It expired on 2026-01-02T03:04:05Z .* Issue a new certificate\.$/),
         ],
     ])("%s", async (_title, wishes, reason) => {
         expect(failures(await tlsFiles(wishes))).toEqual([{ property: "certificate", reason }]);
@@ -131,7 +131,7 @@ describe("refused", () => {
         expect(failures({ ...good, certificate: "server.pem", authorities: "" })).toEqual(
             ["certificate", "authorities"].map((property) => ({
                 property,
-                reason: "Contains no certificate. Use the certificate's PEM text.",
+                reason: expect.stringMatching(/^The text is not a PEM certificate/),
             })),
         );
         expect(failures({ ...good, certificate: good.certificate.replace(/\n.{30}/, "\n") })).toMatchObject([
@@ -145,7 +145,7 @@ describe("refused", () => {
         expect(said).toEqual([
             {
                 property: "certificate",
-                reason: "Contains a private key, which everyone with access to the state can read. Use only certificates, and treat that key as exposed.",
+                reason: "It contains a private key. Only certificates are allowed. Give only the certificate, and treat the key as compromised if this text was ever stored or shared.",
             },
         ]);
         expect(failures({ ...good, authorities: good.privateKey })).toMatchObject([

@@ -1,0 +1,36 @@
+/** Prints the warnings about the certificates in a component's arguments. */
+import * as pulumi from "@pulumi/pulumi";
+import { warn } from "../shared/warn";
+import { listRegisteredTrust } from "./stack-trust";
+import { tryReadBundle } from "../../provider/pki/x509/file-formats";
+import { parseCertificate, type ParsedCertificate } from "../../provider/pki/x509/parsed-certificate";
+import { isSameCertificate } from "../../provider/pki/x509/issuance";
+import { listRootWarnings, type CertificateWarning } from "../../provider/pki/chains/trusted-roots";
+
+/** An OfflineAuthority warns about its roots itself, so the components that use them need not. */
+export function isDeclaredRoot(certificate: ParsedCertificate): boolean {
+    return listRegisteredTrust().some(({ roots }) =>
+        roots.some((root) => isSameCertificate(root, certificate)),
+    );
+}
+
+export function warnAboutCertificates(
+    component: pulumi.Resource,
+    property: string,
+    warnings: readonly CertificateWarning[],
+): void {
+    for (const { certificate, message } of warnings)
+        if (!isDeclaredRoot(certificate)) warn(`${property}: ${message}`, component);
+}
+
+/** Warns about the expired certificates of a bundle, once it is known. */
+export function warnAboutBundle(
+    component: pulumi.Resource,
+    property: string,
+    bundle: pulumi.Input<string | undefined>,
+): void {
+    pulumi.output(bundle).apply((content) => {
+        const roots = tryReadBundle(content).map((pem) => parseCertificate(pem));
+        warnAboutCertificates(component, property, listRootWarnings(roots, new Date()));
+    });
+}

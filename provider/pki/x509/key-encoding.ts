@@ -1,0 +1,22 @@
+/** Converts keys to the encoding that Go requires. */
+import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
+import { memoizeWeak } from "../../shared/memo";
+
+export function exportPublicKeyPem(key: KeyObject): string {
+    const publicKey = key.type === "private" ? createPublicKey(key) : key;
+    return publicKey.export({ type: "spki", format: "pem" }).toString();
+}
+
+/** Re-encodes an EC key with a named curve and an uncompressed point, as Go requires, by a round trip through JWK. */
+export function withNamedCurve(key: KeyObject): KeyObject {
+    if (!/^(?:prime256v1|secp384r1|secp521r1)$/.test(key.asymmetricKeyDetails?.namedCurve ?? "")) return key;
+    const jwk = { key: key.export({ format: "jwk" }), format: "jwk" } as const;
+    return key.type === "private" ? createPrivateKey(jwk) : createPublicKey(jwk);
+}
+
+/** Returns a public key's SubjectPublicKeyInfo. It is cached, because OpenSSL exports keys slowly. */
+export const exportSpki = memoizeWeak((key: KeyObject) => key.export({ type: "spki", format: "der" }));
+
+export const hasStandardEncoding = memoizeWeak((key: KeyObject) =>
+    exportSpki(key).equals(exportSpki(withNamedCurve(key))),
+);
