@@ -171,25 +171,28 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
         if (inputs.clientPath === undefined) context.log?.(formatNotice(inputs, [], now));
         return {
             id: issued.serialNumber,
-            state: { ...inputs, ...issued, credentials, earlierCertificatePems: [] },
+            state: { ...inputs, ...issued, credentials },
         };
     },
 
     /** There is no remote object to refresh. */
     read: (id, state) => Promise.resolve({ id, state }),
 
-    async update(_id, state, inputs, context) {
+    async update(id, state, inputs, context) {
         const now = context.now();
         const isNew = isReissued(state, inputs, now);
         const issued = isNew ? await issue(inputs, context) : pickIssuedFields(state);
         // AccountMfa's plan keeps the one replaced key that Pulumi may still need.
         const needsEarlierKeys =
             inputs.clientPath === undefined && !isConfirmed(issued.serialNumber, inputs.inUse ?? []);
+        const earlierCertificatePems = updateEarlierPems(state, { ...inputs, ...issued }, now);
         const next = {
             ...inputs,
             ...issued,
             credentials: updateCredentials(needsEarlierKeys ? state.credentials : [], issued, now),
-            earlierCertificatePems: updateEarlierPems(state, { ...inputs, ...issued }, now),
+            ...((isNew ||
+                hasUnlistedCertificates(id, state) ||
+                state.earlierCertificatePems !== undefined) && { earlierCertificatePems }),
         };
         if (isNew && inputs.clientPath === undefined)
             context.log?.(formatNotice(inputs, readHistory("", next), now));

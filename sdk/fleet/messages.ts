@@ -2,7 +2,7 @@
 import type { DiagnosticEvent } from "@pulumi/pulumi/automation";
 import { parseResourceName } from "../../provider/engine/exported-state";
 import { removeColorCodes } from "./failures";
-import { parseHeading } from "../../provider/shared/access/table";
+import { HANDOVER_HEADING, parseHeading } from "../../provider/shared/access/table";
 
 /** The start of the line above a table, if the resource has an explicit provider. Source: provider/engine/serve.ts. */
 const PROVIDER_PREFIX = 'With the provider "';
@@ -17,7 +17,8 @@ const WARNING_MARK = "warning: ";
 
 /** Checks whether a table begins with `line`. Both lines must be free of the engine's indentation. */
 export function startsAccessTable(line: string, nextLine = ""): boolean {
-    return parseHeading(line.startsWith(PROVIDER_PREFIX) ? nextLine : line) !== undefined;
+    const heading = line.startsWith(PROVIDER_PREFIX) ? nextLine : line;
+    return heading === HANDOVER_HEADING || parseHeading(heading) !== undefined;
 }
 
 /**
@@ -35,7 +36,10 @@ export function extractAccessTables(
     for (const [index, line] of lines.entries()) {
         const text = unindent(line);
         const followsProviderLine = table?.length === 1 && table[0]?.startsWith(PROVIDER_PREFIX) === true;
-        if (table !== undefined && (followsProviderLine || TABLE_ROW.test(text))) {
+        if (
+            table !== undefined &&
+            (followsProviderLine || text === HANDOVER_HEADING || TABLE_ROW.test(text))
+        ) {
             table.push(text);
         } else if (startsAccessTable(text, unindent(lines[index + 1]))) {
             table = [text];

@@ -14,6 +14,7 @@ import {
     formatField,
     formatParagraph,
     formatSection,
+    HANDOVER_HEADING,
     LINE_WIDTH,
     MAX_NAMES,
 } from "../../shared/access/table";
@@ -54,10 +55,7 @@ export function formatHandoverNotice(
                       : []),
               ];
     return [
-        ...formatSection(
-            "Hand out the new certificates, from the output `certificates`, to:",
-            limitDeadlines(rows),
-        ),
+        ...formatSection(HANDOVER_HEADING, limitDeadlines(rows)),
         ...(toConfirm.length === 0 ? [] : confirmation),
     ].join("\n");
 }
@@ -138,10 +136,10 @@ export function formatUnconfirmedLosses(successors: CertificateList, isRefusal: 
     );
     const headline = `This change might lock out ${names}.`;
     return [
-        ...wrapText(
-            isRefusal ? `${headline} Their access has not changed.` : `warning: ${headline}`,
-            LINE_WIDTH,
-        ),
+        // A fleet's report repeats only the first line of a warning.
+        ...(isRefusal
+            ? wrapText(`${headline} Their access has not changed.`, LINE_WIDTH)
+            : [`warning: ${headline}`]),
         ...formatField("The reason:", [
             "it ends their earlier certificates, and `inUse` does not say that they use the new ones",
         ]),

@@ -80,7 +80,7 @@ export function readStoredList(
     const unfinished = new Set<string>();
     for (const client of clients) {
         const name = getCertificateLabel(client, "client");
-        const isListed = current.get(name)?.serialNumber === client.state.serialNumber.toUpperCase();
+        const isListed = current.get(name)?.serialNumber === (client.state.serialNumber ?? "").toUpperCase();
         if (!isListed || protection.pems.get(name)?.has(client.state.certificatePem) === false)
             unfinished.add(name);
         histories.set(

@@ -15,7 +15,7 @@ import {
 
 export interface StoredHistory {
     readonly certificatePem: string;
-    /** Oldest first. Absent in the state of an older release. */
+    /** Oldest first. Absent before the second certificate, and in the state of an older release. */
     readonly earlierCertificatePems?: readonly string[] | undefined;
     /** Newest first. */
     readonly credentials?: readonly { readonly certificatePem: string }[] | undefined;

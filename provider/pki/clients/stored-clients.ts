@@ -20,7 +20,7 @@ const issuedSchema = z.object({
     authorityKeyFile: keyFileSchema,
 });
 const clientSchema = issuedSchema.extend({
-    serialNumber: z.string().catch(""),
+    serialNumber: z.string().optional().catch(undefined),
     commonName: z.string().optional().catch(undefined),
     earlierCertificatePems: z.array(z.string()).optional(),
     credentials: z
@@ -62,9 +62,13 @@ export function readIssuedCertificates(resources: readonly StoredResource[]): Is
 /** Checks whether an older release has issued more than one certificate. The id is the first one's serial number. */
 export function hasUnlistedCertificates(
     id: string,
-    state: { readonly serialNumber: string; readonly earlierCertificatePems?: unknown },
+    state: { readonly serialNumber?: string | undefined; readonly earlierCertificatePems?: unknown },
 ): boolean {
-    return state.earlierCertificatePems === undefined && ![id, ""].includes(state.serialNumber);
+    return (
+        state.earlierCertificatePems === undefined &&
+        /^[\da-f]+$/.test(id) &&
+        (state.serialNumber ?? id) !== id
+    );
 }
 
 /** Returns a client's or an authority's name in its AccountMfa, or else the name of its resource. */

@@ -54,6 +54,9 @@ export function formatField(label: string, entries: readonly string[]): readonly
 /** Begins the warning about a confirmed lock-out, by which `portcullis comment` recognises one. */
 export const CONFIRMED_LOCKOUT = "A lock-out is confirmed";
 
+/** Heads the rows of who must get a new certificate, which a fleet's report and `portcullis comment` repeat. */
+export const HANDOVER_HEADING = "Hand out the new certificates, from the output `certificates`, to:";
+
 /** How many callers lose and gain something. One whose way in is replaced counts as both. */
 export interface Counts {
     readonly losses: number;

@@ -179,6 +179,8 @@ describe("AccountMfa on the real engine", function () {
                     "- everybody (0.0.0.0/0), Cockpit's own address",
                     "+ operator, ci          with their certificates, from anywhere",
                     `+ ${OFFICE}/32       with an access key alone (backup)`,
+                    "Hand out the new certificates, from the output `certificates`, to:",
+                    "  operator, ci          before their first call",
                 ].map((line) => ["info", line]),
             );
             assert.deepEqual(bare.emulator.calls, []);

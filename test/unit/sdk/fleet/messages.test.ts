@@ -1,7 +1,8 @@
 /** The warnings that a fleet's report takes from the engine's messages. */
 import { expect, test } from "@jest/globals";
 import type { DiagnosticEvent } from "@pulumi/pulumi/automation";
-import { findWarnings } from "../../../../sdk/fleet/messages";
+import { findAccessTables, findWarnings } from "../../../../sdk/fleet/messages";
+import { HANDOVER_HEADING } from "../../../../provider/shared/access/table";
 
 const STACK = "urn:pulumi:shop::gates::pulumi:pulumi:Stack::gates-shop";
 const COMPONENT = "urn:pulumi:shop::gates::portcullis:index:VaultCluster::vault";
@@ -27,4 +28,9 @@ test("names the component or provider of each warning, and leaves out notes, rep
         "`allowLockout` does not apply.",
         'With the provider "eu": Too few approvers stay.',
     ]);
+});
+
+test.each(["", "Who gets in at the account: 1 unchanged\n"])("keeps a hand-over after %j", (table) => {
+    const text = `${table}${HANDOVER_HEADING}\n  ada                   before their first call`;
+    expect(findAccessTables([createEvent("info", `${text}\nSomething else`)])).toEqual([text]);
 });

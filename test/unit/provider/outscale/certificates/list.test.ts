@@ -7,10 +7,11 @@ import { createCsr } from "../../../../../provider/pki/offline/create-csr";
 import { generatePrivateKey } from "../../../../../provider/pki/x509/keys";
 import { EC } from "../../../../support/outscale/account-program";
 import { currentAuthority } from "../../../../support/pki/certificates";
-import { home, put } from "../../engine/own-home";
+import { home, put, withOwnHome } from "../../engine/own-home";
 import { deployAccount, readSerial, useCalendar, type Account, type Change } from "./account";
 
 useCalendar();
+withOwnHome();
 const NEW_KEY = { clients: { operator: EC, ci: { keyAlgorithm: "EC-P384" } } } as const;
 const RENAMED = { clients: { operator: EC, ci2: EC } };
 const admitNames = (...cns: string[]) => ({ rules: { certificate: { cns } } });
