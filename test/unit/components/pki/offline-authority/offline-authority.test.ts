@@ -54,7 +54,7 @@ test.each<[string, () => Change]>([
         "trustedRoots[0]: It contains a private key",
         () => ({ trustedRoots: [tiers.root.key + tiers.root.pem] }),
     ],
-    ["larger than 1 MB", () => ({ trustedRoots: ["-".repeat(2_000_000)] })],
+    ["larger than 4 MB", () => ({ trustedRoots: ["-".repeat(4 * 1024 * 1024 + 1)] })],
     ["Its key is missing", () => ({ intermediate: {} })],
     [
         "cannot be combined",
