@@ -39,7 +39,7 @@ const ISSUER_SIGNING = `Sign ${formatSigning("issuer", "the intermediate")}, rep
 const STEPS: Readonly<Record<Tier, Steps>> = {
     root: {
         renewal: `${NEW_ROOT}, add it to \`trustedRoots\` (${ROOT_LIST}), and run \`pulumi up\` (step 1 of ${ROOT_GUIDE}).`,
-        afterExpiry: `${NEW_ROOT}, or take the next one from \`trustedRoots\`, and set it as \`signed.root\`, also in VaultPki (${ROOT_LIST}, in place of the old root's). Sign the intermediate, and then the server and the issuer, again. Deploy them in one \`pulumi up\`, and install the output \`roots\` on every client. ${NODES_DELAY}`,
+        afterExpiry: `${NEW_ROOT}, or take the next one from \`trustedRoots\`, and set it as \`signed.root\`, also in VaultPki (${ROOT_LIST}, in place of the old root's). Sign the intermediate, and then the server and the issuer, again. Deploy them in one \`pulumi up\`, and install the new root on every client. ${NODES_DELAY}`,
     },
     intermediate: {
         renewal: INTERMEDIATE_RENEWAL,

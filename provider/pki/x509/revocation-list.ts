@@ -1,5 +1,6 @@
 /** Parses certificate revocation lists (CRLs, RFC 5280, section 5), and relates them to certificates. */
 import { invalidInput } from "../../shared/errors";
+import { memoize, memoizeWeak } from "../../shared/memo";
 import {
     decodeTime,
     isMalformedDerError,
@@ -103,8 +104,13 @@ export function formatSerialNumber(serialNumber: bigint): string {
 }
 
 export function isSignedBy(list: RevocationList, authority: ParsedCertificate): boolean {
-    return list.issuer.equals(authority.subject) && verifySignature(list.der, authority.publicKey);
+    return list.issuer.equals(authority.subject) && verifyCached(authority)(list.der.toString("base64"));
 }
+
+/** Each check parses the same few lists anew, so they are cached by their contents. */
+const verifyCached = memoizeWeak(({ publicKey }: ParsedCertificate) =>
+    memoize((base64) => verifySignature(Buffer.from(base64, "base64"), publicKey), 8),
+);
 
 export function isRevoked(certificate: ParsedCertificate, list: RevocationList): boolean {
     // A new key of an authority often has the old name, and some authorities count serial numbers from 1 for each key.

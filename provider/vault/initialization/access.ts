@@ -202,7 +202,7 @@ function describeNodes(vault: string, value: unknown): Access {
         ...(authority.notAfter < (authorities[0] ?? authority).notAfter && {
             kind: "replaced",
             renewal:
-                "Remove it from `node.authorityPem` once the nodes' certificate is below another root, and run `pulumi up`.",
+                "Remove it from `node.authorityPem` once the nodes' certificate is below another root, and run `pulumi up`. If that argument is the output `roots`, take the former root's step instead.",
         }),
     }));
     return { gates: [{ ...gate, entries, unchecked: ["which certificate the nodes have"] }], expiries };

@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { SEED } from "../../support/shared/seed";
-import { Calendar } from "../../support/years/calendar";
+import { Calendar, TEN_YEARS } from "../../support/years/calendar";
 import { liveTenYears, recoverFromAbsence } from "./account/runs";
+import { findRefused } from "./vault/checks";
+import { VaultLife } from "./vault/life";
 
 describe("an OUTSCALE account over the years", function () {
     this.timeout(600_000);
@@ -35,4 +37,47 @@ describe("an OUTSCALE account over the years", function () {
         for (const error of errors)
             assert.match(error, /authority expired on .* from a backup address: 192/s);
     });
+});
+
+describe("three tiers and Vault's administrators", function () {
+    this.timeout(900_000);
+    let calendar: Calendar;
+    let life: VaultLife;
+    beforeEach(() => {
+        calendar = new Calendar(SEED);
+        life = new VaultLife(calendar);
+    });
+    afterEach(() => {
+        calendar.close();
+        life.platform.folder.close();
+    });
+
+    it("refuse nobody for ten years, and list everybody who gets in", async () => {
+        await life.start("outside");
+        life.planEvents();
+        await life.live(TEN_YEARS);
+        const { quietDays, stateSizes } = life;
+        calendar.note(`the state's size by month: ${stateSizes.join(" ")}`);
+        // The size rises and falls with the certificates that overlap, so the peaks of both halves are compared.
+        const growth = Math.max(...stateSizes.slice(60)) / Math.max(...stateSizes.slice(0, 60));
+        console.log(`    status was quiet on ${((100 * quietDays) / TEN_YEARS).toFixed(1)}% of the days`);
+        console.log(`    the state's peak is ${growth.toFixed(3)} times that of the first five years`);
+        assert.ok(quietDays >= 0.9 * TEN_YEARS);
+        assert.ok(growth <= 1.25);
+    });
+
+    for (const { age, rootAgeDays, refused } of [
+        { age: "a new root", rootAgeDays: 0, refused: [] },
+        { age: "a root that ends meanwhile", rootAgeDays: 3_300, refused: ["new leaves"] },
+    ])
+        it(`come back by the printed steps after 400 days of neglect, under ${age}`, async () => {
+            await life.start("VaultCluster", rootAgeDays);
+            await life.neglect(400);
+            const everybody = ["platform", "alice", "nodes", "server", "leaf", ...refused];
+            assert.deepEqual(Object.keys(findRefused(life.platform)), everybody);
+            await life.recover(10);
+            assert.equal(life.platform.cluster.hasRootToken, false);
+            await life.live(31);
+            assert.equal(life.quietDays, 31);
+        });
 });
