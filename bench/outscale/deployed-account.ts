@@ -11,6 +11,7 @@ import type { EngineStack } from "../../tools/pulumi/engine";
 import { COMPONENT_NAME, createAccountProgram, formatClientName } from "./account-program";
 import type { Scope } from "../scope";
 import { replaceWithCopies, readOutputs, encodeSecret, withInputs, type ResourceCopy } from "./state";
+import { describeHistory } from "../../provider/pki/clients/history";
 
 /** The timeout of the one-client deployment, which allows for a busy machine. */
 const UP_TIMEOUT_MS = 10 * 60_000;
@@ -40,10 +41,9 @@ export async function prepareDeployedAccount(
         );
 
     const copies = clientStates.map((state, index) => toResourceCopy(formatClientName(index), state));
-    const holders = clientStates.map(({ notAfter }, index) => ({
+    const holders = clientStates.map((_state, index) => ({
         name: formatClientName(index),
         commonName: formatClientName(index),
-        until: notAfter,
     }));
     const rule = { name: "certificate-1", asksForCertificate: true };
     const protect = clientStates.map(({ certificatePem }, index) => ({
@@ -68,7 +68,10 @@ export async function prepareDeployedAccount(
     setCommonNames(emulator, cns);
     // Two more resources list the clients, and must be updated to match: "-plan" checks the access rules before a
     // change, and "-settled" verifies afterwards that the identities in `protect` still have access.
-    const withUpdatedPlan = withInputs(withRule, `${COMPONENT_NAME}-plan`, { ...summary });
+    const certificateList = protect.flatMap(({ name, certificatePem }) =>
+        describeHistory(name, [certificatePem]),
+    );
+    const withUpdatedPlan = withInputs(withRule, `${COMPONENT_NAME}-plan`, { ...summary, certificateList });
     const settledInputs = storedCertificates.pack({ rules, protect });
     await stack.importState(withInputs(withUpdatedPlan, `${COMPONENT_NAME}-settled`, settledInputs));
     return stack;

@@ -16,6 +16,7 @@ const MAX_FORMER_RULES = 50;
 
 const ruleSchema = z.object({ ruleId: z.string().optional(), isKept: z.boolean().default(false) });
 const proofSchema = z.object({
+    component: z.string().optional(),
     rules: z.array(ruleSchema).default([]),
     protect: z.array(z.object({ name: z.string() })).default([]),
     leftRules: z.array(z.object({ ruleId: z.string(), protect: z.array(z.string()) })).default([]),
@@ -25,7 +26,8 @@ const proofSchema = z.object({
 function listPreviousRules(oldInputs: unknown): readonly FormerRule[] {
     const { success, data } = proofSchema.safeParse(oldInputs);
     if (!success) return [];
-    const protectedNames = data.protect.map(({ name }) => name);
+    // AccountMfa's rules take the identities from its plan, so a list of all clients for each would only fill the state.
+    const protectedNames = data.component !== undefined ? [] : data.protect.map(({ name }) => name);
     // `isKept` marks a rule that belongs to someone else, and is never deleted.
     const managedIds = data.rules.filter(({ isKept }) => !isKept).flatMap(({ ruleId }) => ruleId ?? []);
     return [...data.leftRules, ...managedIds.map((ruleId) => ({ ruleId, protect: protectedNames }))];

@@ -14,6 +14,8 @@ const UNDECIDABLE: Readonly<Record<string, string>> = {
 const WARNED = [
     "Exempt a second region from the denial of other regions",
     "Forbid the pipeline to take the account out of the organisation",
+    // Without `inUse`, nothing shows that they have switched.
+    "Drop the previous authority after everyone has switched, merged with adding a client",
 ];
 
 const toCases = (all: readonly PullRequest[]) =>
