@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, it } from "mocha";
 import { SEED } from "../../support/shared/seed";
 import { Calendar, TEN_YEARS } from "../../support/years/calendar";
 import { liveTenYears, recoverFromAbsence } from "./account/runs";
-import { findRefused } from "./vault/checks";
+import { countStoredExpired, findRefused } from "./vault/checks";
 import { VaultLife } from "./vault/life";
 
 describe("an OUTSCALE account over the years", function () {
@@ -62,8 +62,13 @@ describe("three tiers and Vault's administrators", function () {
         const growth = Math.max(...stateSizes.slice(60)) / Math.max(...stateSizes.slice(0, 60));
         console.log(`    status was quiet on ${((100 * quietDays) / TEN_YEARS).toFixed(1)}% of the days`);
         console.log(`    the state's peak is ${growth.toFixed(3)} times that of the first five years`);
+        const expiredCount = countStoredExpired(life.platform);
+        console.log(`    it still has ${expiredCount} expired certificates`);
         assert.ok(quietDays >= 0.9 * TEN_YEARS);
+        // Only the second half has a second root and intermediate.
         assert.ok(growth <= 1.25);
+        // Chains are dropped at the next change, so those of the root that has just ended are still there.
+        assert.ok(expiredCount <= 12);
     });
 
     for (const { age, rootAgeDays, refused } of [

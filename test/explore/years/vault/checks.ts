@@ -98,3 +98,12 @@ export function assertAllListed(platform: Platform, { gates, expiries }: StackRe
         );
     }
 }
+
+/** Counts the expired certificates that the state still has, by a line of their text. */
+export function countStoredExpired({ folder, everHeld, stack }: Platform): number {
+    const state = stack.export();
+    return [
+        ...folder.signed.map(({ pem }) => pem),
+        ...everHeld.map(({ certificatePem }) => certificatePem),
+    ].filter((pem) => getEnd(pem) < Date.now() && state.includes(pem.split("\n")[1] ?? "")).length;
+}
