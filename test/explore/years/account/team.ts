@@ -107,6 +107,14 @@ export class Team {
         const { details } = this.stack.status();
         const steps = readStatus(details);
         assert.ok(steps.needsUpdate || steps.handovers.length > 0, `There is no step to follow:\n${details}`);
+        for (const handover of steps.handovers) {
+            const { id } = this.newest.get(formatSource(handover)) ?? {};
+            assert.equal(
+                handover.confirmation,
+                id,
+                `status asks for what the output does not have:\n${details}`,
+            );
+        }
         this.#schedule(steps);
     }
 
