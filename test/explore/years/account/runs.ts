@@ -69,7 +69,7 @@ export async function recoverFromAbsence(
     const errors: string[] = [];
     await calendar.live(400, async () => {
         if (hasPipeline && calendar.isFirstOfMonth) {
-            const result = await team.tryToDeploy();
+            const result = await team.tryToDeploy({ skipPreview: true });
             if (typeof result === "string") errors.push(result);
         }
         team.check();
