@@ -61,7 +61,7 @@ function formatUrgentSections(report: StackReport): readonly Lines[] {
     const formatDue = (matches: (expiry: ExpiryReport) => boolean): Lines =>
         formatExpiries(due.filter(matches), Date.parse(report.at));
     return [
-        [`${sanitizeLine(report.stack)}: ${VERDICTS[report.state]}`],
+        [`${sanitizeLine(report.stack)}: ${formatVerdict(report)}`],
         withHeading(
             "Expired:",
             formatDue(({ isExpired }) => isExpired),
@@ -77,6 +77,13 @@ function formatUrgentSections(report: StackReport): readonly Lines[] {
         ),
         withHeading("Unknown:", formatFindings(report, "unknown")),
     ];
+}
+
+/** An unconfirmed hand-over stops raising an alarm when it ends, but must not read as if all were well. */
+function formatVerdict({ state, expiries }: StackReport): string {
+    return state === "ok" && expiries.some(({ kind }) => kind === "handover")
+        ? "nothing is due, but a holder may be locked out"
+        : VERDICTS[state];
 }
 
 function formatQuietSections(report: StackReport, limits: Limits): readonly Lines[] {

@@ -54,7 +54,8 @@ export function verifyAccess(
     notes.push(...warnAboutRenames(state, inputs), ...warnAboutEarlierCredentials(state, inputs, now));
     if (identity !== undefined)
         notes.push(...warnAboutOwnAccess(state, inputs, identity.certificatePem, now));
-    for (const text of [...review.tables, ...markWarnings([...review.warnings, ...notes])])
+    const handovers = announceHandovers(state, inputs);
+    for (const text of [...review.tables, ...handovers, ...markWarnings([...review.warnings, ...notes])])
         context.log?.(text);
 }
 
@@ -130,23 +131,43 @@ function staysExpired(item: string, { deployed, planned }: Gates, now: Date): bo
     });
 }
 
-/** Names the hand-overs that this change starts, and the certificates that it removes but an authority still admits. */
+/** Names the hand-overs that this change starts. */
+function announceHandovers(state: VaultInitializationState, inputs: Planned): readonly string[] {
+    const administrators = listPrintableAdministrators(state, inputs);
+    return state.administrators.flatMap((before) => {
+        if (!administrators.some((other) => isSameJson(other, before))) return [];
+        const step = formatHandover(before, administrators);
+        const isNew = step !== undefined && formatHandover(before, state.administrators) === undefined;
+        return isNew
+            ? `The administrator "${before.name}" must change over by ${formatEnd(before)}. ${step}`
+            : [];
+    });
+}
+
+function listPrintableAdministrators(
+    state: VaultInitializationState,
+    inputs: Planned,
+): readonly Administrator[] {
+    const { administrators } = inputs;
+    return isKnown<readonly Administrator[]>(administrators) &&
+        !isSecretInput("administrators", inputs, state)
+        ? administrators
+        : [];
+}
+
+function formatEnd(administrator: Administrator): string {
+    return parseCredential(administrator).notAfter.toISOString().slice(0, 10);
+}
+
+/** Names the certificates that this change removes, but that an authority still admits. */
 function warnAboutEarlierCredentials(
     state: VaultInitializationState,
     inputs: Planned,
     now: Date,
 ): readonly string[] {
-    const { administrators } = inputs;
-    if (!isKnown<readonly Administrator[]>(administrators) || isSecretInput("administrators", inputs, state))
-        return [];
+    const administrators = listPrintableAdministrators(state, inputs);
     return state.administrators.flatMap((before) => {
         const { name, certificatePem } = before;
-        const end = parseCredential(before).notAfter.toISOString().slice(0, 10);
-        if (administrators.some((other) => isSameJson(other, before))) {
-            const step = formatHandover(before, administrators);
-            const isNew = step !== undefined && formatHandover(before, state.administrators) === undefined;
-            return isNew ? `The administrator "${name}" must change over by ${end}. ${step}` : [];
-        }
         if (
             certificatePem === undefined ||
             administrators.some((other) => other.certificatePem === certificatePem)
@@ -155,7 +176,7 @@ function warnAboutEarlierCredentials(
         const match = matchAdministrator(administrators, certificatePem, now);
         return "refusal" in match
             ? []
-            : `The former certificate of "${name}" still gets in until ${end}, through the authority of "${match.name}". To end that, remove its name from \`commonNames\`.`;
+            : `The former certificate of "${name}" still gets in until ${formatEnd(before)}, through the authority of "${match.name}". To end that, remove its name from \`commonNames\`.`;
     });
 }
 

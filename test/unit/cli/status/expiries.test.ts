@@ -43,6 +43,7 @@ test.each([
 ] as const)("%s has its step, and alerts only if it needs attention", (heading, kind, now, state, step) => {
     const report = assessResources([record("one", [{ ...EXPIRY, kind }])], now);
     expect(report.state).toBe(state);
+    expect(formatReport(report).includes("may be locked out")).toBe(heading.startsWith("Ended"));
     expect(formatReport(report).trim().split(/\n\s*/).slice(1)).toEqual([
         heading,
         expect.stringContaining("the pass"),

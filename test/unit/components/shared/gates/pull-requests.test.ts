@@ -294,6 +294,15 @@ describe("a harmless change", () => {
     );
 
     test(
+        "names the deadline of an administrator's next certificate",
+        async () => {
+            const { text } = await tryPullRequest(admins(), admins({ platform: 0, "platform-next": 1 }));
+            expect(text).toMatch(/The administrator "platform" must change over by \d{4}-/);
+        },
+        TIMEOUT_MS,
+    );
+
+    test(
         "that limits SSH to the VPC passes once `protect` says that the caller is there",
         async () => {
             const limit = (...protect: string[]) =>

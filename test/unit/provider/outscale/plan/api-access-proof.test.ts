@@ -187,7 +187,7 @@ describe("fails before anything is retired", () => {
 
     test.each<["expired" | "server", string]>([
         ["expired", "expired on 2026-06-14T12:00:00Z"],
-        ["server", "its extendedKeyUsage lacks clientAuth"],
+        ["server", "Its extendedKeyUsage lacks clientAuth"],
     ])("a certificate: %s", async (who, why) => {
         const failure = await failed({ protect: [alice(who)] });
         expect(failure.name).toBe("LockoutError");
