@@ -46,7 +46,7 @@ export async function loadStackCertificates(context: RunContext, hasPlan = true)
     const plans = selectPlans(await exportStack(stack, { showSecrets: true }));
     const planStates = parsePlans(plans.map(({ outputs }) => outputs));
     getRunState(context).certificates.push(
-        ...planStates.flatMap(({ clientCertificates }) => clientCertificates),
+        ...planStates.flatMap((plan) => [...plan.clientCertificates, ...plan.formerCertificates]),
     );
 }
 

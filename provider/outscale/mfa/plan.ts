@@ -53,6 +53,7 @@ import {
 import { explainExpiredAuthority } from "../certificates/expired-authority";
 import { findUnconfirmedLosses, formatUnconfirmedLosses } from "../certificates/handover";
 import { toCertificateRules, updateCertificateList } from "../certificates/update-list";
+import { loadStackCertificates } from "../binding/stack-records";
 
 export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanState, OutscaleApi> = {
     ...apiAccessPlan,
@@ -61,6 +62,11 @@ export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanSt
         return hints?.plan === undefined
             ? checkPlainPlan(inputs, oldInputs, context)
             : checkPlan(inputs, revealSummary(oldInputs), { ...hints, plan: hints.plan }, context);
+    },
+    verify({ formerCertificates = [] }, _inputs, context) {
+        // After a failed deployment, the account may admit only these, and no resource's inputs have them.
+        getRunState(context).certificates.push(...formerCertificates);
+        return Promise.resolve();
     },
     diff(state, inputs, now) {
         // Only an update replaces the outputs, in which an older release left secret values in plain text.
@@ -141,6 +147,9 @@ async function checkPlan(
     if (failures.length > 0) return { inputs: {}, failures, declaredInputs: planned };
     const runState = getRunState(context);
     runState.certificates.push(...[inputs, rawInputs, oldInputs].flatMap(parseClientCertificates));
+    // Until a deployment has saved its outputs, only the plan's state has a replaced key that Pulumi may need.
+    if (oldInputs.component !== undefined && savedOutputs?.lastDeployment === undefined)
+        await loadStackCertificates(context);
     runState.preventsSelfLockout = true;
     const own = findOwnCertificates(hints.plan, context);
     const mayBeRenewed = own?.mayBeRenewed ?? hasUnknown(planned.clientCertificates);
