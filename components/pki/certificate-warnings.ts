@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { warn } from "../shared/warn";
 import { listRegisteredTrust } from "./stack-trust";
-import { tryReadBundle } from "../../provider/pki/x509/file-formats";
+import { tryReadBundle, withoutTrustedBlocks } from "../../provider/pki/x509/file-formats";
 import { parseCertificate, type ParsedCertificate } from "../../provider/pki/x509/parsed-certificate";
 import { isSameCertificate } from "../../provider/pki/x509/issuance";
 import { listRootWarnings, type CertificateWarning } from "../../provider/pki/chains/trusted-roots";
@@ -23,13 +23,18 @@ export function warnAboutCertificates(
         if (!isDeclaredRoot(certificate)) warn(`${property}: ${message}`, component);
 }
 
-/** Warns about the expired certificates of a bundle, once it is known. */
+/** Warns about the expired and the skipped certificates of a bundle, once it is known. */
 export function warnAboutBundle(
     component: pulumi.Resource,
     property: string,
     bundle: pulumi.Input<string | undefined>,
 ): void {
     pulumi.output(bundle).apply((content) => {
+        if (typeof content === "string" && withoutTrustedBlocks(content) !== content)
+            warn(
+                `${property}: Vault skips a TRUSTED CERTIFICATE. Remove it, or convert it with \`openssl x509\`.`,
+                component,
+            );
         const roots = tryReadBundle(content).map((pem) => parseCertificate(pem));
         warnAboutCertificates(component, property, listRootWarnings(roots, new Date()));
     });

@@ -9,7 +9,7 @@ import {
     type Fault,
     STRICT_REMEDY,
 } from "../../../provider/pki/chains/validate";
-import { NODE_CERTIFICATE, TLS_CLIENTS } from "../../../provider/pki/chains/profiles";
+import { SERVER_TIER, TLS_CLIENTS } from "../../../provider/pki/chains/profiles";
 
 /**
  * Returns the warnings about the chain.
@@ -29,7 +29,7 @@ export async function checkDraft(
         .sort((a, b) => b.notAfter.getTime() - a.notAfter.getTime());
     const hasLeaf = template.tier === "server";
     const path = [draft, ...followIssuers(issuer, latestFirst)];
-    const { problems, warnings } = validatePath(path, hasLeaf ? NODE_CERTIFICATE : TLS_CLIENTS, {
+    const { problems, warnings } = validatePath(path, hasLeaf ? SERVER_TIER : TLS_CLIENTS, {
         now,
         hasLeaf,
     });

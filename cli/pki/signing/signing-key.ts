@@ -59,7 +59,8 @@ export async function openSigner(flags: KeyFlags, allowUnencrypted = false): Pro
         );
     }
     if (allowUnencrypted && !isEncrypted(text)) return createKeySigner(normalisePrivateKey(text, "--key"));
-    const passphrase = await readPassphrase(flags, `Passphrase of ${key}: `);
+    // Any other file is refused, and has no passphrase to ask for.
+    const passphrase = isEncrypted(text) ? await readPassphrase(flags, `Passphrase of ${key}: `) : "";
     return createKeySigner(decryptPrivateKey(text, passphrase, "--key"));
 }
 

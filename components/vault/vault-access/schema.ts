@@ -29,6 +29,7 @@ import type {
 } from "./args";
 import { isMistakenEksIssuer } from "./eks";
 import { parseSigningKeys } from "./public-keys";
+import { withoutTrustedBlocks } from "../../../provider/pki/x509/file-formats";
 import { checkTrustedRoots } from "../../../provider/pki/chains/trusted-roots";
 
 const RESERVED_MOUNTS = new Map([
@@ -67,7 +68,9 @@ const policyField = checkedText((name) => {
         return `"${NODE_POLICY}" is for the cluster's nodes. Leave it out.`;
     return /^[^\s,\p{C}]+$/u.test(name) ? undefined : "Give the name of one policy, not its text.";
 });
-const caBundleField = parsedText((bundle) => checkTrustedRoots(bundle, new Date(), { allowsLeaves: true }));
+const caBundleField = parsedText((bundle) =>
+    checkTrustedRoots(withoutTrustedBlocks(bundle), new Date(), { allowsLeaves: true }),
+);
 
 const mfaSchema = schemaFor<VaultMfaArgs>()
     .fields({

@@ -55,8 +55,11 @@ export const TLS_CLIENTS: Profile = {
 /** Vault's `cert` auth method. It trusts an intermediate without its root. */
 export const VAULT_SIGN_IN: Profile = { purposes: ["clientAuth"], refuses: [...GO, "version1"] };
 
+/** A role of that method cannot be written with a certificate that Go cannot read. */
+export const VAULT_ROLE: Profile = { purposes: [], refuses: GO_PARSER };
+
 /** Vault on a node, which joins its peers and signs them in. */
-export const NODE_SERVER: Profile = { purposes: NODE_PURPOSES, refuses: [...GO, ...PLAIN_LEAF] };
+export const NODE_SERVER: Profile = { purposes: NODE_PURPOSES, refuses: GO };
 
 /** The Python service on a node. It creates its own TLS contexts, which are not strict even in Python 3.13. */
 export const NODE_SERVICE: Profile = {
@@ -71,6 +74,12 @@ export const NODE_CERTIFICATE: Profile = {
     purposes: NODE_PURPOSES,
     refuses: [...new Set([...NODE_SERVER.refuses, ...NODE_SERVICE.refuses])],
     warns: STRICT,
+};
+
+/** The server below the offline tiers. A CA in its place was signed as the wrong tier. */
+export const SERVER_TIER: Profile = {
+    ...NODE_CERTIFICATE,
+    refuses: ["leafAuthority", ...NODE_CERTIFICATE.refuses],
 };
 
 /** Both load every certificate that a node presents, even one that is on no path. */

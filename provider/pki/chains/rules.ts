@@ -96,8 +96,10 @@ const LEAF_RULES = {
     leafAuthority: ({ basicConstraints }) =>
         basicConstraints?.ca === true &&
         "It is itself a CA (CA:TRUE): anyone with its key could issue certificates.",
-    leafCertSign: ({ keyUsage }) =>
-        keyUsage?.has(KEY_USAGE_BIT.keyCertSign) === true && "Its keyUsage must not have keyCertSign.",
+    leafCertSign: ({ keyUsage, basicConstraints }) =>
+        basicConstraints?.ca !== true &&
+        keyUsage?.has(KEY_USAGE_BIT.keyCertSign) === true &&
+        "Its keyUsage must not have keyCertSign.",
     noPurposes: ({ extendedKeyUsage }, { purposes }) =>
         extendedKeyUsage === undefined && `It has no extendedKeyUsage, and needs ${purposes.join(" and ")}.`,
     noDigitalSignature: ({ keyUsage }) =>

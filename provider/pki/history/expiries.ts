@@ -23,7 +23,7 @@ import { formatCertificate, isSameAuthority, isSameCertificate, parseBundle } fr
 import { tryParseCertificate } from "../x509/parsed-certificate";
 import { findCertificateBlocks } from "../x509/pem";
 import { isSignedBy } from "../x509/revocation-list";
-import { findHandover } from "./handover";
+import { findHandover, findRootHandover } from "./handover";
 import {
     hasSameKey,
     isAccepted,
@@ -31,7 +31,14 @@ import {
     type KnownCertificate,
     type TrustView,
 } from "./known-certificates";
-import { describeRenewal, formatHandoverStep, formatKeyEnding, formatRootDrop, ROOT_MOVE } from "./steps";
+import {
+    describeRenewal,
+    formatHandoverStep,
+    formatKeyEnding,
+    formatRootDrop,
+    formatRootHandoverStep,
+    ROOT_MOVE,
+} from "./steps";
 
 /** In DevelopmentVault and OfflineAuthority's development mode, @pulumi/tls issues the certificates. */
 const DEVELOPMENT_STEPS = {
@@ -71,10 +78,16 @@ export function readSignedExpiries(
         })),
         ...offline
             .filter(({ owner }) => owner.type === "OfflineAuthority")
-            .map(({ owner, state }) => ({
-                owner,
-                expiries: describeHandover(state, trustByOwner.get(owner.id)?.latest?.inUse ?? [], records),
-            })),
+            .map(({ owner, state }) => {
+                const inUse = trustByOwner.get(owner.id)?.latest?.inUse ?? [];
+                return {
+                    owner,
+                    expiries: [
+                        ...describeHandover(state, inUse, records),
+                        ...describeRootHandover(state, inUse),
+                    ],
+                };
+            }),
         ...describeReplaced(offline, [...trustByOwner.values()], known),
         ...parts,
         ...signed.unread,
@@ -178,6 +191,17 @@ function describeHandover(
         what: "the server's earlier certificate chain",
         at,
         renewal: formatHandoverStep(handover.serialNumber),
+    }));
+}
+
+function describeRootHandover(history: ChainHistory, inUse: readonly string[]): readonly Expiry[] {
+    const handover = findRootHandover(history, inUse);
+    if (handover === undefined) return [];
+    return [...new Set(handover.ends.map((end) => end.toISOString()))].map((at) => ({
+        kind: "handover",
+        what: "the clients' earlier certificate of the root",
+        at,
+        renewal: formatRootHandoverStep(handover.fingerprint),
     }));
 }
 

@@ -1,7 +1,7 @@
 /** Finds the replaced chains that a server may still present, because nothing shows that it has a newer one. */
 import { findChainEnd, joinChain, type ChainHistory } from "../replaced-chains";
-import { isConfirmed } from "../valid-certificates";
-import { isSameCertificate, isSelfSigned, parseBundle } from "../x509/issuance";
+import { isConfirmed, shortenSerial } from "../valid-certificates";
+import { isSameAuthority, isSameCertificate, isSelfSigned, parseBundle } from "../x509/issuance";
 import type { ParsedCertificate } from "../x509/parsed-certificate";
 
 type Chain = readonly ParsedCertificate[];
@@ -9,7 +9,7 @@ type Chain = readonly ParsedCertificate[];
 export interface Handover {
     /** What the server must present: its certificate, and the authorities below the root. */
     readonly chain: Chain;
-    /** The serial number that confirms it: that of the lowest new certificate. */
+    /** What confirms it: the serial number of the lowest new certificate, or its fingerprint if that is ambiguous. */
     readonly serialNumber: string;
     /** When each chain ends that the server may still have, the oldest first. */
     readonly ends: readonly Date[];
@@ -27,7 +27,9 @@ export function findHandover(
         const added = chain.find(
             (each) => !(chains[index - 1] ?? []).some((old) => isSameCertificate(old, each)),
         );
-        return added === undefined ? [] : { chain, serialNumber: added.x509.serialNumber };
+        return added === undefined
+            ? []
+            : { chain, serialNumber: identifyAmong(added, chains.slice(0, index + 1).flat()) };
     });
     const confirmed = changes.findLastIndex(({ serialNumber }) => isConfirmed(serialNumber, inUse));
     const pending = changes.slice(Math.max(confirmed, 0), -1).map(({ chain }) => findChainEnd(chain));
@@ -36,4 +38,34 @@ export function findHandover(
     const ends = pending.filter((end, index) => end > lastChange || index === pending.length - 1);
     const current = changes.at(-1);
     return current === undefined || ends.length === 0 ? undefined : { ...current, ends };
+}
+
+/** `openssl ca` counts from the same number for each authority, so an earlier confirmation could match a new serial. */
+function identifyAmong(certificate: ParsedCertificate, others: Chain): string {
+    const { serialNumber, fingerprint256 } = certificate.x509;
+    const isAmbiguous = others.some(
+        (other) =>
+            !isSameCertificate(other, certificate) &&
+            shortenSerial(other.x509.serialNumber) === shortenSerial(serialNumber),
+    );
+    return isAmbiguous ? fingerprint256.replaceAll(":", "") : serialNumber;
+}
+
+/**
+ * Finds the earlier certificate of a root that was renewed for its key. Clients that still have it notice nothing until
+ * it ends. Its fingerprint confirms the new one, because `openssl x509` can renew a root with the same serial number.
+ */
+export function findRootHandover(
+    { certificates, replaced = [] }: ChainHistory,
+    inUse: readonly string[],
+): { readonly fingerprint: string; readonly ends: readonly Date[] } | undefined {
+    if (replaced.length === 0) return undefined;
+    const [root] = parseBundle(certificates.root ?? "");
+    if (root === undefined) return undefined;
+    const ends = replaced
+        .flatMap(({ chain }) => parseBundle(chain).slice(-1))
+        .filter((earlier) => earlier.notAfter < root.notAfter && isSameAuthority(earlier, root))
+        .map(({ notAfter }) => notAfter);
+    const fingerprint = root.x509.fingerprint256.replaceAll(":", "");
+    return ends.length === 0 || isConfirmed(fingerprint, inUse) ? undefined : { fingerprint, ends };
 }

@@ -79,6 +79,10 @@ export function formatHandoverStep(serialNumber: string): string {
     return `Give the output \`tls\` to every server that presents it. Then add "${shortenSerial(serialNumber)}" to \`inUse\`, and run \`pulumi up\`.`;
 }
 
+export function formatRootHandoverStep(fingerprint: string): string {
+    return `Install the output \`roots\` on every client. Then add "${shortenSerial(fingerprint)}" to \`inUse\`, and run \`pulumi up\`.`;
+}
+
 export function formatRootDrop(inUseUntil: string): string {
     return `Wait until ${formatTime(new Date(inUseUntil))}, and until every server has the new chain. Then remove the old root from \`trustedRoots\`, and its list from \`revocation.lists\`, run \`pulumi up\`, and remove it from every client (step 3 of ${ROOT_GUIDE}).`;
 }

@@ -6,7 +6,7 @@ import { NO_NAMES, quoteNames } from "./general-names";
 import { findDisallowedNames, type NameConstraints, readNameConstraints } from "./name-constraints";
 import type { Tier } from "./tiers";
 import { validatePath, describeFault, type Fault, type Verdict, STRICT_REMEDY } from "../chains/validate";
-import { NODE_CERTIFICATE, TLS_CLIENTS } from "../chains/profiles";
+import { SERVER_TIER, TLS_CLIENTS } from "../chains/profiles";
 
 const NAMES_REMEDY = "Remove those names, or widen the constraints.";
 
@@ -68,7 +68,7 @@ function validateLinks(links: readonly ChainLink[], now: Date): Verdict {
     const hasLeaf = links[0]?.tier === "server";
     return validatePath(
         links.map(({ certificate }) => certificate),
-        hasLeaf ? NODE_CERTIFICATE : TLS_CLIENTS,
+        hasLeaf ? SERVER_TIER : TLS_CLIENTS,
         {
             now,
             hasLeaf,

@@ -26,6 +26,7 @@ const PEM_KIND = {
 };
 /** OpenSSL's own format, which can also say that a certificate is distrusted. Go skips it. */
 const TRUSTED = "TRUSTED CERTIFICATE";
+const TRUSTED_BLOCK = /-----BEGIN TRUSTED CERTIFICATE-----[^-]*-----END TRUSTED CERTIFICATE-----/g;
 
 const COMPLETE_BLOCK = /(-----BEGIN [A-Z0-9 ]+-----[^-#]*-----END [A-Z0-9 ]+-----)/;
 /** What remains of a block that is cut short, or whose hyphens an editor has changed. */
@@ -105,10 +106,15 @@ export function readBundle(content: string, property?: string): readonly string[
     });
 }
 
-/** Returns no certificates for what `readBundle` refuses, or what is no text, such as the output of a mock. */
+/** Skips each TRUSTED CERTIFICATE, as Go does. A text with no other certificate stays, for `readBundle` to explain. */
+export function withoutTrustedBlocks(content: string): string {
+    return content.includes("-----BEGIN CERTIFICATE-----") ? content.replaceAll(TRUSTED_BLOCK, "") : content;
+}
+
+/** Returns no certificates for an unreadable file, or what is no text, such as the output of a mock. */
 export function tryReadBundle(content: unknown): readonly string[] {
     try {
-        return typeof content === "string" ? readBundle(content) : [];
+        return typeof content === "string" ? readBundle(withoutTrustedBlocks(content)) : [];
     } catch (error) {
         if (error instanceof PortcullisError) return [];
         throw error;

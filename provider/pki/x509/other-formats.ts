@@ -51,7 +51,7 @@ export function detectOtherFormat(
     if (text.includes("-----BEGIN TRUSTED CERTIFICATE-----")) {
         return {
             problem: "It is a TRUSTED CERTIFICATE, OpenSSL's own format.",
-            remedy: `Convert it: \`openssl x509 -in ${path} -out certificate.pem\`.`,
+            remedy: `Convert it: \`openssl x509 -in ${path} -out certificate.pem\`. That reads only the first certificate, so split a bundle first.`,
         };
     }
     const isPkcs7Pem = /-----BEGIN (?:PKCS7|CMS)-----/.test(text);

@@ -9,6 +9,7 @@ import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-
 import type { Access, Entry, Expiry, Gate } from "../../shared/access/gate";
 import {
     administratorSchema,
+    findSignInProblem,
     formatHandover,
     getPartnerName,
     NEXT_SUFFIX,
@@ -47,7 +48,9 @@ export function describeInitializationAccess(
     const gate: Gate = {
         id: ADMINISTRATORS_GATE,
         title: `the administration of ${vault}`,
-        entries: administrators.flatMap((admin) => listEntries(admin, authorities)),
+        entries: administrators
+            .filter((admin) => findSignInProblem(admin) === undefined)
+            .flatMap((admin) => listEntries(admin, authorities)),
         protectBy: ["subject"],
         unknown: isComplete ? [] : ["`administrators`"],
         unchecked: listUnchecked(data, administrators),

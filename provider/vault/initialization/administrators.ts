@@ -9,7 +9,7 @@ import { joinNames } from "../../shared/text/join-names";
 import { ADMINISTRATOR_POLICY } from "./policies";
 import { isSameCertificate } from "../../pki/x509/issuance";
 import { validatePath, validateChain, describeFault } from "../../pki/chains/validate";
-import { VAULT_SIGN_IN } from "../../pki/chains/profiles";
+import { VAULT_ROLE, VAULT_SIGN_IN } from "../../pki/chains/profiles";
 
 export const ROLE_PREFIX = "administrator-";
 
@@ -140,6 +140,12 @@ export function findSignInProblem(
     return fault && toClause(fault.problem);
 }
 
+export function canWriteRole(administrator: Administrator): boolean {
+    return (
+        validatePath([parseCredential(administrator)], VAULT_ROLE, { hasLeaf: false }).problems.length === 0
+    );
+}
+
 function toClause(sentence: string): string {
     return sentence.replace(/^(?:It|An)/, (word) => word.toLowerCase()).replace(/\.$/, "");
 }
@@ -148,9 +154,14 @@ const EXPIRED_STEP =
     'Replace it, and deploy as another administrator, or see "Nobody can sign in" in docs/vault-recovery.md.';
 const EXPIRY_WARNING_MS = 30 * 86_400_000;
 
-/** Builds the preview warning about administrator certificates that expire soon or have expired, if there are any. */
+/** Builds the preview warning about administrator certificates that expire soon, have expired or cannot work. */
 export function buildExpiryWarning(administrators: readonly Administrator[], now: Date): string | undefined {
     const lines = administrators.flatMap((administrator) => {
+        const problem = findSignInProblem(administrator);
+        if (problem !== undefined)
+            return [
+                `  "${administrator.name}": nobody can sign in with it: ${problem}. Replace or remove it.`,
+            ];
         const { notAfter } = parseCredential(administrator);
         if (notAfter.getTime() - now.getTime() > EXPIRY_WARNING_MS) return [];
         const day = notAfter.toISOString().slice(0, 10);
@@ -241,7 +252,7 @@ export function formatHandover(
 ): string | undefined {
     const { name } = administrator;
     const successor = all.find((other) => other.name === getPartnerName(name));
-    if (successor === undefined) return undefined;
+    if (successor === undefined || findSignInProblem(successor) !== undefined) return undefined;
     const gainMs =
         parseCredential(successor).notAfter.getTime() - parseCredential(administrator).notAfter.getTime();
     const isNext = name.endsWith(NEXT_SUFFIX);

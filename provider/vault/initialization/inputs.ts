@@ -6,17 +6,19 @@ import { PortcullisError } from "../../shared/errors";
 import { pemSchema } from "../../pki/fields";
 import { isRegion } from "../../shared/region";
 import { UNKNOWN, type CheckFailure, type PlannedInputs } from "../../engine/resource";
-import { administratorSchema, caCertificatesSchema, findSignInProblem } from "./administrators";
+import { administratorSchema, caCertificatesSchema, canWriteRole, findSignInProblem } from "./administrators";
 import { CLUSTER_SIZES, resolveAutopilot, type AutopilotChoice, type ClusterSize } from "./autopilot";
 import { developmentSchema, validateDevelopment } from "./development";
 import { normalisePgpKey } from "./pgp";
-import { readBundle } from "../../pki/x509/file-formats";
+import { readBundle, withoutTrustedBlocks } from "../../pki/x509/file-formats";
 
 const HOST_NAME =
     /^(?=.{1,253}$)([a-z0-9_]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/i;
 const dnsNameSchema = z.string().regex(HOST_NAME, { error: "Use a full DNS name, without an asterisk." });
 
-const caBundleSchema = pemSchema("authorities' certificates", (text) => readBundle(text).join(""));
+const caBundleSchema = pemSchema("authorities' certificates", (text) =>
+    readBundle(withoutTrustedBlocks(text)).join(""),
+);
 
 const pgpKeySchema = z
     .string({ error: "Give a PGP public key, armored or in base64." })
@@ -163,11 +165,16 @@ export function validateInitialization(inputs: Planned, lastInputs: unknown): re
     ];
 }
 
-/** Dates are left out: an expired administrator only causes a warning, so that the others can still deploy. */
+/** An expired administrator, or an unusable one beside others, only causes a warning, so that the others can deploy. */
 function validateAdministrators({ administrators }: Planned): readonly CheckFailure[] {
-    return (Array.isArray(administrators) ? administrators : []).flatMap((item, index) => {
-        const administrator = administratorSchema.safeParse(item).data;
-        const problem = administrator && findSignInProblem(administrator);
+    const parsed = (Array.isArray(administrators) ? administrators : []).map(
+        (item) => administratorSchema.safeParse(item).data,
+    );
+    // One that is unknown in a preview is checked again in the update.
+    const hasUsable = parsed.some((item) => item === undefined || findSignInProblem(item) === undefined);
+    return parsed.flatMap((administrator, index) => {
+        if (administrator === undefined || (hasUsable && canWriteRole(administrator))) return [];
+        const problem = findSignInProblem(administrator);
         if (problem === undefined) return [];
         const reason = `Vault would let nobody sign in with this certificate: ${problem}. Give another one, or remove this administrator.`;
         return { property: `administrators[${index}]`, reason };

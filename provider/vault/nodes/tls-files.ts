@@ -5,7 +5,7 @@ import { isKnown } from "../../engine/inputs";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
 import type { CheckFailure, PlannedInputs } from "../../engine/resource";
 import { readPrivateKey } from "./tls-pem";
-import { readBundle, tryReadBundle } from "../../pki/x509/file-formats";
+import { readBundle, tryReadBundle, withoutTrustedBlocks } from "../../pki/x509/file-formats";
 import { isSelfSigned, withLeafFirst } from "../../pki/x509/issuance";
 import {
     validatePath,
@@ -30,6 +30,8 @@ export interface TlsFiles {
     readonly authorities: string;
 }
 
+const AUTHORITY_WARNING =
+    "The nodes' certificate is itself a CA (CA:TRUE), so anyone with a node's key can issue certificates that its clients trust. Issue one with CA:FALSE from a separate authority.";
 const NAMES_REMEDY = "Issue it without those names, or from another authority.";
 const REMEDIES: Partial<Record<Fault["rule"], string>> = {
     early: "Wait until then, or correct the clock that is wrong.",
@@ -53,7 +55,9 @@ export function validateTlsFiles(files: PlannedInputs<TlsFiles>, now: Date): rea
     const { serverName, certificate, authorities, publicKey } = files;
     const failures = (["certificate", "authorities"] as const).flatMap((property) => {
         const content = files[property];
-        return isKnown(content) ? collectFailures(() => readBundle(content, property)) : [];
+        return isKnown(content)
+            ? collectFailures(() => readBundle(withoutTrustedBlocks(content), property))
+            : [];
     });
     const { leaf, ...pools } = parseFiles(
         isKnown(certificate) ? certificate : "",
@@ -68,7 +72,7 @@ export function validateTlsFiles(files: PlannedInputs<TlsFiles>, now: Date): rea
     ];
 }
 
-/** Lists expired authorities, and what only strict clients refuse. Lists nothing for files that are refused. */
+/** Lists a leaf that is a CA, expired authorities, and what only strict clients refuse. Lists nothing for files that are refused. */
 export function listTlsWarnings(
     certificate: string,
     authorities: string,
@@ -76,8 +80,9 @@ export function listTlsWarnings(
 ): readonly CertificateWarning[] {
     const { leaf, ...pools } = parseFiles(certificate, authorities);
     const verdict = leaf && validateChain(leaf, pools, NODE_SERVICE, now);
-    if (verdict === undefined || verdict.problems.length > 0) return [];
+    if (leaf === undefined || verdict === undefined || verdict.problems.length > 0) return [];
     return [
+        ...(leaf.basicConstraints?.ca === true ? [{ certificate: leaf, message: AUTHORITY_WARNING }] : []),
         ...listRootWarnings(pools.trusted, now),
         ...verdict.warnings.map((fault) => ({
             certificate: fault.certificate,

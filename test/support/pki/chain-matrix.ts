@@ -145,12 +145,26 @@ function createBundles(root: Issued, middle: Issued, leaf: Issued): Record<strin
     const oldMiddle = issue("middle", root, { key: middle.key, ...EXPIRED });
     const identified = (value: string) =>
         issue("middle", root, { key: middle.key, ...having("authorityKeyIdentifier", value) });
+    const alone = issue("leaf");
+    const plain = issue("leaf", undefined, {
+        extensions: { ...AUTHORITY, keyUsage: "", extendedKeyUsage: "" },
+    });
     const policy = { certificatePolicies: "1.2.3" };
     const demanding = issue("middle", root, {
         extensions: { ...policy, policyConstraints: "requireExplicitPolicy:0" },
     });
     return {
         "a proper chain": toFiles([leaf, middle], [root]),
+        "a leaf without extendedKeyUsage": toFiles(
+            [issue("leaf", middle, having("extendedKeyUsage", "")), middle],
+            [root],
+        ),
+        "a server that is a CA": toFiles(
+            [issue("leaf", middle, having("basicConstraints", "critical,CA:TRUE")), middle],
+            [root],
+        ),
+        "a self-signed server": toFiles([alone], [alone]),
+        "a self-signed server from `openssl req -x509`": toFiles([plain], [plain]),
         "a gap": toFiles([leaf], [root]),
         "no root": toFiles([leaf], [middle]),
         "another root of the same name": toFiles([leaf, middle, root], [namesake]),

@@ -46,8 +46,26 @@ export function listNotices(
             ...describeReplacedKeys(change, working, view),
             ...describeRoots(change, view),
         ],
-        warnings: describeRevokedKeys(change, working, view),
+        warnings: [...describeRevokedKeys(change, working, view), ...describeForgotten(change)],
     };
+}
+
+/** The history is stored with the certificates, so it goes when the last of them does. */
+function describeForgotten({ declared, deployed, now }: PlannedChange): readonly string[] {
+    if (declared.chain.length > 0 || deployed.history === undefined) return [];
+    const names = listKnownCertificates([deployed.history])
+        .filter(
+            ({ certificate, isCurrent }) =>
+                !isCurrent && certificate.notAfter > now && !isListed(certificate, deployed.lists),
+        )
+        .map(
+            ({ tier, certificate }) =>
+                `${tier} ${certificate.x509.serialNumber} (until ${formatTime(certificate.notAfter)})`,
+        );
+    if (names.length === 0) return [];
+    return [
+        `Without \`signed\`, the stack forgets these earlier certificates, even if you restore it later: ${names.join(", ")}. To keep them listed, leave \`signed.root\` in place. Otherwise note their serial numbers, which you need to revoke them.`,
+    ];
 }
 
 function describeHandover({ declared, deployed, history, now }: PlannedChange): readonly string[] {

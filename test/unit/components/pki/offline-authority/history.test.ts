@@ -6,6 +6,9 @@ import { join } from "node:path";
 import { mock } from "node:test";
 import { afterEach, beforeEach, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
+import { addSignature } from "../../../../../cli/pki/sign/create-certificate";
+import { parseChildren, requireElement } from "../../../../../provider/pki/x509/der";
+import { sequence } from "../../../../../provider/pki/x509/der-writer";
 import { getListAddress } from "../../../../../provider/pki/offline/list-address";
 import { listReplacedChains, type ChainHistory } from "../../../../../provider/pki/replaced-chains";
 import { parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
@@ -13,7 +16,7 @@ import { encodePem } from "../../../../../provider/pki/x509/pem";
 import { OfflineAuthority, VaultCluster, VaultPki } from "../../../../../sdk/vault";
 import { daysFromNow, NOW } from "../../../../support/pki/certificates";
 import { signList } from "../../../../support/pki/lists";
-import { certified, makeTiers, SERVER_NAMES, type Rung } from "../../../../support/pki/tiers";
+import { certified, makeTiers, SERVER_NAMES, signerOf, type Rung } from "../../../../support/pki/tiers";
 import { clusterArgs } from "../../../../support/vault/cluster/cluster-arguments";
 import { SimulatedStack } from "../../../../support/years/simulated-stack";
 import { useTemporaryFolders } from "../../../cleanup";
@@ -295,4 +298,48 @@ test("the history does not grow with renewals", async () => {
         history = { certificates, replaced: listReplacedChains(history, { certificates }, daysFromNow(day)) };
     }
     expect(history.replaced).toHaveLength(2);
+});
+
+test("a root that is renewed for its key needs attention until the clients have it", async () => {
+    const { tiers, up, list, readState } = await deployPki();
+    const { subject, publicKey, notAfter } = parseCertificate(tiers.root.pem);
+    const renewal = { subject, publicKey, issuerPem: undefined, notAfter: daysFromNow(6000) };
+    await up({ root: await certified("root", tiers.issuer.request, tiers.root, renewal) });
+    expect(readState()).toBe("attention");
+    expect(list("handover").map(({ at }) => new Date(at))).toEqual([notAfter]);
+    await up({ inUse: [...(list("handover")[0]?.renewal.match(/(?<=add ")\w+/g) ?? [])] });
+    expect(readState()).toBe("ok");
+});
+
+test("a confirmation does not count for a later certificate with the same serial number", async () => {
+    const { tiers, sign, up, readState } = await deployPki();
+    const renumber = async (pem: string, { key }: Rung) => {
+        const [body] = parseChildren(new X509Certificate(pem).raw);
+        const fields = parseChildren(requireElement(body).raw).map(({ raw }) => raw);
+        const numbered = sequence(...fields.with(1, Buffer.from("02021001", "hex")));
+        return encodePem("CERTIFICATE", await addSignature(numbered, signerOf(key)));
+    };
+    await up({ server: await renumber(await sign("server", 600), tiers.intermediate), inUse: ["1001"] });
+    expect(readState()).toBe("ok");
+    const printed = await up({ intermediate: await renumber(await sign("intermediate", 2000), tiers.root) });
+    expect(readState()).toBe("attention");
+    await up({ inUse: [...(printed.match(/(?<=add ")\w+/g) ?? [])] });
+    expect(readState()).toBe("ok");
+});
+
+test("removing `signed` names the certificates that are forgotten, and leaving the root keeps them", async () => {
+    const { tiers, sign, up, files, stack } = await deployPki();
+    const serialNumber = readSerial(files.server);
+    await up({ server: await sign("server", 600) });
+    const leave = async (signed: { root?: string }) => {
+        const args = { intermediate: { request: tiers.intermediate.request }, server: SERVER_NAMES, signed };
+        const { printed, error } = await stack.up(() => ({
+            valid: new OfflineAuthority("acme", args).validCertificates,
+        }));
+        expect(error).toBeUndefined();
+        return printed.find((text) => text.includes("the stack forgets"));
+    };
+    expect(await leave({ root: files.root })).toBeUndefined();
+    expect(stack.outputs.valid).toContainEqual(expect.objectContaining({ serialNumber }));
+    expect(await leave({})).toContain(serialNumber);
 });

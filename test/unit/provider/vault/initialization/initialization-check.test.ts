@@ -1,6 +1,7 @@
 /** What VaultInitialization refuses at preview, property by property, and the defaults it fills in. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { UNKNOWN, type CheckFailure } from "../../../../../provider/engine/resource";
+import { describeInitializationAccess } from "../../../../../provider/vault/initialization/access";
 import { vaultInitialization } from "../../../../../provider/vault/initialization/initialization";
 import { normalisePgpKey } from "../../../../../provider/vault/initialization/pgp";
 import { makeHolders, NOW, type Holders } from "../../../../support/shared/holders";
@@ -350,4 +351,29 @@ test("an administrator's authority that is only for servers is refused, and an e
         { property: "administrators[0]", reason: expect.stringContaining("lacks clientAuth") },
     ]);
     expect(checkAuthority(holders.authorities.ended.certificatePem)).toEqual([]);
+});
+
+test("an unusable administrator beside a usable one causes a warning, and is no way in and no successor", async () => {
+    const { pem } = await authority({ extendedKeyUsage: [SERVER_AUTH], notAfter: new Date("2045-01-01") });
+    const administrators = [
+        { name: "alice", certificatePem: holders.alice.certificatePem },
+        { name: "alice-next", authorityPem: pem, commonNames: ["bob"] },
+    ];
+    const result = check(given({ administrators }));
+    expect(result.failures).toEqual([]);
+    expect(JSON.stringify(result)).toContain(
+        "nobody can sign in with it: its extendedKeyUsage lacks clientAuth",
+    );
+    const access = describeInitializationAccess("vault", result.inputs);
+    expect(access?.gates[0]?.entries.map(({ who }) => who)).toEqual(["alice"]);
+    expect(access?.expiries[0]?.kind).toBeUndefined();
+});
+
+test("`caCertificatePem` skips a TRUSTED CERTIFICATE beside another, and explains one that is alone", () => {
+    const plain = holders.authorities.a.certificatePem;
+    const trusted = holders.authorities.ended.certificatePem.replaceAll("CERTIFICATE", "TRUSTED CERTIFICATE");
+    expect(check(given({ caCertificatePem: plain + trusted }))).toEqual(
+        check(given({ caCertificatePem: plain })),
+    );
+    expect(check(given({ caCertificatePem: trusted })).failures[0]?.reason).toContain("openssl x509");
 });

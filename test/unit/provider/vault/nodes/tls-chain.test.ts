@@ -99,13 +99,7 @@ describe("a leaf", () => {
     const WEAK = `certificate: Its key must be RSA of at least 2048 bits, P-256, P-384, P-521 or Ed25519. ${ANEW}`;
 
     test.each<[string, Wishes, string[]]>([
-        [
-            "of an authority",
-            { basicConstraints: basic(true) },
-            [
-                "certificate: It is itself a CA (CA:TRUE): anyone with its key could issue certificates. Issue a new certificate.",
-            ],
-        ],
+        ["of an authority", { basicConstraints: basic(true) }, []],
         [
             "that begins tomorrow",
             { notBefore: daysFromNow(1) },

@@ -1,7 +1,11 @@
 /** The nodes' TLS files: each way in which they would not serve, and that no word of a refusal holds a key. */
 import { createPrivateKey } from "node:crypto";
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import { derivePublicKeyPem, validateTlsFiles } from "../../../../../provider/vault/nodes/tls-files";
+import {
+    derivePublicKeyPem,
+    listTlsWarnings,
+    validateTlsFiles,
+} from "../../../../../provider/vault/nodes/tls-files";
 import { Declarations } from "../../../../../provider/engine/declarations";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
 import { tlsFilesCheck } from "../../../../../provider/vault/nodes/tls-files-check";
@@ -61,6 +65,29 @@ test("a chain over an intermediate, among several roots", async () => {
     ]);
 });
 
+test("a certificate without extendedKeyUsage serves both purposes", async () => {
+    expect(failures(await tlsFiles({ extendedKeyUsage: null }))).toEqual([]);
+});
+
+test("a self-signed CA works as the nodes' certificate, with a warning", async () => {
+    const { certificatePem: certificate, privateKeyPem: privateKey } = await currentAuthority("vault", {
+        keyUsage: null,
+        extra: [alternativeNames(SERVER_NAME)],
+    });
+    expect(failures({ certificate, privateKey, authorities: certificate })).toEqual([]);
+    expect(listTlsWarnings(certificate, certificate, NOW).map(({ message }) => message)).toEqual([
+        expect.stringContaining("is itself a CA"),
+    ]);
+});
+
+test("a TRUSTED CERTIFICATE is skipped, so it cannot be the root of the chain", () => {
+    const mark = (pem: string) => `\n${pem.replaceAll("CERTIFICATE", "TRUSTED CERTIFICATE")}`;
+    expect(failures({ ...good, authorities: good.authorities + mark(root.certificatePem) })).toEqual([]);
+    expect(failures({ ...good, authorities: root.certificatePem + mark(good.authorities) })).toMatchObject([
+        { property: "authorities" },
+    ]);
+});
+
 describe("refused", () => {
     const USAGES = "Issue one with both serverAuth and clientAuth: nodes also sign in with it.";
 
@@ -84,11 +111,6 @@ describe("refused", () => {
             "for clients alone",
             { extendedKeyUsage: [CLIENT_AUTH] },
             `Its extendedKeyUsage lacks serverAuth. ${USAGES}`,
-        ],
-        [
-            "for nothing said",
-            { extendedKeyUsage: null },
-            "It has no extendedKeyUsage, and needs serverAuth and clientAuth. Issue a new certificate.",
         ],
         [
             "ended",
