@@ -2,6 +2,7 @@
 import {
     groupByHolder,
     hasExpired,
+    isSameCertificate,
     type CertificateList,
     type ListedCertificate,
 } from "../../pki/clients/history";
@@ -15,7 +16,7 @@ const MAX_DATES = 4;
 
 /** @param unmanaged the account's rules that the program does not manage */
 export function describeEarlierAccess(
-    { list, rules }: UpdatedList,
+    { list, rules, departed }: UpdatedList,
     unmanaged: readonly CertificateRule[],
     kind: AuthorityKind,
     now: Date,
@@ -52,8 +53,17 @@ export function describeEarlierAccess(
     const hasLeft = ({ holder }: ListedCertificate): boolean =>
         histories.get(holder)?.at(-1)?.status !== "current";
     const leavers = admitted.filter(hasLeft);
+    // A renamed client's certificate is listed under the new name, and the former name has lost nothing.
+    const renamed = departed.filter((old) =>
+        admitted.some(
+            (item) =>
+                item.status === "earlier" &&
+                item.commonName === old.commonName &&
+                isSameCertificate(item, { ...old, holder: item.holder }),
+        ),
+    );
     return {
-        leavers: leavers.map(({ holder }) => holder),
+        leavers: [...leavers, ...renamed].map(({ holder }) => holder),
         lines: [
             ...formatGroups(LEAVERS_TITLE, leavers),
             ...formatGroups(

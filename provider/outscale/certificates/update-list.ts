@@ -12,6 +12,7 @@ import {
     readAuthorityId,
     subtractCertificates,
     type CertificateList,
+    type Histories,
 } from "../../pki/clients/history";
 import { readIssuedCertificates } from "../../pki/clients/stored-clients";
 import { tryParseCertificate } from "../../pki/x509/parsed-certificate";
@@ -69,6 +70,8 @@ export interface UpdatedList {
     readonly recipients: ReadonlySet<string>;
     /** The clients whose certificates were issued elsewhere. */
     readonly given: ReadonlySet<string>;
+    /** The last certificates of the clients whom this update removes or renames, under their former names. */
+    readonly departed: CertificateList;
 }
 
 export async function updateCertificateList(sources: ListSources, context: ApiContext): Promise<UpdatedList> {
@@ -103,7 +106,7 @@ export async function updateCertificateList(sources: ListSources, context: ApiCo
     const leavers = previous.filter(({ status, holder }) => status === "current" && !histories.has(holder));
     const known = await completeFromState(previous, leavers, { ...sources, authorityPems }, context);
     const inUse = asArray(sources.inUse).filter((item) => typeof item === "string");
-    const merged = applyConfirmations(mergeHistories(known, histories), inUse);
+    const merged = applyConfirmations(mergeHistories(followRenames(known, histories), histories), inUse);
     const horizon = findHorizon(
         [...new Set(plannedPems), ...clients.map(({ certificatePem }) => certificatePem)],
         context.now(),
@@ -124,12 +127,33 @@ export async function updateCertificateList(sources: ListSources, context: ApiCo
     return {
         list,
         rules,
+        departed: [...leavers, ...finished].filter(
+            ({ status, holder }) => status === "current" && !histories.has(holder),
+        ),
         recipients: new Set([
             ...unannounced.map(({ holder }) => holder),
             ...clients.filter(({ name }) => findStored(name)?.isKept === false).map(({ name }) => name),
         ]),
         given: new Set(clients.filter(({ isGiven }) => isGiven).map(({ name }) => name)),
     };
+}
+
+/** A client who joins with the common name of one who leaves was renamed, and still uses that one's certificates. */
+function followRenames(known: CertificateList, clients: Histories): CertificateList {
+    const current = known.filter(({ status }) => status === "current");
+    const holders = new Set(current.map(({ holder }) => holder));
+    const joiners = [...clients].flatMap(([name, history]) => (holders.has(name) ? [] : history.slice(-1)));
+    const newNames = new Map(
+        current
+            .filter(({ holder, commonName }) => !clients.has(holder) && commonName !== "")
+            .map(({ holder, commonName }) => [
+                holder,
+                joiners.find((item) => item.commonName === commonName)?.holder,
+            ]),
+    );
+    return known.map((item) =>
+        item.status === "removed" ? item : { ...item, holder: newNames.get(item.holder) ?? item.holder },
+    );
 }
 
 /** Adds what only the state has: all that an older release left, and what a targeted run issued to a leaver. */

@@ -43,6 +43,9 @@ export const authorityGeneration: ResourceType<
         // If the last deployment's outputs list this generation but the resource is new, the key was lost.
         const isNew = Object.keys(oldInputs).length === 0;
         const savedPem = isNew && savedOutputs ? findGenerationPem(savedOutputs, hints.part) : undefined;
+        const successorPem = savedOutputs && findGenerationPem(savedOutputs, String(Number(hints.part) + 1));
+        if (isNew && hints.isIssuing !== true && savedPem === undefined && successorPem !== undefined)
+            context.log?.(formatReturnWarning(hints.part, result.inputs.privateKeyFile !== undefined));
         const lostPem = savedPem && (await isOnAccount(savedPem, context)) ? savedPem : undefined;
         const recoveredPem = typeof oldInputs.recoveredPem === "string" ? oldInputs.recoveredPem : lostPem;
         if (recoveredPem === undefined) return result;
@@ -85,6 +88,14 @@ async function isOnAccount(pem: string, context: Context<OutscaleApi>): Promise<
         throw error;
     });
     return isUploaded ?? true;
+}
+
+/** A key file outlives its generation, and is used again if that generation returns. */
+function formatReturnWarning(generation: string, hasKeyFile: boolean): string {
+    const effect = hasKeyFile
+        ? "If its key file still exists, that key and its certificates get in again, even if they have leaked."
+        : "It gets a new key, so its earlier certificates stay refused.";
+    return `warning: This change brings back generation ${generation} of the authority. ${effect} To keep it out, set \`authority.keepPrevious: false\` until you raise \`generation\`.`;
 }
 
 function lostKeyFailure(generationNumber: number): CheckFailure {

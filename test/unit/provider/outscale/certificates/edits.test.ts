@@ -1,0 +1,46 @@
+/** Edits that look like tidying up must not hide a hand-over, or bring back an authority unnoticed. */
+import { expect, it } from "@jest/globals";
+import { isConfirmed } from "../../../../../provider/pki/valid-certificates";
+import { EC } from "../../../../support/outscale/account-program";
+import { deployAccount, readSerial, useCalendar } from "./account";
+
+useCalendar();
+
+it("asks for a hand-over when a client is renamed and keeps its common name", async () => {
+    const account = await deployAccount();
+    const old = account.take("ci");
+    const change = { clients: { operator: EC, build: { ...EC, commonName: "ci" } } };
+    for (const text of [(await account.preview(change)).printed, await account.deploy(change)]) {
+        expect(text).toContain("to: build before 2032-01-01");
+        expect(text).not.toContain("loses access");
+    }
+    expect(account.list()).toContain(`build earlier ${readSerial(old)}`);
+    expect([account.status().exitCode, (await account.preview()).changed]).toEqual([20, []]);
+    await account.deploy({ inUse: [readSerial(account.take("build"))] });
+    expect(account.status().exitCode).toBe(0);
+});
+
+it.each([
+    ["the state", {}, "earlier certificates stay refused", false],
+    [
+        "a file",
+        { privateKeyFile: { path: "key-{generation}.pem", passphraseVariable: "KEY_PASSPHRASE" } },
+        "get in again",
+        true,
+    ],
+])("warns when a removed authority returns, whose key was in %s", async (_place, key, effect, isAdmitted) => {
+    const account = await deployAccount({ authority: { ...EC, ...key } });
+    const old = account.take("ci");
+    const authority = { ...EC, ...key, generation: 2 };
+    expect(await account.deploy({ authority })).not.toContain("brings back");
+    await account.deploy({ authority: { ...authority, keepPrevious: false } });
+    for (const text of [(await account.preview({ authority })).printed, await account.deploy({ authority })])
+        expect(text).toMatch(new RegExp(`warning: This change brings back generation 1 .*${effect}`));
+    expect(account.admits(old)).toBe(isAdmitted);
+    await account.deploy({ authority: { ...authority, keepPrevious: false } });
+    expect(account.admits(old)).toBe(false);
+});
+
+it.each(["serial=51AB3F9A12C4\n", "0x51ab3f9a12c4"])("takes %j for a serial number", (text) => {
+    expect([isConfirmed("51AB3F9A12C4", [text]), isConfirmed("51AB3F9A12C5", [text])]).toEqual([true, false]);
+});
