@@ -27,7 +27,7 @@ import { isRenewalDue, DURATION_COMPARATORS } from "./renewal-timing";
 import { normaliseRequest } from "./x509/request";
 import { HINTS_INPUT } from "../engine/engine-names";
 import { isSecretInput } from "../engine/secret-inputs";
-import { recordClientInRun } from "./clients/client-run";
+import { recordClientInRun, recordReplaced } from "./clients/client-run";
 import {
     describePending,
     formatIssueNotice,
@@ -183,6 +183,7 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
         const isNew = isReissued(state, inputs, now);
         const issued = isNew ? await issue(inputs, context) : pickIssuedFields(state);
         // AccountMfa's plan keeps the one replaced key that Pulumi may still need.
+        if (isNew) recordReplaced(issued.certificatePem, state.credentials, context.declared);
         const needsEarlierKeys =
             inputs.clientPath === undefined && !isConfirmed(issued.serialNumber, inputs.inUse ?? []);
         const earlierCertificatePems = updateEarlierPems(state, { ...inputs, ...issued }, now);

@@ -156,8 +156,9 @@ export interface OfflineAuthorityArgs extends SubjectArgs {
      */
     allowOutage?: string[];
     /**
-     * Confirms that the server presents its new chain: the serial number, or its last 8 digits, that the update and
-     * `portcullis status` print. A VaultCluster of the same stack needs none. Not allowed in development mode. Default: none.
+     * Confirms that the server presents its new chain, or that clients have a renewed root: the digits that the update
+     * and `portcullis status` print. A VaultCluster of the same stack needs none for its chain. Not allowed in
+     * development mode. Default: none.
      */
     inUse?: string[];
 }

@@ -104,7 +104,7 @@ export function checkPreviousCertificates(
     const isRefusedByCommonName = ({ after }: Lockout) =>
         after.rules.some(({ reason }) => reason.includes("CN "));
     const authorityArgument = hints.isMade
-        ? "`keepPrevious` and one generation at a time"
+        ? "`keepPrevious: true` and one generation at a time"
         : "the old authority in `authority.certificates`";
     const nameArgument = "`onlyClients: false`, or their old common names in `cns`";
     const overlapArgument = lockedOut.every(isRefusedByCommonName) ? nameArgument : authorityArgument;

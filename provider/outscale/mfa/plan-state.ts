@@ -2,9 +2,11 @@
 import { findChangedProperties, isSameJson } from "../../engine/changes";
 import { isKnown } from "../../engine/inputs";
 import type { PlannedInputs } from "../../engine/resource";
+import { listReplaced } from "../../pki/clients/client-run";
 import type { CertificateList } from "../../pki/clients/history";
 import type { ApiContext } from "../lockout/account-access";
 import type { ApiAccessPlanInputs, ApiAccessPlanState } from "../plan/api-access-plan";
+import { getRunState } from "../run-state";
 import { getComponentRun } from "./component-run";
 import { filterNeededKeys } from "./former-keys";
 
@@ -51,7 +53,16 @@ export function completePlanState(
         next.component === undefined ? undefined : getComponentRun(next.component, context).planSnapshot;
     if (snapshot === undefined) return next;
     const { formerCertificates = [], ...rest } = next;
-    const needed = filterNeededKeys(formerCertificates, next.clientCertificates?.[0], snapshot);
+    const [operator] = next.clientCertificates ?? [];
+    // A client that becomes the operator during a rotation gets in only with the key that this run has replaced.
+    const replaced = listReplaced(operator?.certificatePem ?? "", context.declared)
+        .filter(
+            ({ certificatePem }) =>
+                !formerCertificates.some((former) => former.certificatePem === certificatePem),
+        )
+        .map(({ certificatePem, privateKeyPem }) => ({ certificatePem, privateKeyPem }));
+    const needed = filterNeededKeys([...replaced, ...formerCertificates], operator, snapshot);
+    getRunState(context).certificates.push(...needed);
     const refused = (next.certificateList ?? []).filter(({ isRefused }) => isRefused === true);
     const times = refused.map(
         ({ serialNumber }) =>

@@ -51,11 +51,11 @@ export function verifyAccess(
         notes.push(`${RECOVERY_TOKEN_VARIABLE} is set, so today's administrators may all be replaced.`);
     }
     if (review.refusal !== undefined) throw review.refusal;
-    notes.push(...warnAboutRenames(state, inputs), ...warnAboutEarlierCredentials(state, inputs, now));
+    notes.push(...warnAboutRenames(state, inputs));
     if (identity !== undefined)
         notes.push(...warnAboutOwnAccess(state, inputs, identity.certificatePem, now));
-    const handovers = announceHandovers(state, inputs);
-    for (const text of [...review.tables, ...handovers, ...markWarnings([...review.warnings, ...notes])])
+    const earlier = [...announceHandovers(state, inputs), ...announceStillAdmitted(state, inputs, now)];
+    for (const text of [...review.tables, ...earlier, ...markWarnings([...review.warnings, ...notes])])
         context.log?.(text);
 }
 
@@ -160,7 +160,7 @@ function formatEnd(administrator: Administrator): string {
 }
 
 /** Names the certificates that this change removes, but that an authority still admits. */
-function warnAboutEarlierCredentials(
+function announceStillAdmitted(
     state: VaultInitializationState,
     inputs: Planned,
     now: Date,
@@ -174,9 +174,11 @@ function warnAboutEarlierCredentials(
         )
             return [];
         const match = matchAdministrator(administrators, certificatePem, now);
-        return "refusal" in match
-            ? []
-            : `The former certificate of "${name}" still gets in until ${formatEnd(before)}, through the authority of "${match.name}". To end that, remove its name from \`commonNames\`.`;
+        if ("refusal" in match) return [];
+        const text = `The former certificate of "${name}" still gets in until ${formatEnd(before)}, through the authority of "${match.name}". To end that, remove its name from \`commonNames\`.`;
+        // An entry that comes with this change is meant to take over. An older one may have been forgotten.
+        const entry = administrators.find((other) => other.name === match.name);
+        return state.administrators.some((other) => isSameJson(other, entry)) ? markWarnings([text]) : text;
     });
 }
 

@@ -111,7 +111,7 @@ describe("a change that ends an earlier certificate", () => {
         const account = await deployAccount();
         for (const number of [2, 3]) {
             const old = account.take("operator");
-            await expect(account.preview(generation(number, false))).rejects.toThrow("`keepPrevious`");
+            await expect(account.preview(generation(number, false))).rejects.toThrow("`keepPrevious: true`");
             await account.deploy({ ...generation(number), keepCockpitRule: number === 3 });
             const next = account.take("operator");
             expect([account.admits(old), account.findKey(old)]).toEqual([true, ["account-plan"]]);
