@@ -1,6 +1,6 @@
 /** Reads the certificates of a file that a setting, a flag or an environment variable names. */
 import { rejectSetting } from "../shared/settings/reject";
-import { splitBundle } from "./x509/file-formats";
+import { splitBundle, withoutTrustedBlocks } from "./x509/file-formats";
 import { withLeafFirst } from "./x509/issuance";
 import { PortcullisError } from "../shared/errors";
 import { findCertificateBlocks, decodeCertificatePem } from "./x509/pem";
@@ -17,7 +17,10 @@ export function readSettingCertificates(
     file?: string,
 ): string {
     try {
-        const pems = splitBundle(content, { isLocal: true, file });
+        const pems =
+            kind === "client"
+                ? splitBundle(withoutTrustedBlocks(content), { isLocal: true, isPlainOnly: true, file })
+                : splitBundle(content, { isLocal: true, file });
         // Node would silently drop a malformed certificate, and all after it.
         for (const block of pems.flatMap(findCertificateBlocks)) decodeCertificatePem(block);
         return (kind === "client" ? withLeafFirst(pems) : pems).join("");

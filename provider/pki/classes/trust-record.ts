@@ -12,7 +12,7 @@ export interface TrustRecordArgs {
     bucketName?: string | undefined;
     /** The serial numbers of the certificates that servers are known to present. */
     inUse?: string[] | undefined;
-    /** Rises with each change of roots or lists. */
+    /** Rises with each change of roots or lists, from 2. The first record has none. */
     revision?: number | undefined;
 }
 

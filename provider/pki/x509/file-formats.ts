@@ -41,6 +41,8 @@ const GO_BLOCK =
 interface FileOptions {
     /** Whether only this process uses the content, and stores nothing. It may then also hold a private key. */
     readonly isLocal?: boolean;
+    /** Whether to refuse a TRUSTED CERTIFICATE even in local content, because it will be parsed. */
+    readonly isPlainOnly?: boolean;
     /** The path to use in a suggested command. */
     readonly file?: string | undefined;
     readonly maxMegabytes?: number;
@@ -187,7 +189,7 @@ function decodeBlock(block: string, options: FileOptions): readonly string[] {
             "The PEM block is cut short, or its BEGIN or END line is damaged.",
             "Copy each certificate completely, with five hyphens on each side of both lines.",
         );
-    if (options.isLocal === true && block.includes(TRUSTED))
+    if (options.isLocal === true && options.isPlainOnly !== true && block.includes(TRUSTED))
         return [encodePem(TRUSTED, decodePem(block, { ...PEM_KIND, labels: [TRUSTED] }))];
     const hint = /\\n|TRUSTED /.test(block)
         ? detectOtherFormat(block, "certificate", options.file)

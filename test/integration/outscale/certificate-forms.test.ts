@@ -1,4 +1,4 @@
-/** Certificates and keys in other forms than PEM: refused with a command of `openssl`, which is run and then helps. */
+/** Certificates and keys in other forms than PEM: read as they are, or refused with an `openssl` command that helps. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -71,7 +71,13 @@ describe("a client certificate in another form", () => {
         execFileSync("sh", ["-c", whole], { cwd: folder, stdio: "ignore" });
     }
 
-    for (const form of ["der", "trusted", "pkcs7", "pkcs7-der", "pkcs12", "own.pem.one-line"]) {
+    for (const form of ["der", "pkcs7", "pkcs7-der"]) {
+        it(`${form}: the certificate is read as it is`, () => {
+            assert.deepEqual(resolve(form, "own.key").certificate, resolve("own.pem", "own.key").certificate);
+        });
+    }
+
+    for (const form of ["trusted", "pkcs12", "own.pem.one-line"]) {
         it(`${form}: the certificate is converted`, () => {
             run(commandOf(() => resolve(form, "own.key")));
             const { certificate } = resolve("certificate.pem", "own.key");

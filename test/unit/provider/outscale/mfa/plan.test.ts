@@ -63,7 +63,7 @@ describe("a change to a deployed account", () => {
         stack.forget(...lost);
         stack.omitProperties(...omitted);
         expect(await expectLockout(stack, NO_OVERLAP, "operator and ci")).toMatch(
-            new RegExp(`${KEEP_CURRENT}.*\`keepPrevious\``),
+            new RegExp(`${KEEP_CURRENT}.*\`keepPrevious: true\``),
         );
     });
 
