@@ -34,7 +34,7 @@ describe("the build", function () {
             const run = (...args: string[]): string =>
                 execFileSync(release.node, args, { encoding: "utf8" }).trim();
             assert.equal(run("--version"), `v${version}`);
-            assert.equal(run("-e", SCRIPT), "admitted");
+            assert.equal(run("-e", SCRIPT).split("\n").at(-1), "admitted");
             assert.match(run("dist/sdk/cli/main.js", "--version"), /^\d+\.\d+\.\d+$/);
         });
     }

@@ -50,6 +50,9 @@ describe("portcullis status", function () {
         const checked = spawnSync(program, ["check", "metrics"], { input: out, encoding: "utf8" });
         assert.deepEqual([checked.status, checked.stdout + checked.stderr], [0, ""]);
         assert.match(out, /^portcullis_status_state\{stack="gatehouse\/test",state="attention"\} 1$/m);
-        assert.deepEqual(out.match(/(?<=operator.*\} )\d+$/gm), [String(Date.parse("2027-01-02") / 1_000)]);
+        // Only the resource was renamed, so the plan's client has series of its own.
+        assert.deepEqual(out.match(/(?<=operator\\\\.*\} )\d+$/gm), [
+            String(Date.parse("2027-01-02") / 1_000),
+        ]);
     });
 });
