@@ -191,8 +191,8 @@ describe("OfflineAuthority on the real engine", function () {
         const text = await refusal(wrong);
         assert.match(text, /signed\.intermediate.*Its key does not match the request\./s);
         assert.match(text, /signed\.server.*Its key does not match the request\./s);
-        assert.match(text, /signed\.intermediate.*Its basicConstraints do not say CA:TRUE\./s);
-        assert.match(text, /signed\.server.*Its extendedKeyUsage lacks serverAuth\./s);
+        assert.match(text, /signed\.intermediate.*its basicConstraints do not say CA:TRUE\./s);
+        assert.match(text, /signed\.server.*It is itself a CA/s);
     });
 
     it("goes on with what is there, and waits for the rest", async () => {

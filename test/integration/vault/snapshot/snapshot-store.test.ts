@@ -57,7 +57,7 @@ describe("an object of snapshots", function () {
                 assert.match(error.remedy, /^An object with this name already exists and was not changed/);
                 return true;
             });
-            assert.match(await s3Call(moto.url, "GET", `/${BUCKET}/${key}`), /^a+$/);
+            assert.deepEqual([...new Set(await s3Call(moto.url, "GET", `/${BUCKET}/${key}`))], ["a"]);
             assert.doesNotMatch(await s3Call(moto.url, "GET", `/${BUCKET}?uploads`), /<UploadId>/);
         });
     }
