@@ -54,10 +54,7 @@ async function runPlan(plan: Plan): Promise<Counts> {
     counts.push(...(await Promise.all(unitRuns)));
 
     const others = [...tests].filter((path) => !isUnitTest(path));
-    const working = describeRun(
-        "working",
-        others.filter((path) => !isMostlyWaiting(path)),
-    );
+    const working = describeRun("working", sortLongestFirst(others.filter((path) => !isMostlyWaiting(path))));
     const waiting = describeRun("waiting", sortLongestFirst(others.filter(isMostlyWaiting)), 2 * CORES);
     return sumCounts([...counts, ...(await Promise.all([working, waiting].map(runMocha)))]);
 }

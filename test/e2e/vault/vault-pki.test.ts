@@ -132,7 +132,7 @@ describe("VaultPki on the real engine", function () {
                 {
                     signed: signedBy(tiers.signIssuer(request, { basicConstraints: "critical,CA:FALSE" })),
                 },
-                /signed\.issuer: Its basicConstraints do not say CA:TRUE/,
+                /signed\.issuer: It is not a CA: its basicConstraints do not say CA:TRUE/,
             ],
             [
                 { signed: signedBy(tiers.signIssuer(request)), domains: [DOMAIN, "example.com"] },
