@@ -118,6 +118,7 @@ describe("an account through a year", function () {
         const named = await change(program({ ...team, carol: EC }));
         assert.deepEqual(named, [
             "create account-client-carol",
+            "update account-plan",
             "update account-rule-certificate-1",
             "update account-settled",
         ]);
@@ -126,7 +127,11 @@ describe("an account through a year", function () {
     it("renews a certificate, and nobody else notices", async () => {
         const due = { ...EC, renewBefore: "31535999s" };
         const named = await change(program({ ...team, bob: due, carol: EC }));
-        assert.deepEqual(named, ["update account-client-bob", "update account-settled"]);
+        assert.deepEqual(named, [
+            "update account-client-bob",
+            "update account-plan",
+            "update account-settled",
+        ]);
         await change(program({ ...team, carol: EC }));
     });
 
@@ -135,6 +140,7 @@ describe("an account through a year", function () {
         assert.deepEqual(named, [
             "create account-client-caroline",
             "delete account-client-carol",
+            "update account-plan",
             "update account-rule-certificate-1",
             "update account-settled",
         ]);
@@ -144,6 +150,7 @@ describe("an account through a year", function () {
         const named = await change(program(team), ["caroline"]);
         assert.deepEqual(named, [
             "delete account-client-caroline",
+            "update account-plan",
             "update account-rule-certificate-1",
             "update account-settled",
         ]);
@@ -158,6 +165,8 @@ describe("an account through a year", function () {
             "create account-rule-certificate-2",
             "update account-client-alice",
             "update account-client-bob",
+            "update account-cockpit-rule",
+            "update account-default-rule",
             "update account-plan",
             "update account-proof",
             "update account-settled",
