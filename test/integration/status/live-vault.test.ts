@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { Provider } from "@pulumi/vault/provider";
 import { describe, it } from "mocha";
@@ -11,7 +10,7 @@ import { VaultPki } from "../../../sdk/vault";
 import { TEST_SERVER } from "../../../tools/services/pki/openssl-authority";
 import { pollUntil } from "../../../tools/services/shared/poll";
 import { renderStaticSeal } from "../../../tools/services/vault/seals";
-import { initialiseVault } from "../../../tools/services/vault/vault-calls";
+import { initialiseVault, sealVault } from "../../../tools/services/vault/vault-calls";
 import { requireProviders } from "../../support/shared/providers";
 import { assertFinding, runChecks, type Findings } from "../../support/status/findings";
 import { VaultApi } from "../../support/vault/vault-api";
@@ -49,7 +48,7 @@ describe("the live status of Vault", function () {
     }
 
     it("reports health, versions and administrators, but only of the stack's cluster", async () => {
-        const { server, state, admin } = await initialise();
+        const { server, state, token, admin } = await initialise();
         const check = (changes: object = {}, environment: Record<string, string> = asAlice()) =>
             runChecks([toResource({ ...state, ...changes })], environment);
         const listTokens = async () =>
@@ -91,15 +90,8 @@ describe("the live status of Vault", function () {
             /^The role administrator-team differs in allowed_common_names and token_bound_cidrs\. The role node was deleted\. The role back-door makes an administrator, but is not in the program\. To undo/,
         );
 
-        await admin.ok("POST", "sys/seal");
-        // The server responds before it has finished sealing. A server that started uninitialised also retries its
-        // automatic unsealing every five seconds, and the last of these attempts can undo the first seal.
-        let sealed = await check({}, {});
-        for (let tries = 0; tries < 50 && sealed.get("main health")?.state === "unknown"; tries++) {
-            await sleep(200);
-            await admin.call("POST", "sys/seal");
-            sealed = await check({}, {});
-        }
+        await sealVault(server.url, token);
+        const sealed = await check({}, {});
         assertFinding(sealed, "main health", "attention", /is sealed\. Check the node/);
         assertFinding(sealed, "main version", "unknown");
         await server.end("SIGKILL");

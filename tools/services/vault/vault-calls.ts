@@ -86,3 +86,17 @@ export async function initialiseVault(
     await pollUntil(`${url} is active`, 30_000, async () => (await getHealthStatus(url)) === 200);
     return { token: keys.root_token, recoveryShares: keys.recovery_keys_base64 };
 }
+
+/**
+ * Seals an auto-unsealing server, and waits until it stays sealed. A server that started uninitialised retries its
+ * unsealing every five seconds, and the last of these attempts can undo a seal.
+ */
+export async function sealVault(url: string, token: string): Promise<void> {
+    let lastUnsealed = performance.now();
+    await pollUntil(`${url} stays sealed`, 90_000, async () => {
+        if ((await getHealthStatus(url)) === 503) return performance.now() - lastUnsealed > 7_000;
+        lastUnsealed = performance.now();
+        await callVaultApi(url, "PUT", "sys/seal", { token });
+        return false;
+    });
+}

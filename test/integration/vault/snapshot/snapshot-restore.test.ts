@@ -6,7 +6,7 @@ import { after, afterEach, before, describe, it } from "mocha";
 import { z } from "zod";
 import { CANARY_MOUNT, canaryPath } from "../../../../provider/vault/snapshot/canary-path";
 import { startSingleNode, type RunningVault } from "../../../../tools/services/vault/single-node";
-import { callVaultApi, initialiseVault } from "../../../../tools/services/vault/vault-calls";
+import { callVaultApi, initialiseVault, sealVault } from "../../../../tools/services/vault/vault-calls";
 import { bodyOf, InterceptingProxy } from "../../../support/vault/proxy";
 import { s3Answer, s3Call } from "../../../support/vault/snapshot/s3-calls";
 import { fill, snapshotGround, type SnapshotGround } from "../../../support/vault/snapshot/snapshot-ground";
@@ -303,7 +303,7 @@ describe("a snapshot that is restored", function () {
             assert.equal(run.code, 1, run.err);
             assert.match(String(run.events.at(-1)?.problem), /The server is not initialised/);
 
-            await callVaultApi(same.server.url, "PUT", "sys/seal", { token: same.token });
+            await sealVault(same.server.url, same.token);
             const sealed = await restore(same);
             assert.equal(sealed.code, 1, sealed.err);
             assert.match(String(sealed.events.at(-1)?.problem), /The server is sealed/);
