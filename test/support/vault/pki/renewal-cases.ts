@@ -82,8 +82,11 @@ export function addRenewalCases(pki: DeployedPki): void {
 
     it("has the dates of the renewed certificates in `portcullis status`", async () => {
         const { screen, expiries } = await readStatus(pki.stack);
+        const current = expiries.filter(({ kind }) => kind === "current");
+        // The earlier issuer, intermediate and root are still valid.
+        assert.equal(expiries.length - current.length, 3);
         assert.deepEqual(
-            expiries.slice(1).map(({ at }) => Date.parse(at)),
+            current.slice(1).map(({ at }) => Date.parse(at)),
             [renewed.intermediate, renewed.root].map((pem) => parseCertificate(pem).notAfter.getTime()),
         );
         assert.match(screen, /the issuer of VaultPki "pki", for leaves of 90d Set `generation: 2`/);
