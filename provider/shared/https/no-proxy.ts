@@ -28,6 +28,12 @@ export function bypassesProxy({ hostname, port, protocol }: URL, noProxy: string
     });
 }
 
+export function isLoopback({ hostname }: URL): boolean {
+    const host = normalizeHost(hostname);
+    // Not every resolver keeps the names below "localhost" on this machine.
+    return isIP(host) === 0 ? host === "localhost" : LOOPBACK.some((range) => isInRange(host, range));
+}
+
 export function defaultPort(protocol: string): number {
     return protocol === "https:" ? 443 : 80;
 }
