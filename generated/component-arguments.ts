@@ -288,6 +288,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         kind: "text",
                     },
                     server: { renamed: "address" },
+                    allowPlainHttp: { plain: true, kind: "boolean" },
                     path: {
                         required: true,
                         remedy: 'Set it to "<mount>/sign/<role>": VaultPki\'s signPath.',

@@ -1,11 +1,21 @@
 /** Validates Vault connection arguments: the address, CA bundle, server name, auth mount and role name. */
 import { z } from "zod";
 import { isMountPath } from "../../provider/vault/client/mount-path";
-import { checkedText, parsedText, textField } from "../shared/arguments/fields";
+import { parsedText, textField } from "../shared/arguments/fields";
+import { classifyTransport, PLAIN_HTTP_RISK } from "../../provider/vault/client/plain-http";
+import { refuseIf } from "../shared/arguments/rules";
 import { allowNoValue } from "../shared/arguments/schema";
 import { checkTrustedRoots } from "../../provider/pki/chains/trusted-roots";
 
-export const addressField = checkedText(findAddressProblem);
+/** Vault's URL. An object that has it also needs `plainHttpRule`. */
+export { originField as addressField } from "./fields";
+
+/** Refuses an `address` whose plain HTTP leaves the machine, unless `allowPlainHttp` is set beside it. */
+export const plainHttpRule = refuseIf<{ readonly address?: string; readonly allowPlainHttp?: boolean }>(
+    ({ address = "", allowPlainHttp }) => classifyTransport(address) === "exposed" && allowPlainHttp !== true,
+    "address",
+    `${PLAIN_HTTP_RISK} Use an https:// address, or accept the risk with \`allowPlainHttp: true\`.`,
+);
 
 export function createCaBundleField(now: Date): z.ZodString {
     return parsedText((text) => checkTrustedRoots(text, now));
@@ -25,16 +35,6 @@ export const vaultRoleField = textField(
 export function authMountField(defaultMount: string): z.ZodDefault<z.ZodType<string>> {
     const reason = `Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "${defaultMount}".`;
     return allowNoValue(z.coerce.string().refine(isAuthMount, reason)).default(defaultMount);
-}
-
-/** Returns an error message if `text` is not an https:// address with only a host and an optional port. */
-function findAddressProblem(text: string): string | undefined {
-    const url = URL.canParse(text) ? new URL(text) : undefined;
-    if (url?.protocol === "http:") {
-        return "Over http://, anyone on the network path could read the token or impersonate Vault. Use an https:// address.";
-    }
-    if (url?.protocol === "https:" && url.href === `${url.origin}/`) return undefined;
-    return 'Invalid server address. Use only scheme, host and port, for example "https://vault.example.org:8200".';
 }
 
 /** Checks for a DNS name as used in a server certificate: at most 253 letters, digits, hyphens and dots. */

@@ -185,14 +185,19 @@ export interface VaultIssuerArgs {
     /** @deprecated It is called `address` now. */
     server?: pulumi.Input<string>;
     /**
+     * Accepts an http:// address, over which anyone on the network path can read cert-manager's token or impersonate
+     * Vault. A loopback address does not need it. Default: false.
+     */
+    allowPlainHttp?: boolean;
+    /**
      * `<mount>/sign/<role>`: VaultPki's `signPath`.
      *
      * @remedy Set it to "<mount>/sign/<role>": VaultPki's signPath.
      */
     path: pulumi.Input<string>;
-    /** CA certificates that verify the server, PEM. Set this or `caBundleSecretRef`. */
+    /** CA certificates that verify the server, PEM. Default: the public CAs in cert-manager's image. */
     caBundle?: pulumi.Input<string>;
-    /** The secret that contains the CA certificates. Set this or `caBundle`. */
+    /** The secret that contains the CA certificates, instead of `caBundle`. */
     caBundleSecretRef?: SecretKeyArgs;
     /** The name in the server's certificate, if it differs from the host in `address`. */
     serverName?: pulumi.Input<string>;

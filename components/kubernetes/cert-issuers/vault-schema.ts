@@ -7,6 +7,7 @@ import {
     addressField,
     authMountField,
     createCaBundleField,
+    plainHttpRule,
     serverNameField,
     vaultRoleField,
 } from "../../vault/connection-validation";
@@ -88,11 +89,7 @@ export function createVaultIssuerSchema(now: Date) {
             }),
         })
         .check(
-            refuseIf(
-                (issuer) => !isGiven(issuer, "caBundle") && !isGiven(issuer, "caBundleSecretRef"),
-                "caBundle",
-                "No authority to verify the server's certificate. Set caBundle or caBundleSecretRef.",
-            ),
+            plainHttpRule,
             refuseIf(
                 (issuer) => isGiven(issuer, "caBundle") && isGiven(issuer, "caBundleSecretRef"),
                 "caBundle",
