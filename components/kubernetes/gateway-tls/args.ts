@@ -248,9 +248,10 @@ export interface GatewayTlsArgs extends ReadinessArgs {
     routes?: Record<string, RouteArgs>;
     /**
      * Whether to add an HTTP listener that redirects the listeners' host names to HTTPS, with status 301. It uses port
-     * 80, unless you set `port`. Default: false.
+     * 80, unless you set `port`. All hosts are redirected to `httpsPort`, the port that browsers use, which is 443
+     * unless you set it. Default: false.
      */
-    redirectHttp?: boolean | { port: number };
+    redirectHttp?: boolean | { port?: number; httpsPort?: number };
     /**
      * Alert rules for the Prometheus Operator, based on cert-manager's metrics. A warning fires once a quarter of the
      * time between a certificate's renewal date and its expiry has passed. Urgent alerts fire when only a quarter of

@@ -13,6 +13,7 @@ import {
 } from "./certificate-resources";
 import { claimObjects } from "./checks/claims";
 import type { KnownSettings } from "./checks/gateway-schema";
+import { findRedirectWarnings } from "./checks/redirects";
 import {
     buildAlerts,
     buildGateway,
@@ -120,8 +121,12 @@ function validateAndPlan(
                 if (inferredPerListener !== undefined) claimObjects(component, name, finalPlan);
                 return finalPlan;
             });
-            for (const warning of [...plan.warnings, ...findDowntimeWarnings(children, plan)])
-                warn(warning, component);
+            const warnings = [
+                ...plan.warnings,
+                ...findDowntimeWarnings(children, plan),
+                ...findRedirectWarnings(children, initial.resolvedArgs),
+            ];
+            for (const warning of warnings) warn(warning, component);
             return plan;
         },
     );
@@ -177,7 +182,12 @@ function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): v
     }
     if (getRedirectPort(args) === undefined) return;
     for (const group of groupRedirects(args.listeners)) {
-        const suffix = `redirect-${group.port}${group.part > 1 ? `-${group.part}` : ""}`;
-        declareObject(context, suffix, "HTTPRoute", buildRedirect(context, group), options);
+        declareObject(
+            context,
+            `redirect-${group.suffix}`,
+            "HTTPRoute",
+            buildRedirect(context, group),
+            options,
+        );
     }
 }

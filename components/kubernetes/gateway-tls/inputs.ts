@@ -20,6 +20,7 @@ import type { GatewayTlsSettings } from "./checks/gateway-schema";
 import {
     getListenerSecretName,
     findSoleSecretName,
+    getHttpsPort,
     getRedirectPort,
     getSharedSecretName,
     type ServedHost,
@@ -259,7 +260,7 @@ export function buildRedirect(context: InputContext, group: RedirectGroup): Obje
     return {
         metadata: buildMetadata(context, name),
         spec: gate({ parent: getRouteParent(context), hostnames }).apply((resolved) =>
-            buildRedirectSpec(resolved.parent, group.port, resolved.hostnames),
+            buildRedirectSpec(resolved.parent, getHttpsPort(args), resolved.hostnames),
         ),
     };
 }

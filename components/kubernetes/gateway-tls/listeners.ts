@@ -26,7 +26,12 @@ export const REDIRECT_LISTENER = "http";
 export function getRedirectPort(args: Pick<GatewayTlsArgs, "redirectHttp">): number | undefined {
     const { redirectHttp = false } = args;
     if (redirectHttp === false) return undefined;
-    return redirectHttp === true ? 80 : redirectHttp.port;
+    return redirectHttp === true ? 80 : (redirectHttp.port ?? 80);
+}
+
+/** Returns the port to which browsers are redirected. */
+export function getHttpsPort({ redirectHttp }: Pick<GatewayTlsArgs, "redirectHttp">): number {
+    return (typeof redirectHttp === "object" ? redirectHttp.httpsPort : undefined) ?? 443;
 }
 
 /** Returns the name of a listener's secret when `secretPerListener` is true. */

@@ -207,23 +207,24 @@ function buildPrefixMatch(value: string): object {
     return { path: { type: "PathPrefix", value } };
 }
 
-/** Names the HTTPRoute that redirects to a group of listeners. `part` numbers the groups of one port, from 1. */
-export function getRedirectName(gatewayName: string, { port, part }: RedirectGroup): string {
-    return `${gatewayName}-https-${port}${part > 1 ? `-${part}` : ""}`;
+/** Names the HTTPRoute that redirects to a group of listeners. */
+export function getRedirectName(gatewayName: string, { suffix }: RedirectGroup): string {
+    return `${gatewayName}-https-${suffix}`;
 }
 
-/** Builds the HTTPRoute that redirects the group's host names, and no others, to HTTPS on the group's port. */
+/** Builds the HTTPRoute that redirects the group's host names, and no others, to HTTPS on `httpsPort`. */
 export function buildRedirectManifest(
     common: CommonSettings,
     group: RedirectGroup,
     listeners: readonly Listener[],
+    httpsPort: number,
 ): KubernetesObject {
     const hostnames = group.listeners.flatMap((index) => listeners[index]?.hostname ?? []);
     return {
         apiVersion: `${GATEWAY_API}/v1`,
         kind: "HTTPRoute",
         metadata: buildMetadata(common, getRedirectName(common.gatewayName, group), common.namespace),
-        spec: buildRedirectSpec(common, group.port, hostnames),
+        spec: buildRedirectSpec(common, httpsPort, hostnames),
     };
 }
 

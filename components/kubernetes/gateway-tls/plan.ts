@@ -17,7 +17,7 @@ import {
 } from "./certificates";
 import { findDuplicates } from "./checks/fields";
 import type { KnownSettings } from "./checks/gateway-schema";
-import { listManagedListeners, getRedirectPort, type Listener } from "./listeners";
+import { listManagedListeners, getHttpsPort, getRedirectPort, type Listener } from "./listeners";
 import {
     buildCertificateManifest,
     buildGatewayManifest,
@@ -99,7 +99,9 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
                 buildRouteManifest(common, route, routeArgs, listeners),
             ]),
         ),
-        redirects: redirectGroups.map((group) => buildRedirectManifest(common, group, listeners)),
+        redirects: redirectGroups.map((group) =>
+            buildRedirectManifest(common, group, listeners, getHttpsPort(args)),
+        ),
         alerts: args.alerts && buildAlertsManifest(common, monitored, args.alerts),
         secretNames: [...new Set(listeners.map(({ secretName }) => secretName))],
         hostNames: [...new Set(listeners.map(({ hostname }) => hostname))],

@@ -62,7 +62,7 @@ describe("the objects of GatewayTls", function () {
 
     for (const [what, changes, count] of [
         ["of the least arguments", {}, 1],
-        ["of all arguments", EVERYTHING, 7],
+        ["of all arguments", EVERYTHING, 6],
         ["of very many listeners", { issuer: PLAIN, listeners: many(63), redirectHttp: true }, 5],
         ["of wildcards", { issuer: PLAIN, listeners: [{ name: "all", hostname: "*.example.org" }] }, 1],
     ] as const) {

@@ -107,9 +107,14 @@ export const listenersSchema = z
 /** A value of another type would silently disable the redirect. */
 export const redirectField = z.unknown().check(
     rule((redirect, refuse) => {
-        if (isObject(redirect) && "port" in redirect) {
-            const problem = findPortProblem(redirect.port);
-            if (problem !== undefined) refuse("port", problem);
+        if (isObject(redirect)) {
+            for (const [key, port] of Object.entries(redirect)) {
+                if ((port ?? undefined) === undefined) continue;
+                const problem = ["port", "httpsPort"].includes(key)
+                    ? findPortProblem(port)
+                    : "Unknown argument. Use port or httpsPort.";
+                if (problem !== undefined) refuse(key, problem);
+            }
         } else if (typeof redirect !== "boolean") {
             const reason = `Invalid value ${JSON.stringify(redirect)}. Use true, false or { port: 8080 }${formatUnquoteHint(redirect)}.`;
             refuse("", reason);

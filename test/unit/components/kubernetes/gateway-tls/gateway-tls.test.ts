@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "@jest/globals";
 import type { GatewayTlsArgs } from "../../../../../components/kubernetes/gateway-tls/args";
 import { GatewayTls } from "../../../../../components/kubernetes/gateway-tls/gateway-tls";
-import { groupRedirects } from "../../../../../components/kubernetes/gateway-tls/routes";
 import { children, settled } from "../../../../support/shared/components/children";
 import {
     LEAST,
@@ -208,7 +207,7 @@ test("routes attach to their listener by its name, from the namespaces that it a
 });
 
 describe("the redirect from HTTP", () => {
-    test("is a listener of its own, and leads each host name to its port", () => {
+    test("is a listener of its own, and leads all host names to port 443", () => {
         const made = plan({
             redirectHttp: { port: 8080 },
             listeners: [...LEAST.listeners, { name: "web", hostname: "web.priv.example.org", port: 8443 }],
@@ -223,13 +222,13 @@ describe("the redirect from HTTP", () => {
             { name: "shop" },
             { name: "web" },
         ]);
-        const redirect = (port: number, hostname: string): object => ({
+        const redirect = (port: number, ...hostnames: string[]): object => ({
             apiVersion: `${GATEWAY_API}/v1`,
             kind: "HTTPRoute",
             metadata: { name: `platform-https-${port}`, namespace: "infra" },
             spec: {
                 parentRefs: parentRefs("http"),
-                hostnames: [hostname],
+                hostnames,
                 rules: [
                     {
                         matches: [{ path: { type: "PathPrefix", value: "/" } }],
@@ -243,10 +242,7 @@ describe("the redirect from HTTP", () => {
                 ],
             },
         });
-        expect(made.redirects).toEqual([
-            redirect(443, "shop.priv.example.org"),
-            redirect(8443, "web.priv.example.org"),
-        ]);
+        expect(made.redirects).toEqual([redirect(443, "shop.priv.example.org", "web.priv.example.org")]);
     });
 
     test("is on port 80 unless said, and of 16 host names a route", () => {
@@ -263,10 +259,6 @@ describe("the redirect from HTTP", () => {
             ["platform-https-443", 16],
             ["platform-https-443-2", 16],
             ["platform-https-443-3", 1],
-        ]);
-        expect(groupRedirects([443, 8443, 443].map((port) => ({ port, protocol: "HTTPS" })))).toEqual([
-            { port: 443, part: 1, listeners: [0, 2] },
-            { port: 8443, part: 1, listeners: [1] },
         ]);
     });
 });
