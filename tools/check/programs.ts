@@ -18,8 +18,10 @@ import { findKubernetesProvider, findTerraformProvider } from "../pulumi/plugins
 import { findKeycloak } from "../services/aws/keycloak";
 import { findMoto } from "../services/aws/moto";
 import { findCertManager } from "../services/kubernetes/cert-manager";
+import { findHelm } from "../services/kubernetes/helm";
 import { findKubernetes } from "../services/kubernetes/kubernetes";
 import { findPebble } from "../services/kubernetes/pebble";
+import { findTraefik } from "../services/kubernetes/traefik";
 import { findTrustManager } from "../services/kubernetes/trust-manager";
 import { findNss } from "../services/pki/nss";
 import { findSoftHsm } from "../services/pki/softhsm";
@@ -86,6 +88,9 @@ const FOR_CI: readonly Entry[] = [
     download("Event Ruler", findEventRuler, "vault"),
     download("Keycloak", findKeycloak, "aws"),
     download("the CRDs of certificates", crds.certificateDefinitions, ...ON_KUBERNETES),
+    download("the CRDs of a Gateway's controller", crds.gatewayDefinitions, ...ON_KUBERNETES),
+    download("Traefik", findTraefik, ...ON_KUBERNETES),
+    download("Helm", findHelm, "kubernetes"),
     download("the CRDs of backups", crds.backupDefinitions, ...ON_KUBERNETES),
     download("the CRD of trust-manager", crds.trustDefinitions, "kubernetes"),
     download("the CRD of Pulumi's operator 1", () => crds.operatorValidator(crds.OPERATOR_BEFORE), "fleet"),

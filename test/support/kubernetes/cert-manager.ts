@@ -22,7 +22,7 @@ import { TEST, type KubernetesGround } from "./kubernetes";
 const CERTIFICATE = z.object({
     spec: z.object({ secretName: z.string() }),
     status: z.object({
-        conditions: z.array(z.object({ type: z.string(), status: z.string(), message: z.string() })),
+        conditions: z.array(z.looseObject({ type: z.string(), status: z.string(), message: z.string() })),
     }),
 });
 const SECRET = z.object({ data: z.record(z.string(), z.string()) });
@@ -94,6 +94,25 @@ export async function declare(
 ): Promise<void> {
     for (const { inputs } of await children(program))
         if ("kind" in inputs) await client.apply(edited(inputs), TEST);
+}
+
+/** Makes cert-manager renew a certificate now, in the way of `cmctl renew`. Does not wait for the result. */
+export async function requestRenewal(
+    client: KubernetesClient,
+    name: Required<Pick<ObjectName, "name" | "namespace">>,
+): Promise<void> {
+    const certificate = { apiVersion: "cert-manager.io/v1", kind: "Certificate", ...name };
+    const { conditions } = CERTIFICATE.parse(await client.read(certificate)).status;
+    const issuing = {
+        type: "Issuing",
+        status: "True",
+        reason: "ManuallyTriggered",
+        message: "Requested by a test",
+        lastTransitionTime: new Date().toISOString(),
+    };
+    await client.setStatus(certificate, {
+        conditions: [...conditions.filter(({ type }) => type !== issuing.type), issuing],
+    });
 }
 
 export interface Issued {

@@ -38,6 +38,37 @@ const ALERTS: Release = {
     },
 };
 
+const GATEWAY_API: Release = {
+    module: "sigs.k8s.io/gateway-api",
+    version: "v1.6.1",
+    folder: "config/crd/standard",
+    files: {
+        "gateway.networking.k8s.io_gateways.yaml":
+            "25b885f5870b8fff1ae82efa2628b2761cef3745900c2aecf8fb76629a01255a",
+        "gateway.networking.k8s.io_httproutes.yaml":
+            "a424a0d6c953b162e71d1d97bb7e75012d8f1ac264e7274f2763d1b96ab39852",
+        "gateway.networking.k8s.io_listenersets.yaml":
+            "bf4d4b02564999b2558b96e31465129895db9b3a8adfb90adb9c80eac52a3a70",
+        "gateway.networking.k8s.io_tlsroutes.yaml":
+            "bb8b67926e5d9652cbfd2e19063b7c1d9e78806c9dd671608f57baef2f2e3bbb",
+    },
+};
+
+/** The kinds that no component declares, but without which a Gateway's controller does not start. */
+const GATEWAY_CONTROLLER: Release = {
+    ...GATEWAY_API,
+    files: {
+        "gateway.networking.k8s.io_backendtlspolicies.yaml":
+            "0d48c9e4b53dd9510cf615b9b1192d9d7afb07a1cc0498c9515627cb1c075419",
+        "gateway.networking.k8s.io_gatewayclasses.yaml":
+            "53710048ba26f8620eed59d5e51b157ecf040daf5c6eef31a4b991e0808c4be5",
+        "gateway.networking.k8s.io_grpcroutes.yaml":
+            "53a8d029da8f07e55d3fa58a5cf6de5950dab19fbb8d6a8082fb5e51ca5ef6fc",
+        "gateway.networking.k8s.io_referencegrants.yaml":
+            "8c645e9333cfa67790cc2a53e0c00076f88b2bd4230d2b49688c78bc34f9b2c3",
+    },
+};
+
 /** Of certificates at a Gateway: cert-manager, and Gateway API. */
 const CERTIFICATES: readonly Release[] = [
     {
@@ -58,21 +89,7 @@ const CERTIFICATES: readonly Release[] = [
                 "05e37efb02777e0362d24269fa103c2fc11419f9c85e31854ef873e5d9e5c5cc",
         },
     },
-    {
-        module: "sigs.k8s.io/gateway-api",
-        version: "v1.6.1",
-        folder: "config/crd/standard",
-        files: {
-            "gateway.networking.k8s.io_gateways.yaml":
-                "25b885f5870b8fff1ae82efa2628b2761cef3745900c2aecf8fb76629a01255a",
-            "gateway.networking.k8s.io_httproutes.yaml":
-                "a424a0d6c953b162e71d1d97bb7e75012d8f1ac264e7274f2763d1b96ab39852",
-            "gateway.networking.k8s.io_listenersets.yaml":
-                "bf4d4b02564999b2558b96e31465129895db9b3a8adfb90adb9c80eac52a3a70",
-            "gateway.networking.k8s.io_tlsroutes.yaml":
-                "bb8b67926e5d9652cbfd2e19063b7c1d9e78806c9dd671608f57baef2f2e3bbb",
-        },
-    },
+    GATEWAY_API,
     ALERTS,
 ];
 
@@ -126,6 +143,11 @@ export type Definitions = { readonly texts: readonly string[] } | { readonly mis
 
 export function certificateDefinitions(): Promise<Definitions> {
     return definitionsOf(CERTIFICATES);
+}
+
+/** Gateway API as a controller needs it. */
+export function gatewayDefinitions(): Promise<Definitions> {
+    return definitionsOf([GATEWAY_API, GATEWAY_CONTROLLER]);
 }
 
 export function backupDefinitions(): Promise<Definitions> {

@@ -36,7 +36,7 @@ export async function openKubernetes(
     const running = await startKubernetes(programs, directory, issuer);
     const client = new KubernetesClient(parseKubeconfig(running.kubeconfig));
     try {
-        for (const text of texts) {
+        for (const text of new Set(texts)) {
             // Some definitions are longer than an annotation may be, so that only server-side apply takes them.
             const { status: _status, ...definition } = asProperties(parse(text));
             await client.apply(definition, TEST);

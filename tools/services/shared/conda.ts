@@ -2,12 +2,29 @@
 import { copyFile, readdir, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { runProgram } from "../../pulumi/processes";
+import { ensureCached } from "./program-cache";
 
 const TIMEOUT_MS = 5 * 60_000;
 
+interface CondaPackage {
+    readonly name: string;
+    readonly version: string;
+}
+
+/** Installs one program of a package unless it is cached. Returns its path, or the reason why it is missing. */
+export async function findCondaProgram(
+    source: CondaPackage,
+    program = source.name,
+): Promise<{ readonly path: string } | { readonly missing: string }> {
+    const cached = await ensureCached(`${source.name}-${source.version}`, program, (staging) =>
+        installFromConda(source, program, staging),
+    );
+    return "why" in cached ? { missing: cached.why } : cached;
+}
+
 /** Copies one program of a conda package into `folder`. Rejects with a one-line reason on failure. */
 export async function installFromConda(
-    { name, version }: { readonly name: string; readonly version: string },
+    { name, version }: CondaPackage,
     program: string,
     folder: string,
 ): Promise<void> {
