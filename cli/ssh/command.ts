@@ -2,6 +2,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { createDurationParser } from "../shared/durations";
 import { withExamples, withTable } from "../shared/help";
+import { createPlainHttpOption } from "../shared/plain-http-option";
 import type { ExecFlags } from "./exec/exec";
 import type { WorkerFlags, SshFlags } from "./workers/on-each-worker";
 
@@ -13,7 +14,8 @@ const collectList = (value: string, previous: readonly string[] = []): readonly 
 function addSecretOptions(command: Command): Command {
     return command
         .argument("<secret>", "name or ARN of the rotated key's secret, or SshCertificates' `signer` output")
-        .option("--region <name>", "region of the secret (default: the ARN's, or AWS_REGION)");
+        .option("--region <name>", "region of the secret (default: the ARN's, or AWS_REGION)")
+        .addOption(createPlainHttpOption());
 }
 
 function addWorkerOptions(command: Command): Command {

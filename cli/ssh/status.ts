@@ -12,7 +12,7 @@ const EXIT_NEEDS_ATTENTION = 2;
  */
 export async function runStatus(keySourceId: string, flags: SshFlags): Promise<void> {
     // `workers` are the machines that accept the key. `keys` are the records of the current and earlier keys.
-    const { keySource, workers, keys, currentKey } = await openCluster(keySourceId, flags.region);
+    const { keySource, workers, keys, currentKey } = await openCluster(keySourceId, flags);
     const { publicKey, certificates } = currentKey();
     // If logins use certificates, `keys` lists certificate authorities instead of login keys.
     const hasAuthorities = certificates !== undefined;

@@ -1,6 +1,7 @@
 /** Defines `portcullis status`, which shows what expires in a stack, who gets in, and what needs attention. */
 import { Command, Option } from "commander";
 import { withExamples } from "../shared/help";
+import { createPlainHttpOption } from "../shared/plain-http-option";
 import { withStatusOptions, type StackStatusFlags } from "./options";
 
 export function createStatusCommand(): Command {
@@ -15,6 +16,7 @@ export function createStatusCommand(): Command {
             new Option("--live", "also ask the services about drift, health and snapshots").conflicts("at"),
         )
         .option("--profile <name>", "with --live: the OUTSCALE profile to use")
+        .addOption(createPlainHttpOption())
         .action(async (flags: StackStatusFlags) => {
             await (await import("./run.js")).runStatus(flags);
         });

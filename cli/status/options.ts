@@ -2,6 +2,7 @@
 import { Option, type Command } from "commander";
 import { createDurationParser } from "../shared/durations";
 import { withTable } from "../shared/help";
+import type { PlainHttpFlags } from "../shared/plain-http-option";
 import { EXIT_CODES } from "./report";
 
 export interface StatusFlags {
@@ -14,7 +15,7 @@ export interface StatusFlags {
     readonly prometheus?: true;
 }
 
-export interface StackStatusFlags extends StatusFlags {
+export interface StackStatusFlags extends StatusFlags, PlainHttpFlags {
     readonly state: string;
     readonly live?: true;
     readonly profile?: string;

@@ -13,9 +13,13 @@ import { formatReport } from "./text";
 export async function runStatus(flags: StackStatusFlags): Promise<void> {
     const period = choosePeriod(flags);
     const text = await readText(flags.state, "--state", LIMITS.state);
-    const { live: isLive = false, profile } = flags;
+    const { live: isLive = false, profile, allowPlainHttp = false } = flags;
     const details = parseStateDetails(text, flags.state === "-" ? "standard input" : flags.state, isLive);
-    const liveOptions = { now: period.now, outscale: profile === undefined ? {} : { profile } };
+    const liveOptions = {
+        now: period.now,
+        allowPlainHttp,
+        outscale: profile === undefined ? {} : { profile },
+    };
     const liveFindings = isLive
         ? await (await import("./live-findings.js")).listLiveFindings(details, liveOptions)
         : [];

@@ -38,6 +38,7 @@ import { findCloudInit } from "../services/vault/cloud-init";
 import { findHaproxy } from "../services/vault/haproxy";
 import * as vault from "../services/vault/programs";
 import { findSealPlugin } from "../services/vault/seal-plugin";
+import { findSeaweedFs } from "../services/vault/seaweedfs";
 import { MAIN_JOB, type Capability, type Plan } from "./plan";
 import type { Program } from "./setup";
 import { findSdk, SDK_VERSIONS } from "../pulumi/install/sdk-versions";
@@ -103,6 +104,7 @@ const FOR_CI: readonly Entry[] = [
     fromDebian("libfaketime", "outscale"),
     download("NSS", findNss, "pki"),
     download("pkilint", findPkilint, "pki", "vault"),
+    download("SeaweedFS", findSeaweedFs, "vault"),
     download("HAProxy", findHaproxy, "vault"),
     download("nftables", findNftables, "vault"),
     download("cloud-init", findCloudInit, "vault"),

@@ -3,10 +3,15 @@ import { LoginFailed } from "../../../workloads/ssh/login/login-failed";
 import { openSession, type Session, type SessionOptions } from "../../../workloads/ssh/login/login";
 import type { WorkerRecord } from "../../../workloads/ssh/workers/records";
 import { parseVaultSigner } from "../../../workloads/ssh/certificates/vault-signer";
+import type { PlainHttpFlags } from "../../shared/plain-http-option";
 import { openRoster, shareInFlight, type Roster } from "../workers/roster";
 import { openSecret, type LoginKey, type KeySource } from "./secret";
 import { isSignerArn, openLambdaSigner } from "./lambda-signer";
 import { openVaultSigner } from "./vault-signer";
+
+export interface KeySourceFlags extends PlainHttpFlags {
+    readonly region?: string | undefined;
+}
 
 /** An SSH key together with its workers. */
 export interface Cluster extends Omit<Roster, "waitUntilReady"> {
@@ -19,8 +24,8 @@ export interface Cluster extends Omit<Roster, "waitUntilReady"> {
 }
 
 /** @throws PortcullisError if the key or the table of workers cannot be read */
-export async function openCluster(keySourceId: string, region: string | undefined): Promise<Cluster> {
-    const keySource = await openKeySource(keySourceId, region);
+export async function openCluster(keySourceId: string, flags: KeySourceFlags): Promise<Cluster> {
+    const keySource = await openKeySource(keySourceId, flags);
     let key = await keySource.read();
     const { waitUntilReady, ...roster } = await openRoster(key.workers, keySource.region);
     const reloadKey = shareInFlight(async () => (key = await keySource.read()));
@@ -61,8 +66,8 @@ function missingLoginError({ status, since, reason = "" }: WorkerRecord): LoginF
 }
 
 /** Opens a Vault or Lambda signer (an issuer of SSH certificates), or a key in Secrets Manager. */
-async function openKeySource(keySourceId: string, region: string | undefined): Promise<KeySource> {
+async function openKeySource(keySourceId: string, flags: KeySourceFlags): Promise<KeySource> {
     const vault = parseVaultSigner(keySourceId);
-    if (vault !== undefined) return openVaultSigner(vault);
-    return isSignerArn(keySourceId) ? openLambdaSigner(keySourceId) : openSecret(keySourceId, region);
+    if (vault !== undefined) return openVaultSigner(vault, process.env, flags);
+    return isSignerArn(keySourceId) ? openLambdaSigner(keySourceId) : openSecret(keySourceId, flags.region);
 }

@@ -16,7 +16,7 @@ import { generateKeyPair } from "../../../workloads/ssh/login/key-pair";
 import type { KeyRecord } from "../../../workloads/ssh/workers/records";
 import { createVaultClient } from "../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../provider/vault/client/errors";
-import { assertHttpsAddress } from "../../../provider/vault/snapshot/active-node";
+import type { PlainHttpFlags } from "../../shared/plain-http-option";
 import { readVaultTarget, type Environment } from "../../vault/snapshot/settings";
 import { readWorkerRecords } from "../workers/worker-records";
 import type { LoginKey, KeySource } from "./secret";
@@ -28,6 +28,7 @@ const MAX_ROLLOUT_MS = 15 * 60_000;
 export function openVaultSigner(
     { mounts, tableArn }: VaultSigner,
     environment: Environment = process.env,
+    flags: PlainHttpFlags = {},
 ): KeySource {
     // The format is arn:partition:service:region:account:resource.
     const [, , , region, , resource = ""] = tableArn.split(":");
@@ -36,8 +37,7 @@ export function openVaultSigner(
         region,
         readRotation: () => Promise.resolve(undefined),
         read: async (): Promise<LoginKey> => {
-            const target = readVaultTarget({}, environment);
-            assertHttpsAddress(target.address);
+            const target = readVaultTarget(flags, environment);
             const token = readVaultToken(environment);
             const { names, newest } = listAuthorities((await readWorkerRecords(tableName, region)).keys);
             const { publicKey, privateKey } = await generateKeyPair("ed25519");

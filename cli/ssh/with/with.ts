@@ -27,7 +27,7 @@ const RELOAD_INTERVAL_MS = 5 * 60_000;
 
 export async function runWith(secretId: string, argv: readonly string[], flags: SshFlags): Promise<void> {
     rejectWindows(process.platform);
-    const cluster = await openCluster(secretId, flags.region);
+    const cluster = await openCluster(secretId, flags);
     const route = parseRoute(flags, cluster.workers);
     const folder = createPrivateFolder();
     const socket = join(folder, "agent");

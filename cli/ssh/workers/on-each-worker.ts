@@ -7,13 +7,12 @@ import type { Session } from "../../../workloads/ssh/login/login";
 import type { WorkerRecord } from "../../../workloads/ssh/workers/records";
 import { createProgressBoard, type ProgressBoard } from "./worker-progress";
 import { filterWorkersByName } from "./filter-workers";
-import { openCluster, type Cluster } from "../access/cluster";
+import { openCluster, type Cluster, type KeySourceFlags } from "../access/cluster";
 import { watchInterruption } from "./interruption";
 import { parseRoute, type RouteFlags } from "../jump/route";
 import { openRoute, type ConnectedRoute } from "../jump/tunnels";
 
-export interface SshFlags extends RouteFlags {
-    readonly region?: string;
+export interface SshFlags extends RouteFlags, KeySourceFlags {
     readonly json?: true;
 }
 
@@ -72,7 +71,7 @@ const GRACE_MS = 15_000;
  * @throws PortcullisError if the key or the workers cannot be read, or if `--worker` names an unknown worker
  */
 export async function selectWorkers(secret: string, flags: WorkerFlags): Promise<WorkerSelection> {
-    const cluster = await openCluster(secret, flags.region);
+    const cluster = await openCluster(secret, flags);
     return { cluster, workers: filterWorkersByName(cluster.workers, flags.worker) };
 }
 

@@ -43,7 +43,12 @@ const PROBE_SOURCES = {
  */
 export async function checkLive(
     resources: readonly ExportedResource[],
-    { now = new Date(), timeoutMs = DEFAULT_TIMEOUT_MS, outscale = {} }: LiveOptions = {},
+    {
+        now = new Date(),
+        timeoutMs = DEFAULT_TIMEOUT_MS,
+        outscale = {},
+        allowPlainHttp = false,
+    }: LiveOptions = {},
 ): Promise<readonly LiveFinding[]> {
     // Silence the AWS SDK's warning that future versions need a newer Node.js. Users cannot act on it.
     process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
@@ -53,7 +58,11 @@ export async function checkLive(
     const findings = await Promise.all(
         probes.map(async (probe): Promise<LiveFinding> => {
             const { component, topic } = probe;
-            return { component, topic, ...(await runProbe(probe, { now, timeoutMs, outscale })) };
+            return {
+                component,
+                topic,
+                ...(await runProbe(probe, { now, timeoutMs, outscale, allowPlainHttp })),
+            };
         }),
     );
     const byTopic = groupBy(findings, ({ component, topic }) => JSON.stringify([component, topic]));

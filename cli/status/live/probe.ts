@@ -22,6 +22,8 @@ export interface LiveFinding extends Verdict {
 }
 
 export interface LiveOptions {
+    /** Whether VAULT_ADDR may be plain HTTP beyond loopback. */
+    readonly allowPlainHttp?: boolean;
     /** Default: the current time. */
     readonly now?: Date;
     /** The time limit of each probe. Default: 20 seconds. */

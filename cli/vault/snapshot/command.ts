@@ -5,6 +5,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { CANARY_MOUNT } from "../../../provider/vault/snapshot/canary-path";
 import { withExamples } from "../../shared/help";
+import { createPlainHttpOption } from "../../shared/plain-http-option";
 import type * as Actions from "./actions";
 import type { CopyFlags } from "./copy";
 import type { BucketFlags, DrillFlags, PruneFlags, RestoreFlags, SaveFlags, MetricsFlags } from "./settings";
@@ -40,11 +41,12 @@ export function addVaultOptions(command: Command): Command {
     return command
         .optionsGroup("Vault:")
         .option("--vault-address <url>", "Vault address (default: VAULT_ADDR)")
-        .option("--vault-ca-file <file>", "CA certificates, PEM (default: VAULT_CACERT)")
+        .option("--vault-ca-file <file>", "CA certificates, PEM (default: VAULT_CACERT, or the public ones)")
         .option(
             "--vault-server-name <name>",
             "name in the server's certificate (default: VAULT_TLS_SERVER_NAME)",
-        );
+        )
+        .addOption(createPlainHttpOption());
 }
 
 function addLoginOptions(command: Command): Command {

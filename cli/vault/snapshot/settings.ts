@@ -2,6 +2,9 @@
 import { errorCode } from "../../../provider/shared/error-code";
 import type { VaultTarget } from "../../../provider/vault/client/client";
 import { isMountPath, isNamespacePath } from "../../../provider/vault/client/mount-path";
+import { PLAIN_HTTP_VARIABLE } from "../../../provider/vault/client/plain-http";
+import { assertUsableAddress } from "../../../provider/vault/client/usable-address";
+import type { PlainHttpFlags } from "../../shared/plain-http-option";
 import type { Login } from "../../../provider/vault/snapshot/login";
 import type { SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import { invalidSettingError } from "../../../provider/vault/snapshot/errors";
@@ -28,7 +31,7 @@ export interface PruneFlags extends BucketFlags {
 }
 
 /** Flags that override the VAULT_* environment variables. */
-export interface VaultFlags {
+export interface VaultFlags extends PlainHttpFlags {
     readonly vaultAddress?: string;
     readonly vaultCaFile?: string;
     readonly vaultServerName?: string;
@@ -100,9 +103,18 @@ export function readVaultTarget(flags: VaultFlags, environment: Environment): Va
             'Set VAULT_ADDR, for example to "https://vault.example.org:8200".',
         );
     }
+    const allowPlainHttp =
+        flags.allowPlainHttp === true ||
+        readBooleanVariable(
+            environment,
+            PLAIN_HTTP_VARIABLE,
+            "Set it to true only if you trust the network path to Vault.",
+        );
+    assertUsableAddress({ address, allowPlainHttp });
     const caFile = flags.vaultCaFile ?? readVariable("CACERT");
     return {
         address,
+        ...(allowPlainHttp && { allowPlainHttp }),
         serverName: flags.vaultServerName ?? readVariable("TLS_SERVER_NAME"),
         ...(caFile !== undefined && {
             caCertificatePem: readSettingCertificates(
@@ -113,6 +125,13 @@ export function readVaultTarget(flags: VaultFlags, environment: Environment): Va
             ),
         }),
     };
+}
+
+/** An unset variable is false. @throws PortcullisError `InvalidConfiguration` if it is neither "true" nor "false" */
+export function readBooleanVariable(environment: Environment, name: string, remedy: string): boolean {
+    const value = environment[name] ?? "";
+    if (["", "true", "false"].includes(value)) return value === "true";
+    throw invalidSettingError(name, `${name} is neither true nor false.`, remedy);
 }
 
 /** Reads Vault's namespace, without outer slashes. @throws PortcullisError `InvalidConfiguration` */

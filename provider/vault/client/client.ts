@@ -1,5 +1,5 @@
 /** Implements a Vault API client that sends calls sequentially, retries when safe, and validates responses. */
-import type { Agent } from "node:https";
+import type { Agent } from "node:http";
 import { z } from "zod";
 import { sendHttpRequest, type HttpResponse } from "../../shared/https/send-request";
 import { TransportFailure } from "../../shared/https/failure";
@@ -7,6 +7,7 @@ import { redactSecrets } from "../../shared/text/redaction";
 import { VaultRefusal, VaultUnreachable, VaultUnusableAnswer } from "./errors";
 import { canRetry, getRetryDelayMs, type RetryOptions, type FailedAttempt } from "./retry";
 import { createVaultAgent, type ClientIdentity } from "./transport";
+import type { VaultAddress } from "./usable-address";
 import { tryParseJson } from "../../shared/json";
 
 export type { ClientIdentity } from "./transport";
@@ -15,9 +16,7 @@ export type { ClientIdentity } from "./transport";
 const MAX_RESPONSE_BYTES = 8 * 1024 * 1024;
 
 /** A Vault server's address, and the settings that verify its TLS certificate. */
-export interface VaultTarget {
-    /** `https://<host>[:<port>]`. */
-    readonly address: string;
+export interface VaultTarget extends VaultAddress {
     /** The name in the server's certificate, if it differs from the host in `address`. */
     readonly serverName?: string | undefined;
     /** The CA certificates (PEM) to trust instead of the system's. */
@@ -81,7 +80,7 @@ export interface VaultClientOptions {
     readonly sleep?: (ms: number) => Promise<void>;
 }
 
-/** An HTTPS agent that holds at most one connection, and the server that it connects to. */
+/** An agent that holds at most one connection, and the server that it connects to. */
 export interface Connection {
     readonly target: VaultTarget;
     readonly agent: Agent;

@@ -1,7 +1,8 @@
-/** Creates the HTTPS agent for a Vault server. The server's certificate is always verified. */
-import type { Agent } from "node:https";
+/** Creates the agent for a Vault server. With TLS, the server's certificate is always verified. */
+import type { Agent } from "node:http";
 import { PortcullisError } from "../../shared/errors";
-import { SecureAgent } from "../../shared/https/agent";
+import { PlainAgent, SecureAgent } from "../../shared/https/agent";
+import { assertUsableAddress, type VaultAddress } from "./usable-address";
 
 /** A client certificate, followed by its intermediates if any, and its private key. */
 export interface ClientIdentity {
@@ -12,7 +13,7 @@ export interface ClientIdentity {
 /** Shorter than the idle timeout of an AWS Network Load Balancer, so that the client closes idle connections first. */
 const IDLE_TIMEOUT_MS = 60_000;
 
-interface AgentOptions {
+interface AgentOptions extends VaultAddress {
     readonly identity?: ClientIdentity | undefined;
     readonly caCertificatePem?: string | undefined;
     readonly serverName?: string | undefined;
@@ -21,14 +22,15 @@ interface AgentOptions {
 
 /**
  * Creates an agent with a single connection, so that calls run sequentially and a load balancer keeps them on one node.
- * @throws PortcullisError `InvalidInput`, which never quotes the key
+ * @throws PortcullisError `InvalidInput`, which never quotes the key, or the errors of `assertUsableAddress`
  */
-export function createVaultAgent({ keepAlive, identity, caCertificatePem, serverName }: AgentOptions): Agent {
+export function createVaultAgent(options: AgentOptions): Agent {
+    assertUsableAddress(options);
+    const { address, keepAlive, identity, caCertificatePem, serverName } = options;
+    const pool = { keepAlive, maxSockets: 1, timeout: IDLE_TIMEOUT_MS };
+    if (new URL(address).protocol === "http:") return new PlainAgent({}, pool);
     try {
-        return new SecureAgent(
-            { identity, serverName, pinnedCaPem: caCertificatePem },
-            { keepAlive, maxSockets: 1, timeout: IDLE_TIMEOUT_MS },
-        );
+        return new SecureAgent({ identity, serverName, pinnedCaPem: caCertificatePem }, pool);
     } catch {
         throw new PortcullisError({
             code: "InvalidInput",

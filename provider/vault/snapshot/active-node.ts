@@ -8,7 +8,6 @@ import {
 } from "../client/client";
 import { isConnected } from "../client/transport";
 import { toActiveConnection, readLeaderStatus, findActiveNode, type ActiveConnection } from "./find-active";
-import { invalidSettingError } from "./errors";
 
 export interface ActiveNode {
     /** A client whose calls use the connection to the active node. */
@@ -35,7 +34,6 @@ export async function connectToActiveNode(
     target: VaultTarget,
     options: VaultClientOptions = {},
 ): Promise<ActiveNode> {
-    assertHttpsAddress(target.address);
     let connection = await findActiveNode(target, SEARCH_TIMEOUT_MS);
     const reconnect = async (timeoutMs = SEARCH_TIMEOUT_MS): Promise<ActiveConnection> => {
         connection.agent.destroy();
@@ -70,14 +68,4 @@ export async function connectToActiveNode(
         readIndex: async () => (await confirmActive()).index,
         close: connections.close,
     };
-}
-
-/** @throws PortcullisError `InvalidConfiguration` unless the address is https */
-export function assertHttpsAddress(address: string): void {
-    if (URL.canParse(address) && new URL(address).protocol === "https:") return;
-    throw invalidSettingError(
-        "VAULT_ADDR",
-        `Vault's address ${JSON.stringify(address.slice(0, 200))} does not begin with https://.`,
-        "Use the https:// address, and set VAULT_CACERT to the file with the authority that issued its certificate.",
-    );
 }

@@ -2,8 +2,8 @@
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { joinNames } from "../../../../provider/shared/text/join-names";
+import { classifyTransport } from "../../../../provider/vault/client/plain-http";
 import type { Session } from "../../../../provider/vault/client/session";
-import { assertHttpsAddress } from "../../../../provider/vault/snapshot/active-node";
 import { readVaultToken, splitNamespace } from "../../../ssh/access/vault-signer";
 import { readVaultTarget } from "../../../vault/snapshot/settings";
 import { filterByType, listComponents, parseAll, parseOutputs } from "../deployed";
@@ -79,10 +79,11 @@ async function withAnySession(
     const isFromState = initialization !== undefined && VAULT_ADDR + BAO_ADDR === "";
     const target = isFromState
         ? parseOutputs(initialization, targetSchema)
-        : readVaultTarget({}, process.env);
-    assertHttpsAddress(target.address);
+        : readVaultTarget(context, process.env);
+    // A client certificate can only be presented over TLS.
+    const hasTls = classifyTransport(target.address) === "tls";
     return withServer(target, context, (server) =>
-        isFromState || hasClientCertificate()
+        isFromState || (hasTls && hasClientCertificate())
             ? withSession(server, initialization, work)
             : work({ server, token: readVaultToken(process.env) }),
     );

@@ -4,7 +4,7 @@ import { parseSealFile, type SealFile } from "./seal-block";
 import type { NodeOptions } from "./node";
 import type { SealPlugin } from "./seal-plugin";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
-import { readFlagFile, type DrillFlags, type Environment } from "../settings";
+import { readBooleanVariable, readFlagFile, type DrillFlags, type Environment } from "../settings";
 
 const ISOLATED_VARIABLE = "PORTCULLIS_SNAPSHOT_ISOLATED";
 
@@ -61,12 +61,6 @@ export function resolveSealPlugin(
  * @throws PortcullisError `InvalidConfiguration` if the environment variable is neither "true" nor "false"
  */
 export function isIsolated({ isolated }: DrillFlags, environment: Environment): boolean {
-    const value = environment[ISOLATED_VARIABLE] ?? "";
-    if (isolated === true || value === "true") return true;
-    if (value === "" || value === "false") return false;
-    throw invalidSettingError(
-        ISOLATED_VARIABLE,
-        `${ISOLATED_VARIABLE} is neither true nor false.`,
-        "Set it to true only if the network lets the drill reach nothing but S3, STS and KMS.",
-    );
+    const remedy = "Set it to true only if the network lets the drill reach nothing but S3, STS and KMS.";
+    return isolated ?? readBooleanVariable(environment, ISOLATED_VARIABLE, remedy);
 }

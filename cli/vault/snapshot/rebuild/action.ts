@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { escapeMultiline } from "../../../../provider/shared/text/escape-controls";
 import { loadVaultAccess } from "../../../../provider/vault/client/connect";
-import { assertHttpsAddress } from "../../../../provider/vault/snapshot/active-node";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
 import { findSnapshot } from "../../../../workloads/vault/snapshot-jobs/verify";
 import type { AwsApi } from "../../../aws/api/calls";
@@ -31,7 +30,6 @@ type SnapshotChoice =
 export async function rebuild(choice: SnapshotChoice, flags: RebuildFlags): Promise<void> {
     await runSnapshotAction(flags, async (report) => {
         const target = readVaultTarget(flags, process.env);
-        assertHttpsAddress(target.address);
         const vault = openVault(target, loadVaultAccess(() => undefined).identity);
         const aws = await connectToRegion(flags.groupRegion);
         const group = await openGroup(aws, flags.group);

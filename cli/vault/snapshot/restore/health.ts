@@ -5,7 +5,6 @@ import {
     type VaultServer,
     type VaultTarget,
 } from "../../../../provider/vault/client/client";
-import { assertHttpsAddress } from "../../../../provider/vault/snapshot/active-node";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 
 const healthSchema = z.object({
@@ -28,7 +27,6 @@ export async function readHealth(server: VaultServer): Promise<Health> {
 
 /** Returns an unsealed node's health. @throws SnapshotRefused if no attempt reaches one; VaultUnreachable */
 export async function requireUnsealed(vault: VaultTarget): Promise<Health> {
-    assertHttpsAddress(vault.address);
     let sawInitialisedNode = false;
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
         const server = createVaultClient(vault, undefined);

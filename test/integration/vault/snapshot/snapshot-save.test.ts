@@ -197,7 +197,7 @@ describe("a snapshot that is saved", function () {
         const keys = await at.keys();
         const cases: readonly (readonly [Readonly<Record<string, string>>, RegExp])[] = [
             [{ VAULT_SKIP_VERIFY: "true" }, /VAULT_SKIP_VERIFY is set/],
-            [{ VAULT_ADDR: at.gate.url.replace("https:", "http:") }, /does not begin with https/],
+            [{ VAULT_ADDR: at.gate.url.replace("https://", "") }, /is not a URL that begins with/],
             [{ VAULT_CACERT: "" }, /TLS certificate of .* could not be verified/],
             [{ VAULT_TLS_SERVER_NAME: "other.test" }, /TLS certificate of .* could not be verified/],
             [{ PORTCULLIS_SNAPSHOT_KUBERNETES_ROLE: "x" }, /Two ways to authenticate to Vault/],

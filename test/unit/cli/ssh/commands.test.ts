@@ -90,7 +90,7 @@ test("runs nothing if --raw would mix two workers' output", async () => {
 
 test("does not connect to a worker whose host key is unknown", async () => {
     await serveTable(TWO_WORKERS);
-    const logIn = async () => (await openCluster("ssh-key", undefined)).logIn(WORKER, {});
+    const logIn = async () => (await openCluster("ssh-key", {})).logIn(WORKER, {});
     await expect(captureCommand(logIn)).rejects.toThrow("host key are not known");
 });
 

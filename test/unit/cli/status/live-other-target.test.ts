@@ -44,14 +44,15 @@ test("an auth method of the same name in another Vault is not compared", async (
     await expect(checkSignIn([mount], read)).rejects.toThrow("may be another cluster");
 });
 
-test("a Vault without TLS is not asked", async () => {
+test("a Vault without TLS is asked only after the opt-in", async () => {
     const pki = exportResource("portcullis:index:VaultPki");
     const policy = { ...exportResource("vault:index/policy:Policy"), parent: pki.urn };
-    const findings = await runChecks([pki, policy], {
-        VAULT_ADDR: "http://127.0.0.1:1",
-        VAULT_TOKEN: "token",
-    });
-    assertFinding(findings, "it drift", "unknown", /does not begin with https/);
+    const environment = { VAULT_ADDR: vault.exposedAddress, VAULT_TOKEN: "token" };
+    const findings = await runChecks([pki, policy], environment);
+    assertFinding(findings, "it drift", "unknown", /--allow-plain-http/);
+    expect(vault.calls).toEqual([]);
+    await runChecks([pki, policy], environment, { allowPlainHttp: true });
+    expect(vault.calls).toMatchObject([{ line: "GET sys/mounts", token: "token" }]);
 });
 
 function exportPki() {

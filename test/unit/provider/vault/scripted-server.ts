@@ -12,6 +12,7 @@ import { useEnvironment } from "../../cleanup";
 export interface Call {
     /** The method and path, as in "POST sys/init", or the operation of an AWS API. */
     readonly line: string;
+    readonly headers: IncomingMessage["headers"];
     readonly token: unknown;
     readonly body: Readonly<Record<string, unknown>>;
     readonly bytes: Buffer;
@@ -39,6 +40,8 @@ export class ScriptedServer {
     target = { address: "", caCertificatePem: "" };
     /** Serves the same script without TLS. */
     plainAddress = "";
+    /** A plain address beyond loopback. Requests for it arrive here too, because this server is the HTTP proxy. */
+    readonly exposedAddress = "http://vault.invalid:8200";
     script: Script = {};
     /** The calls whose body arrived whole. */
     calls: Call[] = [];
@@ -65,9 +68,9 @@ export class ScriptedServer {
         const bytes = await buffer(request);
         const operation =
             headers["x-amz-target"]?.toString().split(".")[1] ?? /^Action=(\w+)/.exec(bytes.toString())?.[1];
-        const line = operation ?? `${method} ${url.replace(/^\/(v1\/)?|\?.*/g, "")}`;
+        const line = operation ?? `${method} ${url.replace(/^(http:\/\/[^/]+)?\/(v1\/)?|\?.*/g, "")}`;
         const body = bytes.indexOf("{") === 0 ? (JSON.parse(bytes.toString()) as Call["body"]) : {};
-        const call = { line, token: headers["x-vault-token"], body, bytes };
+        const call = { line, headers, token: headers["x-vault-token"], body, bytes };
         this.calls.push(call);
         const entry = this.script[line];
         const answer =
@@ -97,6 +100,8 @@ export function useScriptedServer(): ScriptedServer {
         for (const name of Object.keys(process.env))
             if (/^(AWS|VAULT|BAO)_/.test(name)) setVariable(name, undefined);
         const variables = {
+            http_proxy: scripted.plainAddress,
+            no_proxy: "localhost",
             AWS_ENDPOINT_URL: scripted.plainAddress,
             AWS_EC2_METADATA_SERVICE_ENDPOINT: scripted.plainAddress,
             AWS_EC2_METADATA_DISABLED: "true",

@@ -12,9 +12,9 @@ const server = useScriptedServer();
 const createFolder = useTemporaryFolders();
 const SIGNER = { mounts: "ssh", tableArn: "arn:aws:dynamodb:eu-west-3:123456789012:table/workers" };
 
-test("an http:// address is refused", async () => {
-    const source = openVaultSigner(SIGNER, { VAULT_ADDR: server.plainAddress, VAULT_TOKEN: "token" });
-    await expect(source.read()).rejects.toThrow("does not begin with https://");
+test("an http:// address beyond loopback is refused", async () => {
+    const source = openVaultSigner(SIGNER, { VAULT_ADDR: server.exposedAddress, VAULT_TOKEN: "token" });
+    await expect(source.read()).rejects.toThrow("--allow-plain-http");
     expect(server.calls).toEqual([]);
 });
 

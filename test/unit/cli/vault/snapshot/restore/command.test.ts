@@ -115,7 +115,7 @@ describe.each([
     });
 
     test("the token is not sent without verified TLS", async () => {
-        await expect(run({ vaultAddress: vault.plainAddress })).rejects.toThrow("does not begin with https");
+        await expect(run({ vaultAddress: vault.exposedAddress })).rejects.toThrow("--allow-plain-http");
         setVariable("VAULT_SKIP_VERIFY", "true");
         await expect(run()).rejects.toThrow("VAULT_SKIP_VERIFY is set");
         expect(vault.listCalls(/sys\//)).toEqual([]);

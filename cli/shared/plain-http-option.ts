@@ -1,0 +1,13 @@
+/** Defines the option with which every command that talks to Vault accepts an address without TLS. */
+import { Option } from "commander";
+
+export interface PlainHttpFlags {
+    readonly allowPlainHttp?: boolean | undefined;
+}
+
+export function createPlainHttpOption(): Option {
+    return new Option(
+        "--allow-plain-http",
+        "reach Vault over http:// beyond loopback (or PORTCULLIS_ALLOW_PLAIN_HTTP=true)",
+    );
+}
