@@ -45,6 +45,7 @@ export type {
     BackupVaultArgs,
     DrillArgs,
     DrillSealArgs,
+    ExistingBucketArgs,
     ObjectLockArgs,
     VaultBackupArgs,
 } from "../components/vault/vault-backup/args";

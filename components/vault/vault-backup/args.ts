@@ -13,12 +13,10 @@ export interface BackupVaultArgs {
      * @remedy Give Vault's address, for example "https://vault.example.org:8200".
      */
     address: pulumi.Input<string>;
-    /**
-     * CA certificates, PEM, to verify the server. Verification cannot be disabled.
-     *
-     * @remedy Give the CA certificates, PEM, to verify the server.
-     */
-    caBundle: pulumi.Input<string>;
+    /** Accepts an http:// `address` that is not on loopback. The job's token is then sent in clear. Default: false. */
+    allowPlainHttp?: boolean;
+    /** CA certificates, PEM, to verify the server. Verification cannot be disabled. Default: the public CAs. */
+    caBundle?: pulumi.Input<string>;
     /** The name in the server's certificate, if it differs from the host in `address`. */
     serverName?: pulumi.Input<string>;
     /**
@@ -70,6 +68,30 @@ export interface BackupAppRoleArgs {
     secretIdKey?: string;
 }
 
+/** A bucket of yours at any store with S3's API, and the Secret with its access key. */
+export interface ExistingBucketArgs {
+    /**
+     * The store's URL, without the bucket's name, for example "https://oos.eu-west-2.outscale.com".
+     *
+     * @remedy Give the store's URL, for example "https://oos.eu-west-2.outscale.com".
+     */
+    endpoint: pulumi.Input<string>;
+    /**
+     * A Secret in the jobs' namespace that holds the access key. Pods wait until it exists.
+     *
+     * @remedy Give the name of a Secret in the jobs' namespace, with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+     */
+    secretName: pulumi.Input<string>;
+    /** The key of `secretName` that holds the access key's id. Default: "AWS_ACCESS_KEY_ID". */
+    accessKeyIdKey?: string;
+    /** The key of `secretName` that holds the secret key. Default: "AWS_SECRET_ACCESS_KEY". */
+    secretAccessKeyKey?: string;
+    /** CA certificates, PEM, that the jobs trust besides the public ones, for a store with a private CA. Default: none. */
+    caBundle?: pulumi.Input<string>;
+    /** Accepts an http:// `endpoint` that is not on loopback. Default: false. */
+    allowPlainHttp?: boolean;
+}
+
 /** EKS Pod Identity. The cluster needs the add-on `eks-pod-identity-agent`. */
 export interface BackupPodIdentityArgs {
     /**
@@ -87,13 +109,15 @@ export interface BackupKubernetesAuthArgs {
     /** The auth method's path. Default: "kubernetes". */
     mount?: pulumi.Input<string>;
     /**
-     * The Vault role, bound to the service account `<objectName>-save`.
+     * The Vault role, bound to `serviceAccount`.
      *
      * @remedy Give the Vault role, for example "snapshot".
      */
     role: pulumi.Input<string>;
     /** The audience that the role requires. Default: "vault". */
     audience?: pulumi.Input<string>;
+    /** The service account of the job that saves snapshots. Default: `<objectName>-save`. */
+    serviceAccount?: string;
 }
 
 /** The job's login to Vault. Set exactly one method. */
@@ -252,11 +276,16 @@ export interface DrillArgs {
 
 export interface VaultBackupArgs {
     /**
-     * The name of the bucket to create.
+     * The name of the bucket to create, or with `existingBucket`, to use.
      *
      * @remedy Give a name for the bucket as a plain string, for example "example-vault-backup".
      */
     bucketName: string;
+    /**
+     * Saves to a bucket that you already have, and declares nothing on AWS. The arguments for AWS, `copyTo` and `drill`
+     * are then refused. Default: the component creates a bucket on AWS.
+     */
+    existingBucket?: ExistingBucketArgs;
     /** The Vault cluster's name, used as the snapshots' folder in the bucket. Default: the component's name. */
     clusterName?: string;
     /**
@@ -266,11 +295,10 @@ export interface VaultBackupArgs {
     /** The key prefix before `clusterName` in the bucket, ending with a slash, such as "vault/". Default: none. */
     prefix?: string;
     /**
-     * The region of the bucket and its KMS key, for example "eu-west-3".
-     *
-     * @remedy Give the region of bucket and key as a plain string, for example "eu-west-3".
+     * The region of the bucket and its KMS key, for example "eu-west-3". It is only optional with `existingBucket`: the
+     * jobs then use the region in an endpoint of OUTSCALE or AWS, and otherwise us-east-1.
      */
-    region: string;
+    region?: string;
     /**
      * Namespace of the jobs, which must already exist.
      *
@@ -279,7 +307,7 @@ export interface VaultBackupArgs {
     namespace: string;
     /**
      * ARN of the OpenID Connect provider for the Kubernetes cluster's service account tokens:
-     * `arn:aws:iam::<account>:oidc-provider/<issuer>`. Give either this or `podIdentity`.
+     * `arn:aws:iam::<account>:oidc-provider/<issuer>`. Give this, `podIdentity` or `existingBucket`.
      */
     oidcProviderArn?: pulumi.Input<string>;
     /** The jobs get their AWS roles from EKS Pod Identity. Give either this or `oidcProviderArn`. */
@@ -289,11 +317,16 @@ export interface VaultBackupArgs {
     /** @remedy Give the login for Vault: { jwt }, { appRole } or { kubernetes }. */
     auth: BackupAuthArgs;
     /**
+     * Whether to create the service account of the job that saves snapshots. With false, the job runs as an existing one:
+     * `serviceAccount` of `auth.kubernetes` or `auth.jwt`, or else `<objectName>-save`. Default: true.
+     */
+    createServiceAccount?: boolean;
+    /**
      * The ARN of a managed policy that limits the permissions of the component's IAM roles. It must allow all that their
      * own policies allow. Default: none.
      */
     permissionsBoundary?: pulumi.Input<string>;
-    /** The cron schedule for saving snapshots, in UTC, at most every ten minutes. Default: "17 1 * * *". */
+    /** The cron schedule for saving snapshots, in UTC. Default: "17 1 * * *". */
     schedule?: string;
     /** How long one run may take, including pulling its image and two retries, from "1m" to "1d". Default: "1h". */
     timeout?: string;
@@ -326,11 +359,14 @@ export interface VaultBackupArgs {
      * trail, but no Prometheus. Default: no alarms.
      */
     alarms?: VaultAlarmsArgs;
-    /** Whether the bucket and its KMS key are protected against `destroy` and replacement. Default: true. */
+    /**
+     * Whether the bucket, its KMS key and the jobs are protected against `destroy`. With `existingBucket`, `destroy`
+     * deletes no snapshot, so the jobs are only protected if you set this. Default: on without `existingBucket`.
+     */
     deletionProtection?: boolean;
     /**
      * Imports the existing bucket, its key and the drill's role after the stack's state was lost. Remove this argument
-     * after that deployment. Default: false.
+     * after that deployment. Only what a VaultBackup made is imported. Default: false.
      */
     adopt?: boolean;
     /** Tags for the resources on AWS. Default: none. */

@@ -11,12 +11,15 @@ export const PRUNE_TIMEOUT_MS = 1_800_000;
 const ALERT_MARGIN_MS = 7_200_000;
 
 export const scheduleField = checkedText((schedule) => {
-    const gaps = getCronIntervals(schedule);
-    if (gaps === undefined)
-        return `Invalid schedule ${JSON.stringify(schedule.slice(0, 80))}, or one that never runs. Use five fields (minute, hour, day, month and weekday), for example "17 1 * * *". The time zone is UTC.`;
-    if (gaps.shortest >= MIN_GAP_MS) return undefined;
-    return `Runs are only ${gaps.shortest / 60_000} min apart, and each reads or lists everything. Leave at least 10 minutes between them.`;
+    if (getCronIntervals(schedule) !== undefined) return undefined;
+    return `Invalid schedule ${JSON.stringify(schedule.slice(0, 80))}, or one that never runs. Use five fields (minute, hour, day, month and weekday), for example "17 1 * * *". The time zone is UTC.`;
 });
+
+export function findScheduleWarning(schedule: string): string | undefined {
+    const gapMs = getCronIntervals(schedule)?.shortest ?? Infinity;
+    if (gapMs >= MIN_GAP_MS) return undefined;
+    return `Runs are only ${gapMs / 60_000} min apart, and each reads or lists everything. Leave at least 10 minutes between them.`;
+}
 
 export function timeoutField(defaultTimeout: string) {
     const reason = `Give a duration from "1m" to "1d", for example "${defaultTimeout}".`;
@@ -38,7 +41,7 @@ function maxSuccessGapMs(schedule: string, timeoutMs: number): number {
     return (getCronIntervals(schedule)?.longest ?? 0) + timeoutMs;
 }
 
-/** Checks that an alert threshold is longer than the normal time between two successful runs. */
+/** Refuses an alert threshold that the schedule reaches even if every run succeeds at once. */
 export function checkAlertAge(
     refuse: Refuse,
     property: string,
@@ -46,11 +49,18 @@ export function checkAlertAge(
     schedule: string,
     timeoutMs: number,
 ): void {
-    if (maxAge === undefined) return;
+    if (maxAge !== undefined && parseDuration(maxAge) <= maxSuccessGapMs(schedule, 0))
+        refuse(property, describeEarlyAlert(maxSuccessGapMs(schedule, timeoutMs)));
+}
+
+/** Returns a warning if a slow but successful run reaches the alert threshold. */
+export function findAlertAgeWarning(maxAge: string, schedule: string, timeoutMs: number): string | undefined {
     const longestGapMs = maxSuccessGapMs(schedule, timeoutMs);
-    if (parseDuration(maxAge) > longestGapMs) return;
-    const reason = `Up to ${formatHours(longestGapMs)} h can pass between the ends of two successful runs, so this would alert without a problem. Use a longer time.`;
-    refuse(property, reason);
+    return parseDuration(maxAge) > longestGapMs ? undefined : describeEarlyAlert(longestGapMs);
+}
+
+function describeEarlyAlert(longestGapMs: number): string {
+    return `Up to ${formatHours(longestGapMs)} h can pass between the ends of two successful runs, so this would alert without a problem. Use a longer time.`;
 }
 
 /** Formats a duration as hours, rounded up to one decimal. */

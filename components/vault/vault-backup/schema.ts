@@ -1,4 +1,5 @@
 /** Defines the defaults and limits of VaultBackup's arguments. */
+import type * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { isMountPath, isNamespacePath } from "../../../provider/vault/client/mount-path";
@@ -17,7 +18,8 @@ import {
 import { checkedText, textField } from "../../shared/arguments/fields";
 import { isGiven, refuseAll, refuseIf, rule } from "../../shared/arguments/rules";
 import { allowNoValue, schemaFor, type Settings } from "../../shared/arguments/schema";
-import { addressField, createCaBundleField, serverNameField } from "../connection-validation";
+import { isObject } from "../../shared/arguments/type-guards";
+import { addressField, createCaBundleField, plainHttpRule, serverNameField } from "../connection-validation";
 import { alarmsSchema, checkTopicRegion } from "../key-alarms";
 import type {
     BackupAlertsArgs,
@@ -27,7 +29,12 @@ import type {
     VaultBackupArgs,
 } from "./args";
 import { copyRules, copySchema } from "./copy/schema";
-import { authSchema, createAccountRule } from "./jobs/auth-schema";
+import {
+    createExistingBucketSchema,
+    existingBucketRule,
+    existingLocationFields,
+} from "./existing-bucket/schema";
+import { authSchema, createAccountRule, createSharedAccountRule } from "./jobs/auth-schema";
 import { drillSchema } from "./jobs/drill-schema";
 import { podIdentityRule, podSchema } from "./jobs/pod-schema";
 import { checkAlertAge, PRUNE_TIMEOUT_MS, scheduleField, timeoutField } from "./schedules";
@@ -72,7 +79,7 @@ const fields = {
     pushMetrics: commandOption(parsePushgatewayUrl),
     bucketName: bucketNameField,
     region: regionField,
-    noncurrentDays: daysField.default(30),
+    noncurrentDays: daysField,
     objectLock: objectLockSchema,
     copyTo: copySchema,
     oidcProviderArn: oidcProviderArnField,
@@ -100,7 +107,38 @@ const fields = {
     tags: tagsField,
 };
 
-export function createBackupSchema(name: string, now: Date) {
+type Values = pulumi.Unwrap<VaultBackupArgs>;
+
+/** The rules for a bucket that the component creates. */
+const awsRules = [
+    refuseIf<Values>(
+        (args) => !isGiven(args, "region"),
+        "region",
+        'It is missing. Give the region of bucket and key as a plain string, for example "eu-west-3".',
+    ),
+    refuseIf<Values>(
+        (args) => !isGiven(args, "oidcProviderArn") && !isGiven(args, "podIdentity"),
+        "oidcProviderArn",
+        "It is missing. Give the ARN of the cluster's OpenID Connect provider, or podIdentity: { clusterName } for EKS Pod Identity. For a bucket of yours, on AWS or elsewhere, give existingBucket: { endpoint, secretName }.",
+    ),
+    refuseIf<Values>(
+        (args) => isGiven(args, "oidcProviderArn") && isGiven(args, "podIdentity"),
+        "podIdentity",
+        "podIdentity and oidcProviderArn are alternative ways to give the jobs their AWS roles. Set only one.",
+    ),
+    refuseIf<Values>(
+        (args) => isGiven(args, "drill") && args.bucketName.length > MAX_BUCKET_NAME_WITH_DRILL,
+        "bucketName",
+        `Too long: the drill's role is named after the bucket, and IAM limits the length of names. Use at most ${MAX_BUCKET_NAME_WITH_DRILL} characters.`,
+    ),
+    ...copyRules,
+    rule<Values>(({ alarms, region }, refuse) => {
+        if (region !== undefined) refuseAll(refuse, checkTopicRegion(alarms?.topicArn, region));
+    }),
+];
+
+export function createBackupSchema(name: string, now: Date, args: unknown) {
+    const hasExistingBucket = isObject(args) && (args.existingBucket ?? undefined) !== undefined;
     const vault = schemaFor<BackupVaultArgs>().fields({
         address: addressField,
         caBundle: createCaBundleField(now),
@@ -118,29 +156,27 @@ export function createBackupSchema(name: string, now: Date) {
         ),
     });
     return schemaFor<VaultBackupArgs>()
-        .fields({ ...fields, vault })
+        .fields({
+            ...fields,
+            ...(hasExistingBucket && existingLocationFields),
+            existingBucket: createExistingBucketSchema(now),
+            vault: vault.check(plainHttpRule),
+        })
         .check(
-            rule((args, refuse) => {
-                const named = isGiven(args, "objectName") ? "IAM roles" : "Kubernetes objects";
-                if (!isObjectName(name))
-                    refuse("name", `${named} are named after the component. ${NAME_REMEDY}`);
+            rule((values, refuse) => {
+                if (isObjectName(name)) return;
+                if (!isGiven(values, "objectName"))
+                    refuse("name", `Kubernetes objects are named after the component. ${NAME_REMEDY}`);
+                else if (!hasExistingBucket)
+                    refuse("name", `IAM roles are named after the component. ${NAME_REMEDY}`);
+                else if (!isGiven(values, "clusterName") && !fields.clusterName.safeParse(name).success)
+                    refuse(
+                        "clusterName",
+                        "The component's name cannot be the snapshots' folder. Give a name such as \"main\".",
+                    );
             }),
-            refuseIf(
-                (args) => !isGiven(args, "oidcProviderArn") && !isGiven(args, "podIdentity"),
-                "oidcProviderArn",
-                "It is missing. Give the ARN of the cluster's OpenID Connect provider, or podIdentity: { clusterName } for EKS Pod Identity.",
-            ),
-            refuseIf(
-                (args) => isGiven(args, "oidcProviderArn") && isGiven(args, "podIdentity"),
-                "podIdentity",
-                "podIdentity and oidcProviderArn are alternative ways to give the jobs their AWS roles. Set only one.",
-            ),
-            refuseIf(
-                (args) => isGiven(args, "drill") && args.bucketName.length > MAX_BUCKET_NAME_WITH_DRILL,
-                "bucketName",
-                `Too long: the drill's role is named after the bucket, and IAM limits the length of names. Use at most ${MAX_BUCKET_NAME_WITH_DRILL} characters.`,
-            ),
-            ...copyRules,
+            ...(hasExistingBucket ? [existingBucketRule] : awsRules),
+            createSharedAccountRule(name),
             createAccountRule(name, "save"),
             createAccountRule(name, "drill"),
             podIdentityRule,
@@ -158,9 +194,6 @@ export function createBackupSchema(name: string, now: Date) {
                         property,
                         "Only used for drills, but drill is not set. Set it as well, or remove this.",
                     );
-            }),
-            rule(({ alarms, region }, refuse) => {
-                refuseAll(refuse, checkTopicRegion(alarms?.topicArn, region));
             }),
         );
 }

@@ -3,6 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import { getSnapshotFolder } from "../../../provider/vault/snapshot/names";
 import { deriveCopyName } from "./copy/schema";
+import { DEFAULT_REGION } from "./existing-bucket/environment";
+import { resolveSaveAccount } from "./jobs/auth-schema";
 import { PRUNE_TIMEOUT_MS, resolveAlertAgeSeconds } from "./schedules";
 import type { ParsedBackupArgs } from "./schema";
 
@@ -10,7 +12,15 @@ export type BackupSettings = ReturnType<typeof resolveBackupSettings>;
 export type DrillSettings = NonNullable<BackupSettings["drill"]>;
 export type CopySettings = NonNullable<BackupSettings["copy"]>;
 
-const COMMON_KEYS = ["name", "image", "bucketName", "region", "prefix", "clusterName"] as const;
+const COMMON_KEYS = [
+    "name",
+    "image",
+    "bucketName",
+    "region",
+    "prefix",
+    "clusterName",
+    "existingBucket",
+] as const;
 
 /** The resolved settings that every job uses, and those named by `Key`. */
 export type JobSettings<Key extends keyof BackupSettings = never> = Pick<
@@ -28,27 +38,47 @@ export function pickJobSettings<Key extends keyof BackupSettings>(
     return pulumi.output(picked) as pulumi.Output<JobSettings<Key>>;
 }
 
+/** Leaves out the certificates, which are in a ConfigMap, so that the jobs do not wait for them. */
+function resolveExistingBucket({ existingBucket, region }: ParsedBackupArgs) {
+    if (existingBucket === undefined) return undefined;
+    const { caBundle, ...access } = existingBucket;
+    return { ...access, region, hasCaBundle: caBundle !== undefined };
+}
+
 export function resolveBackupSettings(name: string, args: ParsedBackupArgs) {
-    const { clusterName = name, prefix, schedule, retention, alerts, drill, copyTo } = args;
+    const {
+        clusterName = name,
+        prefix,
+        schedule,
+        retention,
+        alerts,
+        drill,
+        copyTo,
+        noncurrentDays = 30,
+    } = args;
     const timeoutMs = parseDuration(args.timeout);
     return {
         /** Prefix of the names of the Kubernetes objects. */
         name: args.objectName ?? name,
+        saveAccount: resolveSaveAccount(args.objectName ?? name, args),
         usesPodIdentity: args.podIdentity !== undefined,
         namespace: args.namespace,
         clusterName,
         prefix,
         folder: getSnapshotFolder({ prefix, cluster: clusterName }),
         bucketName: args.bucketName,
-        region: args.region,
+        region: args.region ?? DEFAULT_REGION,
+        existingBucket: resolveExistingBucket(args),
         image: args.image,
         schedule,
         timeoutSeconds: timeoutMs / 1_000,
         keepLast: retention.keepLast,
         pruneSchedule: retention.schedule,
         canaryMount: args.vault.canaryMount,
+        hasVaultCaBundle: args.vault.caBundle !== undefined,
+        allowPlainHttp: args.vault.allowPlainHttp === true,
         vaultNamespace: args.vault.namespace,
-        noncurrentDays: args.noncurrentDays,
+        noncurrentDays,
         maxAgeSeconds: resolveAlertAgeSeconds(alerts?.maxAge, schedule, timeoutMs),
         maxPruneAgeSeconds: resolveAlertAgeSeconds(alerts?.maxPruneAge, retention.schedule, PRUNE_TIMEOUT_MS),
         drill: drill && {
@@ -65,7 +95,7 @@ export function resolveBackupSettings(name: string, args: ParsedBackupArgs) {
             bucketName: copyTo.bucketName ?? deriveCopyName(args.bucketName),
             region: copyTo.region,
             keepLast: copyTo.keepLast ?? retention.keepLast,
-            noncurrentDays: copyTo.noncurrentDays ?? args.noncurrentDays,
+            noncurrentDays: copyTo.noncurrentDays ?? noncurrentDays,
             schedule: copyTo.schedule,
         },
         pushMetrics: args.pushMetrics,

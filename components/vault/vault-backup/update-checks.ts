@@ -20,6 +20,7 @@ export async function checkAgainstDeployed(
     copy: CopySettings | undefined,
 ): Promise<void> {
     await refuseRename(deployed, args);
+    await refuseDroppedBucket(deployed, args);
     await refuseMovedCopy(deployed, copy);
     await refuseOwnedSecrets(deployed, args);
 }
@@ -42,12 +43,24 @@ function refuseRename(deployed: DeployedContext, args: ParsedBackupArgs): Promis
         {
             property: "objectName",
             planned: deployed.name,
-            child: "save",
-            read: (outputs) => readObjectName(outputs)?.replace(/-save$/, ""),
+            child: "prune",
+            read: (outputs) => readObjectName(outputs)?.replace(/-prune$/, ""),
             effect: "The service accounts and jobs would get new names, and a role in Vault that is bound to the old service account would refuse the login.",
         },
     ];
     return assertSafeRename(deployed, ...defaults.filter(({ property }) => args[property] === undefined));
+}
+
+/** Refuses `existingBucket` while the component has a bucket on AWS, which Pulumi would try to delete with its key. */
+async function refuseDroppedBucket(deployed: DeployedContext, args: ParsedBackupArgs): Promise<void> {
+    if (args.existingBucket === undefined) return;
+    const children = await deployed.readChildren();
+    const bucket = children.find(({ suffix }) => suffix === "bucket" || suffix === "copy-bucket");
+    if (bucket === undefined) return;
+    const reason = `This backup keeps its snapshots in the bucket ${String(bucket.outputs.bucket)} on AWS. The update would remove that bucket, its key and the roles that read it. Leave this backup as it was, and declare a second VaultBackup with another name for existingBucket. See "Move from AWS" in docs/snapshots-bucket.md.`;
+    await deployed.guard(() => {
+        throw invalidArgsError(deployed.kind, deployed.name, [{ property: "existingBucket", reason }]);
+    });
 }
 
 /** Refuses another region for the deployed copy. Its replacement would fail halfway, since bucket names are global. */

@@ -5,24 +5,17 @@ import { withImports, type FindId } from "../../shared/adoption";
 import { ProtectionAnchor } from "../../shared/anchor";
 import { createInputGate } from "../../shared/guard";
 import { isObject } from "../../shared/arguments/type-guards";
-import { warn } from "../../shared/warn";
-import { withMockFallback } from "../../shared/mock-fallback";
-import { createBackupAlarms } from "./alarms";
+import { createAwsBackup } from "./aws-backup";
 import { createBackupIdFinder } from "./storage/adoption";
 import type { VaultBackupArgs } from "./args";
-import { aws } from "./storage/aws";
-import { createBackupStorage } from "./storage/bucket";
-import { createCopyStorage } from "./copy/storage";
 import { checkAgainstDeployed } from "./update-checks";
-import { drillImageWarning } from "./jobs/drill-server";
-import { createIdentity, BASE_ROLE_PURPOSES, drillRoleName, type RolePurpose } from "./storage/identity";
+import { drillRoleName } from "./storage/identity";
 import { createBackupSchema } from "./schema";
-import { resolveBackupSettings, type BackupSettings } from "./settings";
-import type { BackupLocation } from "./storage/policies";
+import { resolveBackupSettings } from "./settings";
 import { loadSnapshotProgram } from "./jobs/program";
 import { Workloads } from "./jobs/workloads";
 import { Component } from "../../shared/component";
-import { warnAboutBundle } from "../../pki/certificate-warnings";
+import { warnAboutBackup } from "./warnings";
 
 /**
  * Saves verified snapshots of Vault or OpenBao to an S3 bucket. One CronJob saves snapshots, and another deletes all
@@ -30,21 +23,24 @@ import { warnAboutBundle } from "../../pki/certificate-warnings";
  * protects the bucket and its KMS key. Writing, deleting and reading snapshots each have a separate IAM role and
  * service account. With `drill`, a third job tests the newest snapshot by restoring it to a temporary server.
  *
+ * With `existingBucket`, it only declares the two jobs, for a bucket of yours at any store with S3's API, and does not
+ * need @pulumi/aws.
+ *
  * Vault must already have the role that `auth` logs in with, and the KV mount `vault.canaryMount`. The jobs' code is
  * stored in a ConfigMap that is too large for client-side apply. It needs server-side apply, the default of
  * @pulumi/kubernetes.
  */
 export class VaultBackup extends Component {
     public readonly bucketName: pulumi.Output<string>;
-    /** ARN of the key that encrypts the snapshots. */
+    /** ARN of the key that encrypts the snapshots; empty with `existingBucket`. */
     public readonly kmsKeyArn: pulumi.Output<string>;
-    /** ARN of the IAM role that saves snapshots, for the service account `<objectName>-save`. */
+    /** ARN of the IAM role that saves snapshots; empty with `existingBucket`. */
     public readonly writerRoleArn: pulumi.Output<string>;
-    /** ARN of the IAM role that deletes old snapshots. */
+    /** ARN of the IAM role that deletes old snapshots; empty with `existingBucket`. */
     public readonly retentionRoleArn: pulumi.Output<string>;
     /**
      * ARN of the IAM role that reads snapshots. Run verify or restore jobs as its service account,
-     * `<objectName>-restore`.
+     * `<objectName>-restore`. Empty with `existingBucket`.
      */
     public readonly restoreRoleArn: pulumi.Output<string>;
     /** ARN of the IAM role for drills (test restores); undefined without `drill`. */
@@ -80,9 +76,13 @@ export class VaultBackup extends Component {
         const shouldAdopt = isObject(args) && args.adopt === true;
         const options = shouldAdopt ? withImports(opts, async (child) => findId?.(child)) : opts;
         super({ type: "portcullis:index:VaultBackup" }, name, options);
-        const parsed = this.parseArgs(args, createBackupSchema(name, new Date()));
-        warnAboutBundle(this, "vault.caBundle", parsed.vault.caBundle);
-        const context = this.createChildContext(parsed);
+        const parsed = this.parseArgs(args, createBackupSchema(name, new Date(), args));
+        warnAboutBackup(this, parsed);
+        const isOnAws = parsed.existingBucket === undefined;
+        const context = this.createChildContext({
+            ...parsed,
+            deletionProtection: parsed.deletionProtection ?? isOnAws,
+        });
         const settings = resolveBackupSettings(name, parsed);
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
         const gate = createInputGate(
@@ -90,83 +90,29 @@ export class VaultBackup extends Component {
         );
         const lookUpId = createBackupIdFinder(this, name, settings);
         findId = (child) => context.guard(() => lookUpId(child));
-        const snapshotProgram = loadSnapshotProgram();
-        const { objectLock } = parsed;
-        // The keys need the location, and the buckets their keys, so no storage changes before the checks have passed.
-        const location = gate(lookUpLocation(settings, this));
-
-        const { bucket, key, bucketConfig } = createBackupStorage(context, location, settings, objectLock);
-        const copy =
-            parsed.copyTo &&
-            settings.copy &&
-            createCopyStorage(context, parsed.copyTo, settings.copy, location, gate);
-        const drillCopy = parsed.drill?.source === "copy" ? copy : undefined;
-        const createRole = (purpose: RolePurpose) => {
-            const source = (purpose === "drill" ? drillCopy : undefined) ?? { location, kmsKeyArn: key.arn };
-            const usesBoth = copy !== undefined && (purpose === "restore" || purpose === "copy");
-            return createIdentity(context, purpose, {
-                args: parsed,
-                settings,
-                gate,
-                location: source.location,
-                kmsKeyArn: source.kmsKeyArn,
-                copy: usesBoth
-                    ? pulumi.output({ location: copy.location, kmsKeyArn: copy.kmsKeyArn })
-                    : undefined,
-            });
-        };
-        const roles = {
-            save: createRole("save"),
-            prune: createRole("prune"),
-            restore: createRole("restore"),
-        };
-        // The IAM resources that must exist before pods can use these three roles.
-        const grants = BASE_ROLE_PURPOSES.flatMap((purpose) => roles[purpose].grants);
-
-        const workloads = new Workloads(context, parsed, settings, gate, snapshotProgram);
-        const prerequisites = workloads.createPrerequisites();
-        workloads.createSaveJob(roles.save, withMockFallback(key.arn, ""), [
-            ...bucketConfig,
-            ...grants,
-            ...prerequisites,
-        ]);
-        workloads.createPruneJob(roles.prune, [...bucketConfig, ...grants, ...prerequisites]);
-        const copyRole = copy && createRole("copy");
-        if (copy && copyRole) workloads.createCopyJob(copyRole, copy, [...bucketConfig, ...prerequisites]);
-        this.copyBucketName = pulumi.output(settings.copy?.bucketName);
-        this.copyKmsKeyArn = pulumi.output(copy?.kmsKeyArn);
-        this.copyRoleArn = pulumi.output(copyRole?.role.arn);
-        this.drillRoleArn = pulumi.output(undefined);
-        if (settings.drill !== undefined) {
-            pulumi.output(settings.drill.image).apply((image) => {
-                const warning = drillImageWarning(image);
-                if (warning !== undefined) warn(warning, this);
-            });
-            const drillRole = createRole("drill");
-            workloads.createDrill(settings.drill, drillRole, [
-                ...(drillCopy?.bucketConfig ?? bucketConfig),
-                ...prerequisites,
-            ]);
-            this.drillRoleArn = drillRole.role.arn;
+        const workloads = new Workloads(context, parsed, settings, gate, loadSnapshotProgram());
+        const onAws = isOnAws ? createAwsBackup(context, parsed, settings, gate, workloads) : undefined;
+        if (!isOnAws) {
+            const prerequisites = workloads.createPrerequisites();
+            workloads.createSaveJob(prerequisites);
+            workloads.createPruneJob(prerequisites);
         }
         workloads.createAlerts();
-        const keys = {
-            region: settings.region,
-            location,
-            keyArn: key.arn,
-            copy,
-            permissionsBoundary: parsed.permissionsBoundary,
-        };
-        const alarms = parsed.alarms ? createBackupAlarms(context, gate(parsed.alarms.topicArn), keys) : [];
         // An Anchor is an empty resource that depends on the jobs. With deletion protection, it is protected, which
         // keeps `destroy` from deleting the jobs and their dependencies.
-        new ProtectionAnchor(context, [...workloads.finalResources, ...alarms]);
+        new ProtectionAnchor(context, [...workloads.finalResources, ...(onAws?.alarms ?? [])]);
 
-        this.bucketName = bucket.bucket;
-        this.kmsKeyArn = key.arn;
-        this.writerRoleArn = roles.save.role.arn;
-        this.retentionRoleArn = roles.prune.role.arn;
-        this.restoreRoleArn = roles.restore.role.arn;
+        // Programs rely on the type of the next four ARNs, so they are empty rather than undefined.
+        const none = pulumi.output("");
+        this.kmsKeyArn = onAws?.key.arn ?? none;
+        this.writerRoleArn = onAws?.roles.save.role.arn ?? none;
+        this.retentionRoleArn = onAws?.roles.prune.role.arn ?? none;
+        this.restoreRoleArn = onAws?.roles.restore.role.arn ?? none;
+        this.bucketName = onAws?.bucket.bucket ?? pulumi.output(settings.bucketName);
+        this.drillRoleArn = pulumi.output(onAws?.roles.drill?.role.arn);
+        this.copyBucketName = pulumi.output(settings.copy?.bucketName);
+        this.copyKmsKeyArn = pulumi.output(onAws?.copy?.kmsKeyArn);
+        this.copyRoleArn = pulumi.output(onAws?.roles.copy?.role.arn);
         this.registerOutputs({
             bucketName: this.bucketName,
             kmsKeyArn: this.kmsKeyArn,
@@ -179,18 +125,4 @@ export class VaultBackup extends Component {
             copyRoleArn: this.copyRoleArn,
         });
     }
-}
-
-/** Looks up the AWS account and partition, which the policies need for their ARNs. */
-function lookUpLocation(settings: BackupSettings, parent: pulumi.Resource): pulumi.Output<BackupLocation> {
-    const { bucketName, folder, region } = settings;
-    const identity = aws("getCallerIdentity").getCallerIdentityOutput({}, { parent });
-    const partitionInfo = aws("getPartition").getPartitionOutput({}, { parent });
-    return pulumi.all([identity, partitionInfo]).apply(([{ accountId }, { partition }]) => ({
-        account: accountId,
-        partition,
-        region,
-        bucketName,
-        folder,
-    }));
 }

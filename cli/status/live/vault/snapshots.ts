@@ -38,6 +38,8 @@ const jobSchema = z
         return {
             command: container?.name,
             schedule,
+            /** Only the jobs for an `existingBucket` have an access key. */
+            hasAccessKey: container?.env.some(({ name }) => name === "AWS_ACCESS_KEY_ID") === true,
             /** The longest time between two successes if no run fails. */
             maxAgeMs: (getCronIntervals(schedule)?.longest ?? 0) + longestRunMs,
             getSetting: (name: string): string =>
@@ -63,10 +65,12 @@ export function listSnapshotProbes(resources: readonly ExportedResource[]): read
             subject,
             run: async (context) => {
                 const jobs = findJobs(children);
-                await connectToAws(children, context);
-                const { getSetting } = jobs.saveJob;
+                const { getSetting, hasAccessKey } = jobs.saveJob;
+                if (hasAccessKey) requireStoreCredentials(getSetting("S3_ENDPOINT"));
+                else await connectToAws(children, context);
                 const location = { prefix: getSetting("PREFIX"), cluster: getSetting("CLUSTER") };
-                const s3Endpoint = process.env.PORTCULLIS_SNAPSHOT_S3_ENDPOINT;
+                const override = process.env.PORTCULLIS_SNAPSHOT_S3_ENDPOINT ?? "";
+                const s3Endpoint = override === "" && hasAccessKey ? getSetting("S3_ENDPOINT") : override;
                 const bucket = findBucket(topic, jobs);
                 return withStore({ ...location, ...bucket, ...(s3Endpoint && { s3Endpoint }) }, (store) =>
                     check({ ...jobs, store, location }, context.now),
@@ -79,6 +83,17 @@ export function listSnapshotProbes(resources: readonly ExportedResource[]): read
             ...(hasCopy ? [createProbe("copy", "the copy of the snapshots", checkCopy)] : []),
             createProbe("restore", "the last drill", checkLastDrill),
         ];
+    });
+}
+
+/** Without a chosen key, the SDK would send the store whatever credentials of AWS it finds, such as the instance's. */
+function requireStoreCredentials(endpoint: string): void {
+    const isSet = (name: string): boolean => (process.env[name] ?? "") !== "";
+    if (isSet("AWS_PROFILE") || (isSet("AWS_ACCESS_KEY_ID") && isSet("AWS_SECRET_ACCESS_KEY"))) return;
+    throw new PortcullisError({
+        code: "InvalidConfiguration",
+        problem: `No access key is set for the store at ${endpoint}.`,
+        remedy: "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, to a key that can read the bucket.",
     });
 }
 
@@ -132,11 +147,14 @@ function getSavedAt({ savedAt, lastModified }: StoredSnapshot): Date {
     return new Date(Math.min(savedAt.getTime(), lastModified.getTime()));
 }
 
-async function checkLastDrill({ store, location, drillJob }: Backup, now: Date): Promise<Verdict> {
+async function checkLastDrill({ store, location, saveJob, drillJob }: Backup, now: Date): Promise<Verdict> {
     const receipt = await readReceipt(store, location);
+    const withoutJob = saveJob.hasAccessKey
+        ? 'With an auto-unseal, run `portcullis snapshot drill`. With a Shamir seal, restore to a spare server, which leaves no receipt. See "Without a drill" in docs/snapshots-bucket.md.'
+        : "Run `portcullis snapshot drill`, or give VaultBackup a `drill`.";
     const remedy =
         drillJob === undefined
-            ? "Run `portcullis snapshot drill`, or give VaultBackup a `drill`."
+            ? withoutJob
             : 'Run the drill job, and read its log: see "Run each job once" in docs/snapshots.md.';
     if (receipt === undefined) return { state: "unknown", text: "No drill has left a receipt.", remedy };
     const getAgeMs = (time: string): number => now.getTime() - Date.parse(time);

@@ -51,12 +51,8 @@ export const copyRules = [
         for (const { message } of bucketNameField.safeParse(deriveCopyName(bucketName)).error?.issues ?? [])
             refuse("copyTo.bucketName", `${message} It defaults to bucketName with "-copy" appended.`);
     }),
-    refuseIf<Values>(
-        ({ copyTo, region }) => copyTo?.region === region && !isGiven(copyTo, "kmsKeyArn"),
-        "copyTo.region",
-        "A copy in the same region and account would be lost with the snapshots. Give another region, or the bucketName and kmsKeyArn of a bucket in another account.",
-    ),
     rule<Values>(({ copyTo, region }, refuse) => {
+        if (region === undefined) return;
         const reason = `A role cannot reach another partition. Give a region in the partition of ${region}.`;
         if (copyTo && !isSamePartition(copyTo.region, region)) refuse("copyTo.region", reason);
     }),
@@ -65,9 +61,4 @@ export const copyRules = [
         "drill.source",
         "There is no copy to restore from. Set copyTo, or remove this.",
     ),
-    rule<Values>(({ copyTo, drill, region }, refuse) => {
-        if (drill?.source !== "copy" || !copyTo || copyTo.region === region) return;
-        const reason = `With a key in ${region}, the drill would not show that the copy opens without that region. Give a replica, such as cluster.kmsReplicaArns["${copyTo.region}"], or remove drill.source.`;
-        if (parseKmsKeyRegion(drill.seal.kmsKeyArn) === region) refuse("drill.seal.kmsKeyArn", reason);
-    }),
 ];

@@ -1,7 +1,12 @@
 /** Defines the defaults and limits of the Vault logins of VaultBackup's jobs. */
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { durationField, secretKeyField, secretNameField } from "../../../kubernetes/api/fields";
+import {
+    durationField,
+    secretKeyField,
+    secretNameField,
+    serviceAccountField,
+} from "../../../kubernetes/api/fields";
 import { isSubdomain } from "../../../kubernetes/api/names";
 import { textField } from "../../../shared/arguments/fields";
 import { isGiven, refuseIf, rule } from "../../../shared/arguments/rules";
@@ -66,12 +71,13 @@ const appRoleSchema = schemaFor<BackupAppRoleArgs>()
     );
 
 const methods = {
-    jwt: schemaFor<JwtAuthArgs>().fields(jwtAuthFields),
+    jwt: schemaFor<JwtAuthArgs>().fields({ ...jwtAuthFields, serviceAccount: serviceAccountField }),
     appRole: appRoleSchema,
     kubernetes: schemaFor<BackupKubernetesAuthArgs>().fields({
         mount: authMountField("kubernetes"),
         role: vaultRoleField,
         audience: jwtAuthFields.audience,
+        serviceAccount: serviceAccountField,
     }),
 };
 
@@ -84,17 +90,48 @@ const loginSchema = schemaFor<BackupAuthArgs>().fields(methods);
 export const authSchema = loginSchema.check(allowOneOf(Object.keys(methods)));
 export const drillAuthSchema = loginSchema.check(allowOneOf(["jwt", "appRole"]));
 
+/** Returns the save job's service account. A JWT role only chooses an existing one: it may be another workload's role. */
+export function resolveSaveAccount(
+    objectName: string,
+    { auth, createServiceAccount }: Pick<VaultBackupArgs, "auth" | "createServiceAccount">,
+): string {
+    const existing = "jwt" in auth && createServiceAccount === false ? auth.jwt.serviceAccount : undefined;
+    return (
+        ("kubernetes" in auth ? auth.kubernetes.serviceAccount : existing) ??
+        buildServiceAccountName(objectName, "save")
+    );
+}
+
+/** Refuses a service account for the save job that the component creates for another purpose. */
+export function createSharedAccountRule(componentName: string) {
+    return rule<pulumi.Unwrap<VaultBackupArgs>>((args, refuse) => {
+        const name = args.objectName ?? componentName;
+        const account = resolveSaveAccount(name, args);
+        if (!["prune", "restore", "copy", "drill"].some((job) => account === `${name}-${job}`)) return;
+        refuse(
+            `auth.${"jwt" in args.auth ? "jwt" : "kubernetes"}.serviceAccount`,
+            `The component keeps the name ${account} for another job. Give another account, or change objectName.`,
+        );
+    });
+}
+
 /** Refuses a JWT role that is bound to another service account than its job's. */
 export function createAccountRule(componentName: string, job: "save" | "drill") {
     return rule<pulumi.Unwrap<VaultBackupArgs>>((args, refuse) => {
         const login = job === "save" ? args.auth : args.drill?.auth;
         if (login === undefined || !("jwt" in login)) return;
         const { objectName: name = componentName, namespace } = args;
-        const account = buildServiceAccountName(name, job);
+        const account = job === "save" ? resolveSaveAccount(name, args) : buildServiceAccountName(name, job);
         const admitted = `${login.jwt.namespace ?? namespace}/${login.jwt.serviceAccount ?? account}`;
         if (admitted === `${namespace}/${account}`) return;
         const [property, role] = job === "save" ? ["auth.jwt", "snapshot"] : ["drill.auth.jwt", "drill"];
         const reason = `The role admits the service account ${admitted}, but the job runs as ${namespace}/${account}. Give the role \`${role}\`, and set VaultPki's workloads.backup to { name: "${name}", namespace: "${namespace}" }.`;
-        refuse(property, reason);
+        const canReuse = job === "save" && admitted.startsWith(`${namespace}/`);
+        refuse(
+            property,
+            canReuse
+                ? `${reason} To run as that account, if it exists, set createServiceAccount: false.`
+                : reason,
+        );
     });
 }

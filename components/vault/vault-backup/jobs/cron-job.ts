@@ -1,4 +1,9 @@
 /** Builds the CronJob spec for VaultBackup's save, prune and drill (test restore) jobs, which run on Node.js. */
+import {
+    buildAccessKeyVariables,
+    CHECKSUM_DEFAULTS,
+    resolveBucketRegion,
+} from "../existing-bucket/environment";
 import { buildBackupLabels, type ObjectNames } from "./names";
 import type { JobSettings } from "../settings";
 import {
@@ -13,6 +18,8 @@ import { buildDefaultResources, type Resources } from "./resources";
 
 const PROGRAM_FOLDER = "/opt/portcullis";
 const AWS_TOKEN_FOLDER = "/var/run/secrets/aws-token";
+const BUCKET_CA_FOLDER = "/etc/bucket-ca";
+export const CA_FILE = "ca.crt";
 /** The user "node" of the official image. */
 const NODE_USER_ID = 1_000;
 /** File mode that lets the owner (root) and the pod's group read. */
@@ -35,13 +42,15 @@ export interface InitContainer {
 
 /** The resolved Pulumi inputs that every job needs. */
 export interface JobInputs {
-    /** The IAM role to assume with a web identity token; undefined with EKS Pod Identity. */
+    /** The IAM role to assume with a web identity token; undefined with EKS Pod Identity or an existing bucket. */
     readonly roleArn: string | undefined;
     readonly pod?: ResolvedPodArgs | undefined;
 }
 
 export interface JobOptions extends JobInputs {
     readonly command: "save" | "prune" | "copy" | "drill";
+    /** Default: the job's name. */
+    readonly serviceAccount?: string;
     readonly schedule: string;
     readonly timeoutSeconds: number;
     readonly environment: Readonly<Record<string, string>>;
@@ -93,26 +102,38 @@ function podMetadata(labels: Readonly<Record<string, string>>, { pod, roleArn, i
 }
 
 function credentialEnvironment(roleArn: string | undefined): Readonly<Record<string, string>> {
-    // No `roleArn` means Pod Identity, for which EKS's webhook injects the settings. Disable instance metadata so that,
-    // without the webhook, the job fails instead of using the Kubernetes node's role.
+    // Without `roleArn`, the credentials come from EKS's webhook or a Secret. Disable instance metadata so that, if they
+    // are missing, the job fails instead of using the Kubernetes node's role.
     if (roleArn === undefined) return { AWS_EC2_METADATA_DISABLED: "true" };
     return { AWS_ROLE_ARN: roleArn, AWS_WEB_IDENTITY_TOKEN_FILE: `${AWS_TOKEN_FOLDER}/token` };
 }
 
 function podSpec(settings: JobSettings, names: ObjectNames, job: JobOptions) {
     const { roleArn, pod = {} } = job;
-    const mounts = [programMount(names), ...(roleArn === undefined ? [] : [TOKEN_MOUNT]), ...job.mounts];
+    const { existingBucket } = settings;
+    const mounts = [
+        buildConfigMapMount("program", PROGRAM_FOLDER, names.program),
+        ...(existingBucket?.hasCaBundle === true
+            ? [buildConfigMapMount("bucket-ca", BUCKET_CA_FOLDER, names.bucketAuthorities)]
+            : []),
+        ...(roleArn === undefined ? [] : [TOKEN_MOUNT]),
+        ...job.mounts,
+    ];
     const defaultResources = buildDefaultResources(pod.resources);
     const environment = {
+        ...(existingBucket && CHECKSUM_DEFAULTS),
         ...normalizeStringMap(pod.env),
         ...bucketEnvironment(settings),
-        AWS_REGION: settings.region,
         ...credentialEnvironment(roleArn),
         ...job.environment,
     };
+    const env: { name: string; value?: string }[] = [
+        ...toLiteralEnvVars(environment),
+        ...(existingBucket ? buildAccessKeyVariables(existingBucket) : []),
+    ];
     return {
         restartPolicy: "Never",
-        serviceAccountName: names[job.command],
+        serviceAccountName: job.serviceAccount ?? names[job.command],
         automountServiceAccountToken: false,
         enableServiceLinks: false,
         ...buildPlacementFields(pod),
@@ -131,7 +152,7 @@ function podSpec(settings: JobSettings, names: ObjectNames, job: JobOptions) {
                 name: job.command,
                 image: settings.image,
                 command: ["node", `${PROGRAM_FOLDER}/${PROGRAM_FILE}`, job.command],
-                env: toLiteralEnvVars(environment),
+                env,
                 volumeMounts: mounts.map(({ name, mountPath, writable = false }) => ({
                     name,
                     mountPath,
@@ -150,12 +171,8 @@ function buildInitContainer({ name, image, command, mount }: InitContainer, reso
     return { name, image, command: [...command], volumeMounts: [mount], resources, securityContext };
 }
 
-function programMount(names: ObjectNames): Mount {
-    return {
-        name: "program",
-        mountPath: PROGRAM_FOLDER,
-        volume: { configMap: { name: names.program, defaultMode: READ_ONLY_MODE } },
-    };
+export function buildConfigMapMount(name: string, mountPath: string, configMap: string): Mount {
+    return { name, mountPath, volume: { configMap: { name: configMap, defaultMode: READ_ONLY_MODE } } };
 }
 
 const STS_TOKEN = { audience: "sts.amazonaws.com", expirationSeconds: 3_600, path: "token" };
@@ -174,10 +191,15 @@ export function metricsEnvironment({
 }
 
 function bucketEnvironment(settings: JobSettings): Readonly<Record<string, string>> {
+    const { existingBucket } = settings;
+    const region = existingBucket ? resolveBucketRegion(existingBucket) : settings.region;
     return {
         PORTCULLIS_SNAPSHOT_BUCKET: settings.bucketName,
         PORTCULLIS_SNAPSHOT_CLUSTER: settings.clusterName,
         ...(settings.prefix !== "" && { PORTCULLIS_SNAPSHOT_PREFIX: settings.prefix }),
-        PORTCULLIS_SNAPSHOT_REGION: settings.region,
+        PORTCULLIS_SNAPSHOT_REGION: region,
+        AWS_REGION: region,
+        ...(existingBucket && { PORTCULLIS_SNAPSHOT_S3_ENDPOINT: new URL(existingBucket.endpoint).origin }),
+        ...(existingBucket?.hasCaBundle === true && { AWS_CA_BUNDLE: `${BUCKET_CA_FOLDER}/${CA_FILE}` }),
     };
 }

@@ -5,7 +5,7 @@ import { buildCronJobSpec, jobLabels, metricsEnvironment, READ_ONLY_MODE, type J
 import { parseKmsKeyRegion } from "./drill-schema";
 import type { ObjectNames } from "./names";
 import type { BackupSettings, DrillSettings, JobSettings } from "../settings";
-import { buildPushgatewayEgress } from "./push-metrics";
+import { buildPushgatewayEgress, parsePort } from "./push-metrics";
 import { buildDrillResources, parseMebibytes } from "./resources";
 
 type ResolvedDrill = pulumi.Unwrap<DrillSettings>;
@@ -120,15 +120,16 @@ const POD_IDENTITY_EGRESS = {
  * Builds a NetworkPolicy that denies all ingress, and allows egress only for DNS, HTTPS, the Pushgateway and the Pod
  * Identity agent. The snapshot holds the addresses and passwords of real databases, and the restored server would
  * otherwise connect to those databases.
- * @param discoveryUrl the token issuer whose keys the restored server fetches, possibly on another port than 443
+ * @param urls what the drill may have to reach on another port than 443: the token issuer, and an endpoint for S3
  */
 export function buildDrillNetworkPolicy(
     settings: Pick<pulumi.Unwrap<BackupSettings>, "name" | "pushMetrics" | "usesPodIdentity">,
     { egressCidrs }: Pick<ResolvedDrill, "egressCidrs">,
-    discoveryUrl?: string,
+    ...urls: readonly (string | undefined)[]
 ) {
-    const issuerPort = discoveryUrl === undefined ? "" : new URL(discoveryUrl).port;
-    const httpsPorts = issuerPort === "" ? [443] : [443, Number(issuerPort)];
+    const ports = [
+        ...new Set([443, ...urls.flatMap((url = "") => (URL.canParse(url) ? [parsePort(url)] : []))]),
+    ];
     const to = egressCidrs?.map((cidr) => ({ ipBlock: { cidr } }));
     return {
         podSelector: { matchLabels: jobLabels(settings, "drill") },
@@ -140,7 +141,7 @@ export function buildDrillNetworkPolicy(
                     { protocol: "TCP", port: 53 },
                 ],
             },
-            { ...(to && { to }), ports: httpsPorts.map((port) => ({ protocol: "TCP", port })) },
+            { ...(to && { to }), ports: ports.map((port) => ({ protocol: "TCP", port })) },
             ...(settings.pushMetrics === undefined ? [] : [buildPushgatewayEgress(settings.pushMetrics, to)]),
             ...(settings.usesPodIdentity ? [POD_IDENTITY_EGRESS] : []),
         ],

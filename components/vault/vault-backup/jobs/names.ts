@@ -15,6 +15,7 @@ export function buildObjectNames({ name }: { readonly name: string }, programDig
         // The ConfigMap with the jobs' code. A new digest changes the name, which updates the jobs.
         program: `${name}-program-${programDigest}`,
         authorities: `${name}-vault-ca`,
+        bucketAuthorities: `${name}-bucket-ca`,
         secret: `${name}-approle`,
         alerts: `${name}-alerts`,
         drill: buildServiceAccountName(name, "drill"),

@@ -41,7 +41,7 @@ const RESERVED_VARIABLES: readonly (readonly [name: RegExp, reason: string])[] =
     ],
     [
         /^AWS_(?:ACCESS_KEY|SECRET_|SESSION_TOKEN$|(?:DEFAULT_)?PROFILE$|ROLE_ARN$|WEB_IDENTITY_|CONTAINER_|EC2_METADATA_DISABLED$)/,
-        "Each job has its own AWS role, from oidcProviderArn or podIdentity.",
+        "The jobs get their credentials from oidcProviderArn, podIdentity or existingBucket.secretName.",
     ],
     [/^AWS_(?:REGION|STS_REGIONAL_ENDPOINTS)$/, "The jobs use the endpoints of `region`."],
     [/^NODE_TLS_REJECT_UNAUTHORIZED$/, "The jobs always verify certificates."],

@@ -9,11 +9,14 @@ type IpPeers = { ipBlock: { cidr: string } }[];
  * For any other host name, the destination is `fallbackPeers`, or every address if that is undefined.
  */
 export function buildPushgatewayEgress(address: string, fallbackPeers: IpPeers | undefined) {
-    const { protocol, port, hostname } = new URL(address);
-    const defaultPort = protocol === "https:" ? 443 : 80;
-    const to = resolvePeers(hostname) ?? fallbackPeers;
-    const ports = [{ protocol: "TCP", port: port === "" ? defaultPort : Number(port) }];
-    return { ...(to && { to }), ports };
+    const to = resolvePeers(new URL(address).hostname) ?? fallbackPeers;
+    return { ...(to && { to }), ports: [{ protocol: "TCP", port: parsePort(address) }] };
+}
+
+export function parsePort(url: string): number {
+    const { protocol, port } = new URL(url);
+    if (port !== "") return Number(port);
+    return protocol === "https:" ? 443 : 80;
 }
 
 /** Matches `service`, `service.namespace` and `service.namespace.svc[.domain]`, and captures the namespace. */

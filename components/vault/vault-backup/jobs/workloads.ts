@@ -7,7 +7,7 @@ import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
 import { buildBackupAlertGroups } from "../alerts";
 import { buildExternalSecretSpec, findExternalAppRole, pickJobLogin, type Login } from "./auth";
-import type { buildCronJobSpec, JobInputs } from "./cron-job";
+import { CA_FILE, type buildCronJobSpec, type JobInputs } from "./cron-job";
 import {
     buildDrillJobSpec,
     buildDrillNetworkPolicy,
@@ -15,12 +15,12 @@ import {
     formatKmsSealBlock,
     getIssuerEgressWarning,
 } from "./drill";
-import { BASE_ROLE_PURPOSES, type RolePurpose, type Identity } from "../storage/identity";
+import type { RolePurpose, Identity } from "../storage/identity";
 import { buildCopyJobSpec } from "../copy/job";
 import type { CopyStorage } from "../copy/storage";
 import { kubernetes } from "./kubernetes";
 import { buildBackupLabels, buildObjectNames, type ObjectNames } from "./names";
-import { CA_FILE, buildPruneJobSpec, buildSaveJobSpec } from "./save-and-prune";
+import { buildPruneJobSpec, buildSaveJobSpec, SAVE_KEYS } from "./save-and-prune";
 import type { ParsedBackupArgs } from "../schema";
 import { pickJobSettings, type BackupSettings, type DrillSettings } from "../settings";
 import { PROGRAM_FILE, type SnapshotProgram } from "./program";
@@ -49,12 +49,17 @@ export class Workloads {
         this.opts = { parent: context.parent };
     }
 
-    /** Creates the service accounts, ConfigMaps for the snapshot program and Vault's CAs, and the login secret. */
+    /** Creates the service accounts, ConfigMaps for the snapshot program and the CAs, and the login secret. */
     createPrerequisites(): Resources {
         const { context, args, names, gate, opts } = this;
         const { ConfigMap } = kubernetes("core/v1/configMap");
         return [
-            ...BASE_ROLE_PURPOSES.map((purpose) => this.createServiceAccount(purpose)),
+            ...(args.createServiceAccount === false
+                ? []
+                : [this.createServiceAccount("save", this.settings.saveAccount)]),
+            this.createServiceAccount("prune"),
+            // This account only serves to assume the IAM role that reads snapshots.
+            ...(args.existingBucket ? [] : [this.createServiceAccount("restore")]),
             new ConfigMap(
                 `${context.name}-program`,
                 {
@@ -64,28 +69,15 @@ export class Workloads {
                 },
                 opts,
             ),
-            new ConfigMap(
-                `${context.name}-vault-ca`,
-                {
-                    metadata: this.metadata(names.authorities, NO_SUBSTITUTION),
-                    data: { [CA_FILE]: gate(args.vault.caBundle).apply(toReadablePem) },
-                },
-                opts,
-            ),
+            ...this.createCaBundle("vault-ca", names.authorities, args.vault.caBundle),
+            ...this.createCaBundle("bucket-ca", names.bucketAuthorities, args.existingBucket?.caBundle),
             ...this.createExternalSecret("approle", names.secret, args.auth),
         ];
     }
 
-    createSaveJob(identity: Identity, kmsKeyArn: pulumi.Output<string>, dependsOn: Resources): void {
+    createSaveJob(dependsOn: Resources, identity?: Identity, kmsKeyArn?: pulumi.Output<string>): void {
         const { args, names } = this;
-        const used = pickJobSettings(
-            this.settings,
-            "schedule",
-            "timeoutSeconds",
-            "canaryMount",
-            "vaultNamespace",
-            "pushMetrics",
-        );
+        const used = pickJobSettings(this.settings, ...SAVE_KEYS);
         const vault = { address: args.vault.address, serverName: args.vault.serverName };
         const saveInputs = this.gate({ kmsKeyArn, vault, auth: pickJobLogin(args.auth) });
         const spec = pulumi
@@ -96,7 +88,7 @@ export class Workloads {
         this.createJob("save", spec, dependsOn);
     }
 
-    createPruneJob(identity: Identity, dependsOn: Resources): void {
+    createPruneJob(dependsOn: Resources, identity?: Identity): void {
         const spec = pulumi
             .all([pickJobSettings(this.settings, "pruneSchedule", "keepLast"), this.jobInputs(identity)])
             .apply(([settings, inputs]) => buildPruneJobSpec(settings, this.names, inputs));
@@ -138,10 +130,16 @@ export class Workloads {
         );
         const discoveryUrl = "jwt" in auth ? auth.jwt.discoveryUrl : undefined;
         const { name, pushMetrics, usesPodIdentity } = settings;
-        const policy = gate({ discoveryUrl, egressCidrs, pushMetrics }).apply((egress) => {
+        const s3Endpoint = this.args.pod?.env?.PORTCULLIS_SNAPSHOT_S3_ENDPOINT;
+        const policy = gate({ discoveryUrl, s3Endpoint, egressCidrs, pushMetrics }).apply((egress) => {
             const warning = getIssuerEgressWarning(egress, egress.discoveryUrl);
             if (warning !== undefined) warn(warning, context.parent);
-            return buildDrillNetworkPolicy({ ...egress, name, usesPodIdentity }, egress, egress.discoveryUrl);
+            return buildDrillNetworkPolicy(
+                { ...egress, name, usesPodIdentity },
+                egress,
+                egress.discoveryUrl,
+                egress.s3Endpoint,
+            );
         });
         const network = new (kubernetes("networking/v1/networkPolicy").NetworkPolicy)(
             `${context.name}-drill-network`,
@@ -175,9 +173,12 @@ export class Workloads {
         this.finalResources.push(alerts);
     }
 
-    private jobInputs({ role }: Identity): pulumi.Output<JobInputs> {
+    private jobInputs(identity: Identity | undefined): pulumi.Output<JobInputs> {
         return this.gate({
-            roleArn: this.settings.usesPodIdentity ? undefined : withMockFallback(role.arn, ""),
+            roleArn:
+                identity === undefined || this.settings.usesPodIdentity
+                    ? undefined
+                    : withMockFallback(identity.role.arn, ""),
             pod: this.args.pod,
         });
     }
@@ -195,10 +196,27 @@ export class Workloads {
         this.finalResources.push(job);
     }
 
-    private createServiceAccount(purpose: RolePurpose): pulumi.Resource {
+    private createCaBundle(
+        suffix: string,
+        name: string,
+        bundle: pulumi.Input<string> | undefined,
+    ): Resources {
+        if (bundle === undefined) return [];
+        const configMap = new (kubernetes("core/v1/configMap").ConfigMap)(
+            `${this.context.name}-${suffix}`,
+            {
+                metadata: this.metadata(name, NO_SUBSTITUTION),
+                data: { [CA_FILE]: this.gate(bundle).apply(toReadablePem) },
+            },
+            this.opts,
+        );
+        return [configMap];
+    }
+
+    private createServiceAccount(purpose: RolePurpose, name: string = this.names[purpose]): pulumi.Resource {
         return new (kubernetes("core/v1/serviceAccount").ServiceAccount)(
             `${this.context.name}-${purpose}`,
-            { metadata: this.metadata(this.names[purpose]), automountServiceAccountToken: this.gate(false) },
+            { metadata: this.metadata(name), automountServiceAccountToken: this.gate(false) },
             this.opts,
         );
     }

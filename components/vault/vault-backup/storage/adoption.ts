@@ -1,14 +1,36 @@
 /** Finds the ids with which VaultBackup's `adopt` option imports the existing buckets, KMS keys and test-restore role. */
 import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { invalidArgsError } from "../../../../provider/shared/invalid-args";
+import { tryParseJson } from "../../../../provider/shared/json";
+import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
 import { parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { readLastOutputs } from "../../../shared/state/read-state";
+import { warn } from "../../../shared/warn";
 import { aws } from "./aws";
-import { drillRoleName } from "./identity";
+import { drillRoleName, ROLE_DESCRIPTIONS } from "./identity";
+import { buildBucketPolicy } from "./policies";
 import type { BackupSettings } from "../settings";
 
 /** Matches a KMS key's ARN. The bucket's policy contains only one: the key that encrypts the snapshots. */
 const KEY_ARN = /arn:aws[a-z-]*:kms:[a-z0-9-]+:\d{12}:key\/[A-Za-z0-9-]+/;
+
+const policySchema = z.object({
+    Statement: z.array(z.object({ Sid: z.string().default("one without a Sid") })),
+});
+
+/** Says why a bucket with this policy must not be imported. Every release has given its statements the same ids. */
+function findForeignPolicyProblem(bucketName: string, policy: string): string | undefined {
+    const anywhere = { account: "", partition: "", region: "", bucketName, folder: "" };
+    const ownIds = new Set(buildBucketPolicy(anywhere, "").Statement.map(({ Sid }) => Sid));
+    const ids = policySchema.safeParse(tryParseJson(policy)).data?.Statement.map(({ Sid }) => Sid) ?? [];
+    const foreignIds = ids.filter((id) => !ownIds.has(id));
+    if (foreignIds.length === ids.length || !KEY_ARN.test(policy))
+        return `The bucket ${bucketName} does not have a VaultBackup's policy. Importing it would replace its policy, lifecycle rules and encryption. Give another bucketName, or use the bucket as it is: with existingBucket, or for a copy with copyTo.kmsKeyArn.`;
+    if (foreignIds.length === 0) return undefined;
+    return `The policy of the bucket ${bucketName} has statements that VaultBackup did not write, and would delete: ${joinNamesTruncated(foreignIds, 5)}. Remove them from the policy first.`;
+}
 
 /** Creates the lookup of import ids. Snapshots need their KMS key, so a bucket is never imported without it. */
 export function createBackupIdFinder(
@@ -20,13 +42,20 @@ export function createBackupIdFinder(
         { prefix: name, output: "bucketName", place: settings },
         { prefix: `${name}-copy`, output: "copyBucketName", place: settings.copy },
     ];
+    const refuse = (reason: string): never => {
+        throw invalidArgsError("VaultBackup", name, [{ property: "adopt", reason }]);
+    };
     return async (child) => {
         if (child.name === `${name}-drill-role`) {
             const lookup = aws("iam/getRole").getRole(
                 { name: drillRoleName(settings.bucketName) },
                 { parent },
             );
-            return (await ignoreNotFound(lookup))?.name;
+            const role = await ignoreNotFound(lookup);
+            if (role === undefined || role.description === ROLE_DESCRIPTIONS.drill) return role?.name;
+            return refuse(
+                `The IAM role ${role.name} does not have the description of a drill's role. Importing it would replace its trust policy. Give another bucketName, or if it is this backup's role, set its description to "${ROLE_DESCRIPTIONS.drill}".`,
+            );
         }
         const bucket = buckets.find(({ prefix }) =>
             [`${prefix}-key`, `${prefix}-bucket`].includes(child.name),
@@ -39,8 +68,17 @@ export function createBackupIdFinder(
         // stored id's, Pulumi would replace the resource, which deletes it.
         if ((await readLastOutputs(parent))[bucket.output] === bucketName) return undefined;
         const lookup = aws("s3/getBucketPolicy").getBucketPolicy({ bucket: bucketName, region }, { parent });
-        const keyArn = KEY_ARN.exec((await ignoreNotFound(lookup))?.policy ?? "")?.[0];
-        if (keyArn === undefined) return undefined;
+        const policy = (await ignoreNotFound(lookup))?.policy;
+        // A bucket without a policy is not imported, and the AWS provider refuses to create it again.
+        if (policy === undefined) return undefined;
+        const problem = findForeignPolicyProblem(bucketName, policy);
+        if (problem !== undefined) refuse(problem);
+        if (child.name === `${bucket.prefix}-bucket`)
+            warn(
+                `adopt: The lifecycle rules and other settings of the bucket ${bucketName} are set to the program's. If you have added rules by hand, which a preview cannot see, save them first with \`aws s3api get-bucket-lifecycle-configuration\`.`,
+                parent,
+            );
+        const keyArn = KEY_ARN.exec(policy)?.[0] ?? "";
         const id = child.name === `${bucket.prefix}-key` ? parseKmsKeyId(keyArn) : bucketName;
         // The AWS provider looks in its own region, unless the id ends in `@region`.
         const providerRegion = await aws("getRegion").getRegion({}, { parent });

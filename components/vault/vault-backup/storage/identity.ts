@@ -31,7 +31,8 @@ export const BASE_ROLE_PURPOSES = ["save", "prune", "restore"] as const;
 /** A role's purpose, which is also the suffix of its service account's name. */
 export type RolePurpose = (typeof BASE_ROLE_PURPOSES)[number] | "copy" | "drill";
 
-const DESCRIPTIONS: Readonly<Record<RolePurpose, string>> = {
+/** `adopt` recognises the drill's role by its description. */
+export const ROLE_DESCRIPTIONS: Readonly<Record<RolePurpose, string>> = {
     save: "Vault's snapshots: writes them, and reads none",
     prune: "Vault's snapshots: deletes those beyond the newest so many",
     restore: "Vault's snapshots: reads them, and writes none",
@@ -52,7 +53,7 @@ export function drillRoleName(bucketName: string): string {
 
 export interface RoleArgs {
     readonly args: VaultBackupArgs;
-    readonly settings: Readonly<Record<"name" | "namespace" | "bucketName", string>>;
+    readonly settings: Readonly<Record<"name" | "saveAccount" | "namespace" | "bucketName", string>>;
     /** Delays an input until the component's argument checks have passed. */
     readonly gate: InputGate;
     readonly location: pulumi.Output<BackupLocation>;
@@ -74,7 +75,10 @@ export function createIdentity(
 ): Identity {
     const { name, parent, tags } = context;
     const { oidcProviderArn = "", podIdentity, drill, permissionsBoundary } = args;
-    const serviceAccount = { namespace: settings.namespace, name: `${settings.name}-${purpose}` };
+    const serviceAccount = {
+        namespace: settings.namespace,
+        name: purpose === "save" ? settings.saveAccount : `${settings.name}-${purpose}`,
+    };
     const trustPolicy =
         podIdentity === undefined
             ? gate(oidcProviderArn).apply((arn) => irsaTrustPolicy(arn, serviceAccount))
@@ -85,7 +89,7 @@ export function createIdentity(
     const role = createRole(aws, context, `${purpose}-role`, {
         // The drill's role has a fixed name, because the policy of Vault's seal key must refer to it in advance.
         ...(purpose === "drill" && { name: drillRoleName(settings.bucketName) }),
-        description: DESCRIPTIONS[purpose],
+        description: ROLE_DESCRIPTIONS[purpose],
         trustPolicy,
         permissionsBoundary: permissionsBoundary === undefined ? undefined : gate(permissionsBoundary),
         extraTag:

@@ -54,6 +54,12 @@ export const POD = {
     env: { NOTE: "$(AWS_REGION) $$ ${x}", EMPTY: "" },
 };
 
+export const EXISTING_BUCKET = {
+    oidcProviderArn: undefined,
+    region: undefined,
+    existingBucket: { endpoint: "https://store.example.org:9000", secretName: "backup-key" },
+};
+
 export const POD_IDENTITY = { oidcProviderArn: undefined, podIdentity: { clusterName: "blue" } };
 
 /** What is said of each fault. Programs without types may give anything, so the arguments are cast. */
@@ -64,7 +70,7 @@ export function refusals(args: ResolvedBackupArgs, name = "backup", now = new Da
 }
 
 export function parseBackup(name: string, args: VaultBackupArgs, now: Date): ParsedBackupArgs {
-    return parseAs("VaultBackup", name, args, createBackupSchema(name, now));
+    return parseAs("VaultBackup", name, args, createBackupSchema(name, now, args));
 }
 
 const parseWith = (changes: object) => parseBackup("backup", backup(ANY_CA, changes), new Date());

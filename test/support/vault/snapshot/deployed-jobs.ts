@@ -6,7 +6,7 @@ import { runProgram, type ProgramResult } from "../../../../tools/pulumi/process
 import type { KubernetesGround } from "../../kubernetes/kubernetes";
 import { requestToken } from "../../kubernetes/service-accounts";
 
-const NAMESPACE = "vault";
+const secretSourceSchema = z.object({ secretKeyRef: z.object({ name: z.string(), key: z.string() }) });
 const tokenSourceSchema = z.object({
     serviceAccountToken: z.object({ audience: z.string(), path: z.string() }),
 });
@@ -15,7 +15,13 @@ const podSchema = z.object({
     containers: z.tuple([
         z.object({
             command: z.array(z.string()),
-            env: z.array(z.object({ name: z.string(), value: z.string() })),
+            env: z.array(
+                z.object({
+                    name: z.string(),
+                    value: z.string().default(""),
+                    valueFrom: secretSourceSchema.optional(),
+                }),
+            ),
             volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })),
         }),
     ]),
@@ -46,14 +52,20 @@ export interface PreparedJob {
     readonly environment: Readonly<Record<string, string>>;
 }
 
-/** Writes the volumes of a job in the namespace "vault" below `directory`, and returns its settings for those paths. */
+/** Writes the volumes of a job below `directory`, and returns its settings for those paths. */
 export async function prepareJob(
     kubernetes: KubernetesGround,
     name: string,
     directory: string,
+    namespace = "vault",
 ): Promise<PreparedJob> {
     const read = (apiVersion: string, kind: string, objectName: string) =>
-        kubernetes.client.read({ apiVersion, kind, name: objectName, namespace: NAMESPACE });
+        kubernetes.client.read({ apiVersion, kind, name: objectName, namespace });
+    const readSecret = async (secretName: string, key: string): Promise<string> => {
+        const value = dataSchema.parse(await read("v1", "Secret", secretName)).data[key];
+        if (value === undefined) throw new Error(`The Secret ${secretName} has no key ${key}.`);
+        return atob(value);
+    };
     const pod = cronJobSchema.parse(await read("batch/v1", "CronJob", name)).spec.jobTemplate.spec.template
         .spec;
     const [{ command, env, volumeMounts }] = pod.containers;
@@ -66,22 +78,22 @@ export async function prepareJob(
             serviceAccountToken: { audience, path },
         } of projected?.sources ?? [])
             files[path] = await requestToken(kubernetes, {
-                namespace: NAMESPACE,
+                namespace,
                 name: pod.serviceAccountName,
                 audience,
             });
-        if (secret !== undefined) {
-            const { data } = dataSchema.parse(await read("v1", "Secret", secret.secretName));
-            for (const { key, path } of secret.items) files[path] = atob(data[key] ?? "");
-        }
+        if (secret !== undefined)
+            for (const { key, path } of secret.items) files[path] = await readSecret(secret.secretName, key);
         mkdirSync(join(root, mountPath), { recursive: true });
         for (const [file, text] of Object.entries(files)) writeFileSync(join(root, mountPath, file), text);
     }
     const relocate = (value: string): string => (value.startsWith("/") ? join(root, value) : value);
-    return {
-        args: command.slice(1).map(relocate),
-        environment: Object.fromEntries(env.map((variable) => [variable.name, relocate(variable.value)])),
-    };
+    const environment: Record<string, string> = {};
+    for (const { name: variable, value, valueFrom } of env) {
+        const source = valueFrom?.secretKeyRef;
+        environment[variable] = source ? await readSecret(source.name, source.key) : relocate(value);
+    }
+    return { args: command.slice(1).map(relocate), environment };
 }
 
 /** Runs the job with only its own variables and `overrides`. */

@@ -7,7 +7,7 @@ import { z } from "zod";
 import { REGISTRY } from "../../../../provider/registry";
 import type { TypeToken } from "../../../../provider/catalogue";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
-import { DRILL } from "../../../support/vault/snapshot/backup-arguments";
+import { DRILL, EXISTING_BUCKET } from "../../../support/vault/snapshot/backup-arguments";
 import { LEAST, removeMaterial } from "../vault/vault-pki/fixture";
 import { classOf, declareChildren } from "./declare";
 import { programs, type Bag } from "./programs";
@@ -88,6 +88,7 @@ function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof progr
         ],
         VaultBackup: [
             { ...all.VaultBackup?.[1], auth, drill: { ...DRILL, auth }, copyTo: { region: "eu-west-1" } },
+            { ...all.VaultBackup?.[0], ...EXISTING_BUCKET },
         ],
         VaultPki: [
             { ...LEAST, workloads: { certManager: {}, backup: { name: "backup", namespace: "vault" } } },
@@ -109,7 +110,7 @@ test.each(pages)("the defaults on %s are those of the component", async (page) =
             if (given === undefined) continue;
             const found = await declared(name, given as Bag).catch((error: unknown) => {
                 // It belongs to another form of its object, which another program has.
-                if (!String(error).includes("It has no effect together with")) throw error;
+                if (!/It has no effect together with|With existingBucket,/.test(String(error))) throw error;
             });
             if (found === undefined) continue;
             untried.delete(path);

@@ -2,7 +2,7 @@
 import { metadataOf } from "../../../support/aws/sign-in/saml-metadata";
 import type { RunOptions } from "../../../support/shared/ordinary/simulate";
 import { Secret } from "../../../support/shared/ordinary/positions";
-import { DRILL } from "../../../support/vault/snapshot/backup-arguments";
+import { DRILL, EXISTING_BUCKET } from "../../../support/vault/snapshot/backup-arguments";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { ceremony } from "../cloudhsm/hsm-cluster/fixture";
 import { material } from "../vault/vault-pki/fixture";
@@ -270,6 +270,7 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
                     copyTo: { region: "eu-west-1", bucketName: "example-copy" },
                     drill: { ...DRILL, source: "copy" },
                 },
+                { ...all.VaultBackup?.[0], ...EXISTING_BUCKET },
             ],
         },
         VaultCluster: {

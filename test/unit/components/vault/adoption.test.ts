@@ -122,9 +122,22 @@ describe("VaultBackup", () => {
             }),
             opts,
         );
+    const withStatements = (...ids: (string | undefined)[]) => ({
+        policy: JSON.stringify({ Statement: ids.map((Sid) => ({ Sid, Condition: KEY_ARN })) }),
+    });
+    // Every release has written these ids and this description.
+    const ownIds = [
+        "NothingInClear",
+        "NoTlsBefore12",
+        "NoOtherEncryption",
+        "NoOtherKey",
+        "NoKeyOfS3",
+        "NoKeyOfTheCaller",
+    ];
+    const description = "Vault's snapshots: restores them to a server of its own, and looks at it";
     const lookups = {
-        getBucketPolicy: { policy: JSON.stringify({ key: KEY_ARN }) },
-        getRole: { name: "drill" },
+        getBucketPolicy: withStatements(...ownIds),
+        getRole: { name: "drill", description },
     };
 
     test("imports each bucket with its key, in its region", async () => {
@@ -138,9 +151,26 @@ describe("VaultBackup", () => {
     });
 
     test("imports no bucket without its key", async () => {
-        expect(await listImports(declare, { ...lookups, getBucketPolicy: { policy: "{}" } })).toEqual({
+        expect(
+            await listImports(declare, { ...lookups, getBucketPolicy: new Error("NoSuchBucketPolicy") }),
+        ).toEqual({
             "backup-drill-role": "drill",
         });
+    });
+
+    test.each([
+        [
+            "example-backup does not have a VaultBackup's policy",
+            { getBucketPolicy: withStatements("Theirs") },
+        ],
+        ["example-backup does not have a VaultBackup's policy", { getBucketPolicy: { policy: "{}" } }],
+        [
+            "would delete: Audit and one without a Sid",
+            { getBucketPolicy: withStatements(...ownIds, "Audit", undefined) },
+        ],
+        ["would replace its trust policy", { getRole: { name: "drill", description: "" } }],
+    ])("refuses to import what others have made: %s", async (reason, found) => {
+        await expect(listImports(declare, { ...lookups, ...found })).rejects.toThrow(reason);
     });
 
     test("does not import a bucket of the stack again, which would replace it", async () => {

@@ -1,6 +1,6 @@
 /** Names of container images: which say what will run. */
 import { expect, test } from "@jest/globals";
-import { findImageProblem } from "../../../../../components/kubernetes/api/image";
+import { findImageProblem, findImageWarning } from "../../../../../components/kubernetes/api/image";
 
 const DIGEST = `sha256:${"0a".repeat(32)}`;
 
@@ -12,10 +12,12 @@ test.each([
     `node:latest@${DIGEST}`,
 ])("%s is taken", (image) => {
     expect(findImageProblem(image)).toBeUndefined();
+    expect(findImageWarning(image)).toBeUndefined();
 });
 
 test.each(["node", "node:latest", "registry.example.org:5000/node"])("%s says nothing for sure", (image) => {
-    expect(findImageProblem(image)).toBe(
+    expect(findImageProblem(image)).toBeUndefined();
+    expect(findImageWarning(image)).toBe(
         'The image behind this name can change at any time. Use a tag other than "latest", or a digest.',
     );
 });

@@ -100,7 +100,6 @@ test("gives every role the permissions boundary", async () => {
 });
 
 test.each<[object, RegExp]>([
-    [{ copyTo: { region: "eu-west-3" } }, /same region and account/],
     [{ permissionsBoundary: "boundary" }, /Not the ARN of a managed policy/],
     [{ copyTo: { region: "cn-north-1" } }, /another partition/],
     [{ copyTo: { region, bucketName: "example-vault-backup" } }, /first bucket/],

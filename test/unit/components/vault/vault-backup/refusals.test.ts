@@ -8,14 +8,10 @@ const BUCKET =
 const DAYS = "Give a whole number of days from 1 to 36500.";
 const KEEP =
     "retention.keepLast: At least one good snapshot must be kept. Give a whole number from 1 to 999999.";
-const TAG =
-    'image: The image behind this name can change at any time. Use a tag other than "latest", or a digest.';
 const NAME =
     "name: Kubernetes objects are named after the component. Use at most 40 lower-case letters, digits and hyphens.";
 const schedule = (text: string, property = "schedule"): string =>
     `${property}: Invalid schedule "${text}", or one that never runs. Use five fields (minute, hour, day, month and weekday), for example "17 1 * * *". The time zone is UTC.`;
-const often = (minutes: number, property = "schedule"): string =>
-    `${property}: Runs are only ${minutes} min apart, and each reads or lists everything. Leave at least 10 minutes between them.`;
 
 describe("VaultBackup", () => {
     let tls: TlsFixture;
@@ -53,15 +49,10 @@ describe("VaultBackup", () => {
         ],
         ["no schedule", { schedule: "daily" }, schedule("daily")],
         ["a day that never comes", { schedule: "0 0 30 2 *" }, schedule("0 0 30 2 *")],
-        ["too often", { schedule: "*/9 * * * *" }, often(6)],
-        ["twice in a row", { schedule: "0,5 1 * * *" }, often(5)],
-        ["too often to prune", { retention: { schedule: "* * * * *" } }, often(1, "retention.schedule")],
         ["no schedule to prune", { retention: { schedule: "x" } }, schedule("x", "retention.schedule")],
         ["nothing kept", { retention: { keepLast: 0 } }, KEEP],
         ["part of one kept", { retention: { keepLast: 1.5 } }, KEEP],
         ["no number kept", { retention: { keepLast: Number.NaN } }, KEEP],
-        ["no tag", { image: "node" }, TAG],
-        ["the latest", { image: "docker.io/library/node:latest" }, TAG],
         ["no time", { timeout: "30s" }, 'timeout: Give a duration from "1m" to "1d", for example "1h".'],
         [
             "words for time",
@@ -168,7 +159,7 @@ describe("VaultBackup", () => {
         [
             "Vault in clear",
             { address: "http://vault.priv.example.org:8200" },
-            "vault.address: Over http://, anyone on the network path could read the token or impersonate Vault. Use an https:// address.",
+            "vault.address: Over http://, anyone on the network path could read the token or impersonate Vault. Use an https:// address, or accept the risk with `allowPlainHttp: true`.",
         ],
         [
             "no name of a server",
@@ -205,7 +196,7 @@ describe("VaultBackup", () => {
             backup(tls.authorities, {
                 bucketName: "V",
                 schedule: "",
-                image: "node",
+                image: "Node",
                 auth: { ...APP_ROLE, kubernetes: { role: "snapshot" } },
             }),
         );

@@ -39,7 +39,7 @@ describe("VaultBackup without", () => {
         expect(() => new VaultBackup("backup", undefined as unknown as VaultBackupArgs)).toThrow(
             'VaultBackup "backup" is refused:\n  - args: They are missing.',
         );
-        const all = ["bucketName", "region", "namespace", "vault", "auth", "oidcProviderArn"];
+        const all = ["bucketName", "namespace", "vault", "auth", "region", "oidcProviderArn"];
         expect(properties({})).toEqual(all);
         expect(() => new VaultBackup("backup", {} as VaultBackupArgs)).toThrow(
             'VaultBackup "backup" is refused for 6 reasons:\n  - bucketName: It is missing. Give a name',
@@ -48,7 +48,7 @@ describe("VaultBackup without", () => {
 
     test("the parts of its parts", () => {
         expect(properties({ ...whole, vault: {}, drill: {} })).toEqual([
-            ...["vault.address", "vault.caBundle"],
+            "vault.address",
             ...["drill.image", "drill.seal", "drill.auth"],
         ]);
         expect(
@@ -88,6 +88,7 @@ describe("VaultBackup without", () => {
         const optional = [
             ...["retention", "retention.keepLast", "objectLock", "alerts", "alerts.maxDrillAge"],
             "drill.isolated",
+            "vault.caBundle",
         ];
         for (const [path, args] of withoutEach(whole)) {
             const named = properties(args);

@@ -31,11 +31,6 @@ const drilled = (changes: object, more: object = {}) =>
 describe("a drill", () => {
     test.each<readonly [string, object, string]>([
         [
-            "an image that changes without a word",
-            { image: "openbao/openbao" },
-            'drill.image: The image behind this name can change at any time. Use a tag other than "latest", or a digest.',
-        ],
-        [
             "a key by its alias",
             { seal: { kmsKeyArn: "arn:aws:kms:eu-west-3:123456789012:alias/vault" } },
             SEAL,
@@ -63,11 +58,6 @@ describe("a drill", () => {
             "no schedule",
             { schedule: "weekly" },
             'drill.schedule: Invalid schedule "weekly", or one that never runs. Use five fields (minute, hour, day, month and weekday), for example "17 1 * * *". The time zone is UTC.',
-        ],
-        [
-            "a schedule without a rest",
-            { schedule: "*/5 * * * *" },
-            "drill.schedule: Runs are only 5 min apart, and each reads or lists everything. Leave at least 10 minutes between them.",
         ],
         ["no time", { timeout: "30s" }, TIME],
         ["two days", { timeout: "2d" }, TIME],
@@ -120,7 +110,7 @@ describe("a drill", () => {
     test("says every fault at once, those of the backup among them", () => {
         const said = refusals(
             drilled(
-                { image: "bao", schedule: "", memory: "1", seal: { kmsKeyArn: "" }, isolated: true },
+                { image: "Bao", schedule: "", memory: "1", seal: { kmsKeyArn: "" }, isolated: true },
                 { bucketName: "V", alerts: { severity: "" } },
             ),
         );

@@ -1,0 +1,96 @@
+/** Creates a VaultBackup on AWS: its buckets, keys, roles and alarms, and the jobs that use them. */
+import * as pulumi from "@pulumi/pulumi";
+import type { ComponentContext } from "../../shared/component-context";
+import type { InputGate } from "../../shared/guard";
+import { withMockFallback } from "../../shared/mock-fallback";
+import { warn } from "../../shared/warn";
+import { createBackupAlarms } from "./alarms";
+import { createCopyStorage } from "./copy/storage";
+import { drillImageWarning } from "./jobs/drill-server";
+import type { Workloads } from "./jobs/workloads";
+import type { ParsedBackupArgs } from "./schema";
+import type { BackupSettings } from "./settings";
+import { aws } from "./storage/aws";
+import { createBackupStorage } from "./storage/bucket";
+import { BASE_ROLE_PURPOSES, createIdentity, type RolePurpose } from "./storage/identity";
+import type { BackupLocation } from "./storage/policies";
+
+export function createAwsBackup(
+    context: ComponentContext,
+    parsed: ParsedBackupArgs,
+    settings: BackupSettings,
+    gate: InputGate,
+    workloads: Workloads,
+) {
+    // The keys need the location, and the buckets their keys, so no storage changes before the checks have passed.
+    const location = gate(lookUpLocation(settings, context.parent));
+
+    const { bucket, key, bucketConfig } = createBackupStorage(context, location, settings, parsed.objectLock);
+    const copy =
+        parsed.copyTo &&
+        settings.copy &&
+        createCopyStorage(context, parsed.copyTo, settings.copy, location, gate);
+    const drillCopy = parsed.drill?.source === "copy" ? copy : undefined;
+    const createRole = (purpose: RolePurpose) => {
+        const source = (purpose === "drill" ? drillCopy : undefined) ?? { location, kmsKeyArn: key.arn };
+        const usesBoth = copy !== undefined && (purpose === "restore" || purpose === "copy");
+        return createIdentity(context, purpose, {
+            args: parsed,
+            settings,
+            gate,
+            location: source.location,
+            kmsKeyArn: source.kmsKeyArn,
+            copy: usesBoth
+                ? pulumi.output({ location: copy.location, kmsKeyArn: copy.kmsKeyArn })
+                : undefined,
+        });
+    };
+    const roles = {
+        save: createRole("save"),
+        prune: createRole("prune"),
+        restore: createRole("restore"),
+    };
+    // The IAM resources that must exist before pods can use these three roles.
+    const grants = BASE_ROLE_PURPOSES.flatMap((purpose) => roles[purpose].grants);
+
+    const prerequisites = workloads.createPrerequisites();
+    const beforeJobs = [...bucketConfig, ...grants, ...prerequisites];
+    workloads.createSaveJob(beforeJobs, roles.save, withMockFallback(key.arn, ""));
+    workloads.createPruneJob(beforeJobs, roles.prune);
+    const copyRole = copy && createRole("copy");
+    if (copy && copyRole) workloads.createCopyJob(copyRole, copy, [...bucketConfig, ...prerequisites]);
+    const drillRole = settings.drill && createRole("drill");
+    if (settings.drill && drillRole) {
+        pulumi.output(settings.drill.image).apply((image) => {
+            const warning = drillImageWarning(image);
+            if (warning !== undefined) warn(warning, context.parent);
+        });
+        workloads.createDrill(settings.drill, drillRole, [
+            ...(drillCopy?.bucketConfig ?? bucketConfig),
+            ...prerequisites,
+        ]);
+    }
+    const keys = {
+        region: settings.region,
+        location,
+        keyArn: key.arn,
+        copy,
+        permissionsBoundary: parsed.permissionsBoundary,
+    };
+    const alarms = parsed.alarms ? createBackupAlarms(context, gate(parsed.alarms.topicArn), keys) : [];
+    return { bucket, key, copy, roles: { ...roles, copy: copyRole, drill: drillRole }, alarms };
+}
+
+/** Looks up the AWS account and partition, which the policies need for their ARNs. */
+function lookUpLocation(settings: BackupSettings, parent: pulumi.Resource): pulumi.Output<BackupLocation> {
+    const { bucketName, folder, region } = settings;
+    const identity = aws("getCallerIdentity").getCallerIdentityOutput({}, { parent });
+    const partitionInfo = aws("getPartition").getPartitionOutput({}, { parent });
+    return pulumi.all([identity, partitionInfo]).apply(([{ accountId }, { partition }]) => ({
+        account: accountId,
+        partition,
+        region,
+        bucketName,
+        folder,
+    }));
+}

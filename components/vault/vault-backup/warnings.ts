@@ -1,0 +1,52 @@
+/** Warns of VaultBackup's arguments that work, but are unwise. */
+import * as pulumi from "@pulumi/pulumi";
+import { parseDuration } from "../../../provider/shared/duration";
+import { findImageWarning } from "../../kubernetes/api/image";
+import { warnAboutBundle } from "../../pki/certificate-warnings";
+import { warn } from "../../shared/warn";
+import { parseKmsKeyRegion } from "./jobs/drill-schema";
+import { findAlertAgeWarning, findScheduleWarning, PRUNE_TIMEOUT_MS } from "./schedules";
+import type { ParsedBackupArgs } from "./schema";
+
+export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupArgs): void {
+    const { alerts, copyTo, drill, region, retention, schedule } = args;
+    const check = (
+        property: string,
+        input: pulumi.Input<string> | undefined,
+        findWarning: (value: string) => string | undefined,
+    ): void => {
+        pulumi.output(input).apply((value) => {
+            const warning = value === undefined ? undefined : findWarning(value);
+            if (warning !== undefined) warn(`${property}: ${warning}`, component);
+        });
+    };
+    warnAboutBundle(component, "vault.caBundle", args.vault.caBundle);
+    warnAboutBundle(component, "existingBucket.caBundle", args.existingBucket?.caBundle);
+    check("image", args.image, findImageWarning);
+    check("schedule", schedule, findScheduleWarning);
+    check("retention.schedule", retention.schedule, findScheduleWarning);
+    check("alerts.maxAge", alerts?.maxAge, (age) =>
+        findAlertAgeWarning(age, schedule, parseDuration(args.timeout)),
+    );
+    check("alerts.maxPruneAge", alerts?.maxPruneAge, (age) =>
+        findAlertAgeWarning(age, retention.schedule, PRUNE_TIMEOUT_MS),
+    );
+    check("copyTo.schedule", copyTo?.schedule, findScheduleWarning);
+    check("copyTo.region", copyTo?.region, (copyRegion) =>
+        copyRegion === region && copyTo?.kmsKeyArn === undefined
+            ? "A copy in the same region and account would be lost with the snapshots. Give another region, or the bucketName and kmsKeyArn of a bucket in another account."
+            : undefined,
+    );
+    if (drill === undefined) return;
+    check("drill.image", drill.image, findImageWarning);
+    check("drill.schedule", drill.schedule, findScheduleWarning);
+    check("alerts.maxDrillAge", alerts?.maxDrillAge, (age) =>
+        findAlertAgeWarning(age, drill.schedule, parseDuration(drill.timeout)),
+    );
+    if (drill.source !== "copy" || copyTo === undefined || copyTo.region === region) return;
+    check("drill.seal.kmsKeyArn", drill.seal.kmsKeyArn, (arn) =>
+        parseKmsKeyRegion(arn) === region
+            ? `With a key in ${region}, the drill does not show that the copy opens without that region. Give a replica, such as cluster.kmsReplicaArns["${copyTo.region}"], or remove drill.source.`
+            : undefined,
+    );
+}

@@ -1,0 +1,51 @@
+/** Tests that VaultBackup accepts what is unwise, with one warning. */
+import { expect, test } from "@jest/globals";
+import { VaultBackup } from "../../../../../components/vault/vault-backup/vault-backup";
+import { preview } from "../../../../../sdk/testing";
+import { backup, DRILL, SEAL_KEY } from "../../../../support/vault/snapshot/backup-arguments";
+import { useQuietConsole } from "../scripted-providers";
+
+useQuietConsole();
+
+async function listWarnings(changes: object): Promise<readonly string[]> {
+    const args = backup("", { vault: { address: "https://vault.example.org" }, ...changes });
+    return [...(await preview(() => void new VaultBackup("backup", args))).warnings].sort();
+}
+
+test("warns of each unwise argument", async () => {
+    const warnings = await listWarnings({
+        image: "node",
+        schedule: "*/9 * * * *",
+        retention: { schedule: "* * * * *" },
+        copyTo: { region: "eu-west-3", schedule: "0,5 1 * * *" },
+        drill: { ...DRILL, image: "openbao/openbao:latest", schedule: "*/5 * * * *" },
+        alerts: { maxAge: "1h", maxPruneAge: "30m", maxDrillAge: "2h" },
+    });
+    expect(warnings).toEqual(
+        [
+            "alerts.maxAge: Up to 1.2 h can pass",
+            "alerts.maxDrillAge: Up to 2.1 h can pass",
+            "alerts.maxPruneAge: Up to 0.6 h can pass",
+            "copyTo.region: A copy in the same region and account",
+            "copyTo.schedule: Runs are only 5 min apart",
+            "drill.image: The image behind this name can change",
+            "drill.schedule: Runs are only 5 min apart",
+            "image: The image behind this name can change",
+            "retention.schedule: Runs are only 1 min apart",
+            "schedule: Runs are only 6 min apart",
+        ].map((text) => expect.stringContaining(text)),
+    );
+});
+
+test("warns of a drill from the copy only if its key is in the first region", async () => {
+    const withKey = (kmsKeyArn: string) => ({
+        schedule: "*/10 * * * *",
+        alerts: { maxAge: "2h" },
+        copyTo: { region: "eu-central-1" },
+        drill: { ...DRILL, source: "copy", seal: { kmsKeyArn } },
+    });
+    expect(await listWarnings(withKey(SEAL_KEY))).toEqual([]);
+    expect(await listWarnings(withKey(SEAL_KEY.replace("eu-central-1", "eu-west-3")))).toEqual([
+        expect.stringContaining('Give a replica, such as cluster.kmsReplicaArns["eu-central-1"]'),
+    ]);
+});
