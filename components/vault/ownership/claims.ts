@@ -75,7 +75,9 @@ function describeFailures(decided: readonly { claim: Claim; ownership: Ownership
         const what = claim.what.charAt(0).toLowerCase() + claim.what.slice(1);
         objectsByReason.set(reason, [...(objectsByReason.get(reason) ?? []), what]);
     }
-    const lines = [...objectsByReason].map(([reason, objects]) => `- ${objects.join(", ")}: ${reason}`);
+    const lines = [...objectsByReason].map(
+        ([reason, objects]) => `- ${[...new Set(objects)].join(", ")}: ${reason}`,
+    );
     if (lines.length === 0) return undefined;
     return `These could not be looked up in Vault, and may be somebody else's:\n${lines.join("\n")}`;
 }

@@ -71,7 +71,7 @@ export class VaultReader {
     /** Lists the names in a folder, such as `pki/roles`. A folder or mount that does not exist has none. */
     async list(path: string): Promise<readonly string[]> {
         const list = () => loadVault().kv.getSecretsList({ path }, this.options);
-        return resultSchema.parse((await this.#callOnce(`list ${path}`, list)) ?? {}).names ?? [];
+        return resultSchema.parse((await this.callOnce(`list ${path}`, list)) ?? {}).names ?? [];
     }
 
     /** Returns an object's data, or undefined if its folder does not list that exact name. */
@@ -82,7 +82,7 @@ export class VaultReader {
     /** Reads a path that is known to exist. The provider reports a denied read as "not found", unlike a denied list. */
     async readExisting(path: string): Promise<unknown> {
         const read = () => loadVault().generic.getSecret({ path }, this.options);
-        const response = await this.#callOnce(`read ${path}`, read);
+        const response = await this.callOnce(`read ${path}`, read);
         if (response === undefined) throw new Error(`permission denied to read "${path}"`);
         const { dataJson } = resultSchema.parse(response);
         return dataJson === undefined ? undefined : tryParseJson(dataJson);
@@ -90,7 +90,7 @@ export class VaultReader {
 
     /** Reads the provider's namespace, however it was configured: "" for the root, undefined without an answer. */
     async readNamespace(): Promise<string | undefined> {
-        const response = await this.#callOnce("namespace", () => loadVault().getNamespace({}, this.options));
+        const response = await this.callOnce("namespace", () => loadVault().getNamespace({}, this.options));
         return resultSchema.parse(response).id?.replace(/^\/+|\/+$/g, "");
     }
 
@@ -106,7 +106,7 @@ export class VaultReader {
         }
     }
 
-    #callOnce(key: string, invoke: () => Promise<unknown>): Promise<unknown> {
+    protected callOnce(key: string, invoke: () => Promise<unknown>): Promise<unknown> {
         // The SDK resolves an empty result to undefined, which must not pass for "not found".
         const answer = this.#answers.get(key) ?? this.call(async () => (await invoke()) ?? {});
         this.#answers.set(key, answer);
