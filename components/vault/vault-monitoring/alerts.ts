@@ -91,16 +91,23 @@ export function buildClusterAlerts(
         return rules.length === 0 ? [] : [{ name: `${name}-${suffix}`, rules }];
     };
     const isActiveSeries = selectNodeSeries("vault_core_active", selector);
+    const isUnsealedSeries = selectNodeSeries("vault_core_unsealed", selector);
+    const isUpSeries = selectNodeSeries("up", selector);
+    // A server sets some gauges only when they change, and drops them after `prometheus_retention_time`, for which the
+    // Helm charts suggest 30 seconds. That hits `vault_raft_peers`, and `vault_core_unsealed` of a sealed node.
+    const sealedNodes = `(${isUpSeries} == 1 or on(instance) ${isUnsealedSeries} == 0) unless on(instance) ${isUnsealedSeries} == 1`;
+    // With a long retention, the sum still counts removed nodes. So the lower of the two numbers is right.
+    const healthyNodes = `min(${selectActiveSeries("vault_raft_peers", selector)} or sum(${selectActiveSeries("vault_autopilot_node_healthy", selector)}))`;
     return [
         {
             name: `${name}-cluster`,
             rules: [
                 buildRule("VaultSealed", urgentSeverity, {
-                    expr: `count(${selectNodeSeries("vault_core_unsealed", selector)} == 0) > 0`,
+                    expr: `count(${sealedNodes}) > 0`,
                     for: "5m",
                     summary: `Sealed nodes of ${clusterTitle}: {{ $value }}.`,
                     description:
-                        "The nodes unseal automatically once they can use the KMS key. Check their logs for the cause.",
+                        "With a Shamir seal, unseal them. Otherwise they unseal once they can use the seal's key: check their logs for the cause.",
                 }),
                 buildRule("VaultNoLeader", urgentSeverity, {
                     expr: `absent(${isActiveSeries} == 1)`,
@@ -110,27 +117,31 @@ export function buildClusterAlerts(
                         "Without an active node, Vault accepts no writes. Check that more than half of the nodes are running and unsealed, and that Prometheus can reach them.",
                 }),
                 buildRule("VaultNodeDown", warningSeverity, {
-                    expr: `count(${selectNodeSeries("up", selector)} == 0) > 0`,
+                    expr: `count(${isUpSeries} == 0) > 0`,
                     for: "15m",
                     summary: `Nodes of ${clusterTitle} that Prometheus cannot scrape: {{ $value }}.`,
                     description:
                         "Check their logs. A server that cannot use the KMS key at start-up exits, and is restarted in a loop.",
                 }),
-                ...(nodes > 1
+                ...(nodes > 2
                     ? [
                           buildRule("VaultNoFailureTolerance", urgentSeverity, {
                               expr: `max(${selectActiveSeries("vault_autopilot_failure_tolerance", selector)}) == 0`,
                               for: "10m",
                               summary: `${clusterTitle} will stop if it loses one more node.`,
                               description:
-                                  "Nodes are missing or unhealthy. See the Auto Scaling group's activities, and the logs of new nodes.",
+                                  "Nodes are missing, sealed or unhealthy. `operator raft autopilot state` names them.",
                           }),
+                      ]
+                    : []),
+                ...(nodes > 1
+                    ? [
                           buildRule("VaultNodesMissing", warningSeverity, {
-                              expr: `max(${selectActiveSeries("vault_raft_peers", selector)}) < ${nodes}`,
+                              expr: `${healthyNodes} < ${nodes}`,
                               for: "30m",
                               summary: `${clusterTitle} has {{ $value }} of its ${nodes} nodes.`,
                               description:
-                                  "Replacement nodes are not starting, or not joining the cluster. See the Auto Scaling group's activities, and the logs of new nodes.",
+                                  "Nodes are sealed, not starting, or not joining the cluster. See their logs, and for a VaultCluster the Auto Scaling group's activities.",
                           }),
                       ]
                     : []),

@@ -12,13 +12,13 @@ export interface VaultMonitoringArgs {
     /** The cluster's name in the alerts' text and in their `vault_cluster` label. Default: the component's name. */
     clusterName?: string;
     /**
-     * Prometheus labels that identify this cluster's nodes, for example { job: "vault" }.
+     * Prometheus labels that identify this cluster's nodes and no other target, for example { job: "vault" }.
      *
      * @remedy Give the labels of the scraped nodes as plain strings, for example { job: "vault" }.
      */
     selector: Record<string, string>;
     /**
-     * How many nodes the cluster has.
+     * How many nodes the cluster has, at least 1.
      *
      * @remedy Give the number of nodes, for example `cluster.initialization.nodes`.
      */

@@ -37,7 +37,7 @@ export function createMonitoringSchema(name: string) {
                 "Give letters, digits, dots, hyphens and underscores.",
             ).default(name),
             selector: selectorField,
-            nodes: z.literal([1, 3, 5, 7], "Give 1, 3, 5 or 7."),
+            nodes: z.int("Give a whole number.").min(1, "Give at least 1."),
             alerts: schemaFor<AlertRuleArgs>().fields(alertRuleFields).prefault({}),
             dashboardLabels: labelsField.default({ grafana_dashboard: "1" }),
             certificates: expiriesField(

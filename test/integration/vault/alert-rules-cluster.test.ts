@@ -23,6 +23,7 @@ function nodes(changes: Readonly<Record<string, string>> = {}): Series {
     const of = (metric: string, node: number): string => `${metric}{job="vault",instance="node-${node}"}`;
     const steady = (value: number): string => `${value}+0x6000`;
     return {
+        ...Object.fromEntries([1, 2, 3].map((node) => [of("up", node), steady(1)])),
         ...Object.fromEntries([1, 2, 3].map((node) => [of("vault_core_unsealed", node), steady(1)])),
         ...Object.fromEntries(
             [1, 2, 3].map((node) => [of("vault_core_active", node), steady(node === 1 ? 1 : 0)]),
@@ -40,6 +41,17 @@ function nodes(changes: Readonly<Record<string, string>> = {}): Series {
             }),
         ),
     };
+}
+
+/** What the active node reports about the health of each member. */
+function members(...healthy: readonly number[]): Series {
+    const labels = 'job="vault",instance="node-1"';
+    return Object.fromEntries(
+        healthy.map((value, index) => [
+            `vault_autopilot_node_healthy{${labels},node_id="${index}"}`,
+            `${value}+0x600`,
+        ]),
+    );
 }
 
 describe("the alerts of a Vault cluster", function () {
@@ -75,6 +87,46 @@ describe("the alerts of a Vault cluster", function () {
                 step,
                 at: "10m",
                 firing: { VaultSealed: "Sealed nodes of Vault's cluster main: 1." },
+            },
+        ],
+        [
+            "report a sealed node after a short retention has dropped its gauge",
+            {
+                series: nodes({ "vault_core_unsealed 3": "1 0 stale" }),
+                step,
+                at: "10m",
+                firing: { VaultSealed: "Sealed nodes of Vault's cluster main: 1." },
+            },
+        ],
+        [
+            "ignore what a long retention keeps from before the unsealing, and of a removed node",
+            {
+                series: {
+                    ...nodes(),
+                    ...members(1, 1, 0, 1),
+                    'vault_core_unsealed{job="vault",instance="node-3",cluster="earlier"}': "0+0x600",
+                },
+                step,
+                at: "45m",
+                firing: {},
+            },
+        ],
+        [
+            "report a lost standby from the active node alone, after its count of peers is dropped",
+            {
+                series: { ...nodes({ "vault_raft_peers 1": "3 stale" }), ...members(1, 1, 0) },
+                step,
+                at: "45m",
+                firing: { VaultNodesMissing: "Vault's cluster main has 2 of its 3 nodes." },
+            },
+        ],
+        [
+            "report a removed node that a long retention still shows as healthy",
+            {
+                series: { ...nodes({ "vault_raft_peers 1": "2+0x600" }), ...members(1, 1, 1) },
+                step,
+                at: "45m",
+                firing: { VaultNodesMissing: "Vault's cluster main has 2 of its 3 nodes." },
             },
         ],
         [

@@ -109,7 +109,7 @@ test("names all faults in one refusal, also beside an output", async () => {
         namespace: "Monitoring",
         // A program without types.
         clusterName: true as never,
-        nodes: 2,
+        nodes: 0,
         certificates: { root: "no PEM", server: pulumi.output(tls.certificate) },
         secretIds: { snapshot: "soon" },
         dashboardLabels: { folder: "a b" },
