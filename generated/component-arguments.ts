@@ -202,6 +202,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 values: { kind: "table", each: {} },
                 retainRelease: { plain: true, kind: "boolean" },
                 existingVersion: { plain: true, kind: "text" },
+                clusterResourceNamespace: { plain: true, kind: "text" },
                 serviceAccount: { plain: true, kind: "text" },
             },
             either: [{}, { existingVersion: true }],
@@ -272,6 +273,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 caBundle: { kind: "text" },
                 namespace: { plain: true, kind: "text" },
                 serviceAccount: { plain: true, kind: "text" },
+                createServiceAccount: { plain: true, kind: "boolean" },
                 profile: { plain: true, kind: "text" },
                 leafLifetime: { plain: true, kind: "text" },
             },
@@ -418,6 +420,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         },
                         either: [{ jwt: true }, { appRole: true }, { kubernetes: true }, { aws: true }],
                     },
+                    createServiceAccount: { plain: true, kind: "boolean" },
                     namespace: { plain: true, kind: "text" },
                     limits: {
                         plain: true,

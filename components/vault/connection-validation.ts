@@ -5,6 +5,8 @@ import { parsedText, textField } from "../shared/arguments/fields";
 import { classifyTransport, PLAIN_HTTP_RISK } from "../../provider/vault/client/plain-http";
 import { refuseIf } from "../shared/arguments/rules";
 import { allowNoValue } from "../shared/arguments/schema";
+import { checkBundleSize } from "../kubernetes/bundle-size";
+import { toReadablePem } from "../../provider/pki/x509/file-formats";
 import { checkTrustedRoots } from "../../provider/pki/chains/trusted-roots";
 
 /** Vault's URL. An object that has it also needs `plainHttpRule`. */
@@ -17,8 +19,11 @@ export const plainHttpRule = refuseIf<{ readonly address?: string; readonly allo
     `${PLAIN_HTTP_RISK} Use an https:// address, or accept the risk with \`allowPlainHttp: true\`.`,
 );
 
-export function createCaBundleField(now: Date): z.ZodString {
-    return parsedText((text) => checkTrustedRoots(text, now));
+export function createCaBundleField(now: Date, options?: { allowsLeaves: boolean }): z.ZodString {
+    return parsedText((text) => {
+        checkTrustedRoots(text, now, options);
+        checkBundleSize(toReadablePem(text));
+    });
 }
 
 export const serverNameField = textField(
@@ -31,22 +36,21 @@ export const vaultRoleField = textField(
     "Invalid Vault role. Use letters, digits, hyphens, dots and underscores.",
 );
 
-/** The mount only says where a client signs in, so an output without a value gets the default. */
-export function authMountField(defaultMount: string): z.ZodDefault<z.ZodType<string>> {
+/**
+ * The mount only says where a client signs in, so an output without a value gets the default.
+ * @param isPath whether the client can use a path
+ */
+export function authMountField(defaultMount: string, isPath = isMountPath): z.ZodDefault<z.ZodType<string>> {
     const reason = `Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "${defaultMount}".`;
+    const isAuthMount = (text: string): boolean => isPath(text) && !/^(auth|v1)(\/|$)/.test(text);
     return allowNoValue(z.coerce.string().refine(isAuthMount, reason)).default(defaultMount);
 }
 
-/** Checks for a DNS name as used in a server certificate: at most 253 letters, digits, hyphens and dots. */
+/** Checks for a DNS name as used in a server certificate: at most 253 letters, digits, hyphens, underscores and dots. */
 function isServerName(text: string): boolean {
-    return /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/.test(text);
-}
-
-/** Checks for the mount path of an auth method, without the "auth/" prefix or surrounding slashes. */
-function isAuthMount(text: string): boolean {
-    return isMountPath(text) && !/^(auth|v1)(\/|$)/.test(text);
+    return /^[A-Za-z0-9]([\w.-]{0,251}[A-Za-z0-9])?$/.test(text);
 }
 
 function isRoleName(text: string): boolean {
-    return /^[A-Za-z0-9][A-Za-z0-9_.-]{0,127}$/.test(text);
+    return /^\w[\w.-]*$/.test(text);
 }

@@ -15,7 +15,7 @@ export interface JwtAuthArgs {
     /** The Kubernetes namespace that the role is bound to. A preview fails if the workload is in another. */
     namespace?: string;
     /**
-     * The service account that the role is bound to. CertIssuers creates it, by default as "vault-issuer". VaultBackup's
+     * The service account that the role is bound to. In CertIssuers, it defaults to "vault-issuer". VaultBackup's
      * preview fails if the job runs as another.
      */
     serviceAccount?: string;

@@ -9,7 +9,7 @@ import { durationField, eksClusterField, namespaceField, serviceAccountField } f
 import { isHostName, isWildcard } from "../api/names";
 import type { DnsIdentityArgs, LetsEncryptArgs } from "./args";
 import { findProfileProblem, isLetsEncrypt } from "./profiles";
-import { checkVariant } from "./variant-fields";
+import { checkVariant } from "../api/variant-fields";
 
 /** Matches reserved domains, which receive no email (RFC 2606, RFC 6761). */
 const RESERVED_DOMAIN = /(^|\.)(example\.(com|net|org)|example|invalid|localhost|local|test)$/;
@@ -69,11 +69,12 @@ export function createAcmeSchema(now: Date) {
             servers: schemaFor<NonNullable<LetsEncryptArgs["servers"]>>()
                 .fields({ staging: serverField, production: serverField })
                 .prefault({}),
-            caBundle: createCaBundleField(now),
+            caBundle: createCaBundleField(now, { allowsLeaves: true }),
             leafLifetime: durationField("90d"),
             namespace: namespaceField,
             profile: textField(/^\S+$/, 'Invalid profile name. Use a name such as "tlsserver".'),
             serviceAccount: serviceAccountField,
+            createServiceAccount: z.boolean().default(true),
             identity: identitySchema,
         })
         .check(
@@ -100,9 +101,13 @@ export function createAcmeSchema(now: Date) {
                 "serviceAccount",
                 `Only the identity "irsa" uses a separate service account. Remove it.`,
             ),
-            rule(({ identity, namespace }, refuse) => {
-                const reason = `With "${identity.type}", cert-manager uses its controller's own permissions, and only for ClusterIssuers. Use "irsa", or remove namespace.`;
-                if (identity.type !== "irsa" && namespace !== undefined) refuse("identity", reason);
-            }),
+            refuseIf(
+                (acme) =>
+                    !acme.createServiceAccount &&
+                    acme.identity.type === "irsa" &&
+                    !isGiven(acme, "serviceAccount"),
+                "serviceAccount",
+                "It is required with `createServiceAccount: false`. Give the name of the existing service account.",
+            ),
         );
 }

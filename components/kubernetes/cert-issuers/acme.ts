@@ -22,10 +22,10 @@ export function getAcmeIssuerName(environment: Environment): string {
 export function getDnsServiceAccount(
     componentName: string,
     { namespace, serviceAccount }: Pick<LetsEncryptArgs, "namespace" | "serviceAccount">,
-    certManager: Pick<CertManagerSettings, "namespace">,
+    certManager: Pick<CertManagerSettings, "resourceNamespace">,
 ): ServiceAccountName {
     return {
-        namespace: namespace ?? certManager.namespace,
+        namespace: namespace ?? certManager.resourceNamespace,
         name: serviceAccount ?? `${componentName}-route53`,
     };
 }

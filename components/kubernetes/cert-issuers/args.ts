@@ -30,8 +30,13 @@ export interface CertManagerChartArgs {
 export interface ExistingCertManagerArgs {
     /** The installed version, such as "v1.19.2". It determines which features the issuers can use. */
     existingVersion: string;
-    /** cert-manager's namespace, which contains the secrets of ClusterIssuers. Default: "cert-manager". */
+    /** The namespace that cert-manager's controller runs in. Default: "cert-manager". */
     namespace?: string;
+    /**
+     * The controller's `--cluster-resource-namespace`, where ClusterIssuers have their secrets and service accounts.
+     * Default: `namespace`.
+     */
+    clusterResourceNamespace?: string;
     /** The controller's service account. Default: "cert-manager". */
     serviceAccount?: string;
 }
@@ -98,8 +103,10 @@ export interface LetsEncryptArgs {
     caBundle?: pulumi.Input<string>;
     /** Creates Issuers in this namespace instead of ClusterIssuers. Only with `irsa`. */
     namespace?: string;
-    /** The name of the service account to create for `irsa`. Default: "<component name>-route53". */
+    /** The name of the service account for `irsa`. Default: "<component name>-route53". */
     serviceAccount?: string;
+    /** Set it to false if `serviceAccount` exists already. It is then neither changed nor deleted. Default: true. */
+    createServiceAccount?: boolean;
     /**
      * The authority's certificate profile. Let's Encrypt has "classic" (90 days, falling to 45 by 2028), "tlsserver" (45 days)
      * and "shortlived" (160 hours). Requires cert-manager 1.18 or later. Default: the authority's choice, "classic" at Let's Encrypt.
@@ -120,7 +127,7 @@ export interface SecretKeyArgs {
 /** The auth method with which cert-manager signs in to Vault. Set exactly one. */
 export type VaultAuthArgs =
     | {
-          /** With tokens of a service account that the component creates. Requires cert-manager 1.15 or later. */
+          /** With tokens of a service account. Requires cert-manager 1.15 or later. */
           jwt: JwtAuthArgs;
       }
     | {
@@ -144,7 +151,7 @@ export type VaultAuthArgs =
               /** @remedy Set it to the role in Vault's auth method. */
               role: pulumi.Input<string>;
               /**
-               * The name of the service account to create. cert-manager may request tokens only for this account.
+               * The name of the service account. cert-manager may request tokens only for this account.
                *
                * @remedy Set it to a name for the service account, as a plain string.
                */
@@ -163,7 +170,7 @@ export type VaultAuthArgs =
               region?: pulumi.Input<string>;
               /** The value that Vault requires in the header X-Vault-AWS-IAM-Server-ID. */
               headerValue?: pulumi.Input<string>;
-              /** A service account to create, and the IAM role it assumes. Default: the controller's permissions. */
+              /** A service account, and the IAM role it assumes. Default: the controller's permissions. */
               irsa?: {
                   /** @remedy Set it to a name for the service account, as a plain string. */
                   serviceAccount: string;
@@ -176,7 +183,7 @@ export type VaultAuthArgs =
 /** An issuer that signs with Vault or OpenBao. */
 export interface VaultIssuerArgs {
     /**
-     * Vault's address, such as "https://vault.example.org:8200".
+     * Vault's address, such as "https://vault.example.org:8200". It may end in a proxy's path prefix.
      *
      * @required
      * @remedy Set it to Vault's address, such as "https://vault.example.org:8200".
@@ -190,7 +197,8 @@ export interface VaultIssuerArgs {
      */
     allowPlainHttp?: boolean;
     /**
-     * `<mount>/sign/<role>`: VaultPki's `signPath`.
+     * `<mount>/sign/<role>`, such as VaultPki's `signPath`, or `<mount>/issuer/<issuer>/sign/<role>`. `sign-verbatim` and
+     * `sign-intermediate` cause a warning.
      *
      * @remedy Set it to "<mount>/sign/<role>": VaultPki's signPath.
      */
@@ -205,6 +213,11 @@ export interface VaultIssuerArgs {
     vaultNamespace?: pulumi.Input<string>;
     /** @remedy Set how cert-manager signs in to Vault: { jwt }, { appRole }, { kubernetes } or { aws }. */
     auth: VaultAuthArgs;
+    /**
+     * Set it to false if the service account in `auth` exists already. It is then neither changed nor deleted, and
+     * cert-manager still gets the right to request its tokens. Default: true.
+     */
+    createServiceAccount?: boolean;
     /** Creates an Issuer in this namespace instead of a ClusterIssuer. */
     namespace?: string;
     /** The limits of the Vault role, such as VaultPki's `limits`. GatewayTls refuses certificates outside them. */

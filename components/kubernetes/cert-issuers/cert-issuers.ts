@@ -21,11 +21,11 @@ import { kubernetes } from "./kubernetes";
 import { resolveCertManager } from "./cert-manager-settings";
 import { createIssuersSchema, type IssuersArgs, type ParsedIssuersArgs } from "./schema";
 import { getAcmeCertificateDefaults, getAcmeLimits } from "./profiles";
-import { declareTokenAccounts } from "./token-accounts";
+import { declareTokenAccounts, type TokenAccount } from "./token-accounts";
 import { getVaultServiceAccount, buildVaultIssuer } from "./vault";
 import type { VaultIssuerSettings } from "./vault-schema";
 import { Component } from "../../shared/component";
-import { warnAboutBundle } from "../../pki/certificate-warnings";
+import { warnAboutIssuers } from "./warnings";
 
 export type { IssuerHandle };
 
@@ -50,7 +50,7 @@ export type IssuerHandles<VaultIssuer extends string = string> = Readonly<
 export class CertIssuers<VaultIssuer extends string = string> extends Component {
     /** The issuers by name: `letsencrypt-staging`, `letsencrypt-production`, and those in `vault`. */
     public readonly issuers: IssuerHandles<VaultIssuer>;
-    /** cert-manager's namespace, which contains the secrets of ClusterIssuers. Resources that use it are created after the chart. */
+    /** The namespace for the secrets of ClusterIssuers, usually cert-manager's. Resources that use it are created after the chart. */
     public readonly namespace: pulumi.Output<string>;
     /** The ARN of the role for DNS challenges. Undefined if the controller uses its own permissions. */
     public readonly dnsRoleArn: pulumi.Output<string | undefined>;
@@ -68,9 +68,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         const given: IssuersArgs = args;
         const parsed = this.parseArgs(given, createIssuersSchema(name, new Date()));
         const { letsEncrypt } = parsed;
-        warnAboutBundle(this, "letsEncrypt.caBundle", letsEncrypt?.caBundle);
-        for (const [label, { caBundle }] of Object.entries(parsed.vault))
-            warnAboutBundle(this, `vault["${label}"].caBundle`, caBundle);
+        warnAboutIssuers(this, parsed);
         const deployedContext = this.createChildContext(parsed);
         const validation = resolvePlanned({ ...parsed, tags: undefined });
         const manager = resolveCertManager(parsed.certManager);
@@ -109,7 +107,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         const installedUrns = pulumi.output(
             Promise.resolve(context.installation).then((resources) => resources.map(({ urn }) => urn)),
         );
-        this.namespace = installedUrns.apply(() => manager.namespace);
+        this.namespace = installedUrns.apply(() => manager.resourceNamespace);
         this.dnsRoleArn = identity?.roleArn ?? pulumi.output(undefined);
         const account = identity?.account;
         this.dnsSubject = pulumi.output(
@@ -137,12 +135,18 @@ function defineIssuers(
     { letsEncrypt, vault }: ParsedIssuersArgs,
     identity: DnsIdentity | undefined,
 ): readonly IssuerDefinition[] {
-    const accountsBySuffix = new Map(identity?.account && [[DNS_ACCOUNT_SUFFIX, identity.account]]);
-    for (const [issuerName, { auth, namespace = context.manager.namespace }] of Object.entries(vault)) {
-        const name = getVaultServiceAccount(auth);
-        if (name !== undefined) accountsBySuffix.set(`${issuerName}-vault`, { name, namespace });
+    const accounts = new Map<string, TokenAccount>();
+    if (identity?.account !== undefined) {
+        const isExisting = letsEncrypt?.createServiceAccount === false;
+        accounts.set(DNS_ACCOUNT_SUFFIX, { ...identity.account, isExisting });
     }
-    const getAccountResources = declareTokenAccounts(context, accountsBySuffix);
+    for (const [issuer, args] of Object.entries(vault)) {
+        const name = getVaultServiceAccount(args.auth);
+        const namespace = args.namespace ?? context.manager.resourceNamespace;
+        if (name !== undefined)
+            accounts.set(`${issuer}-vault`, { name, namespace, isExisting: !args.createServiceAccount });
+    }
+    const getAccountResources = declareTokenAccounts(context, accounts);
     return [
         ...(letsEncrypt && identity
             ? defineAcmeIssuers(context, letsEncrypt, identity, getAccountResources(DNS_ACCOUNT_SUFFIX))

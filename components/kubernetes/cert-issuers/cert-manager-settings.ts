@@ -6,7 +6,7 @@ import { ifKnown, isGiven, knownEntries, rule } from "../../shared/arguments/rul
 import { allowNoValue, schemaFor, type Settings } from "../../shared/arguments/schema";
 import { namespaceField, serviceAccountField } from "../api/fields";
 import type { CertManagerChartArgs, ExistingCertManagerArgs } from "./args";
-import { checkVariant } from "./variant-fields";
+import { checkVariant } from "../api/variant-fields";
 
 export const DEFAULT_VERSION = "v1.21.3";
 const CHART_ACCOUNT = "cert-manager";
@@ -21,22 +21,33 @@ export interface CertManagerSettings {
     readonly minor: number;
     readonly version: string;
     readonly namespace: string;
+    /** Where ClusterIssuers have their secrets and service accounts. */
+    readonly resourceNamespace: string;
     readonly serviceAccount: string;
     /** Undefined if cert-manager is already installed. */
     readonly chart: { readonly repository: pulumi.Input<string> } | undefined;
 }
 
 const versionField = checkedText((version) =>
-    parseMinor(version) >= 12
+    parseMinor(version) >= 12 && /^v?1\.\d+\.\d/.test(version)
         ? undefined
         : `Unsupported cert-manager version ${JSON.stringify(version.slice(0, 40))}. Use 1.12 or later, with all three numbers, such as "${DEFAULT_VERSION}".`,
+);
+
+const existingVersionField = textField(
+    (version) => parseMinor(version) >= 0,
+    `Not a version of cert-manager 1. Use the tag of its controller's image, such as "${DEFAULT_VERSION}".`,
 );
 
 const chartFields = {
     version: versionField,
     repository: textField(/^(https|oci):\/\/[^\s@]+$/, "Use a URL that begins with https:// or oci://."),
 };
-const existingFields = { existingVersion: versionField, serviceAccount: serviceAccountField };
+const existingFields = {
+    existingVersion: existingVersionField,
+    clusterResourceNamespace: namespaceField,
+    serviceAccount: serviceAccountField,
+};
 
 export const certManagerSchema = schemaFor<CertManagerArgs>()
     .fields({
@@ -63,7 +74,7 @@ export const certManagerSchema = schemaFor<CertManagerArgs>()
     );
 
 function parseMinor(version: string): number {
-    return Number(/^v?1\.(\d{1,3})\.\d{1,3}$/.exec(version)?.[1]);
+    return Number(/^v?1\.(\d{1,3})(\.\d{1,3}([-+][\w.+-]+)?)?$/.exec(version)?.[1]);
 }
 
 export function getMinor({ version, existingVersion = version }: ParsedManager): number {
@@ -74,12 +85,31 @@ export function getControllerAccount(manager: ParsedManager): string {
     return isGiven(manager, "existingVersion") ? manager.serviceAccount : CHART_ACCOUNT;
 }
 
+export function getResourceNamespace(manager: ParsedManager): string {
+    return (
+        (isGiven(manager, "existingVersion") ? manager.clusterResourceNamespace : undefined) ??
+        manager.namespace
+    );
+}
+
+/** Lets Issuers use the controller's own permissions on AWS, as ClusterIssuers do. */
+export const AMBIENT_FLAG = "--issuer-ambient-credentials";
+
+export function setsAmbientFlag({ extraArgs, config }: ChartValues): boolean {
+    const flags: unknown[] = Array.isArray(extraArgs) ? extraArgs : [];
+    return (
+        flags.some((flag) => flag === AMBIENT_FLAG || flag === `${AMBIENT_FLAG}=true`) ||
+        (isMap(config) && config.issuerAmbientCredentials === true)
+    );
+}
+
 export function resolveCertManager(manager: ParsedManager): CertManagerSettings {
     const { existingVersion, version, namespace, repository } = manager;
     return {
         minor: getMinor(manager),
         version: existingVersion ?? version,
         namespace,
+        resourceNamespace: getResourceNamespace(manager),
         serviceAccount: getControllerAccount(manager),
         chart: existingVersion === undefined ? { repository } : undefined,
     };

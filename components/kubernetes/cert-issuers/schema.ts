@@ -17,6 +17,8 @@ import {
     FORBIDDEN_VALUES,
     getControllerAccount,
     getMinor,
+    getResourceNamespace,
+    setsAmbientFlag,
     type CertManagerArgs,
 } from "./cert-manager-settings";
 import { getVaultServiceAccount } from "./vault";
@@ -47,11 +49,7 @@ function createFields(now: Date) {
 
 export function createIssuersSchema(name: string, now: Date): z.ZodType<Values> {
     return createFields(now).check(
-        refuseIf(
-            (args) => args.enableListenerSets && isGiven(args.certManager, "existingVersion"),
-            "enableListenerSets",
-            "An existing cert-manager has its own settings. Remove enableListenerSets, and set gatewayAPI.enableListenerSet and the feature gate ListenerSets in cert-manager's configuration.",
-        ),
+        rule(checkAmbientIssuers),
         rule(checkChart),
         rule(checkVersion),
         rule(checkJwtNamespaces),
@@ -107,6 +105,9 @@ const FEATURES = {
     ],
     jwt: [15, "cannot request a token for the role's audience", "appRole"],
     aws: [21, "cannot sign in with aws", "jwt, appRole or kubernetes"],
+    kubernetes: [12, "cannot request tokens of a service account", "appRole"],
+    caBundle: [11, "ignores it", "remove it"],
+    caBundleSecretRef: [10, "ignores it", "caBundle"],
     audiences: [15, "ignores it", "remove it"],
 } as const;
 
@@ -120,10 +121,13 @@ function checkVersion(args: Values, refuse: Refuse): void {
     const acme = ifKnown(args, "letsEncrypt");
     check("", args, "alerts");
     check("letsEncrypt.", acme, "profile");
+    check("letsEncrypt.", acme, "caBundle");
     if (ifKnown(ifKnown(acme, "identity"), "type") === "irsa") check("letsEncrypt.", acme, "identity");
     for (const [name, issuer] of knownEntries(args.vault)) {
         const [path, auth] = [`vault["${name}"].`, ifKnown(issuer, "auth")];
         check(path, issuer, "serverName");
+        check(path, issuer, "caBundleSecretRef");
+        check(`${path}auth.`, auth, "kubernetes");
         check(`${path}auth.`, auth, "jwt");
         check(`${path}auth.`, auth, "aws");
         if (auth && "kubernetes" in auth) check(`${path}auth.kubernetes.`, auth.kubernetes, "audiences");
@@ -131,7 +135,7 @@ function checkVersion(args: Values, refuse: Refuse): void {
 }
 
 function checkJwtNamespaces({ vault, certManager }: Values, refuse: Refuse): void {
-    for (const [name, { auth, namespace = certManager.namespace }] of knownEntries(vault)) {
+    for (const [name, { auth, namespace = getResourceNamespace(certManager) }] of knownEntries(vault)) {
         if (!("jwt" in auth)) continue;
         const { jwt } = auth;
         if (jwt.namespace === undefined || jwt.namespace === namespace) continue;
@@ -140,33 +144,46 @@ function checkJwtNamespaces({ vault, certManager }: Values, refuse: Refuse): voi
     }
 }
 
-/** Two service accounts with one name would overwrite each other, or make the update fail halfway. */
+/** Lists the arguments with which an Issuer would use the controller's own permissions on AWS. */
+export function listAmbientIssuers({
+    letsEncrypt,
+    vault,
+}: Pick<IssuersArgs, "letsEncrypt" | "vault">): string[] {
+    const properties = knownEntries(vault)
+        .filter(
+            ([, { auth, namespace }]) =>
+                namespace !== undefined && "aws" in auth && !isGiven(auth.aws, "irsa"),
+        )
+        .map(([name]) => `vault["${name}"].auth.aws`);
+    const isAmbient = letsEncrypt?.namespace !== undefined && letsEncrypt.identity.type !== "irsa";
+    return isAmbient ? ["letsEncrypt.identity", ...properties] : properties;
+}
+
+function checkAmbientIssuers(args: Values, refuse: Refuse): void {
+    if (isGiven(args.certManager, "existingVersion") || setsAmbientFlag(args.certManager.values)) return;
+    const reason =
+        "Without irsa, cert-manager uses its controller's own permissions, and only for ClusterIssuers. Use irsa, or remove namespace.";
+    for (const property of listAmbientIssuers(args)) refuse(property, reason);
+}
+
+/** The controller's own service account can be used, but not created a second time. */
 function checkAccounts(name: string, { letsEncrypt, vault, certManager }: Values, refuse: Refuse): void {
-    const owners = new Map([
-        [`${certManager.namespace}/${getControllerAccount(certManager)}`, "cert-manager itself"],
-    ]);
+    const resourceNamespace = getResourceNamespace(certManager);
+    const isController = (account: string | undefined, namespace: string): boolean =>
+        account === getControllerAccount(certManager) && namespace === certManager.namespace;
+    const reason =
+        "cert-manager itself has a service account with this name. Use another name, or set `createServiceAccount: false`.";
     if (letsEncrypt?.identity.type === "irsa") {
-        const account = getDnsServiceAccount(name, letsEncrypt, certManager);
-        const key = `${account.namespace}/${account.name}`;
+        const account = getDnsServiceAccount(name, letsEncrypt, { resourceNamespace });
         if (!isSubdomain(account.name))
             refuse(
                 "name",
                 "A service account is named after the component. Use lower-case letters, digits and hyphens.",
             );
-        if (owners.has(key))
-            refuse(
-                "letsEncrypt.serviceAccount",
-                "cert-manager itself has a service account with this name. Use another name.",
-            );
-        owners.set(key, "letsEncrypt");
+        if (letsEncrypt.createServiceAccount && isController(account.name, account.namespace))
+            refuse("letsEncrypt.serviceAccount", reason);
     }
-    for (const [issuer, { auth, namespace = certManager.namespace }] of knownEntries(vault)) {
-        const account = getVaultServiceAccount(auth);
-        if (account === undefined) continue;
-        const owner = owners.get(`${namespace}/${account}`);
-        owners.set(`${namespace}/${account}`, `vault["${issuer}"]`);
-        if (owner === undefined) continue;
-        const reason = `Its service account ${JSON.stringify(account)} is also used by ${owner}. Use a separate one for each issuer.`;
-        refuse(`vault["${issuer}"].auth`, reason);
-    }
+    for (const [issuer, { auth, namespace = resourceNamespace, createServiceAccount }] of knownEntries(vault))
+        if (createServiceAccount && isController(getVaultServiceAccount(auth), namespace))
+            refuse(`vault["${issuer}"].auth`, reason);
 }

@@ -1,10 +1,11 @@
 /** Builds cert-manager issuers that sign certificates with Vault or OpenBao. */
 import type { KubernetesObject } from "../api/object";
+import { formatServer } from "../api/vault-paths";
 import type { VaultAuthArgs } from "./args";
 import { encodeCaBundle, mapInput } from "./inputs";
 import type { VaultIssuerSettings } from "./vault-schema";
 
-/** Returns the name of the service account to create for the auth method, if it needs one. */
+/** Returns the name of the service account for the auth method, if it needs one. */
 export function getVaultServiceAccount(auth: VaultAuthArgs): string | undefined {
     if ("jwt" in auth) return auth.jwt.serviceAccount;
     if ("kubernetes" in auth) return auth.kubernetes.serviceAccount;
@@ -20,7 +21,7 @@ export function buildVaultIssuer(name: string, args: VaultIssuerSettings): Kuber
         metadata: { name, ...(namespace !== undefined && { namespace }) },
         spec: {
             vault: {
-                server: mapInput(address ?? "", (url) => new URL(url).origin),
+                server: mapInput(address ?? "", formatServer),
                 path,
                 ...(serverName !== undefined && { serverName }),
                 ...(vaultNamespace !== undefined && { namespace: vaultNamespace }),

@@ -3,8 +3,9 @@ import type * as pulumi from "@pulumi/pulumi";
 
 export interface TrustBundleArgs {
     /**
-     * One or more root certificates, PEM. Text around them is dropped. A private key or a leaf certificate is refused.
-     * An intermediate or an expired root causes a warning, but at least one certificate must not have expired.
+     * One or more root certificates, PEM. Text around them is dropped. A private key is refused.
+     * An intermediate, a server's certificate or an expired root causes a warning. At least one certificate must be a CA's
+     * or self-signed, and not have expired.
      *
      * @remedy Give the PEM text of the root certificates, such as OfflineAuthority's `roots`.
      */

@@ -6,6 +6,7 @@ import {
     listRootWarnings,
     type CertificateWarning,
 } from "../../../provider/pki/chains/trusted-roots";
+import { checkBundleSize } from "../bundle-size";
 
 interface Roots {
     /** Each certificate once, in canonical PEM, without any other text. */
@@ -21,5 +22,6 @@ export function parseRoots(input: unknown, now: Date): Roots {
         throw invalidInput("roots", "It is empty, or is not text.", remedy);
     }
     const pem = checkTrustedRoots(input, now).join("");
+    checkBundleSize(pem);
     return { pem, warnings: listRootWarnings(parseBundle(pem), now, { isForAnyClient: true }) };
 }

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
+import { warnAboutRenderedSize } from "../bundle-size";
 import type { TrustBundleArgs } from "./args";
 import { buildSources, buildTarget } from "./manifest";
 import { parseRoots } from "./roots";
@@ -38,6 +39,7 @@ export class TrustBundle extends Component {
             warnAboutCertificates(this, "roots", parsed.warnings);
             return parsed.pem;
         });
+        warnAboutRenderedSize(this, "roots", pem);
         const gate = createInputGate(rejectBundleRename(this.createChildContext(), settings));
         const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-bundle`,

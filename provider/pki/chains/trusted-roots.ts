@@ -1,5 +1,5 @@
 /** Checks a bundle of trusted certificates on its own, where the chains that it will verify are not known. */
-import { isVersion1Root, formatCertificate } from "../x509/issuance";
+import { isSelfSigned, isVersion1Root, formatCertificate } from "../x509/issuance";
 import { readBundle } from "../x509/file-formats";
 import { parseCertificate, type ParsedCertificate } from "../x509/parsed-certificate";
 import { validatePath, describeFault, STRICT_REMEDY } from "./validate";
@@ -13,7 +13,7 @@ export interface CertificateWarning {
 
 /**
  * Returns the distinct certificates of a bundle that can verify something today or later.
- * @param allowsLeaves whether a server's own certificate may be trusted
+ * @param allowsLeaves whether the client trusts a server's certificate without the CA that issued it, as Go does
  * @throws PortcullisError `InvalidInput`, which quotes nothing of the text but a certificate's common name
  */
 export function checkTrustedRoots(
@@ -23,17 +23,18 @@ export function checkTrustedRoots(
 ): readonly string[] {
     const pems = [...new Set(readBundle(content))];
     const roots = pems.map((pem) => parseCertificate(pem));
-    const leaf = roots.find((root) => !root.x509.ca && !isVersion1Root(root));
-    if (leaf !== undefined && !allowsLeaves)
+    const anchors = roots.filter((root) => allowsLeaves || !isIssuedLeaf(root));
+    const [leaf] = roots;
+    if (leaf !== undefined && anchors.length === 0)
         throw invalidInput(
             undefined,
             `The certificate ${formatCertificate(leaf)} is not a CA certificate.`,
             "Give the root of its chain instead.",
         );
-    if (roots.every(({ notAfter }) => notAfter <= now))
+    if (anchors.every(({ notAfter }) => notAfter <= now))
         throw invalidInput(
             undefined,
-            roots.slice(0, 3).map(describeExpiry).join(" "),
+            anchors.slice(0, 3).map(describeExpiry).join(" "),
             "Give a root that is still valid.",
         );
     return pems;
@@ -48,8 +49,16 @@ export function listRootWarnings(
     return [...new Set(roots)].flatMap((certificate) => {
         if (certificate.notAfter <= now)
             return { certificate, message: `${describeExpiry(certificate)} Remove it.` };
-        if (!isForAnyClient) return [];
         const name = `The certificate ${formatCertificate(certificate)}`;
+        if (isIssuedLeaf(certificate)) {
+            const message = `${name} is not a CA certificate, so at most it verifies its own server, until that gets a new one. Give only the root of its chain.`;
+            return { certificate, message };
+        }
+        if (!isForAnyClient) return [];
+        if (isLeaf(certificate)) {
+            const message = `${name} is a server's self-signed certificate, which some clients do not accept as a root. Give the server a certificate from a CA, and trust that CA.`;
+            return { certificate, message };
+        }
         if (!certificate.issuer.equals(certificate.subject)) {
             const message = `${name} is an intermediate, not a root. Some clients cannot verify a chain that ends at it, and others keep trusting it after it is revoked. Give only its root.`;
             return { certificate, message };
@@ -60,6 +69,14 @@ export function listRootWarnings(
             message: `${describeFault(fault, name)} ${STRICT_REMEDY}`,
         }));
     });
+}
+
+function isLeaf(certificate: ParsedCertificate): boolean {
+    return !certificate.x509.ca && !isVersion1Root(certificate);
+}
+
+function isIssuedLeaf(certificate: ParsedCertificate): boolean {
+    return isLeaf(certificate) && !isSelfSigned(certificate);
 }
 
 function describeExpiry(certificate: ParsedCertificate): string {

@@ -198,7 +198,7 @@ describe("the chart's values", () => {
             refusals({ enableListenerSets: true, ...args }).map((line) => line.split(":")[0]);
         expect(faults({})).toEqual([]);
         expect(faults({ certManager: { version: "v1.19.2" } })).toEqual(["enableListenerSets"]);
-        expect(faults({ certManager: { existingVersion: "v1.21.3" } })).toEqual(["enableListenerSets"]);
+        expect(faults({ certManager: { existingVersion: "v1.21.3" } })).toEqual([]);
         expect(faults({ enableGatewayApi: false })).toEqual(["enableListenerSets"]);
     });
 
@@ -211,6 +211,7 @@ describe("the chart's values", () => {
             version: "v1.21.3",
             namespace: "cert-manager",
             serviceAccount: "cert-manager",
+            resourceNamespace: "cert-manager",
             chart: { repository: "https://charts.jetstack.io" },
         });
         expect(mergeValues(values, buildChartValues(21, true))).toEqual({
@@ -223,6 +224,7 @@ describe("the chart's values", () => {
             version: "1.19.2",
             namespace: "cert-manager",
             serviceAccount: "cert-manager",
+            resourceNamespace: "cert-manager",
             chart: undefined,
         });
     });

@@ -12,13 +12,13 @@ describe("refused, with what to do", () => {
         ],
         [
             "a version before service accounts",
-            { certManager: { existingVersion: "v1.11.0" } },
-            'certManager.existingVersion: Unsupported cert-manager version "v1.11.0". Use 1.12 or later, with all three numbers, such as "v1.21.3".',
+            { certManager: { version: "v1.11.0" } },
+            'certManager.version: Unsupported cert-manager version "v1.11.0". Use 1.12 or later, with all three numbers, such as "v1.21.3".',
         ],
         [
             "a version of two numbers",
-            { certManager: { existingVersion: "1.21" } },
-            'certManager.existingVersion: Unsupported cert-manager version "1.21". Use 1.12 or later, with all three numbers, such as "v1.21.3".',
+            { certManager: { version: "1.21" } },
+            'certManager.version: Unsupported cert-manager version "1.21". Use 1.12 or later, with all three numbers, such as "v1.21.3".',
         ],
         [
             "alerts about issuers of which cert-manager tells nothing",
@@ -177,12 +177,12 @@ describe("refused, with what to do", () => {
         [
             "the controller's rights for an Issuer",
             acme({ namespace: "shop" }),
-            'letsEncrypt.identity: With "ambient", cert-manager uses its controller\'s own permissions, and only for ClusterIssuers. Use "irsa", or remove namespace.',
+            "letsEncrypt.identity: Without irsa, cert-manager uses its controller's own permissions, and only for ClusterIssuers. Use irsa, or remove namespace.",
         ],
         [
             "a pod identity for an Issuer",
             acme({ namespace: "shop", identity: { type: "podIdentity", clusterName: "c" } }),
-            'letsEncrypt.identity: With "podIdentity", cert-manager uses its controller\'s own permissions, and only for ClusterIssuers. Use "irsa", or remove namespace.',
+            "letsEncrypt.identity: Without irsa, cert-manager uses its controller's own permissions, and only for ClusterIssuers. Use irsa, or remove namespace.",
         ],
         [
             "no cluster's name",

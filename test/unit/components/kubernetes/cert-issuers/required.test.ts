@@ -27,7 +27,6 @@ describe("CertIssuers without", () => {
         expect(properties({ letsEncrypt: {}, vault: { main: {}, other: undefined } })).toEqual([
             ...["email", "zones", "hostedZoneId", "region", "identity"].map((one) => `letsEncrypt.${one}`),
             ...['vault["main"].address', 'vault["main"].path', 'vault["main"].auth', 'vault["other"]'],
-            'vault["main"].caBundle',
         ]);
         expect(() => new CertIssuers("certs", { vault: { main: {} } } as unknown as CertIssuersArgs)).toThrow(
             'vault["main"].auth: It is missing. Set how cert-manager signs in',
@@ -103,7 +102,7 @@ describe("CertIssuers without", () => {
                               ]
                             : ["auth.kubernetes.role", "auth.kubernetes.serviceAccount"]),
                     ].map((part) => [`vault.${issuer}.${part}`, [`vault["${issuer}"].${part}`]]),
-                    [`vault.${issuer}.caBundleSecretRef`, [`vault["${issuer}"].caBundle`]],
+                    [`vault.${issuer}.caBundleSecretRef`, []],
                     [
                         `vault.${issuer}.auth.${issuer === "role" ? "appRole" : "kubernetes"}`,
                         [`vault["${issuer}"].auth`],

@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect, test } from "@jest/globals";
 import { resolvePlanned } from "../../../../../components/shared/access/planned-values";
 import {
-    accountOf,
     acme,
     ACME,
     IRSA,
@@ -31,10 +30,6 @@ test.each([
     [acme({ serviceAccount: "dns" }), 'Only the identity "irsa"'],
     [acme({ identity: IRSA, serviceAccount: "DNS" }), "Invalid service account name"],
     [acme({ identity: IRSA, serviceAccount: "cert-manager" }), "cert-manager itself"],
-    [
-        { ...acme({ identity: IRSA, serviceAccount: "dns" }), vault: { vault: accountOf("dns") } },
-        "also used by letsEncrypt",
-    ],
 ])("a service account for DNS that cannot work is refused: %#", (args, reason) => {
     expect(refusals(args)).toEqual([expect.stringContaining(reason)]);
 });

@@ -2,9 +2,7 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { tlsFiles, type TlsFixture } from "../../../../support/vault/cluster/cluster-arguments";
 import {
-    IRSA,
     VAULT,
-    accountOf,
     acme,
     appRole,
     aws,
@@ -29,7 +27,7 @@ describe("refused, with what to do", () => {
         [
             "Vault in clear",
             vault({ address: "http://vault.priv.example.org:8200" }),
-            'vault["vault"].address: Over http://, anyone on the network path could read the token or impersonate Vault. Use an https:// address.',
+            'vault["vault"].address: Over http://, anyone on the network path could read the token or impersonate Vault. Use an https:// address, or accept the risk with `allowPlainHttp: true`.',
         ],
         [
             "a server's name that is none",
@@ -52,12 +50,12 @@ describe("refused, with what to do", () => {
         [
             "Vault without scheme",
             vault({ address: "vault.priv.example.org:8200" }),
-            'vault["vault"].address: Invalid server address. Use only scheme, host and port, for example "https://vault.example.org:8200".',
+            'vault["vault"].address: Invalid server address. Use the URL that comes before "/v1", for example "https://vault.example.org:8200".',
         ],
         [
             "Vault's API as its address",
             vault({ address: "https://vault.priv.example.org:8200/v1" }),
-            'vault["vault"].address: Invalid server address. Use only scheme, host and port, for example "https://vault.example.org:8200".',
+            'vault["vault"].address: Invalid server address. Use the URL that comes before "/v1", for example "https://vault.example.org:8200".',
         ],
         [
             "the path that issues",
@@ -65,34 +63,19 @@ describe("refused, with what to do", () => {
             'vault["vault"].path: With issue/, Vault would generate its own key, and cert-manager would retry forever. Use sign/ instead: VaultPki\'s signPath.',
         ],
         [
-            "the path that signs anything",
-            vault({ path: "pki/sign-verbatim/server" }),
-            'vault["vault"].path: With sign-verbatim, Vault signs every request, whatever the roles allow. Use sign/ instead: VaultPki\'s signPath.',
-        ],
-        [
             "a path without role",
             vault({ path: "pki/sign" }),
-            'vault["vault"].path: Invalid signing path. Use "<mount>/sign/<role>", without "v1/" and without slashes at either end: VaultPki\'s signPath.',
+            'vault["vault"].path: Invalid signing path. Use "<mount>/sign/<role>" or "<mount>/issuer/<issuer>/sign/<role>", without "v1/": VaultPki\'s signPath.',
         ],
         [
             "a path with the API before it",
             vault({ path: "v1/pki/sign/server" }),
-            'vault["vault"].path: Invalid signing path. Use "<mount>/sign/<role>", without "v1/" and without slashes at either end: VaultPki\'s signPath.',
-        ],
-        [
-            "a path with slashes around",
-            vault({ path: "/pki/sign/server" }),
-            'vault["vault"].path: Invalid signing path. Use "<mount>/sign/<role>", without "v1/" and without slashes at either end: VaultPki\'s signPath.',
+            'vault["vault"].path: Invalid signing path. Use "<mount>/sign/<role>" or "<mount>/issuer/<issuer>/sign/<role>", without "v1/": VaultPki\'s signPath.',
         ],
         [
             "a path that leads elsewhere",
             vault({ path: "pki/../sys/sign/server" }),
-            'vault["vault"].path: Invalid signing path. Use "<mount>/sign/<role>", without "v1/" and without slashes at either end: VaultPki\'s signPath.',
-        ],
-        [
-            "no authority",
-            vault({ caBundleSecretRef: undefined }),
-            'vault["vault"].caBundle: No authority to verify the server\'s certificate. Set caBundle or caBundleSecretRef.',
+            'vault["vault"].path: Invalid signing path. Use "<mount>/sign/<role>" or "<mount>/issuer/<issuer>/sign/<role>", without "v1/": VaultPki\'s signPath.',
         ],
         [
             "both forms of authority",
@@ -137,7 +120,7 @@ describe("refused, with what to do", () => {
         [
             "no role id",
             appRole({ roleId: "" }),
-            'vault["vault"].auth.appRole.roleId: Invalid Vault role. Use letters, digits, hyphens, dots and underscores.',
+            'vault["vault"].auth.appRole.roleId: It is empty. Give the role ID of the AppRole.',
         ],
         [
             "a secret id without secret",
@@ -162,7 +145,7 @@ describe("refused, with what to do", () => {
         [
             "the controller's AWS rights for an Issuer",
             aws({}, { namespace: "shop" }),
-            'vault["vault"].auth.aws: Without irsa, cert-manager uses its controller\'s own permissions, and only for ClusterIssuers. Set irsa, or remove namespace.',
+            'vault["vault"].auth.aws: Without irsa, cert-manager uses its controller\'s own permissions, and only for ClusterIssuers. Use irsa, or remove namespace.',
         ],
         [
             "a role of AWS that is none",
@@ -175,19 +158,9 @@ describe("refused, with what to do", () => {
             'vault["letsencrypt-staging"]: letsEncrypt already has an issuer with this name. Use another name.',
         ],
         [
-            "two issuers of one service account",
-            { vault: { a: accountOf("shared"), b: accountOf("shared") } },
-            'vault["b"].auth: Its service account "shared" is also used by vault["a"]. Use a separate one for each issuer.',
-        ],
-        [
-            "the service account for DNS",
-            { ...acme({ identity: IRSA }), vault: { a: accountOf("certs-route53") } },
-            'vault["a"].auth: Its service account "certs-route53" is also used by letsEncrypt. Use a separate one for each issuer.',
-        ],
-        [
             "the controller's own service account",
             kubernetes({ serviceAccount: "cert-manager" }),
-            'vault["vault"].auth: Its service account "cert-manager" is also used by cert-manager itself. Use a separate one for each issuer.',
+            'vault["vault"].auth: cert-manager itself has a service account with this name. Use another name, or set `createServiceAccount: false`.',
         ],
     ])("%s", (_what, args, expected) => {
         expect(refusals(args)).toEqual([expected]);
@@ -215,11 +188,6 @@ describe("the authorities of Vault's certificate", () => {
     });
 
     test.each<readonly [string, (files: TlsFixture) => string, string]>([
-        [
-            "a leaf",
-            ({ authorities, certificate }) => authorities + certificate,
-            "is not a CA certificate. Give the root of its chain instead.",
-        ],
         [
             "half of a certificate",
             ({ authorities }) => authorities + authorities.slice(0, 200),

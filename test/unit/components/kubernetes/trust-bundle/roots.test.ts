@@ -50,9 +50,11 @@ test.each<[string, () => unknown, RegExp]>([
     expect(() => parse(getText())).toThrow(message);
 });
 
-test("refuses a leaf", async () => {
+test("refuses a leaf alone or with expired roots, and warns about one beside a valid root", async () => {
     const { certificatePem } = await root.issue("shop");
-    expect(() => parse(certificatePem + both)).toThrow(/"shop" \(\w+\) is not a CA/);
+    expect(() => parse(certificatePem)).toThrow(/"shop" \(\w+\) is not a CA/);
+    expect(() => parse(certificatePem + expired)).toThrow("expired on 2020-01-01");
+    expect(parse(certificatePem + both).warnings).toEqual([expect.stringContaining("is not a CA")]);
 });
 
 test("keeps an expired root and an intermediate, with a warning for each", async () => {

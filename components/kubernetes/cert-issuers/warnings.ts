@@ -1,0 +1,36 @@
+/** Warns about arguments of CertIssuers that are unwise, or that only work with a setting of an existing cert-manager. */
+import type * as pulumi from "@pulumi/pulumi";
+import { warnAboutBundle } from "../../pki/certificate-warnings";
+import { warn } from "../../shared/warn";
+import { findSignPathRisk } from "../api/vault-paths";
+import { warnAboutRenderedSize } from "../bundle-size";
+import { AMBIENT_FLAG } from "./cert-manager-settings";
+import { encodeCaBundle, mapInput } from "./inputs";
+import { listAmbientIssuers, type ParsedIssuersArgs } from "./schema";
+
+export function warnAboutIssuers(component: pulumi.ComponentResource, args: ParsedIssuersArgs): void {
+    const checkBundle = (property: string, bundle: pulumi.Input<string> | undefined): void => {
+        if (bundle === undefined) return;
+        warnAboutBundle(component, property, bundle);
+        warnAboutRenderedSize(component, property, mapInput(bundle, encodeCaBundle));
+    };
+    checkBundle("letsEncrypt.caBundle", args.letsEncrypt?.caBundle);
+    for (const [label, { caBundle, path }] of Object.entries(args.vault)) {
+        checkBundle(`vault["${label}"].caBundle`, caBundle);
+        mapInput(path, (text) => {
+            const risk = findSignPathRisk(text);
+            if (risk !== undefined)
+                warn(`vault["${label}"].path: ${risk} To limit that, use "<mount>/sign/<role>".`, component);
+        });
+    }
+    for (const property of listAmbientIssuers(args))
+        warn(
+            `${property}: This Issuer needs cert-manager's flag ${AMBIENT_FLAG}, with which Issuers in every namespace get the controller's permissions on AWS. Use irsa, or remove namespace.`,
+            component,
+        );
+    if (args.enableListenerSets && args.certManager.existingVersion !== undefined)
+        warn(
+            "enableListenerSets: An existing cert-manager has its own settings. Remove enableListenerSets, and set gatewayAPI.enableListenerSet and the feature gate ListenerSets in cert-manager's configuration.",
+            component,
+        );
+}
