@@ -6,8 +6,8 @@ import { durationBetween } from "../shared/arguments/fields";
 
 export interface ReadinessArgs {
     /**
-     * Whether a deployment waits until cert-manager reports its objects as ready. Default: it waits unless readiness
-     * could depend on something that is deployed later.
+     * Whether a deployment waits until the certificates are issued, and the controller has accepted the Gateway and its
+     * routes. Default: a refusal fails the update, and what may be deployed later, such as the controller, gets a warning.
      */
     waitForReady?: boolean;
     /** How long the deployment waits for each object, from "1s" to "1d". Default: "10m". */
@@ -26,9 +26,13 @@ export const readinessFields = {
     ),
 };
 
+export function getReadyTimeoutMs({ readyTimeout = DEFAULT_TIMEOUT }: ReadinessArgs): number {
+    return tryParseDuration(readyTimeout) ?? 0;
+}
+
 /** Converts `readyTimeout` to the resource option `customTimeouts`, which can change without causing an update. */
-export function toCustomTimeouts({ readyTimeout = DEFAULT_TIMEOUT }: ReadinessArgs): CustomTimeouts {
-    const timeout = `${Math.ceil((tryParseDuration(readyTimeout) ?? 0) / 1_000)}s`;
+export function toCustomTimeouts(args: ReadinessArgs): CustomTimeouts {
+    const timeout = `${Math.ceil(getReadyTimeoutMs(args) / 1_000)}s`;
     return { create: timeout, update: timeout };
 }
 

@@ -26,7 +26,7 @@ export interface CertificateContext extends OwningComponent, InputContext {
 }
 
 export interface DeclaredCertificate {
-    readonly resource: pulumi.Resource;
+    readonly resource: DeclaredObject;
     /** Resolves once the Gateway may use the certificate. */
     readonly usable: Promise<void>;
 }

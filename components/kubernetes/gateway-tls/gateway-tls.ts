@@ -14,6 +14,9 @@ import {
 import { claimObjects } from "./checks/claims";
 import type { KnownSettings } from "./checks/gateway-schema";
 import { findRedirectWarnings } from "./checks/redirects";
+import { checkClassChange } from "./controller/class-change";
+import { isStatusRead } from "./controller/status-reader";
+import { verifyWithController, type ControlledObject } from "./controller/verify";
 import {
     buildAlerts,
     buildGateway,
@@ -21,6 +24,7 @@ import {
     buildRoute,
     findTlsListener,
     listSecretNames,
+    type ObjectInputs,
 } from "./inputs";
 import { getRedirectPort } from "./listeners";
 import { findDowntimeWarnings } from "./secret-moves";
@@ -54,7 +58,11 @@ export class GatewayTls extends Component {
         super({ type: "portcullis:index:GatewayTls", retainWarning: RETAINED_ROUTES_WARNING }, name, opts);
         const settings = this.parseArgs(args, createGatewaySchema(name));
         const owner = { component: this, name, args: settings };
-        const deployed = this.createChildContext();
+        const { readChildren, ...childContext } = this.createChildContext();
+        const deployed = {
+            ...childContext,
+            readChildren: async () => (await readChildren()).filter((child) => !isStatusRead(child)),
+        };
         const explicitPerListener = settings.certificates === undefined ? settings.secretPerListener : false;
         // If the program does not choose, keep the last deployment's choice. A new Gateway gets the default.
         const isPerListener =
@@ -75,17 +83,21 @@ export class GatewayTls extends Component {
                 ? isPerListener.then((perListener) => declareCertificates(context, perListener))
                 : declareCertificates(context, explicitPerListener);
         const gateway = declareGateway(context, certificates);
-        declareRoutes(context, gateway);
+        const routes = declareRoutes(context, gateway.resource);
+        const afterVerification = createInputGate(
+            verifyWithController(context, { gateway, routes, certificates, readChildren }),
+        );
         if (settings.alerts !== undefined)
             declareObject(owner, "alerts", "PrometheusRule", buildAlerts(context, settings.alerts));
-        this.gatewayName = gate([gatewayName, gateway.urn] as const).apply(([value]) => value);
+        this.gatewayName = gate([gatewayName, gateway.resource.urn] as const).apply(([value]) => value);
         this.namespace = pulumi.output(settings.namespace);
         this.secretNames = listSecretNames(context);
         this.hostNames = gate(settings.listeners.map(({ hostname }) => hostname)).apply((hostNames) => [
             ...new Set(hostNames),
         ]);
         this.registerOutputs({
-            gatewayName: this.gatewayName,
+            // Keeps the program running, and the component unfinished, until the controller has answered.
+            gatewayName: afterVerification(this.gatewayName),
             namespace: this.namespace,
             secretNames: this.secretNames,
             hostNames: this.hostNames,
@@ -156,7 +168,7 @@ function rejectGatewayRename(deployed: DeployedContext, args: GatewayTlsArgs): P
 function declareGateway(
     context: CertificateContext,
     certificates: readonly DeclaredCertificate[] | Promise<readonly DeclaredCertificate[]>,
-): pulumi.Resource {
+): ControlledObject {
     const { args } = context;
     const listResources = (items: readonly DeclaredCertificate[]) => items.map(({ resource }) => resource);
     const certificatesUsable = Promise.resolve(certificates).then((items) =>
@@ -164,30 +176,30 @@ function declareGateway(
     );
     const after =
         certificates instanceof Promise ? certificates.then(listResources) : listResources(certificates);
-    return declareObject(
-        context,
-        getGatewaySuffix(args),
-        args.parentGateway === undefined ? "Gateway" : "ListenerSet",
-        buildGateway({ ...context, gate: createInputGate(Promise.all([context.plan, certificatesUsable])) }),
-        { after, annotationSources: [args.annotations, args.certificates === undefined && args.issuer] },
-    );
+    const suffix = getGatewaySuffix(args);
+    const kind = args.parentGateway === undefined ? "Gateway" : "ListenerSet";
+    const gate = createInputGate(Promise.all([context.plan, certificatesUsable, checkClassChange(context)]));
+    const inputs = buildGateway({ ...context, gate });
+    const annotationSources = [args.annotations, args.certificates === undefined && args.issuer];
+    const resource = declareObject(context, suffix, kind, inputs, { after, annotationSources });
+    return { suffix, kind, inputs, resource };
 }
 
-function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): void {
+function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): readonly ControlledObject[] {
     const { args } = context;
-    const options = { after: [gateway] };
-    for (const [key, route] of Object.entries(args.routes)) {
+    const declare = (suffix: string, kind: "HTTPRoute" | "TLSRoute", inputs: ObjectInputs) => {
+        const resource = declareObject(context, suffix, kind, inputs, { after: [gateway] });
+        return { suffix, kind, inputs, resource };
+    };
+    const routes = Object.entries(args.routes).map(([key, route]) => {
         const kind = findTlsListener(args, route) === undefined ? "HTTPRoute" : "TLSRoute";
-        declareObject(context, `route-${key}`, kind, buildRoute(context, key, route), options);
-    }
-    if (getRedirectPort(args) === undefined) return;
-    for (const group of groupRedirects(args.listeners)) {
-        declareObject(
-            context,
-            `redirect-${group.suffix}`,
-            "HTTPRoute",
-            buildRedirect(context, group),
-            options,
-        );
-    }
+        return declare(`route-${key}`, kind, buildRoute(context, key, route));
+    });
+    const groups = getRedirectPort(args) === undefined ? [] : groupRedirects(args.listeners);
+    return [
+        ...routes,
+        ...groups.map((group) =>
+            declare(`redirect-${group.suffix}`, "HTTPRoute", buildRedirect(context, group)),
+        ),
+    ];
 }

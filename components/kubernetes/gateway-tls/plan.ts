@@ -29,9 +29,6 @@ import { findEarlyRenewalWarnings } from "./renewal";
 import { groupRedirects } from "./routes";
 import { assignSecrets } from "./secrets";
 
-const NOTHING_TO_WAIT_FOR =
-    "waitForReady has no effect: cert-manager creates the certificates from the Gateway's annotation. Declare them in `certificates`, or set secretPerListener: true.";
-
 /** The manifests to apply. Certificates are keyed by secret name, and routes by route name. */
 export interface GatewayPlan {
     readonly gateway: KubernetesObject;
@@ -112,7 +109,6 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
         })),
         warnings: [
             ...findMisspeltPrefixWarnings(annotations),
-            ...(args.waitForReady === true && argsBySecret === undefined ? [NOTHING_TO_WAIT_FOR] : []),
             ...(argsBySecret === undefined
                 ? [
                       ...findAnnotationWarnings(listeners, issuer, args.secretPerListener),

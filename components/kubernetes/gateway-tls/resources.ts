@@ -8,7 +8,7 @@ import type { ObjectInputs } from "./inputs";
 
 const kubernetes = createKubernetesLoader("GatewayTls");
 
-const GATEWAY_API = "gateway.networking.k8s.io/v1";
+export const GATEWAY_API = "gateway.networking.k8s.io/v1";
 const API_VERSIONS = {
     Gateway: GATEWAY_API,
     ListenerSet: GATEWAY_API,

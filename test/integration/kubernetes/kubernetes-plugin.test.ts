@@ -38,10 +38,12 @@ const DEFINITION: Properties = {
                 name: "v1",
                 served: true,
                 storage: true,
+                subresources: { status: {} },
                 schema: {
                     openAPIV3Schema: {
                         type: "object",
                         properties: {
+                            status: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
                             spec: {
                                 type: "object",
                                 properties: { bars: { type: "integer", minimum: 1 } },
@@ -171,6 +173,28 @@ describe("the kubernetes stand-in on an API server", function () {
 
     it("is refused by the rules of a definition", async function () {
         await assert.rejects(client.apply(gate(4), { ...OTHER, force: true }), /bars are odd in number/);
+    });
+
+    it("waits for a condition of the object's current generation", async () => {
+        const metadata = {
+            name: "north",
+            namespace: "default",
+            annotations: { "pulumi.com/waitFor": "condition=Open" },
+        };
+        const change = (bars: number) =>
+            update(
+                client,
+                urn("portcullis.example/v1:Gate"),
+                "default/north",
+                {},
+                { ...gate(bars), metadata },
+                0.2,
+            );
+        await client.setStatus(getObjectName(gate(3)), {
+            conditions: [{ type: "Open", status: "True", observedGeneration: 1 }],
+        });
+        await change(3);
+        await assert.rejects(change(5), /timed out/);
     });
 
     it("names what the program does not name, the same each time", () => {

@@ -85,8 +85,10 @@ export async function read(
     inputs: Properties,
 ) {
     if (parseUrnType(urn) === HELM_RELEASE) return { outs: state, inputs };
-    if (Object.keys(inputs).length === 0) throw new Error(`This test plugin cannot import ${id}.`);
-    const live = await client.read(getObjectName(asProperties(unwrapSecrets(inputs))));
+    // The engine passes the arguments of a resource's `get` as its state.
+    const known = Object.keys(inputs).length === 0 ? state : inputs;
+    if (known.kind === undefined) throw new Error(`This test plugin cannot import ${id}.`);
+    const live = await client.read(getObjectName(asProperties(unwrapSecrets(known))));
     if (live === undefined) return undefined;
     return { outs: buildOutputs(live, inputs), inputs: asProperties(withLiveValues(inputs, live)) };
 }
@@ -124,13 +126,19 @@ async function apply(client: KubernetesClient, inputs: Properties, timeoutSecond
     return buildOutputs(live, inputs);
 }
 
+/** Supports `condition=Type` and `condition=Type=Status`. A condition about an earlier generation is not met. */
 function meetsCondition({ metadata, status }: Properties): boolean {
-    const expected = asProperties(asProperties(metadata).annotations)["pulumi.com/waitFor"];
-    if (expected === undefined) return true;
-    const { conditions } = asProperties(status);
-    return (Array.isArray(conditions) ? conditions : [])
+    const { annotations, generation } = asProperties(metadata);
+    const expression = asProperties(annotations)["pulumi.com/waitFor"];
+    if (typeof expression !== "string" || expression === "") return true;
+    const [form, type, expected = "true"] = expression.toLowerCase().split("=");
+    if (form !== "condition") throw new Error(`This test plugin cannot wait for ${expression}.`);
+    const { conditions, observedGeneration } = asProperties(status);
+    const condition = (Array.isArray(conditions) ? conditions : [])
         .map(asProperties)
-        .some((item) => `condition=${String(item.type)}` === expected && item.status === "True");
+        .find((item) => String(item.type).toLowerCase() === type);
+    const isStale = Number(condition?.observedGeneration ?? observedGeneration) < Number(generation);
+    return !isStale && String(condition?.status).toLowerCase() === expected;
 }
 
 /** Builds the outputs from the live object, without `managedFields`. Marks sensitive values as Pulumi secrets. */

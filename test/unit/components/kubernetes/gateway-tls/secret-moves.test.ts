@@ -110,7 +110,4 @@ test("warns of a move that cannot be waited for, and of routes that lose their l
     expect(findDowntimeWarnings(deploy(plan(SHOP)), plan(STORE))).toEqual([
         expect.stringContaining('with sectionName "shop" stop serving'),
     ]);
-    expect(plan(SHOP, { secretPerListener: false, waitForReady: true }).warnings).toEqual([
-        expect.stringContaining("waitForReady has no effect"),
-    ]);
 });

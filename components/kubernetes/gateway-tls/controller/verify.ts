@@ -1,0 +1,182 @@
+/** Fails an update unless the controller accepts the Gateway and its routes, or says what is unverified (docs/adr/0063). */
+import { isDeepStrictEqual } from "node:util";
+import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { canRunProviders } from "../../../../provider/engine/classes/engine";
+import { PortcullisError } from "../../../../provider/shared/errors";
+import { valueIfKnown } from "../../../shared/arguments/plain-values";
+import { isRenderingYaml } from "../../../shared/rendering";
+import type { DeployedChild, ReadChildren } from "../../../shared/state/find-deployment";
+import { inform, warn } from "../../../shared/warn";
+import { formatDescribeCommand, getReadyTimeoutMs, isReady } from "../../readiness";
+import type { CertificateContext, DeclaredCertificate } from "../certificate-resources";
+import type { GatewayPlan } from "../plan";
+import type { DeclaredObject } from "../resources";
+import { findGatewayProblems, findRouteProblems, liveMetadataSchema, type Problem } from "./conditions";
+import { isFatal, type WaitPolicy } from "./schedule";
+import { StatusReader, type ReadTarget } from "./status-reader";
+
+/** A declared object that the controller must accept. */
+export interface ControlledObject extends Pick<ReadTarget, "suffix" | "kind" | "inputs"> {
+    readonly resource: DeclaredObject;
+}
+
+interface Declarations {
+    readonly gateway: ControlledObject;
+    readonly routes: readonly ControlledObject[];
+    readonly certificates: readonly DeclaredCertificate[] | Promise<readonly DeclaredCertificate[]>;
+    /** Unlike the context's, this includes the reads. */
+    readonly readChildren: ReadChildren;
+}
+
+interface StoredObject {
+    readonly reader: StatusReader;
+    /** Undefined if no API server has stored the object. */
+    readonly version: z.output<typeof liveMetadataSchema> | undefined;
+    readonly isChanged: boolean;
+}
+
+interface Report {
+    readonly target: ReadTarget;
+    readonly problems: readonly Problem[];
+}
+
+const nameSchema = z.object({ name: z.string(), namespace: z.string() });
+
+/** No resource waits for the result, so the program may go on to install the controller, or whatever else is missing. */
+export async function verifyWithController(
+    context: CertificateContext,
+    declared: Declarations,
+): Promise<void> {
+    const { component, args } = context;
+    const [plan, children] = await Promise.all([context.plan, declared.readChildren()]);
+    if (plan === undefined || !canRunProviders()) return;
+    const [gateway, ...others] = await Promise.all(
+        [declared.gateway, ...declared.routes].map((object) => findStored(context, object, children)),
+    );
+    if (gateway === undefined) return;
+    const routes = others.filter((route) => route !== undefined);
+    const isRendering = await isRenderingYaml(component);
+    if (isRendering || args.waitForReady === false) {
+        const { target } = gateway.reader;
+        if (
+            !pulumi.runtime.isDryRun() &&
+            (isRendering || [gateway, ...routes].some(({ isChanged }) => isChanged))
+        )
+            inform(
+                `The ${target.kind} "${target.name}" and its routes are not verified. Once it is applied, \`${formatDescribeCommand(target)}\` shows whether its controller accepts it.`,
+                component,
+            );
+        return;
+    }
+    if (!pulumi.runtime.isDryRun() && gateway.version !== undefined)
+        await requireAccepted(
+            context,
+            gateway,
+            routes,
+            await listUnissuedSecrets(plan, await declared.certificates),
+        );
+    await Promise.all([gateway, ...routes].map(({ reader }) => reader.keepReads(children)));
+}
+
+/** Waits until the object is stored. Returns undefined if it is not, as in the preview of its creation. */
+async function findStored(
+    context: CertificateContext,
+    { resource, ...object }: ControlledObject,
+    children: readonly DeployedChild[],
+): Promise<StoredObject | undefined> {
+    const [id = "", metadata] = await Promise.all([
+        valueIfKnown(resource.id),
+        valueIfKnown(resource.metadata),
+    ]);
+    const name = nameSchema.safeParse(metadata).data;
+    if (id === "" || name === undefined) return undefined;
+    const version = liveMetadataSchema.safeParse(metadata).data;
+    const before = children.find(({ suffix }) => suffix === object.suffix)?.outputs.metadata;
+    const isChanged = !isDeepStrictEqual(version, liveMetadataSchema.safeParse(before).data);
+    return { reader: new StatusReader(context, { ...object, ...name }), version, isChanged };
+}
+
+async function listUnissuedSecrets(
+    plan: GatewayPlan,
+    certificates: readonly DeclaredCertificate[],
+): Promise<readonly string[]> {
+    const unready = certificates.map(async ({ resource }) =>
+        isReady(await valueIfKnown(resource.status))
+            ? []
+            : (nameSchema.safeParse(await valueIfKnown(resource.metadata)).data?.name ?? []),
+    );
+    return [...plan.undeclaredSecrets, ...(await Promise.all(unready)).flat()];
+}
+
+async function requireAccepted(
+    context: CertificateContext,
+    gateway: StoredObject,
+    routes: readonly StoredObject[],
+    unissuedSecrets: readonly string[],
+): Promise<void> {
+    const { args, deployed } = context;
+    const hasPredecessor = (await deployed.readChildren()).some(
+        ({ type, outputs }) =>
+            /:(Gateway|ListenerSet)$/.test(type) &&
+            liveMetadataSchema.safeParse(outputs.metadata).data?.uid !== gateway.version?.uid,
+    );
+    const policy = {
+        isStrict: args.waitForReady === true,
+        isChanged: [gateway, ...routes].some(({ isChanged }) => isChanged),
+        timeoutMs: getReadyTimeoutMs(args),
+    };
+    const problems = await gateway.reader.poll(
+        (live) => findGatewayProblems(live, { unissuedSecrets, hasPredecessor }),
+        policy,
+    );
+    await reportProblems(context, [{ target: gateway.reader.target, problems }], policy);
+    if (problems.some(({ kind }) => kind === "unclaimed")) return;
+    // The routes have had their time while the Gateway was read.
+    const reports = routes.map(async ({ reader }) => ({
+        target: reader.target,
+        problems: await reader.poll((live) => findRouteProblems(live, problems.length === 0), {
+            ...policy,
+            isChanged: false,
+        }),
+    }));
+    await reportProblems(context, await Promise.all(reports), policy);
+}
+
+async function reportProblems(
+    { component, deployed }: CertificateContext,
+    reports: readonly Report[],
+    policy: WaitPolicy,
+): Promise<void> {
+    const failed = reports.filter(({ problems }) => problems.some((problem) => isFatal(problem, policy)));
+    const hint = policy.isStrict
+        ? ""
+        : " To wait for it, set `waitForReady: true`; to skip the check, `false`.";
+    for (const report of reports.filter((each) => each.problems.length > 0 && !failed.includes(each)))
+        warn(
+            `${describeReport(report, "is not verified, and may not serve yet")} The next update checks again.${hint}`,
+            component,
+        );
+    if (failed.length === 0) return;
+    await deployed.guard(() => {
+        throw new PortcullisError({
+            code: "ServiceError",
+            problem: failed
+                .map((report) => describeReport(report, "is in the cluster, but is not ready"))
+                .join("\n"),
+            remedy: "Correct that, and run `pulumi up` again. If this program deploys what is missing, add that to the component's `dependsOn`. To deploy without this check, set `waitForReady: false`.",
+        });
+    });
+}
+
+export function describeReport({ target, problems }: Report, state: string): string {
+    const advice =
+        target.kind === "Gateway"
+            ? "Check that `kubectl get gatewayclass` lists its gatewayClassName, and that the controller runs."
+            : "Check that its parentGateway exists, and has a controller that supports ListenerSets.";
+    return [
+        `The ${target.kind} "${target.name}" ${state}:`,
+        ...problems.map(({ kind, text }) => `  - ${text}.${kind === "unclaimed" ? ` ${advice}` : ""}`),
+        `\`${formatDescribeCommand(target)}\` shows its status.`,
+    ].join("\n");
+}
