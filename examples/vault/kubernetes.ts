@@ -1,7 +1,7 @@
 /**
  * Deploys Vault's monitoring and backups in Kubernetes, and a Gateway whose certificates Vault issues.
  *
- * Needs a cluster with cert-manager, Gateway API, the Prometheus Operator, and the namespaces `vault` and
+ * Needs a cluster with cert-manager, Cilium with Gateway API, the Prometheus Operator, and the namespaces `vault` and
  * `infrastructure`. Select it with `kubernetes:kubeconfig` or $KUBECONFIG.
  */
 import * as pulumi from "@pulumi/pulumi";
@@ -85,7 +85,6 @@ export function onKubernetes({ cluster, issuer, roles, authorities, certificates
                 { name: "harbor", hostname: "harbor.priv.cloud.example.org", allowedRoutes: "All" },
                 { name: "grafana", hostname: "grafana.priv.cloud.example.org", allowedRoutes: "All" },
             ],
-            certificates: { "platform-tls": {} },
             redirectHttp: true,
         });
     });

@@ -225,15 +225,15 @@ describe("the Vault example on the real engine", function () {
 
     it("has cert-manager issue below the offline root for every host name of the Gateway", async () => {
         const { operator, kubernetes } = platform;
-        const found = await issued(kubernetes.client, { name: "platform-tls", namespace: "infrastructure" });
-        platform.secrets.push(...linesOf(found.privateKey));
-        operator.write("leaf.pem", found.leaf);
-        operator.write("chain.pem", found.chain);
-
         const { listeners } = gatewaySchema.parse(await read(GATEWAY)).spec;
         const secure = listeners.filter(({ protocol }) => protocol === "HTTPS");
         assert.equal(secure.length, 2);
         for (const { hostname = "", tls } of secure) {
+            const secretName = `platform-${hostname.split(".")[0] ?? ""}-tls`;
+            const found = await issued(kubernetes.client, { name: secretName, namespace: "infrastructure" });
+            platform.secrets.push(...linesOf(found.privateKey));
+            operator.write("leaf.pem", found.leaf);
+            operator.write("chain.pem", found.chain);
             assert.deepEqual(
                 tls?.certificateRefs.map(({ name }) => name),
                 [found.secretName],

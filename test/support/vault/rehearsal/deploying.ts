@@ -15,7 +15,7 @@ const ROOT_PASSPHRASE = "correct horse battery staple";
 export const INTERMEDIATE_PASSPHRASE = "purple-monkey-dishwasher";
 const EXAMPLE_ZONE_ID = "Z0123456789ABCDEFGHIJ";
 const HOLDERS = ["alice", "bob", "carol"];
-const CERTIFICATE = { name: "platform-tls", namespace: "infrastructure" };
+const CERTIFICATE = { name: "platform-harbor-tls", namespace: "infrastructure" };
 
 export const NEW_PASSPHRASE = [
     ["New passphrase", ROOT_PASSPHRASE],

@@ -175,7 +175,9 @@ export async function destroyByMistake(platform: Platform): Promise<void> {
     assert.match(refused.stdout + refused.stderr, /because it is protected/);
     await workstation.run("pulumi destroy --exclude-protected");
     // As the garbage collector would, which does not run here: their names would block later requests.
-    for (const name of ["platform-tls-1", "platform-tls-2"]) {
+    for (const name of ["harbor", "grafana"].flatMap((host) =>
+        [1, 2].map((revision) => `platform-${host}-tls-${revision}`),
+    )) {
         const request = { apiVersion: "cert-manager.io/v1", kind: "CertificateRequest", name };
         await platform.kubernetes.client.remove({ ...request, namespace: "infrastructure" });
     }
