@@ -55,7 +55,7 @@ const RETRY_AFTER_MS = 60 * 60_000;
 export class MissingProviderError extends Error {
     constructor(
         readonly provider: Provider,
-        reason: string,
+        readonly reason: string,
     ) {
         const tool = provider === "kubernetes" ? "Go" : "micromamba";
         const alternative = provider === "aws" ? "" : `, or put Pulumi's pulumi-resource-${provider} on PATH`;

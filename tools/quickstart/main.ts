@@ -34,7 +34,7 @@ async function main(): Promise<void> {
 process.stdout.on("error", () => process.exit(1));
 
 const REAL_ACCOUNT_VARIABLES =
-    /^((OSC|OUTSCALE|AWS|VAULT|BAO)_|KUBECONFIG$|PORTCULLIS_(ASKPASS|CLOUDHSM|SESSIONS|AWS_\w+)$)/;
+    /^((OSC|OUTSCALE|AWS|VAULT|BAO|HELM)_|KUBECONFIG$|PORTCULLIS_(ASKPASS|CLOUDHSM|SESSIONS|AWS_\w+)$)/;
 
 main()
     .catch((error: unknown) => {

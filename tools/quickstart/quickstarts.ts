@@ -7,7 +7,7 @@ export const QUICKSTARTS = {
         page: "docs/aws-credentials.md",
     },
     vault: { summary: "Vault issues under a root CA kept offline", page: "docs/vault.md" },
-    gateway: { summary: "a Gateway on Kubernetes gets its certificate", page: "docs/gateway.md" },
+    gateway: { summary: "a Gateway serves a certificate from Vault", page: "docs/gateway.md" },
     cloudhsm: { summary: "two people must approve a new HSM user", page: "docs/cloudhsm.md" },
 } as const;
 export type QuickstartName = keyof typeof QUICKSTARTS;

@@ -5,7 +5,7 @@ import { openStack, type EngineStack, type StackOptions } from "../pulumi/engine
 import { choosePlugins, describeSubstitutes, type Provider } from "../pulumi/plugins";
 import { isRunning } from "../pulumi/processes";
 import { runPulumiProgram } from "./program";
-import type { QuickstartContext } from "./steps";
+import { indentAndWrap, type QuickstartContext } from "./steps";
 
 interface StackSettings extends Pick<StackOptions, "project" | "config" | "environment"> {
     /** The providers whose plugins the program needs. Default: none. */
@@ -59,7 +59,8 @@ async function openWithSettings(
     const workDir = process.cwd();
     const plugins = await choosePlugins(providers, { cli, workDir, progress });
     const substitutePluginsNotice = describeSubstitutes(plugins);
-    if (substitutePluginsNotice !== undefined) progress.note(substitutePluginsNotice);
+    if (substitutePluginsNotice !== undefined)
+        progress.note(indentAndWrap(substitutePluginsNotice).trimStart());
     return openStack({
         ...settings,
         stack: "dev",

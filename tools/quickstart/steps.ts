@@ -60,12 +60,12 @@ export async function runStep<T>(
 const PROGRESS_INTERVAL_MS = 1_000;
 
 /** Runs `find`, which locates or installs a program, and shows progress. `estimate` is a duration: "a minute". */
-export async function requireProgram<Result extends object>(
+export async function installProgram<Result extends object>(
     { progress }: QuickstartContext,
     name: string,
     estimate: string,
     find: () => Promise<Result>,
-): Promise<Exclude<Result, { readonly missing: string }>> {
+): Promise<Result> {
     const startTime = performance.now();
     const text = `getting ${name}, once: about ${estimate}`;
     const timer = setInterval(() => {
@@ -73,14 +73,27 @@ export async function requireProgram<Result extends object>(
     }, PROGRESS_INTERVAL_MS);
     try {
         const result = await find();
-        if (isMissing(result)) throw new Error(`This quickstart needs ${name}: ${result.missing}.`);
         const elapsed = performance.now() - startTime;
-        if (elapsed > PROGRESS_INTERVAL_MS) progress.done(`got ${name} in ${formatElapsed(elapsed)}`);
-        // The cast is safe, because a `missing` result has already thrown.
-        return result as Exclude<Result, { readonly missing: string }>;
+        if (elapsed <= PROGRESS_INTERVAL_MS) return result;
+        if (isMissing(result)) progress.fail(`getting ${name}`);
+        else progress.done(`got ${name} in ${formatElapsed(elapsed)}`);
+        return result;
     } finally {
         clearInterval(timer);
     }
+}
+
+/** Like `installProgram`, but throws if the program is missing. */
+export async function requireProgram<Result extends object>(
+    context: QuickstartContext,
+    name: string,
+    estimate: string,
+    find: () => Promise<Result>,
+): Promise<Exclude<Result, { readonly missing: string }>> {
+    const result = await installProgram(context, name, estimate, find);
+    if (isMissing(result)) throw new Error(`This quickstart needs ${name}: ${result.missing}.`);
+    // The cast is safe, because a `missing` result has already thrown.
+    return result as Exclude<Result, { readonly missing: string }>;
 }
 
 function isMissing(result: object): result is { readonly missing: string } {

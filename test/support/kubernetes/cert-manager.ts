@@ -4,7 +4,11 @@ import { X509Certificate } from "node:crypto";
 import { join } from "node:path";
 import { z } from "zod";
 import { buildChartValues } from "../../../components/kubernetes/cert-issuers/cert-manager-settings";
-import type { KubernetesClient, ObjectName } from "../../../tools/pulumi/plugins/kubernetes/client";
+import {
+    getObjectName,
+    type KubernetesClient,
+    type ObjectName,
+} from "../../../tools/pulumi/plugins/kubernetes/client";
 import type { Properties } from "../../../tools/pulumi/plugins/values";
 import {
     CERT_MANAGER_VERSION,
@@ -27,12 +31,20 @@ const CERTIFICATE = z.object({
 });
 const SECRET = z.object({ data: z.record(z.string(), z.string()) });
 
+/** The identity and the configuration that a Helm release gives the controller. */
+export type Installation = Pick<StartCertManagerOptions, "kubeconfig" | "config">;
+
+interface OpenOptions extends Pick<StartCertManagerOptions, "nameserver" | "environment"> {
+    /** Default: the cluster's administrator, with all of Gateway API enabled. */
+    readonly installation?: Installation | undefined;
+}
+
 /** Starts it as `CertIssuers` configures it; where a part is missing, what the hook is for is skipped. */
 export async function openCertManager(
     hook: Skippable,
     kubernetes: KubernetesGround,
     directory: string,
-    options: Pick<StartCertManagerOptions, "nameserver" | "environment"> = {},
+    { installation, ...options }: OpenOptions = {},
 ): Promise<RunningCertManager> {
     const program = foundOrSkip(hook, await findCertManager(), "no cert-manager: ");
     const authority = createOpensslAuthority(join(directory, "tls"));
@@ -45,9 +57,13 @@ export async function openCertManager(
         kubeconfig: kubernetes.kubeconfig,
         // What the chart writes into the controller's file.
         config: buildChartValues(minor, true, true).config as object,
+        ...installation,
     });
-    for (const object of webhooks(manager.webhook, authority.certificatePem))
+    for (const object of webhooks(manager.webhook, authority.certificatePem)) {
+        // A release's own configuration names a Service, behind which no pod runs.
+        if (installation) await kubernetes.client.remove(getObjectName(object));
         await kubernetes.client.apply(object, TEST);
+    }
     return manager;
 }
 

@@ -29,13 +29,14 @@ const tokenSchema = z.object({ status: z.object({ token: z.string() }) });
 export async function requestToken(
     { kubeconfig }: KubernetesGround,
     { namespace, name, audience }: Readonly<Record<"namespace" | "name" | "audience", string>>,
+    expirationSeconds = 600,
 ): Promise<string> {
     const { server, caPem, token } = parseKubeconfig(kubeconfig);
     const url = `${server}/api/v1/namespaces/${namespace}/serviceaccounts/${name}/token`;
     const { status, text } = await sendVaultRequest(url, "POST", {
         ca: caPem,
         headers: { Authorization: `Bearer ${token}`, "Content-Type": "application/json" },
-        body: { spec: { audiences: [audience], expirationSeconds: 600 } },
+        body: { spec: { audiences: [audience], expirationSeconds } },
     });
     if (status !== 201) throw new Error(`No token for ${namespace}/${name}: ${text}`);
     return tokenSchema.parse(JSON.parse(text)).status.token;

@@ -4,11 +4,12 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { z } from "zod";
-import { csrArguments, EC, openOperator, YES } from "../../../test/support/pki/signing";
+import { openOperator } from "../../../test/support/pki/signing";
 import { VaultApi } from "../../../test/support/vault/vault-api";
 import { findOpenBao } from "../../services/vault/programs";
 import { startSingleNode } from "../../services/vault/single-node";
 import { initialiseVault } from "../../services/vault/vault-calls";
+import { createOfflineCa, DOMAIN, signIssuer } from "../offline-ca";
 import { openQuickstartStack } from "../stack";
 import {
     runUp,
@@ -20,9 +21,6 @@ import {
 } from "../steps";
 
 export const readSource = (): string => readFileSync("tools/quickstart/programs/vault.ts", "utf8");
-
-/** The domain that the quickstart's Pulumi program allows. */
-const DOMAIN = "internal.example.org";
 
 export const suggestedEdit: SuggestedEdit = {
     original: `domains: ["${DOMAIN}"],`,
@@ -40,15 +38,8 @@ export async function runSteps(context: QuickstartContext): Promise<void> {
         });
         return { url: server.url, ...(await initialiseVault(server.url)) };
     });
-    // A helper that runs `portcullis sign` (`signed`) and writes CSRs (`request`) in its own folder.
     const offlineCa = openOperator();
-    await runStep(context, "creating a root and an intermediate CA, in an offline folder", async () => {
-        const subject = ["--common-name", "Example Root CA", "--organization", "Example", "--country", "FR"];
-        await offlineCa.signed("root", ...subject, "--key", "root.key", "--out", "root.pem", ...YES);
-        offlineCa.request("intermediate", "/O=Example/CN=Example Intermediate", EC);
-        const constraintArgs = ["--permitted-dns", DOMAIN, ...YES];
-        await offlineCa.signed(...csrArguments("intermediate", "intermediate", "root", ...constraintArgs));
-    });
+    await createOfflineCa(context, offlineCa);
     const stack = await openQuickstartStack(context, {
         project: "vault-pki",
         providers: ["vault"],
@@ -62,10 +53,7 @@ export async function runSteps(context: QuickstartContext): Promise<void> {
     const firstUpdate = await runUp(context, stack);
     print("\nVault has created a key that never leaves it, and issues nothing yet:\n");
     print(`${indentAndWrap(firstUpdate.diagnostics.map(({ message }) => message).join("\n"))}\n`);
-    offlineCa.write("issuer.csr", String(firstUpdate.outputs.request?.value));
-    await runStep(context, "portcullis sign csr, offline", () =>
-        offlineCa.signed(...csrArguments("issuer", "issuer", "intermediate", ...YES)),
-    );
+    await signIssuer(context, offlineCa, firstUpdate);
     await runUp(context, stack);
 
     const api = new VaultApi(url, token);
