@@ -1349,7 +1349,12 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         clusterName: { plain: true, kind: "text" },
         objectName: { plain: true, kind: "text" },
         prefix: { plain: true, kind: "text" },
-        region: { plain: true, kind: "text" },
+        region: {
+            required: true,
+            plain: true,
+            remedy: 'Give the bucket\'s region as a plain string, for example "eu-west-3", or "us-east-1" if its store has none.',
+            kind: "text",
+        },
         namespace: {
             required: true,
             plain: true,

@@ -295,10 +295,12 @@ export interface VaultBackupArgs {
     /** The key prefix before `clusterName` in the bucket, ending with a slash, such as "vault/". Default: none. */
     prefix?: string;
     /**
-     * The region of the bucket and its KMS key, for example "eu-west-3". It is only optional with `existingBucket`: the
-     * jobs then use the region in an endpoint of OUTSCALE or AWS, and otherwise us-east-1.
+     * The region of the bucket and its KMS key, for example "eu-west-3". With `existingBucket`, the store's own name
+     * for it. Stores without regions usually take "us-east-1".
+     *
+     * @remedy Give the bucket's region as a plain string, for example "eu-west-3", or "us-east-1" if its store has none.
      */
-    region?: string;
+    region: string;
     /**
      * Namespace of the jobs, which must already exist.
      *

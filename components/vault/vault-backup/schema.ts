@@ -112,11 +112,6 @@ type Values = pulumi.Unwrap<VaultBackupArgs>;
 /** The rules for a bucket that the component creates. */
 const awsRules = [
     refuseIf<Values>(
-        (args) => !isGiven(args, "region"),
-        "region",
-        'It is missing. Give the region of bucket and key as a plain string, for example "eu-west-3".',
-    ),
-    refuseIf<Values>(
         (args) => !isGiven(args, "oidcProviderArn") && !isGiven(args, "podIdentity"),
         "oidcProviderArn",
         "It is missing. Give the ARN of the cluster's OpenID Connect provider, or podIdentity: { clusterName } for EKS Pod Identity. For a bucket of yours, on AWS or elsewhere, give existingBucket: { endpoint, secretName }.",
@@ -133,7 +128,7 @@ const awsRules = [
     ),
     ...copyRules,
     rule<Values>(({ alarms, region }, refuse) => {
-        if (region !== undefined) refuseAll(refuse, checkTopicRegion(alarms?.topicArn, region));
+        refuseAll(refuse, checkTopicRegion(alarms?.topicArn, region));
     }),
 ];
 

@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import { getSnapshotFolder } from "../../../provider/vault/snapshot/names";
 import { deriveCopyName } from "./copy/schema";
-import { DEFAULT_REGION } from "./existing-bucket/environment";
 import { resolveSaveAccount } from "./jobs/auth-schema";
 import { PRUNE_TIMEOUT_MS, resolveAlertAgeSeconds } from "./schedules";
 import type { ParsedBackupArgs } from "./schema";
@@ -39,10 +38,10 @@ export function pickJobSettings<Key extends keyof BackupSettings>(
 }
 
 /** Leaves out the certificates, which are in a ConfigMap, so that the jobs do not wait for them. */
-function resolveExistingBucket({ existingBucket, region }: ParsedBackupArgs) {
+function resolveExistingBucket({ existingBucket }: ParsedBackupArgs) {
     if (existingBucket === undefined) return undefined;
     const { caBundle, ...access } = existingBucket;
-    return { ...access, region, hasCaBundle: caBundle !== undefined };
+    return { ...access, hasCaBundle: caBundle !== undefined };
 }
 
 export function resolveBackupSettings(name: string, args: ParsedBackupArgs) {
@@ -67,7 +66,7 @@ export function resolveBackupSettings(name: string, args: ParsedBackupArgs) {
         prefix,
         folder: getSnapshotFolder({ prefix, cluster: clusterName }),
         bucketName: args.bucketName,
-        region: args.region ?? DEFAULT_REGION,
+        region: args.region,
         existingBucket: resolveExistingBucket(args),
         image: args.image,
         schedule,

@@ -26,9 +26,9 @@ import { warnAboutBackup } from "./warnings";
  * With `existingBucket`, it only declares the two jobs, for a bucket of yours at any store with S3's API, and does not
  * need @pulumi/aws.
  *
- * Vault must already have the role that `auth` logs in with, and the KV mount `vault.canaryMount`. The jobs' code is
- * stored in a ConfigMap that is too large for client-side apply. It needs server-side apply, the default of
- * @pulumi/kubernetes.
+ * Vault must already have the role that `auth` logs in with, and should have the KV mount `vault.canaryMount`. The
+ * jobs' code is stored in a ConfigMap that is too large for client-side apply. It needs server-side apply, the
+ * default of @pulumi/kubernetes.
  */
 export class VaultBackup extends Component {
     public readonly bucketName: pulumi.Output<string>;

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import {
     copyFileSync,
+    cpSync,
     existsSync,
     mkdirSync,
     mkdtempSync,
@@ -22,6 +23,7 @@ import { HOLDER_A } from "../../support/pki/pgp-keys";
 import { CLUSTER_ARGS, GATEWAY_ARGS, PKI_ARGS } from "../../support/shared/components/component-arguments";
 import { TEMPLATE } from "../../support/shared/installed-project";
 import { checkExamplesIn, EXAMPLES } from "../../support/shared/sdk/examples";
+import { readExample } from "../../support/vault/snapshot/backup-pages";
 
 const pack = z.object({ filename: z.string(), files: z.array(z.object({ path: z.string() })) });
 /** What `npm pack --json` prints: a list in npm 10 and 11, and an object by package names from 12 on. */
@@ -293,6 +295,39 @@ describe("the package", function () {
             assert.ok(said.endsWith(remedy), said);
         });
     }
+
+    it("compiles and runs a backup to an existing bucket where @pulumi/aws is not installed, also as the plugin", () => {
+        const project = mkdtempSync(join(tmpdir(), "portcullis-without-aws-"));
+        const run = (program: string, ...args: string[]): string => {
+            const { stdout, stderr, status } = spawnSync(program, args, { cwd: project, encoding: "utf8" });
+            assert.equal(status, 0, stdout + stderr);
+            return stdout;
+        };
+        try {
+            const installed = "node_modules/pulumi-portcullis";
+            cpSync(join(folder, installed), join(project, installed), { recursive: true });
+            mkdirSync(join(project, "node_modules/@pulumi"));
+            for (const name of ["@pulumi/pulumi", "@pulumi/kubernetes", "@types", ...UNBUNDLED])
+                symlinkSync(resolve("node_modules", name), join(project, "node_modules", name));
+            const page = "docs/snapshots-bucket.md";
+            const [, source = ""] = /^```ts\n([^]*?)^```$/m.exec(readFileSync(page, "utf8")) ?? [];
+            writeFileSync(join(project, "index.ts"), source);
+            const flags = "--strict --module node16 --target ES2022 --types node --skipDefaultLibCheck";
+            run(resolve("node_modules/.bin/tsc"), ...flags.split(" "), "index.ts");
+            const script = `
+                require("node:assert").throws(() => require.resolve("@pulumi/aws"));
+                const { constructComponent } = require("./${installed}/dist/sdk/plugin/construct");
+                const { VaultBackup } = require("pulumi-portcullis/kubernetes");
+                const inputs = { args: ${JSON.stringify(readExample(page, ""))}, dependsOn: [], secretTexts: new Map() };
+                require("pulumi-portcullis/testing").deploy(() => {
+                    require("./index");
+                    constructComponent(VaultBackup, "plugin", inputs, {});
+                }).then(({ resources }) => console.log(resources.filter(({ type }) => type.endsWith("CronJob")).length));`;
+            assert.equal(run("node", "-e", script), "4\n");
+        } finally {
+            rmSync(project, { recursive: true, force: true });
+        }
+    });
 
     it("needs @pulumi/policy for policy packs alone", () => {
         const build = join(folder, "node_modules/pulumi-portcullis/dist");

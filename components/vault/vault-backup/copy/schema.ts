@@ -52,7 +52,6 @@ export const copyRules = [
             refuse("copyTo.bucketName", `${message} It defaults to bucketName with "-copy" appended.`);
     }),
     rule<Values>(({ copyTo, region }, refuse) => {
-        if (region === undefined) return;
         const reason = `A role cannot reach another partition. Give a region in the partition of ${region}.`;
         if (copyTo && !isSamePartition(copyTo.region, region)) refuse("copyTo.region", reason);
     }),

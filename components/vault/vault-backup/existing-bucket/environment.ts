@@ -3,20 +3,11 @@ import type { JobSettings } from "../settings";
 
 type ExistingBucket = NonNullable<JobSettings["existingBucket"]>;
 
-/** The region that stores without regions expect in a signature. */
-export const DEFAULT_REGION = "us-east-1";
-
 /** Not every store takes AWS's newer checksums. OUTSCALE prescribes these settings for OOS. */
 export const CHECKSUM_DEFAULTS = {
     AWS_REQUEST_CHECKSUM_CALCULATION: "WHEN_REQUIRED",
     AWS_RESPONSE_CHECKSUM_VALIDATION: "WHEN_REQUIRED",
 } as const;
-
-const REGIONAL_HOST = /^(?:oos|s3)\.([a-z0-9-]+)\.(?:outscale|amazonaws)\.com$/;
-
-export function resolveBucketRegion({ region, endpoint }: ExistingBucket): string {
-    return region ?? REGIONAL_HOST.exec(new URL(endpoint).hostname)?.[1] ?? DEFAULT_REGION;
-}
 
 /** The kubelet reads the Secret, so the access key never passes through Pulumi. */
 export function buildAccessKeyVariables({ secretName, accessKeyIdKey, secretAccessKeyKey }: ExistingBucket) {

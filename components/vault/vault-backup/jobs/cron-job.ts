@@ -1,9 +1,5 @@
 /** Builds the CronJob spec for VaultBackup's save, prune and drill (test restore) jobs, which run on Node.js. */
-import {
-    buildAccessKeyVariables,
-    CHECKSUM_DEFAULTS,
-    resolveBucketRegion,
-} from "../existing-bucket/environment";
+import { buildAccessKeyVariables, CHECKSUM_DEFAULTS } from "../existing-bucket/environment";
 import { buildBackupLabels, type ObjectNames } from "./names";
 import type { JobSettings } from "../settings";
 import {
@@ -191,8 +187,7 @@ export function metricsEnvironment({
 }
 
 function bucketEnvironment(settings: JobSettings): Readonly<Record<string, string>> {
-    const { existingBucket } = settings;
-    const region = existingBucket ? resolveBucketRegion(existingBucket) : settings.region;
+    const { existingBucket, region } = settings;
     return {
         PORTCULLIS_SNAPSHOT_BUCKET: settings.bucketName,
         PORTCULLIS_SNAPSHOT_CLUSTER: settings.clusterName,

@@ -1,10 +1,11 @@
 /** Everything that VaultBackup declares in Kubernetes, applied to an API server, and the schedules and networks that it takes held against the real one's. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ListObjectsV2Command, PutObjectCommand } from "@aws-sdk/client-s3";
 import { after, before, describe, it } from "mocha";
 import { getCronIntervals } from "../../../../provider/shared/cron";
 import { KubernetesError, type KubernetesClient } from "../../../../tools/pulumi/plugins/kubernetes/client";
@@ -24,10 +25,21 @@ import {
     APP_ROLE,
     backup,
     DRILL,
+    EXISTING_BUCKET,
     POD,
     POD_IDENTITY,
     refusals,
 } from "../../../support/vault/snapshot/backup-arguments";
+import { createOpensslAuthority } from "../../../../tools/services/pki/openssl-authority";
+import { findOpenBao } from "../../../../tools/services/vault/programs";
+import { findSeaweedFs, startSeaweedFs, type SeaweedFs } from "../../../../tools/services/vault/seaweedfs";
+import { startSingleNode, type RunningVault } from "../../../../tools/services/vault/single-node";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { InterceptingProxy } from "../../../support/vault/proxy";
+import { prepareJob, runJob } from "../../../support/vault/snapshot/deployed-jobs";
+import { prepareTeamVault } from "../../../support/vault/snapshot/team-vault";
+
+const CLI = "dist/sdk/cli/main.js";
 
 /** What a drill adds. */
 const DRILLED = ["ConfigMap", "CronJob", "ExternalSecret", "NetworkPolicy", "ServiceAccount"];
@@ -124,6 +136,116 @@ describe("VaultBackup on an API server", function () {
             }
         });
     }
+
+    describe("with an existing bucket on SeaweedFS, and OpenBao with a Shamir seal", () => {
+        const namespace = "team";
+        const theirKeys = [
+            "database.sql",
+            "vault/backup-eu/20200101T000000Z-1.snap",
+            "vault/backup-eu/20200101T000000Z-1.snap.json",
+            "vault/backup/by-hand.snap",
+        ];
+        let store: SeaweedFs | undefined;
+        let gateway: InterceptingProxy | undefined;
+        let bao: RunningVault | undefined;
+
+        after(async () => {
+            await Promise.all([gateway?.close(), store?.end(), bao?.end("SIGKILL")]);
+        });
+
+        it("saves and prunes with the team's account and role, leaves their objects, and shows in status", async function () {
+            const kubernetes = running ?? assert.fail();
+            const [program, weed] = [
+                foundOrSkip(this, await findOpenBao()),
+                foundOrSkip(this, await findSeaweedFs()),
+            ];
+            store = await startSeaweedFs(weed, join(directory, "store"), ["team.backups"]);
+            bao = await startSingleNode({ program, directory: join(directory, "bao"), seal: "" });
+            await prepareTeamVault(bao.url, kubernetes, { namespace, name: "snapshots" });
+            const authority = createOpensslAuthority(join(directory, "tls"));
+            gateway = await new InterceptingProxy(store.url, { tls: authority.server() }).open();
+            gateway.intercept(({ headers }) =>
+                Object.keys(headers).some((name) => name.includes("checksum")) ? "refuse" : undefined,
+            );
+            const { client: s3, environment } = store;
+            for (const Key of theirKeys)
+                await s3.send(new PutObjectCommand({ Bucket: "team.backups", Key, Body: "theirs" }));
+            const listKeys = async () =>
+                (await s3.send(new ListObjectsV2Command({ Bucket: "team.backups" }))).Contents?.map(
+                    ({ Key = "" }) => Key,
+                ).sort() ?? [];
+
+            const objects = await backupObjects({
+                ...EXISTING_BUCKET,
+                namespace,
+                bucketName: "team.backups",
+                prefix: "vault/",
+                existingBucket: {
+                    endpoint: gateway.url,
+                    caBundle: authority.certificatePem,
+                    secretName: "store",
+                    accessKeyIdKey: "id",
+                    secretAccessKeyKey: "key",
+                },
+                vault: { address: bao.url },
+                auth: { kubernetes: { role: "snapshot", serviceAccount: "snapshots" } },
+                createServiceAccount: false,
+                retention: { keepLast: 1 },
+            });
+            const data = {
+                id: btoa(environment.AWS_ACCESS_KEY_ID),
+                key: btoa(environment.AWS_SECRET_ACCESS_KEY),
+            };
+            for (const object of [
+                { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
+                { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "snapshots", namespace } },
+                { apiVersion: "v1", kind: "Secret", metadata: { name: "store", namespace }, data },
+                ...objects,
+            ])
+                assert.deepEqual(declaredPart(await client.apply(object, TEST), object), object);
+
+            const run = async (job: string): Promise<readonly string[]> => {
+                const result = await runJob(
+                    await prepareJob(kubernetes, `backup-${job}`, directory, namespace),
+                    { HOME: directory },
+                );
+                assert.equal(result.code, 0, JSON.stringify(result));
+                return listKeys();
+            };
+            const first = await run("save");
+            const newest = (await run("save")).filter((key) => !first.includes(key));
+            assert.deepEqual([first.length, newest.length], [theirKeys.length + 2, 2]);
+            assert.deepEqual(await run("prune"), [...theirKeys, ...newest].sort());
+
+            const parent = "urn:pulumi:stack::project::portcullis:index:VaultBackup::backup";
+            const type = "kubernetes:batch/v1:CronJob";
+            const resources = objects
+                .filter(({ kind }) => kind === "CronJob")
+                .map((outputs, index) => ({
+                    urn: parent.replace(/::backup$/, () => `$${type}::job-${index}`),
+                    type,
+                    parent,
+                    outputs,
+                }));
+            const [stateFile, caFile] = [join(directory, "state.json"), join(directory, "store-ca.pem")];
+            writeFileSync(stateFile, JSON.stringify({ version: 3, deployment: { resources } }));
+            writeFileSync(caFile, authority.certificatePem);
+            const status = {
+                args: [CLI, "status", "--state", stateFile, "--live", "--json"],
+                environment: {
+                    HOME: directory,
+                    AWS_CA_BUNDLE: caFile,
+                    AWS_ENDPOINT_URL_STS: store.url,
+                    AWS_EC2_METADATA_DISABLED: "true",
+                },
+            };
+            assert.match(JSON.stringify(await runJob(status, {})), /No access key is set for the store/);
+            gateway.intercept();
+            const report = JSON.stringify(await runJob(status, environment));
+            assert.match(report, /The newest snapshot, \S+ was saved/);
+            assert.match(report, /No drill has left a receipt.*With a Shamir seal/);
+        });
+    });
 
     it("starts every pod under a ResourceQuota and Pod Security, if pod.resources has what the quota counts", async function () {
         const namespace = "limited";

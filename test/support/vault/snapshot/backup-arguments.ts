@@ -56,7 +56,7 @@ export const POD = {
 
 export const EXISTING_BUCKET = {
     oidcProviderArn: undefined,
-    region: undefined,
+    region: "us-east-1",
     existingBucket: { endpoint: "https://store.example.org:9000", secretName: "backup-key" },
 };
 

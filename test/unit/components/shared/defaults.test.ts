@@ -88,7 +88,7 @@ function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof progr
         ],
         VaultBackup: [
             { ...all.VaultBackup?.[1], auth, drill: { ...DRILL, auth }, copyTo: { region: "eu-west-1" } },
-            { ...all.VaultBackup?.[0], ...EXISTING_BUCKET },
+            { ...all.VaultBackup?.[0], ...EXISTING_BUCKET, drill: undefined },
         ],
         VaultPki: [
             { ...LEAST, workloads: { certManager: {}, backup: { name: "backup", namespace: "vault" } } },

@@ -270,7 +270,7 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
                     copyTo: { region: "eu-west-1", bucketName: "example-copy" },
                     drill: { ...DRILL, source: "copy" },
                 },
-                { ...all.VaultBackup?.[0], ...EXISTING_BUCKET },
+                { ...all.VaultBackup?.[0], ...EXISTING_BUCKET, drill: undefined },
             ],
         },
         VaultCluster: {

@@ -82,11 +82,7 @@ describe("an existing bucket", () => {
     });
 
     test.each<readonly [string, string, object]>([
-        [
-            "AWS_REGION",
-            "cloudgouv-eu-west-1",
-            withBucket({ endpoint: "https://oos.cloudgouv-eu-west-1.outscale.com/" }),
-        ],
+        ["AWS_REGION", "cloudgouv-eu-west-1", { region: "cloudgouv-eu-west-1" }],
         ["PORTCULLIS_SNAPSHOT_REGION", "fr-par", { region: "fr-par", bucketName: "backups.example.org" }],
         [
             "AWS_REQUEST_CHECKSUM_CALCULATION",

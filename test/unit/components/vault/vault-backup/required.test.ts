@@ -39,7 +39,7 @@ describe("VaultBackup without", () => {
         expect(() => new VaultBackup("backup", undefined as unknown as VaultBackupArgs)).toThrow(
             'VaultBackup "backup" is refused:\n  - args: They are missing.',
         );
-        const all = ["bucketName", "namespace", "vault", "auth", "region", "oidcProviderArn"];
+        const all = ["bucketName", "region", "namespace", "vault", "auth", "oidcProviderArn"];
         expect(properties({})).toEqual(all);
         expect(() => new VaultBackup("backup", {} as VaultBackupArgs)).toThrow(
             'VaultBackup "backup" is refused for 6 reasons:\n  - bucketName: It is missing. Give a name',
