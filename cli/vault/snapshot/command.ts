@@ -27,7 +27,13 @@ export function addBucketOptions(command: Command, isRequired = true): Command {
         )
         .addOption(envOption("--prefix <prefix>", "PREFIX", "prefix of all keys, such as vault/").default(""))
         .addOption(envOption("--region <region>", "REGION", "region of the bucket (default: AWS_REGION)"))
-        .addOption(envOption("--s3-endpoint <url>", "S3_ENDPOINT", "S3-compatible endpoint (default: AWS)"));
+        .addOption(
+            envOption(
+                "--s3-endpoint <url>",
+                "S3_ENDPOINT",
+                "S3-compatible endpoint (default: AWS_ENDPOINT_URL_S3, or AWS)",
+            ),
+        );
 }
 
 function addMetricsOptions(command: Command): Command {
@@ -158,7 +164,7 @@ function drillCommand(): Command {
         .summary("restore a snapshot into a temporary server, and compare")
         .description(
             "Restore a snapshot into a temporary Vault server on loopback, and compare it with the snapshot's manifest: canary, " +
-                "mounts, auth methods, policies and issuers.",
+                "mounts, auth methods, policies and issuers. Needs auto-unseal: a snapshot with a Shamir seal cannot be drilled.",
         )
         .argument("[snapshot]", "name of the snapshot, or latest", "latest")
         .optionsGroup("Temporary server:")

@@ -1,72 +1,48 @@
 /** Implements ObjectStore on S3. A multipart upload only becomes an object when the caller completes it. */
 import type * as S3 from "@aws-sdk/client-s3";
 import type { Readable } from "node:stream";
-import { awsClientSettings } from "../https/aws-client";
+import { connectToS3, toStoreError, type S3Connection, type S3Location } from "./connection";
 import type { ObjectStore, StoredObject, Upload } from "./store";
 import { StoreFailed, TextTooLong } from "./store-failed";
 import { withUnsignedPayload } from "./unsigned-payload";
 
-/** A connection's idle timeout. It is long because Vault pauses the download while it restores a snapshot. */
-const SOCKET_TIMEOUT_MS = 300_000;
+export type { S3Location } from "./connection";
+
 /** The size limit for `getText`, which only reads the small JSON files that describe Vault snapshots. */
 const MAX_TEXT_BYTES = 1_048_576;
-
-export interface S3Location {
-    readonly bucket: string;
-    /** Default: the region of the environment or the profile. */
-    readonly region?: string | undefined;
-    /** The KMS key that encrypts new objects. Default: the bucket's key. */
-    readonly kmsKeyId?: string | undefined;
-    /** The endpoint of an S3-compatible service. Default: AWS's endpoint. */
-    readonly endpoint?: string | undefined;
-}
 
 /** S3's limits. */
 const MAX_PARTS = 10_000;
 const MAX_DELETE_BATCH = 1_000;
 
-/** Makes S3 reject a write if the object already exists. */
-const NO_OVERWRITE = { IfNoneMatch: "*" } as const;
-
 /** Opens a bucket with the SDK's default credential chain: environment, profile, web identity, container, instance. */
 export async function openS3(location: S3Location): Promise<ObjectStore> {
-    const sdk = await import("@aws-sdk/client-s3");
-    const client = new sdk.S3Client({
-        ...(location.region === undefined ? {} : { region: location.region }),
-        ...(location.endpoint === undefined ? {} : { endpoint: location.endpoint, forcePathStyle: true }),
-        maxAttempts: 4,
-        ...awsClientSettings({
-            connectionTimeout: 10_000,
-            requestTimeout: 120_000,
-            socketTimeout: SOCKET_TIMEOUT_MS,
-        }),
-        // With custom agents, the SDK would send `Expect: 100-continue` without waiting for the response.
-        expectContinueHeader: false,
-    });
-    const Bucket = location.bucket;
+    const s3 = await connectToS3(location);
+    const { sdk, client, call, bucket: Bucket } = s3;
     return {
-        upload: (key) => new MultipartUpload(sdk, client, key, location),
+        upload: (key) => new MultipartUpload(s3, key),
         async put(key, text, { overwrite = false } = {}) {
-            const command = new sdk.PutObjectCommand({
+            const params: S3.PutObjectCommandInput = {
                 Bucket,
                 Key: key,
                 Body: text,
                 ContentType: "application/json",
-                ChecksumAlgorithm: "SHA256",
-                ...encryptionParams(location),
-                ...(!overwrite && NO_OVERWRITE),
-            });
-            await callS3("PutObject", key, () => client.send(command));
+                ...checksumParams(s3, "SHA256"),
+                ...encryptionParams(s3),
+            };
+            const send = (condition = {}) =>
+                client.send(new sdk.PutObjectCommand({ ...params, ...condition }));
+            await call<unknown>("PutObject", key, () => (overwrite ? send() : writeOnce(s3, key, send)));
         },
         async *get(key) {
-            const { Body } = await callS3("GetObject", key, () =>
+            const { Body } = await call("GetObject", key, () =>
                 client.send(new sdk.GetObjectCommand({ Bucket, Key: key })),
             );
             try {
                 // In Node, the body is a byte stream.
                 for await (const chunk of Body as Readable) yield chunk as Buffer;
             } catch (error) {
-                throw toStoreError("GetObject", key, error);
+                throw toStoreError("GetObject", key, error, s3);
             }
         },
         async getText(key) {
@@ -75,35 +51,15 @@ export async function openS3(location: S3Location): Promise<ObjectStore> {
                 return await readLimitedText(Body as Readable);
             } catch (error) {
                 if (error instanceof sdk.NoSuchKey) return undefined;
-                throw toStoreError("GetObject", key, error);
+                throw toStoreError("GetObject", key, error, s3);
             }
         },
-        async list(prefix) {
-            const objects: StoredObject[] = [];
-            let continuationToken: string | undefined;
-            for (;;) {
-                const params = { Bucket, Prefix: prefix, ContinuationToken: continuationToken };
-                const command = new sdk.ListObjectsV2Command(params);
-                const page = await callS3("ListObjectsV2", `${Bucket}/${prefix}`, () => client.send(command));
-                for (const { Key, Size, LastModified } of page.Contents ?? []) {
-                    if (Key === undefined || Size === undefined || LastModified === undefined) {
-                        const reason = "an object without name, size or time";
-                        throw new StoreFailed("ListObjectsV2", Bucket, reason);
-                    }
-                    objects.push({ key: Key, size: Size, lastModified: LastModified });
-                }
-                if (page.IsTruncated !== true) return objects;
-                continuationToken = page.NextContinuationToken;
-                if (continuationToken === undefined || continuationToken === "") {
-                    throw new StoreFailed("ListObjectsV2", Bucket, "the list was cut short");
-                }
-            }
-        },
+        list: (prefix) => listObjects(s3, prefix),
         async delete(keys) {
             for (let offset = 0; offset < keys.length; offset += MAX_DELETE_BATCH) {
                 const batch = keys.slice(offset, offset + MAX_DELETE_BATCH);
                 const Delete = { Objects: batch.map((Key) => ({ Key })), Quiet: true };
-                const { Errors = [] } = await callS3("DeleteObjects", `${batch.length} objects`, () =>
+                const { Errors = [] } = await call("DeleteObjects", `${batch.length} objects`, () =>
                     client.send(new sdk.DeleteObjectsCommand({ Bucket, Delete })),
                 );
                 const [firstError] = Errors;
@@ -119,16 +75,55 @@ export async function openS3(location: S3Location): Promise<ObjectStore> {
     };
 }
 
+async function listObjects(
+    { sdk, client, call, bucket: Bucket }: S3Connection,
+    prefix: string,
+): Promise<StoredObject[]> {
+    const objects: StoredObject[] = [];
+    let continuationToken: string | undefined;
+    for (;;) {
+        const params = { Bucket, Prefix: prefix, ContinuationToken: continuationToken };
+        const command = new sdk.ListObjectsV2Command(params);
+        const page = await call("ListObjectsV2", `${Bucket}/${prefix}`, () => client.send(command));
+        for (const { Key, Size, LastModified } of page.Contents ?? []) {
+            if (Key === undefined || Size === undefined || LastModified === undefined) {
+                const reason = "an object without name, size or time";
+                throw new StoreFailed("ListObjectsV2", Bucket, reason);
+            }
+            objects.push({ key: Key, size: Size, lastModified: LastModified });
+        }
+        if (page.IsTruncated !== true) return objects;
+        continuationToken = page.NextContinuationToken;
+        if (continuationToken === undefined || continuationToken === "") {
+            throw new StoreFailed("ListObjectsV2", Bucket, "the list was cut short");
+        }
+    }
+}
+
+/** Writes an object unless it exists. If the store has no conditional writes, looks for the object first. */
+async function writeOnce(
+    s3: S3Connection,
+    key: string,
+    send: (condition: { IfNoneMatch?: string }) => Promise<unknown>,
+): Promise<void> {
+    try {
+        await send({ IfNoneMatch: "*" });
+    } catch (error) {
+        if (!(error instanceof Error) || error.name !== "NotImplemented") throw error;
+        if ((await listObjects(s3, key)).some((object) => object.key === key))
+            throw new StoreFailed("PutObject", key, "PreconditionFailed: it exists");
+        await send({});
+    }
+}
+
 /** A multipart upload that sends each part as soon as it is written. */
 class MultipartUpload implements Upload {
     #uploadId: Promise<string> | undefined;
     readonly #parts: Promise<S3.CompletedPart>[] = [];
 
     constructor(
-        private readonly sdk: typeof S3,
-        private readonly client: S3.S3Client,
+        private readonly s3: S3Connection,
         private readonly key: string,
-        private readonly location: S3Location,
     ) {}
 
     async write(part: Uint8Array): Promise<void> {
@@ -140,13 +135,13 @@ class MultipartUpload implements Upload {
 
     async complete(): Promise<void> {
         const [UploadId, Parts] = [await this.#uploadId, await Promise.all(this.#parts)];
-        const command = new this.sdk.CompleteMultipartUploadCommand({
-            ...this.#object,
-            UploadId,
-            MultipartUpload: { Parts },
-            ...NO_OVERWRITE,
-        });
-        await callS3("CompleteMultipartUpload", this.key, () => this.client.send(command));
+        const { sdk, client, call } = this.s3;
+        const params = { ...this.#object, UploadId, MultipartUpload: { Parts } };
+        await call("CompleteMultipartUpload", this.key, () =>
+            writeOnce(this.s3, this.key, (condition) =>
+                client.send(new sdk.CompleteMultipartUploadCommand({ ...params, ...condition })),
+            ),
+        );
     }
 
     /** Never rejects. Returns the error's text if the abort fails. */
@@ -156,8 +151,10 @@ class MultipartUpload implements Upload {
         try {
             const UploadId = await this.#uploadId;
             if (UploadId === undefined) return undefined;
-            await callS3("AbortMultipartUpload", this.key, () =>
-                this.client.send(new this.sdk.AbortMultipartUploadCommand({ ...this.#object, UploadId })),
+            await this.s3.call("AbortMultipartUpload", this.key, () =>
+                this.s3.client.send(
+                    new this.s3.sdk.AbortMultipartUploadCommand({ ...this.#object, UploadId }),
+                ),
             );
             return undefined;
         } catch (error) {
@@ -166,16 +163,18 @@ class MultipartUpload implements Upload {
     }
 
     get #object() {
-        return { Bucket: this.location.bucket, Key: this.key };
+        return { Bucket: this.s3.bucket, Key: this.key };
     }
 
     async #begin(): Promise<string> {
-        const command = new this.sdk.CreateMultipartUploadCommand({
+        const command = new this.s3.sdk.CreateMultipartUploadCommand({
             ...this.#object,
-            ChecksumAlgorithm: "CRC32",
-            ...encryptionParams(this.location),
+            ...checksumParams(this.s3, "CRC32"),
+            ...encryptionParams(this.s3),
         });
-        const { UploadId } = await callS3("CreateMultipartUpload", this.key, () => this.client.send(command));
+        const { UploadId } = await this.s3.call("CreateMultipartUpload", this.key, () =>
+            this.s3.client.send(command),
+        );
         if (UploadId !== undefined) return UploadId;
         throw new StoreFailed("CreateMultipartUpload", this.key, "the response has no upload ID");
     }
@@ -185,11 +184,11 @@ class MultipartUpload implements Upload {
             throw new StoreFailed("UploadPart", this.key, `the limit is ${MAX_PARTS} parts`);
         }
         const part = { ...this.#object, UploadId: await uploadId, PartNumber, Body };
-        const command = new this.sdk.UploadPartCommand({ ...part, ChecksumAlgorithm: "CRC32" });
-        const { ETag, ChecksumCRC32 } = await callS3("UploadPart", this.key, () =>
-            this.client.send(withUnsignedPayload(command)),
+        const command = new this.s3.sdk.UploadPartCommand({ ...part, ...checksumParams(this.s3, "CRC32") });
+        const { ETag, ChecksumCRC32 } = await this.s3.call("UploadPart", this.key, () =>
+            this.s3.client.send(withUnsignedPayload(command)),
         );
-        return { PartNumber, ETag, ChecksumCRC32 };
+        return { PartNumber, ETag, ...(this.s3.sendsChecksums && { ChecksumCRC32 }) };
     }
 }
 
@@ -207,21 +206,11 @@ async function readLimitedText(body: Readable): Promise<string> {
     return Buffer.concat(chunks).toString("utf8");
 }
 
+/** Naming an algorithm would override the user's WHEN_REQUIRED. */
+function checksumParams({ sendsChecksums }: S3Connection, ChecksumAlgorithm: S3.ChecksumAlgorithm) {
+    return sendsChecksums ? { ChecksumAlgorithm } : {};
+}
+
 function encryptionParams({ kmsKeyId }: S3Location) {
     return kmsKeyId === undefined ? {} : { ServerSideEncryption: "aws:kms" as const, SSEKMSKeyId: kmsKeyId };
-}
-
-async function callS3<T>(operation: string, subject: string, work: () => Promise<T>): Promise<T> {
-    try {
-        return await work();
-    } catch (error) {
-        throw toStoreError(operation, subject, error);
-    }
-}
-
-/** Wraps an SDK error. Its message is safe to show, because it contains no credentials. */
-function toStoreError(operation: string, subject: string, error: unknown): StoreFailed {
-    if (error instanceof StoreFailed) return error;
-    const reason = error instanceof Error ? `${error.name}: ${error.message}` : "unknown";
-    return new StoreFailed(operation, subject, reason, error);
 }

@@ -5,19 +5,52 @@ import { explainAwsFailure } from "../https/aws-client";
 /** Thrown if an object that is read as text exceeds the size limit. */
 export class TextTooLong extends Error {}
 
+/** The features of AWS that a client uses, and that other stores may lack. */
+export interface StoreFeatures {
+    readonly sendsChecksums: boolean;
+    readonly asksForChecksums: boolean;
+    readonly usesKms: boolean;
+}
+
 /** S3 rejected a call, or did not respond. */
 export class StoreFailed extends PortcullisError {
-    constructor(operation: string, subject: string, reason: string, cause?: unknown) {
+    constructor(
+        operation: string,
+        subject: string,
+        reason: string,
+        cause?: unknown,
+        features?: StoreFeatures,
+    ) {
         const explanation = explainAwsFailure(cause);
         super({
             code: "ServiceError",
             property: "bucket",
             problem: `S3 call failed: ${operation} of ${subject} (${explanation?.why ?? reason.slice(0, 400)}).`,
-            remedy: explanation?.remedy ?? chooseRemedy(operation, reason),
+            remedy:
+                explanation?.remedy ??
+                (features && suggestSetting(operation, reason, features)) ??
+                chooseRemedy(operation, reason),
             cause,
         });
         this.name = "StoreFailed";
     }
+}
+
+/** Stores differ in how they refuse a header that they do not know, and many do not name it. */
+const UNSUPPORTED_REQUEST =
+    /^(NotImplemented|Invalid(Request|Argument|Digest)|Bad(Request|Digest)|MalformedXML|MissingContent|XAmzContentSHA256Mismatch|Unsupported)|checksum/i;
+
+/** Names the settings that turn off what the refused call used. */
+function suggestSetting(operation: string, reason: string, features: StoreFeatures): string | undefined {
+    if (!UNSUPPORTED_REQUEST.test(reason) || /^(List|Abort)/.test(operation)) return undefined;
+    const remedies: string[] = [];
+    if (operation === "GetObject" ? features.asksForChecksums : features.sendsChecksums)
+        remedies.push(
+            "If the store lacks AWS's newer checksums, set AWS_REQUEST_CHECKSUM_CALCULATION=WHEN_REQUIRED and AWS_RESPONSE_CHECKSUM_VALIDATION=WHEN_REQUIRED. Uploads then carry Content-MD5.",
+        );
+    if (features.usesKms && /^(Put|Create)/.test(operation))
+        remedies.push("If the store has no KMS, leave out --kms-key-id or --to-kms-key-id.");
+    return remedies.length === 0 ? undefined : remedies.join(" ");
 }
 
 function chooseRemedy(operation: string, reason: string): string {
@@ -29,8 +62,14 @@ function chooseRemedy(operation: string, reason: string): string {
     // The SDK raises the next two errors itself, before it sends a request.
     if (reason.includes("Region is missing")) return "Set AWS_REGION.";
     if (reason.startsWith("CredentialsProviderError")) {
-        return "Sign in to AWS as for any AWS tool: with AWS_PROFILE, or with the role of the job.";
+        return "Sign in to AWS as for any AWS tool: with AWS_PROFILE, or with the role of the job. For another store, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.";
     }
+    if (/^(InvalidAccessKeyId|SignatureDoesNotMatch)/.test(reason))
+        return "Check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the profile. A key of another store than AWS needs that store's --s3-endpoint.";
+    if (reason.startsWith("NoSuchBucket"))
+        return "Create the bucket, or check the bucket's name and region, and the endpoint.";
+    if (/Invalid URL|not a valid URI|\bEPROTO\b/.test(reason))
+        return "Give the endpoint as a URL with the store's scheme, https:// or http://.";
     if (/^(PermanentRedirect|AuthorizationHeaderMalformed|IllegalLocationConstraint)/.test(reason))
         return "The bucket is in another region. Give its region in --region, or in --to-region if it receives copies.";
     if (/^InvalidBucketName|Invalid ARN/.test(reason))

@@ -17,6 +17,10 @@ const INVALID_CERTIFICATE_REMEDY =
     'Set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY to a certificate that is valid today, and its key. If no administrator has one, see "Nobody can sign in" in docs/vault-recovery.md.';
 const EXPIRED_SERVER_REMEDY =
     "That certificate, or one above it, has expired. Renew it, as `portcullis status` says, and run `pulumi up`. The nodes of a VaultCluster load it within ten minutes, even if that update fails here. Then run again.";
+const REMEDY_BY_CODE: Readonly<Record<string, string>> = {
+    CERT_HAS_EXPIRED: EXPIRED_SERVER_REMEDY,
+    EPROTO: "The TLS handshake failed. If the server has no TLS, as with the Helm charts' defaults, use its http:// address.",
+};
 
 /** The `cert` auth method answers an expired or otherwise invalid certificate with HTTP 500, as if it had failed itself. */
 export function reportsInvalidCertificate(serverMessages: readonly string[]): boolean {
@@ -64,10 +68,7 @@ export class VaultUnreachable extends VaultCallError {
         const failure = details.failure ?? new TransportFailure(reason, mayHaveSent);
         const { why, remedy } = explainFailure(failure, host, (clientReason) => ({
             why: describeReason(clientReason, host),
-            remedy:
-                failure.systemCode === "CERT_HAS_EXPIRED"
-                    ? EXPIRED_SERVER_REMEDY
-                    : getUnreachableRemedy(clientReason),
+            remedy: REMEDY_BY_CODE[failure.systemCode ?? ""] ?? getUnreachableRemedy(clientReason),
             isPinned,
         }));
         super({ code: "Unreachable", call, problem: `No answer to ${call}: ${why}.`, remedy });
@@ -96,16 +97,20 @@ function formatMessages(serverMessages: readonly string[]): string {
 
 function getStatusRemedy(status: number): string {
     switch (status) {
+        case 301:
+        case 302:
+        case 308:
+            return "Redirects are not followed. Use the address that this one leads to, which is usually the one with https://.";
         case 307:
         case 472:
         case 473:
-            return "Wait until the cluster has an active node: this standby could not forward the call.";
+            return "Wait until the cluster has an active node: this standby could not forward the call. If it has one, use an address of only that node, or of a load balancer that forwards TCP.";
         case 403:
             return "Use an identity with the administrators' policy. To see the permissions of an identity, run `bao token capabilities <path>` as that identity.";
         case 429:
             return "Run again later, or raise the rate limit that applies to this client.";
         case 503:
-            return "Check the node's log for why it cannot use its seal key. It unseals by itself once it can use the key.";
+            return "Check the node's log for why it cannot use its seal key. It unseals by itself once it can use the key. With a Shamir seal, unseal it with its keys.";
         default:
             return status >= 500
                 ? "Check the server's log at the time of this call, and run again: completed steps are not repeated."

@@ -27,7 +27,7 @@ const MIN_SEARCH_TIMEOUT_MS = 2_000;
 
 /**
  * Connects to the active node, waiting for an election if necessary. Redirects are not followed, so tokens are only
- * sent to nodes whose certificate has the expected name.
+ * sent to nodes whose certificate has the expected name or, without TLS, that have the cluster's id.
  * @throws the errors of `findActiveNode`
  */
 export async function connectToActiveNode(

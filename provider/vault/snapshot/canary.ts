@@ -4,6 +4,7 @@ import { z } from "zod";
 import { anySchema, type VaultServer } from "../client/client";
 import { VaultRefusal } from "../client/errors";
 import { canaryPath } from "./canary-path";
+import { SnapshotRefused } from "./errors";
 import { prefixNamespace } from "./login";
 
 /** The canary's content. Vault stores every field as a string, like KV entries written from the command line. */
@@ -15,15 +16,13 @@ export interface Canary {
     readonly lastGood?: { readonly index: number; readonly at: string } | undefined;
 }
 
-const canarySchema = z.object({
-    data: z
-        .object({
-            nonce: z.string(),
-            written_at: z.string(),
-            last_good_index: z.coerce.number().int().nonnegative().optional(),
-            last_good_at: z.string().optional(),
-        })
-        .optional(),
+const entrySchema = z.object({ data: z.unknown().optional() });
+/** Strict, because an entry with any other field is someone else's. */
+const canarySchema = z.strictObject({
+    nonce: z.string(),
+    written_at: z.string(),
+    last_good_index: z.coerce.number().int().nonnegative().optional(),
+    last_good_at: z.string().optional(),
 });
 
 /** Returns `mount` prefixed with `namespace` if the token can read the canary there, and otherwise plain `mount`. */
@@ -45,16 +44,55 @@ export async function findCanaryMount(
     }
 }
 
-/** Returns undefined if no canary has been written yet. */
+/** Returns undefined if the path is empty, or holds something else. */
 export async function readCanary(
     server: VaultServer,
     token: string,
     mount: string,
 ): Promise<Canary | undefined> {
-    const path = canaryPath(mount);
-    const { data: response } = await server.call("GET", path, canarySchema, { token, acceptStatuses: [404] });
-    if (response.data === undefined) return undefined;
-    const { nonce, written_at: writtenAt, last_good_index: index, last_good_at: at } = response.data;
+    const entry = await readEntry(server, token, mount);
+    return entry === "foreign" ? undefined : entry;
+}
+
+/**
+ * Writes a new canary, which keeps the previous one's record of the last good snapshot.
+ * @throws SnapshotRefused if the mount is missing, or another entry has the path; VaultRefusal
+ */
+export async function renewCanary(
+    server: VaultServer,
+    token: string,
+    mount: string,
+    now: Date,
+): Promise<Canary> {
+    const remedy =
+        'Name a KV version 1 mount of its own in --canary-mount (see "Let it sign in" in docs/snapshots.md).';
+    const previous = await readEntry(server, token, mount);
+    if (previous === "foreign")
+        throw new SnapshotRefused(
+            `${canaryPath(mount)} holds an entry that is not a canary. It was not changed.`,
+            remedy,
+        );
+    const canary = { nonce: generateNonce(), writtenAt: now.toISOString(), lastGood: previous?.lastGood };
+    await writeCanary(server, token, mount, canary).catch((error: unknown) => {
+        if (!(error instanceof VaultRefusal) || ![400, 404, 405].includes(error.status)) throw error;
+        throw new SnapshotRefused(`${mount} is not a KV version 1 mount. ${error.problem}`, remedy, error);
+    });
+    return canary;
+}
+
+async function readEntry(
+    server: VaultServer,
+    token: string,
+    mount: string,
+): Promise<Canary | "foreign" | undefined> {
+    const { data: response } = await server.call("GET", canaryPath(mount), entrySchema, {
+        token,
+        acceptStatuses: [404],
+    });
+    if (response.data === undefined || response.data === null) return undefined;
+    const { data } = canarySchema.safeParse(response.data);
+    if (data === undefined) return "foreign";
+    const { nonce, written_at: writtenAt, last_good_index: index, last_good_at: at } = data;
     const lastGood = index === undefined || at === undefined ? undefined : { index, at };
     return { nonce, writtenAt, lastGood };
 }

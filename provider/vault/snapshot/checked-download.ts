@@ -1,8 +1,15 @@
 /** Downloads a Vault snapshot and verifies its archive while streaming, without a worker thread. */
+import type { Connection } from "../client/client";
 import type { ActiveNode } from "./active-node";
 import { createArchiveVerifier, type ArchiveInfo, type StateListener } from "./archive/archive";
 import type { Block } from "./archive/blocks";
 import { downloadSnapshot } from "./download";
+import { isRedirect, transferWithActiveNode } from "./http-balancer";
+
+interface Listeners {
+    readonly onState?: StateListener;
+    readonly onBlock?: (block: Block) => Promise<void>;
+}
 
 /**
  * Downloads and verifies a snapshot, and returns the archive's metadata.
@@ -13,9 +20,20 @@ import { downloadSnapshot } from "./download";
 export async function downloadAndVerify(
     node: ActiveNode,
     token: string,
-    { onBlock, onState }: { onState?: StateListener; onBlock?: (block: Block) => Promise<void> } = {},
+    listeners: Listeners = {},
 ): Promise<ArchiveInfo> {
-    const { blocks, reuse } = downloadSnapshot(await node.confirmActive(), token);
+    // After any other failure than a redirect, the listeners may have received data.
+    return transferWithActiveNode(node, isRedirect, (connection) =>
+        downloadOnce(connection, token, listeners),
+    );
+}
+
+async function downloadOnce(
+    connection: Connection,
+    token: string,
+    { onBlock, onState }: Listeners,
+): Promise<ArchiveInfo> {
+    const { blocks, reuse } = downloadSnapshot(connection, token);
     const verifier = createArchiveVerifier(onState);
     try {
         for await (const block of blocks as AsyncIterable<Block>) {

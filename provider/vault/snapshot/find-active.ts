@@ -2,6 +2,7 @@
  * Finds a connection to a Vault cluster's active node. Behind a TCP load balancer, the nodes' own addresses are usually
  * unreachable, so the search keeps connecting to the configured address until it reaches the active node.
  */
+import { setMaxListeners } from "node:events";
 import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
@@ -10,11 +11,18 @@ import { isPermanentFailure } from "../../shared/https/failure";
 import { createClientWithConnections, type Connection, type VaultTarget } from "../client/client";
 import { VaultRefusal, VaultUnreachable } from "../client/errors";
 import { createVaultAgent } from "../client/transport";
+import { classifyRoute } from "../client/usable-address";
 import { SnapshotRefused } from "./errors";
+import { noRaftError } from "./prerequisites";
+
+export const ACTIVE_NODE_REMEDY =
+    "Use an address of only the active node, such as the Helm chart's service `vault-active` or `openbao-active`, or of a load balancer that forwards TCP.";
+
+const sealStatusSchema = z.object({ storage_type: z.string().optional(), cluster_id: z.string().optional() });
 
 /** The response of `sys/leader`. A standby omits values that are false, empty or zero. */
 const leaderSchema = z.object({
-    ha_enabled: z.literal(true),
+    ha_enabled: z.boolean(),
     is_self: z.boolean().default(false),
     leader_address: z.string().default(""),
     raft_applied_index: z.int().nonnegative().default(0),
@@ -79,21 +87,28 @@ export function getSearchError(
     const hasLeaderStopped = directFailure instanceof VaultUnreachable && directFailure.reason === "refused";
     const hasTooManyMisses = leader.misses >= MAX_MISSES && elapsedMs - leader.sinceMs >= ELECTION_MS;
     if (!isTimedOut && (hasLeaderStopped || !hasTooManyMisses)) return undefined;
-    const directProblem = directFailure instanceof PortcullisError ? ` ${directFailure.problem}` : "";
+    const isExposed = directFailure === undefined && classifyRoute(leader.address) === "exposed";
+    const notTried = isExposed ? " It has no TLS, so it is only tried with --allow-plain-http." : "";
+    const directProblem = directFailure instanceof PortcullisError ? ` ${directFailure.problem}` : notTried;
     return new SnapshotRefused(
         `Only the active node can save or restore a snapshot, but ${leader.misses} connections to ${address} all reached a standby, and the active node's own address, ${leader.address.slice(0, 200)}, cannot be used from here.${directProblem}`,
-        "Use the address of the load balancer. If you use a tunnel, point it at the load balancer or the active node. If the address is right, check that the cluster has its quorum and that the balancer sees the active node as healthy.",
+        `${ACTIVE_NODE_REMEDY} If you use a tunnel, point it at the load balancer or the active node. If the address is right, check that the cluster has its quorum and that the balancer sees the active node as healthy.`,
         directFailure,
     );
 }
 
 /**
- * Builds the target for the active node's advertised address, or returns undefined if that is not https. The configured
- * server name is kept: nodes advertise private addresses, but their certificates have the name that clients use.
+ * Builds the target for the active node's advertised address, or returns undefined if the user has not accepted its lack
+ * of TLS. The configured server name is kept: nodes advertise private addresses, but their certificates have the name
+ * that clients use.
  */
 export function buildDirectTarget(advertised: string, configured: VaultTarget): VaultTarget | undefined {
-    const url = URL.canParse(advertised) ? new URL(advertised) : undefined;
-    if (url?.protocol !== "https:") return undefined;
+    const [route, configuredRoute] = [classifyRoute(advertised), classifyRoute(configured.address)];
+    if (route === undefined || (route === "exposed" && configured.allowPlainHttp !== true)) return undefined;
+    // The loopback address of a server elsewhere would lead to another program on this machine.
+    if (route === "loopback" && configuredRoute !== "loopback") return undefined;
+    const url = new URL(advertised);
+    if (configuredRoute !== "tls") return { ...configured, address: url.origin };
     const { hostname } = new URL(configured.address);
     const serverName =
         configured.serverName ?? (isIP(hostname.replace(/^\[|\]$/g, "")) === 0 ? hostname : undefined);
@@ -105,9 +120,38 @@ export async function readLeaderStatus(
     connection: Connection,
     timeoutMs = REQUEST_TIMEOUT_MS,
 ): Promise<LeaderStatus> {
+    return readOnce(connection, "sys/leader", leaderSchema, timeoutMs);
+}
+
+async function readOnce<T>(
+    connection: Connection,
+    path: string,
+    schema: z.ZodType<T>,
+    timeoutMs = REQUEST_TIMEOUT_MS,
+): Promise<T> {
     const connections = { connect: () => connection, release: () => undefined, close: () => undefined };
     const server = createClientWithConnections(connections, { retryWindowMs: 0, timeoutMs });
-    return (await server.call("GET", "sys/leader", leaderSchema)).data;
+    return (await server.call("GET", path, schema)).data;
+}
+
+/** A node reports no Raft index if its data is in another storage, even with Raft as `ha_storage`. */
+async function assertRaftStorage(connection: Connection, status: LeaderStatus): Promise<void> {
+    if (status.raft_applied_index > 0) return;
+    const { storage_type: type } = await readOnce(connection, "sys/seal-status", sealStatusSchema);
+    if (type === undefined ? !status.ha_enabled : type !== "raft") throw noRaftError(type);
+}
+
+/**
+ * Without TLS, no certificate ties the leader's address to the cluster. Seen through a tunnel, that address belongs to
+ * another network, and may lead to another Vault here.
+ */
+async function assertSameCluster(direct: Connection, configured: VaultTarget): Promise<void> {
+    if ([direct.target, configured].every(({ address }) => classifyRoute(address) === "tls")) return;
+    const agent = createVaultAgent({ ...configured, keepAlive: false });
+    const expected = await readOnce({ target: configured, agent }, "sys/seal-status", sealStatusSchema);
+    const actual = await readOnce(direct, "sys/seal-status", sealStatusSchema);
+    if (actual.cluster_id === undefined || actual.cluster_id !== expected.cluster_id)
+        throw new SnapshotRefused("The server there does not have this cluster's id.", ACTIVE_NODE_REMEDY);
 }
 
 /** Adds the Raft index to the connection, or returns undefined if the node is a standby. */
@@ -121,7 +165,7 @@ export function toActiveConnection(
 
 /**
  * Opens connections until one reaches the active node, and closes the others. Sends no token.
- * @throws SnapshotRefused if there is no active node or it is unreachable
+ * @throws SnapshotRefused if the storage is not Raft, or there is no active node, or it is unreachable
  * @throws VaultRefusal, VaultUnreachable or VaultUnusableAnswer if the configured address fails
  */
 export async function findActiveNode(configured: VaultTarget, maxWaitMs: number): Promise<ActiveConnection> {
@@ -130,6 +174,8 @@ export async function findActiveNode(configured: VaultTarget, maxWaitMs: number)
     const state: SearchState = { answered: false };
     const pending = new Set<Connection>();
     const cancelPause = new AbortController();
+    // The pauses of the fast attempts overlap.
+    setMaxListeners(0, cancelPause.signal);
     const result: { active?: ActiveConnection | undefined } = {};
 
     const probe = async (target: VaultTarget, timeoutMs: number): Promise<LeaderStatus> => {
@@ -137,6 +183,9 @@ export async function findActiveNode(configured: VaultTarget, maxWaitMs: number)
         pending.add(connection);
         try {
             const status = await readLeaderStatus(connection, timeoutMs);
+            await (target === configured
+                ? assertRaftStorage(connection, status)
+                : assertSameCluster(connection, configured));
             result.active ??= toActiveConnection(connection, status);
             if (result.active !== undefined) cancelPause.abort();
             return status;

@@ -24,13 +24,18 @@ const manifestSchema = z.object({
     index: z.int().positive(),
     term: z.int().positive(),
     savedAt: z.iso.datetime(),
-    /** A KV entry written just before the snapshot, which a restored server must contain. The nonce is not secret. */
-    canary: z.object({
-        /** The KV mount's path, including any namespace, for example "team/portcullis-canary". */
-        mount: z.string().refine((mount) => isMountPath(mount) || isNamespacePath(mount)),
-        key: z.literal(CANARY_KEY),
-        nonce: z.string().min(1),
-    }),
+    /**
+     * A KV entry written just before the snapshot, which a restored server must contain. The nonce is not secret.
+     * Absent if the role could not write it.
+     */
+    canary: z
+        .object({
+            /** The KV mount's path, including any namespace, for example "team/portcullis-canary". */
+            mount: z.string().refine((mount) => isMountPath(mount) || isNamespacePath(mount)),
+            key: z.literal(CANARY_KEY),
+            nonce: z.string().min(1),
+        })
+        .optional(),
     /** The KMS key for S3's encryption, if one was configured. */
     kmsKeyId: z.string().optional(),
     /** The id of the server's seal key, from the archive. Absent in manifests written by version 0.1.0. */

@@ -4,6 +4,7 @@ import { toTransportFailure, TransportFailure } from "../../shared/https/failure
 import { startRequest } from "../../shared/https/request";
 import { parseErrorMessages, type Connection } from "../client/client";
 import { VaultRefusal, VaultUnreachable } from "../client/errors";
+import { explainMissingEndpoint } from "./prerequisites";
 
 export const RAFT_SNAPSHOT_PATH = "sys/storage/raft/snapshot";
 
@@ -17,7 +18,7 @@ export interface RaftCall {
     /** Wraps a network error, after which no complete response arrived. */
     readonly toUnreachableError: (error: unknown) => VaultUnreachable;
     /** Reads an HTTP error response, and builds an error with the server's messages. */
-    readonly readRefusalError: (response: IncomingMessage) => Promise<VaultRefusal>;
+    readonly readRefusalError: (response: IncomingMessage) => Promise<Error>;
 }
 
 export interface RaftCallOptions {
@@ -57,7 +58,9 @@ export function startRaftCall(
         readRefusalError: async (response) => {
             // If the body is cut off, report the status without the server's messages.
             const body = await readErrorBody(response).catch(() => "");
-            return new VaultRefusal(call, response.statusCode ?? 0, parseErrorMessages(body, [token]));
+            return explainMissingEndpoint(
+                new VaultRefusal(call, response.statusCode ?? 0, parseErrorMessages(body, [token])),
+            );
         },
     };
 }

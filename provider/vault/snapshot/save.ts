@@ -6,15 +6,17 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
-import type { VaultClientOptions, VaultServer, VaultTarget } from "../client/client";
+import type { Connection, VaultClientOptions, VaultServer, VaultTarget } from "../client/client";
 import { VaultRefusal } from "../client/errors";
 import { connectToActiveNode, type ActiveNode } from "./active-node";
 import type { ArchiveInfo } from "./archive/archive";
 import type { Block } from "./archive/blocks";
 import { startCheckThread } from "./archive/check-thread";
-import { findCanaryMount, generateNonce, readCanary, writeCanary, type Canary } from "./canary";
-import { CANARY_KEY } from "./canary-path";
+import { findCanaryMount, renewCanary, writeCanary } from "./canary";
+import { CANARY_KEY, CANARY_MOUNT } from "./canary-path";
 import { downloadSnapshot } from "./download";
+import { isStandbyDownload, transferWithActiveNode } from "./http-balancer";
+import { explainMissingEndpoint, explainNamespaceError } from "./prerequisites";
 import { readInventory, type Inventory } from "./inventory";
 import { logIn, logOut, type Login, type LoginSession } from "./login";
 import { serializeManifest, type Manifest } from "./manifest";
@@ -99,27 +101,22 @@ async function saveFromNode(
     let token = await signIn();
     const { location, store, report, kmsKeyId, longTransferMs = 60_000 } = options;
     const canaryMount = await findCanaryMount(node.server, token, options.canaryMount, options.namespace);
-    // A 429 means that the node has just become a standby. Its response has the same fields.
-    const { data: health } = await node.server.call("GET", "sys/health", healthSchema, {
-        acceptStatuses: [429],
-    });
+    const health = await readHealth(node.server);
     const inventory = await tryReadInventory(node.server, token, report);
-    const previousCanary = await readCanary(node.server, token, canaryMount);
     const startedAt = new Date();
-    const canary: Canary = {
-        nonce: generateNonce(),
-        writtenAt: startedAt.toISOString(),
-        lastGood: previousCanary?.lastGood,
-    };
-    await writeCanary(node.server, token, canaryMount, canary);
-    const canaryIndex = await node.readIndex();
-    report({ event: "canary", index: canaryIndex });
+    const canary = await renewCanary(node.server, token, canaryMount, startedAt).catch((error: unknown) =>
+        skipCanary(error, options),
+    );
+    const minIndex = await node.readIndex();
+    if (canary !== undefined) report({ event: "canary", index: minIndex });
 
-    const id = formatSnapshotId(startedAt, canaryIndex);
+    const id = formatSnapshotId(startedAt, minIndex);
     const key = snapshotKey(location, id);
-    const archive = await uploadArchive(node, token, key, options, (info) => {
-        assertSnapshotIsFresh(info.index, canaryIndex, previousCanary?.lastGood?.index ?? 0);
-    });
+    const archive = await transferWithActiveNode(node, isStandbyDownload, (connection) =>
+        uploadArchive(connection, token, key, options, (info) => {
+            assertSnapshotIsFresh(info.index, minIndex, canary?.lastGood?.index ?? 0);
+        }),
+    );
     if (Date.now() - startedAt.getTime() > longTransferMs) {
         // The first token may have expired, so log in again. If that login fails, try the first token anyway.
         token = await signIn().catch(() => token);
@@ -138,12 +135,13 @@ async function saveFromNode(
         index: archive.index,
         term: archive.term,
         savedAt: startedAt.toISOString(),
-        canary: { mount: canaryMount, key: CANARY_KEY, nonce: canary.nonce },
+        ...(canary && { canary: { mount: canaryMount, key: CANARY_KEY, nonce: canary.nonce } }),
         ...(kmsKeyId === undefined ? {} : { kmsKeyId }),
         ...(archive.sealKey === undefined ? {} : { sealKey: archive.sealKey }),
         ...buildInventoryFields(inventory, inventoryAfter),
     };
     await store.put(manifestKey(location, id), serializeManifest(manifest));
+    if (canary === undefined) return { key, manifest };
     // Record this snapshot in the canary, so that the next run can reject a snapshot that is older.
     const lastGood = { index: archive.index, at: manifest.savedAt };
     await writeCanary(node.server, token, canaryMount, { ...canary, lastGood }).catch((error: unknown) => {
@@ -152,6 +150,26 @@ async function saveFromNode(
         report({ event: "warning", text });
     });
     return { key, manifest };
+}
+
+async function readHealth(server: VaultServer): Promise<z.infer<typeof healthSchema>> {
+    try {
+        // These statuses come from a standby, whose response has the same fields.
+        return (await server.call("GET", "sys/health", healthSchema, { acceptStatuses: [429, 473] })).data;
+    } catch (error) {
+        // Like the snapshots, this path exists only in the root namespace.
+        throw error instanceof VaultRefusal ? explainMissingEndpoint(error) : error;
+    }
+}
+
+/** Warns if Vault is not set up for the canary, as the snapshot is valid without it. A mount that was named must work. */
+function skipCanary(error: unknown, { canaryMount, report }: SaveOptions): undefined {
+    const isNotSetUp =
+        error instanceof SnapshotRefused || (error instanceof VaultRefusal && error.status === 403);
+    if (!isNotSetUp || canaryMount !== CANARY_MOUNT) throw error;
+    const text = `The snapshot gets no canary, so a drill (test restore) cannot read back a known value. To add one, see "Let it sign in" in docs/snapshots.md. ${error.problem}`;
+    report({ event: "warning", text });
+    return undefined;
 }
 
 /** Lists the server's mounts, policies and issuers, or warns if it cannot. Only test restores need this inventory. */
@@ -165,8 +183,10 @@ async function tryReadInventory(
     } catch (error) {
         if (!(error instanceof PortcullisError)) throw error;
         const isForbidden = error instanceof VaultRefusal && error.status === 403;
-        const remedy = isForbidden ? " Give the role the policy that VaultPki writes." : "";
-        const text = `The manifest does not record mounts, policies and issuers. A drill (test restore) of this snapshot compares only the canary, and requires --isolated.${remedy} ${error.message}`;
+        const remedy = isForbidden
+            ? ' Give the role the policy that VaultPki writes, or the one under "Let it sign in" in docs/snapshots.md.'
+            : "";
+        const text = `The manifest does not record mounts, policies and issuers. A drill (test restore) of this snapshot compares none of them, and requires --isolated.${remedy} ${error.message}`;
         report({ event: "warning", text });
         return undefined;
     }
@@ -186,13 +206,13 @@ function buildInventoryFields(
 
 /** Streams the archive to the bucket. Completes the upload only if the archive is intact and `validate` passes. */
 async function uploadArchive(
-    node: ActiveNode,
+    connection: Connection,
     token: string,
     key: string,
     { store, report }: SaveOptions,
     validate: (archive: ArchiveInfo) => void,
 ): Promise<ArchiveInfo> {
-    const { blocks, reuse: recycleBlock } = downloadSnapshot(await node.confirmActive(), token);
+    const { blocks, reuse: recycleBlock } = downloadSnapshot(connection, token);
     const upload = store.upload(key);
     const checkThread = startCheckThread();
     const inFlight: Promise<void>[] = [];
@@ -246,17 +266,4 @@ export function assertSnapshotIsFresh(index: number, minIndex: number, lastGoodI
         const problem = `The snapshot ends at index ${index}, but the last good snapshot ends at ${lastGoodIndex}: the index went backwards.`;
         throw new SnapshotRefused(problem, remedy);
     }
-}
-
-/**
- * Explains a 403 if the login role is in a namespace. Such a role can sign in and write the canary, but can never take
- * a snapshot. Returns any other error unchanged.
- */
-function explainNamespaceError(error: unknown, namespace: string | undefined): unknown {
-    if (namespace === undefined || !(error instanceof VaultRefusal) || error.status !== 403) return error;
-    return new SnapshotRefused(
-        `The role is in the namespace ${namespace}, but a snapshot covers the whole server, and only a role of the root namespace can take one. ${error.problem}`,
-        `Create the snapshot role in the root namespace (see "Let it sign in" in docs/snapshots.md). VAULT_NAMESPACE can stay set.`,
-        error,
-    );
 }

@@ -18,6 +18,10 @@ export interface SingleNodeOptions {
     readonly id?: string;
     /** HCL that joins the server to a cluster, such as `retry_join`. It is inserted into the `storage` block. */
     readonly join?: string;
+    /** The HCL `storage` block. Default: Raft. */
+    readonly storage?: string;
+    /** The address that the node advertises. Default: its own. */
+    readonly apiAddress?: string;
     /** Extra top-level HCL. */
     readonly extraConfig?: string;
     readonly environment?: Readonly<Record<string, string>>;
@@ -34,24 +38,25 @@ export async function startSingleNode(options: SingleNodeOptions): Promise<Runni
     const [apiPort = 0, clusterPort = 0] = readPreviousPorts(directory) ?? (await findFreePorts(2));
     const url = `${tls === undefined ? "http" : "https"}://127.0.0.1:${apiPort}`;
     mkdirSync(join(directory, "data"), { recursive: true });
+    const raftStorage = `storage "raft" {
+  path                   = "${join(directory, "data")}"
+  node_id                = "${options.id ?? "single"}"
+  performance_multiplier = 1
+  ${options.join ?? ""}
+}`;
     const configPath = join(directory, "server.hcl");
     writeFileSync(
         configPath,
         `
 disable_mlock = true
-api_addr      = "${url}"
+api_addr      = "${options.apiAddress ?? url}"
 cluster_addr  = "https://127.0.0.1:${clusterPort}"
 listener "tcp" {
   address         = "127.0.0.1:${apiPort}"
   cluster_address = "127.0.0.1:${clusterPort}"
   ${tls === undefined ? "tls_disable = true" : `tls_cert_file = "${tls.certificate}"\n  tls_key_file = "${tls.privateKey}"`}
 }
-storage "raft" {
-  path                   = "${join(directory, "data")}"
-  node_id                = "${options.id ?? "single"}"
-  performance_multiplier = 1
-  ${options.join ?? ""}
-}
+${options.storage ?? raftStorage}
 ${options.seal ?? renderStaticSeal(directory)}
 ${options.extraConfig ?? ""}
 `,

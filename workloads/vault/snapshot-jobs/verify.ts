@@ -1,6 +1,10 @@
 /** Finds Vault snapshots in a bucket, and verifies each archive against its manifest (a JSON file stored beside it). */
 import { createHash } from "node:crypto";
-import { checkArchive, type ArchiveInfo } from "../../../provider/vault/snapshot/archive/archive";
+import {
+    checkArchive,
+    type ArchiveInfo,
+    type StateListener,
+} from "../../../provider/vault/snapshot/archive/archive";
 import { buildCatalogue, findNewestByName, type Catalogue } from "./catalogue";
 import { parseManifest, type Manifest } from "../../../provider/vault/snapshot/manifest";
 import {
@@ -56,12 +60,14 @@ export async function findSnapshot(
 /**
  * Reads the entire archive, and checks it against the manifest.
  * @param onChunk called and awaited after each chunk was checked
+ * @param onState receives the snapshot's uncompressed data in pieces
  * @throws SnapshotRefused, StoreFailed
  */
 export async function verifySnapshot(
     store: ObjectStore,
     { key, manifest }: SnapshotRef,
     onChunk: (chunk: Uint8Array) => Promise<void> | void = () => undefined,
+    onState?: StateListener,
 ): Promise<ArchiveInfo> {
     const readChunks = async function* (): AsyncGenerator<Uint8Array> {
         let size = 0;
@@ -72,7 +78,7 @@ export async function verifySnapshot(
         }
         if (size !== manifest.size) throw snapshotChangedError(manifest.id);
     };
-    const archive = await checkArchive(readChunks()).catch((error: unknown) => {
+    const archive = await checkArchive(readChunks(), onState).catch((error: unknown) => {
         // A manifest is only written for a valid archive, so a damaged archive was changed after the save.
         throw error instanceof SnapshotRefused ? snapshotChangedError(manifest.id, error) : error;
     });

@@ -96,14 +96,15 @@ function formatResult(
         policies: inventory.policies.length,
         issuers: Object.values(inventory.issuers).flat().length,
     };
-    const whyCanaryOnly =
+    const whyNoInventory =
         manifest.inventory === undefined
             ? "the manifest has no inventory"
             : "a role in a Vault namespace cannot list the inventory";
+    const basis = manifest.canary === undefined ? "index" : "canary";
     const compared =
         counts === undefined
-            ? `the canary only, as ${whyCanaryOnly}`
-            : `the canary, ${counts.mounts} mounts, ${counts.auth} auth methods, ${counts.policies} policies and ${counts.issuers} issuers`;
+            ? `the ${basis} only, as ${whyNoInventory}`
+            : `the ${basis}, ${counts.mounts} mounts, ${counts.auth} auth methods, ${counts.policies} policies and ${counts.issuers} issuers`;
     return {
         json: {
             drilled: key,
@@ -111,8 +112,8 @@ function formatResult(
             savedAt,
             restoredIn: restoredMs,
             durationMs,
-            canary: "same",
-            compared: counts === undefined ? "canary" : "inventory",
+            canary: manifest.canary === undefined ? "none" : "same",
+            compared: counts === undefined ? basis : "inventory",
             ...counts,
         },
         text: `${key} of ${savedAt} was restored in ${(restoredMs / 1_000).toFixed(1)} s and matches its manifest: ${compared}. The server and its data were removed.\n`,

@@ -11,10 +11,11 @@ import { readCanary } from "../../../../provider/vault/snapshot/canary";
 import { diffInventory, readInventory, type Inventory } from "../../../../provider/vault/snapshot/inventory";
 import { logIn, type Login, type LoginSession } from "../../../../provider/vault/snapshot/login";
 import { getInventorySpan, type Manifest } from "../../../../provider/vault/snapshot/manifest";
-import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
+import { invalidSettingError, SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { uploadAndWait, type RestoreEvent } from "../restore/restore";
 import type { ObjectStore } from "../../../../provider/shared/bucket/store";
 import { checkSealKey } from "../restore/seal-key";
+import { StateReader } from "../restore/state-reader";
 import { verifySnapshot, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { withNode, type DrillNode, type NodeOptions } from "./node";
 import { assertNoExternalEffects } from "./external-effects";
@@ -57,13 +58,26 @@ export interface DrillResult {
 export async function drillSnapshot(options: DrillOptions): Promise<DrillResult> {
     const { store, snapshot, isolated, report, node, signal } = options;
     const stopped = rejectOnAbort(signal);
-    // A restored server revokes expired leases, which production may have renewed and may still use.
-    assertNoExternalEffects(getInventorySpan(snapshot.manifest), isolated);
+    // A restored server revokes expired leases, which production may have renewed and may still use. But isolation
+    // would not help with a Shamir seal, which has no key id, so that cause is named first.
+    const inventories = getInventorySpan(snapshot.manifest);
+    const mayBeShamir = snapshot.manifest.sealKey === undefined;
+    if (!mayBeShamir) assertNoExternalEffects(inventories, isolated);
+    const state = new StateReader();
     let bytesRead = 0;
-    const verification = verifySnapshot(store, snapshot, (chunk) => {
+    const onChunk = (chunk: Uint8Array): void => {
         report({ event: "reading", bytes: (bytesRead += chunk.length), of: snapshot.manifest.size });
-    });
+    };
+    const verification = verifySnapshot(store, snapshot, onChunk, state.add);
     const { sha256, sealKey } = await Promise.race([verification, stopped]);
+    if (state.info.sealType === "shamir") {
+        throw invalidSettingError(
+            "--seal-file",
+            "The snapshot has a Shamir seal, so only its unseal keys open it, and a drill needs auto-unseal. Nothing was started.",
+            "Check the archive with `portcullis snapshot verify`. To test a restore, restore it to a spare server with --force-shamir, and unseal that.",
+        );
+    }
+    if (mayBeShamir) assertNoExternalEffects(inventories, isolated);
     report({ event: "whole", sha256 });
     report({ event: "starting", program: node.program });
     return withNode(node, (startedNode) => restoreAndCompare(startedNode, options, sealKey), stopped);
@@ -97,7 +111,8 @@ async function restoreAndCompare(
         const raftIndex = await activeNode.readIndex();
         if (raftIndex < manifest.index) throw mismatchError([`its last entry is ${raftIndex}`], manifest);
         const session = await logInOrExplain(activeNode.server, options);
-        const inventory = await compareWithManifest(activeNode.server, session, manifest);
+        await compareCanary(activeNode.server, session, manifest);
+        const inventory = await compareInventory(activeNode.server, session, manifest);
         return { restoredMs, inventory };
     } finally {
         activeNode.close();
@@ -150,12 +165,13 @@ async function logInOrExplain(
     }
 }
 
-/** Compares the canary (a random value written before the save) and, if the manifest has one, the inventory. */
-async function compareWithManifest(
+/** Compares the canary, a random value written before the save, if the manifest has one. */
+async function compareCanary(
     server: VaultServer,
     { token, namespace }: LoginSession,
     manifest: Manifest,
-): Promise<Inventory | undefined> {
+): Promise<void> {
+    if (manifest.canary === undefined) return;
     if (namespace !== undefined && !manifest.canary.mount.startsWith(`${namespace}/`)) {
         throw new SnapshotRefused(
             `The drill's role is in the namespace ${namespace}, and cannot read the canary in ${manifest.canary.mount}, outside of it.`,
@@ -166,6 +182,13 @@ async function compareWithManifest(
     if (canary === undefined) throw mismatchError(["its canary is missing"], manifest);
     if (canary.nonce !== manifest.canary.nonce)
         throw mismatchError(["its canary is a different one"], manifest);
+}
+
+async function compareInventory(
+    server: VaultServer,
+    { token, namespace }: LoginSession,
+    manifest: Manifest,
+): Promise<Inventory | undefined> {
     const savedInventories = getInventorySpan(manifest);
     // The manifest's inventory covers the root namespace, which a role in another namespace cannot list.
     if (savedInventories === undefined || namespace !== undefined) return undefined;

@@ -6,7 +6,7 @@ import { escapeControls } from "../../../../provider/shared/text/escape-controls
 import { requireUnsealed } from "./health";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
 import { restoreSnapshot, type RestoreEvent, type RestoreOutcome } from "./restore";
-import { checkSnapshotFile, restoreFile, type FileOutcome } from "./restore-file";
+import { checkSnapshotFile, restoreFile } from "./restore-file";
 import { findSnapshot } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { ask } from "../../../shared/terminal/questions";
 import { formatSize, type Reporter } from "../../../shared/terminal/report";
@@ -104,8 +104,7 @@ export async function confirmName(
     return (await ask("Type the cluster's name to restore: ", false, remedy)).trim() === cluster;
 }
 
-type Outcome = RestoreOutcome | FileOutcome;
-const OUTCOME_MESSAGES: Readonly<Record<Outcome, string>> = {
+const OUTCOME_MESSAGES: Readonly<Record<RestoreOutcome, string>> = {
     read: "The server has its canary.",
     "not-read":
         "The server has the snapshot's cluster ID. The canary was not checked: the token is not in the snapshot, or lacks permission.",
@@ -115,7 +114,7 @@ const OUTCOME_MESSAGES: Readonly<Record<Outcome, string>> = {
     sealed: "The server is sealed now: restart it, and unseal it with the snapshot's unseal keys.",
 };
 
-function formatSummary(name: string, address: string, outcome: Outcome, savedAt: string): string {
+function formatSummary(name: string, address: string, outcome: RestoreOutcome, savedAt: string): string {
     return (
         `Restored ${name} to ${address}. ${OUTCOME_MESSAGES[outcome]}\n` +
         `All data is from ${savedAt}, including tokens, secret IDs, policies and recovery keys. Anything revoked or rotated ` +

@@ -1,19 +1,17 @@
 /** Restores a Vault snapshot from a local file, after comparing its cluster and seal key with those of the server. */
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
-import { z } from "zod";
 import { getSystemCode } from "../../../../provider/shared/error-code";
-import { anySchema, type VaultServer, type VaultTarget } from "../../../../provider/vault/client/client";
+import type { VaultTarget } from "../../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import { connectToActiveNode, type ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { checkArchive, type ArchiveInfo } from "../../../../provider/vault/snapshot/archive/archive";
-import { generateNonce } from "../../../../provider/vault/snapshot/canary";
 import { downloadAndVerify } from "../../../../provider/vault/snapshot/checked-download";
 import { requireSingleNode } from "./target-cluster";
-import { uploadArchive, waitUntilRestored } from "./upload";
+import { uploadWithMarker, type MarkerOutcome } from "./marker";
 import { RAFT_SNAPSHOT_PATH } from "../../../../provider/vault/snapshot/raft-call";
 import { invalidSettingError, SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
-import { APPLY_DELAY_MS, type RestoreEvent } from "./restore";
+import type { RestoreEvent } from "./restore";
 import { isKmsKey, requireSameKey } from "./seal-key";
 import { StateReader, type StateInfo } from "./state-reader";
 import { verifyChunks } from "../../../../workloads/vault/snapshot-jobs/verify";
@@ -32,17 +30,6 @@ export interface RestoreFileOptions {
     readonly forceShamir?: boolean | undefined;
     readonly report: (event: RestoreEvent) => void;
 }
-
-/**
- * - `replaced`: a marker that was written just before the restore is gone.
- * - `accepted`: the server accepted the snapshot and is active, but the token could not write a marker.
- * - `sealed`: the snapshot was forced, and the server waits for its unseal keys.
- */
-export type FileOutcome = "replaced" | "accepted" | "sealed";
-
-/** The path of the marker, a random value that the restore erases. Vault's default policy allows cubbyhole writes. */
-const MARKER_PATH = "cubbyhole/portcullis-restore";
-const markerSchema = z.object({ data: z.object({ nonce: z.string() }).optional() });
 
 /** @throws PortcullisError `InvalidConfiguration` if the file cannot be read, or is not a complete snapshot */
 export async function checkSnapshotFile(path: string): Promise<SnapshotFile> {
@@ -86,7 +73,7 @@ async function* streamFile(path: string): AsyncGenerator<Uint8Array> {
 /** @throws SnapshotRefused, VaultRefusal, VaultUnreachable; PortcullisError `InvalidConfiguration` for the file */
 export async function restoreFile(
     options: RestoreFileOptions,
-): Promise<{ readonly address: string; readonly outcome: FileOutcome }> {
+): Promise<{ readonly address: string; readonly outcome: MarkerOutcome }> {
     const { vault, token, file, report } = options;
     const node = await connectToActiveNode(vault);
     try {
@@ -122,7 +109,7 @@ async function inspectServer(node: ActiveNode, token: string): Promise<ArchiveIn
     }
 }
 
-async function uploadFile(node: ActiveNode, options: RestoreFileOptions): Promise<FileOutcome> {
+async function uploadFile(node: ActiveNode, options: RestoreFileOptions): Promise<MarkerOutcome> {
     const { token, file, forceShamir, report } = options;
     const fileChangedError = (): Error =>
         invalidSettingError(
@@ -131,41 +118,5 @@ async function uploadFile(node: ActiveNode, options: RestoreFileOptions): Promis
             "Run again once nothing writes to it.",
         );
     const read = () => verifyChunks(streamFile(file.path), file, fileChangedError);
-    const nonce = await writeMarker(node.server, token);
-    const upload = uploadArchive(node, { token, size: file.size, read, forceShamir, report });
-    const uploadResult = await upload.catch(async (error: unknown) => {
-        const markerDeletion = node.server.call("DELETE", MARKER_PATH, anySchema, {
-            token,
-            retryWindowMs: 0,
-        });
-        await markerDeletion.catch(() => undefined);
-        throw error;
-    });
-    if (uploadResult === "sealed") return uploadResult;
-    const assumeAppliedAt = Date.now() + APPLY_DELAY_MS;
-    return waitUntilRestored(async () => {
-        await node.confirmActive();
-        // Returning undefined keeps polling. Without a marker, only the elapsed time suggests success.
-        if (nonce === undefined) return Date.now() < assumeAppliedAt ? undefined : "accepted";
-        // After the restore, Vault responds with 403 if the snapshot does not contain the token.
-        const { data } = await node.server.call("GET", MARKER_PATH, markerSchema, {
-            token,
-            acceptStatuses: [403, 404],
-        });
-        return data.data?.nonce === nonce ? undefined : "replaced";
-    });
-}
-
-/**
- * Vault responds to an upload before applying it. The marker's disappearance proves that it was applied.
- * @returns the marker's nonce, or undefined if the token has no cubbyhole
- */
-async function writeMarker(server: VaultServer, token: string): Promise<string | undefined> {
-    const nonce = generateNonce();
-    const { status } = await server.call("POST", MARKER_PATH, anySchema, {
-        token,
-        body: { nonce },
-        acceptStatuses: [400, 403],
-    });
-    return status < 400 ? nonce : undefined;
+    return uploadWithMarker(node, { token, size: file.size, read, forceShamir, report });
 }

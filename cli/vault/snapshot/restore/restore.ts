@@ -9,7 +9,8 @@ import { connectToActiveNode, type ActiveNode } from "../../../../provider/vault
 import { readCanary, type Canary } from "../../../../provider/vault/snapshot/canary";
 import { canaryPath } from "../../../../provider/vault/snapshot/canary-path";
 import { requireSameClusterOrSingleNode } from "./target-cluster";
-import { uploadArchive, waitUntilRestored, type UploadEvent } from "./upload";
+import { uploadWithMarker, type MarkerOutcome } from "./marker";
+import { APPLY_DELAY_MS, uploadArchive, waitUntilRestored, type UploadEvent } from "./upload";
 import { readHealth, requireUnsealed } from "./health";
 import type { Manifest } from "../../../../provider/vault/snapshot/manifest";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
@@ -42,12 +43,9 @@ export type RestoreEvent =
 /**
  * - `read`: the snapshot's canary was read back from the server.
  * - `not-read`: the server has the snapshot's cluster id, but the token can no longer read the canary.
- * - `sealed`: the restore was forced, and the server waits for the snapshot's unseal keys.
+ * - Otherwise the restore was forced, or the snapshot has no canary.
  */
-export type RestoreOutcome = "read" | "not-read" | "sealed";
-
-/** How long a server may take to start applying a snapshot that it has accepted. */
-export const APPLY_DELAY_MS = 5_000;
+export type RestoreOutcome = "read" | "not-read" | MarkerOutcome;
 
 /**
  * Restores a snapshot on the active node. The upload holds back its last chunk until the archive matches the manifest,
@@ -73,7 +71,8 @@ async function restoreOnNode(node: ActiveNode, options: RestoreOptions): Promise
     const { manifest } = options.snapshot;
     const { cluster_id: clusterId } = await readHealth(node.server);
     await requireSameClusterOrSingleNode(node.server, token, manifest);
-    const previousCanary = await readCurrentCanary(node.server, token, manifest);
+    const previousCanary =
+        manifest.canary && (await readCurrentCanary(node.server, token, manifest.canary.mount));
     const onVerified = (): void => {
         report({ event: "whole", sha256: manifest.sha256 });
     };
@@ -129,12 +128,15 @@ export async function uploadAndWait(
         // A forced restore reads the archive again, which must not be reported twice.
         onVerified = undefined;
     };
-    const uploadResult = await uploadArchive(node, { token, size: manifest.size, read, forceShamir, report });
+    const { canary, clusterId, size } = manifest;
+    const upload = { token, size, read, forceShamir, report };
+    if (canary === undefined) return uploadWithMarker(node, upload);
+    const uploadResult = await uploadArchive(node, upload);
     if (uploadResult === "sealed") return uploadResult;
     // If the server had this snapshot's canary before the restore, finding it proves nothing. Wait a fixed time first.
-    const notBefore = Date.now() + (previousCanary?.nonce === manifest.canary.nonce ? APPLY_DELAY_MS : 0);
+    const notBefore = Date.now() + (previousCanary?.nonce === canary.nonce ? APPLY_DELAY_MS : 0);
     return waitUntilRestored(async () =>
-        Date.now() < notBefore ? undefined : checkRestored(node, token, manifest),
+        Date.now() < notBefore ? undefined : checkRestored(node, token, clusterId, canary),
     );
 }
 
@@ -145,7 +147,7 @@ export async function uploadAndWait(
 async function readCurrentCanary(
     server: VaultServer,
     token: string,
-    { canary: { mount } }: Manifest,
+    mount: string,
 ): Promise<Canary | undefined> {
     try {
         return await readCanary(server, token, mount);
@@ -162,14 +164,15 @@ async function readCurrentCanary(
 async function checkRestored(
     node: ActiveNode,
     token: string,
-    manifest: Manifest,
+    clusterId: string,
+    { mount, nonce }: NonNullable<Manifest["canary"]>,
 ): Promise<RestoreOutcome | undefined> {
     await node.confirmActive();
     const health = await readHealth(node.server);
-    if (health.sealed || health.cluster_id !== manifest.clusterId) return undefined;
+    if (health.sealed || health.cluster_id !== clusterId) return undefined;
     try {
-        const canary = await readCanary(node.server, token, manifest.canary.mount);
-        return canary?.nonce === manifest.canary.nonce ? "read" : undefined;
+        const canary = await readCanary(node.server, token, mount);
+        return canary?.nonce === nonce ? "read" : undefined;
     } catch (error) {
         // The token could read the canary before the restore, so a 403 means that the snapshot has replaced the tokens.
         if (error instanceof VaultRefusal && error.status === 403) return "not-read";

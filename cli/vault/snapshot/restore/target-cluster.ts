@@ -19,8 +19,10 @@ export async function requireSameClusterOrSingleNode(
     token: string,
     { clusterId, id }: Pick<Manifest, "clusterId" | "id">,
 ): Promise<void> {
-    // Vault answers 429 if the node has just become a standby. That response also contains the cluster's id.
-    const { data: health } = await server.call("GET", "sys/health", healthSchema, { acceptStatuses: [429] });
+    // These statuses come from a standby, whose response also contains the cluster's id.
+    const { data: health } = await server.call("GET", "sys/health", healthSchema, {
+        acceptStatuses: [429, 473],
+    });
     if (health.cluster_id === clusterId) return;
     await requireSingleNode(server, token, id);
 }

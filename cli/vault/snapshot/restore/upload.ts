@@ -7,6 +7,7 @@ import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { checkArchive } from "../../../../provider/vault/snapshot/archive/archive";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
+import { isRedirect, transferWithActiveNode } from "../../../../provider/vault/snapshot/http-balancer";
 import { sendSnapshot } from "./send";
 import { StateReader } from "./state-reader";
 
@@ -27,6 +28,8 @@ export interface UploadOptions {
     readonly report: (event: UploadEvent) => void;
 }
 
+/** How long a server may take to start applying a snapshot that it has accepted. */
+export const APPLY_DELAY_MS = 5_000;
 /** Time limit for the server to apply a snapshot. */
 const APPLY_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 200;
@@ -75,14 +78,16 @@ async function sendWithProgress(
     { token, size, read, report }: UploadOptions,
     force: boolean,
 ): Promise<void> {
-    const chunks = (async function* () {
+    const readChunks = async function* () {
         let bytes = 0;
         for await (const chunk of read()) {
             report({ event: "restoring", bytes: (bytes += chunk.length), of: size });
             yield chunk;
         }
-    })();
-    await sendSnapshot(await node.confirmActive(), token, { chunks, size }, force);
+    };
+    await transferWithActiveNode(node, isRedirect, (connection) =>
+        sendSnapshot(connection, token, { chunks: readChunks(), size }, force),
+    );
     report({ event: "taken" });
 }
 

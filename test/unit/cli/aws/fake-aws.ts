@@ -1,5 +1,5 @@
 /** Points every AWS client of a test at a loopback server whose answers the test gives. */
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage } from "node:http";
 import { devNull } from "node:os";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach } from "@jest/globals";
@@ -16,7 +16,7 @@ interface FakeAws {
     url: string;
     /** The bodies of the running test's requests. */
     requests: string[];
-    respond: (body: string) => AwsReply;
+    respond: (body: string, request: IncomingMessage) => AwsReply;
 }
 
 export const ACCESS_DENIED: AwsReply = { status: 400, body: '{"__type":"AccessDeniedException"}' };
@@ -30,7 +30,7 @@ export function useFakeAws(): FakeAws {
         const server = createServer((request, response) => {
             void text(request).then((requestBody) => {
                 aws.requests.push(requestBody);
-                const { status = 200, headers, body } = aws.respond(requestBody);
+                const { status = 200, headers, body } = aws.respond(requestBody, request);
                 response.writeHead(status, headers).end(body);
             });
         });

@@ -33,3 +33,14 @@ test("a token that no authority accepts gives no key", async () => {
     });
     await expect(source.read()).rejects.toThrow("Sign in to Vault again");
 });
+
+test("an http:// address is asked to sign after the opt-in", async () => {
+    const authority = { id: "SHA256:a", publicKey: "key", versionId: "2026/SHA256:a", since: "2026-01-01" };
+    const sign = `POST ${buildSignPath("ssh", "2026")}`;
+    server.answer({ Scan: { Items: [marshallItem(authority)] }, [sign]: refuse(403) });
+    const environment = { VAULT_ADDR: server.exposedAddress, VAULT_TOKEN: "token" };
+    await expect(openVaultSigner(SIGNER, environment, { allowPlainHttp: true }).read()).rejects.toThrow(
+        "HTTP 403",
+    );
+    expect(server.calls.at(-1)).toMatchObject({ line: sign, token: "token" });
+});

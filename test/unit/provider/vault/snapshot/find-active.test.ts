@@ -38,6 +38,18 @@ describe("the active node's own address", () => {
         },
     );
 
+    test.each([
+        ["https://vault.example.org", "http://10.0.0.9:8200", false, true],
+        ["http://127.0.0.1:8200", "http://vault-0.vault-internal:8200", false, true],
+        ["http://127.0.0.1:8200", "http://127.0.0.1:8202", true, true],
+        ["http://localhost:8200", "https://10.0.0.9:8200", true, true],
+        ["https://vault.example.org", "http://127.0.0.1:8200", false, false],
+    ])("from %s to %s is used: %s, and after the opt-in: %s", (address, leader, without, withOptIn) => {
+        const isUsed = (allowPlainHttp: boolean) =>
+            buildDirectTarget(leader, { address, allowPlainHttp })?.address === leader;
+        expect([isUsed(false), isUsed(true)]).toEqual([without, withOptIn]);
+    });
+
     test.each(["", "http://10.0.0.9:8200", "10.0.0.9:8200", "ftp://x"])(
         "is not used without TLS: %j",
         (text) => {

@@ -28,6 +28,12 @@ export const ACTIVE_NODE = {
     "GET sys/leader": LEADER,
 };
 
+/** Answers as an HTTP balancer over three nodes does. */
+export function spreadRequests() {
+    let count = 0;
+    return { "GET sys/leader": () => ({ ...LEADER, is_self: count++ % 3 === 0 }) };
+}
+
 function prefixLength(bytes: Buffer): Buffer {
     const { length } = bytes;
     return Buffer.concat([Buffer.from(length < 128 ? [length] : [(length % 128) + 128, length >> 7]), bytes]);

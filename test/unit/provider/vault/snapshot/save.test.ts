@@ -2,9 +2,19 @@
 import { resolve } from "node:path";
 import threads from "node:worker_threads";
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
+import { anySchema, createVaultClient } from "../../../../../provider/vault/client/client";
 import { saveSnapshot, type SaveOptions } from "../../../../../provider/vault/snapshot/save";
-import { refuse, useScriptedServer, type Script } from "../scripted-server";
-import { ACTIVE_NODE, buildArchive, DOWNLOAD, LEADER, LOCATION, MemoryStore, READ_CANARY } from "./fixture";
+import { answerInTurn, refuse, Reply, useScriptedServer, type Script } from "../scripted-server";
+import {
+    ACTIVE_NODE,
+    buildArchive,
+    DOWNLOAD,
+    LEADER,
+    LOCATION,
+    MemoryStore,
+    READ_CANARY,
+    spreadRequests,
+} from "./fixture";
 
 const vault = useScriptedServer();
 const WRITE_CANARY = "POST portcullis-canary/snapshot";
@@ -48,7 +58,7 @@ test("a save writes the canary first and the manifest last, and revokes its toke
         "POST auth/token/revoke-self",
     ]);
     expect(vault.listBodies(WRITE_CANARY)).toMatchObject([
-        { nonce: manifest.canary.nonce },
+        { nonce: manifest.canary?.nonce },
         { last_good_index: "42" },
     ]);
 });
@@ -68,8 +78,8 @@ test.each<[string, Script, RegExp]>([
     expect(vault.listCalls().at(-1)).toBe("POST auth/token/revoke-self");
 });
 
-test("no credentials are sent over plain HTTP, or for a folder outside the prefix", async () => {
-    await expect(save({ vault: { address: vault.plainAddress } })).rejects.toMatchObject({
+test("no credentials are sent over exposed HTTP, or for a folder outside the prefix", async () => {
+    await expect(save({ vault: { address: vault.exposedAddress } })).rejects.toMatchObject({
         property: "VAULT_ADDR",
     });
     await expect(save({ location: { prefix: "", cluster: "../vault" } })).rejects.toMatchObject({
@@ -90,4 +100,87 @@ test("a role inside a namespace is told why it cannot save", async () => {
     });
     await expect(save({ namespace: "team" })).rejects.toThrow("only a role of the root namespace");
     expect(store.objects.size).toBe(0);
+});
+
+test.each<[string, Script]>([
+    ["is not a canary", { [READ_CANARY]: { data: { password: "theirs" } } }],
+    ["is not a canary", { [READ_CANARY]: { data: { nonce: "", written_at: "", password: "theirs" } } }],
+    ["HTTP 403", { [READ_CANARY]: refuse(403) }],
+])("an entry that may be the team's is not overwritten: %s", async (reason, script) => {
+    vault.answer(script);
+    const report = jest.fn();
+    expect((await save({ report })).manifest.canary).toBeUndefined();
+    expect(report).toHaveBeenCalledWith({ event: "warning", text: expect.stringContaining(reason) });
+    expect(vault.listWrites()).toEqual([]);
+});
+
+test("a mount that was named for the canary must be KV version 1", async () => {
+    vault.answer({
+        "GET secret/snapshot": new Reply(404, { data: null }),
+        "POST secret/snapshot": refuse(404),
+    });
+    await expect(save({ canaryMount: "secret" })).rejects.toThrow("secret is not a KV version 1 mount");
+    expect(store.objects.size).toBe(0);
+});
+
+test.each([
+    ["file", { ha_enabled: false }],
+    ["consul", { ha_enabled: true, is_self: true }],
+    ["postgresql", { ha_enabled: true, leader_address: "other" }],
+])("the storage %s is named before the login", async (type, leader) => {
+    vault.answer({ "GET sys/leader": leader, "GET sys/seal-status": { storage_type: type } });
+    await expect(save()).rejects.toThrow(`(Raft), but this server's storage is "${type}"`);
+    expect(vault.listCalls(/POST/)).toEqual([]);
+});
+
+test.each<Script>([
+    { [DOWNLOAD]: refuse(404, "unsupported path") },
+    { "GET sys/health": refuse(400, "operation only available in root namespace") },
+])("an address without the snapshot endpoint is explained: %j", async (script) => {
+    vault.answer(script);
+    await expect(save()).rejects.toThrow(/does not offer snapshots.*managed service/s);
+});
+
+test("https:// for a server without TLS is explained", async () => {
+    const client = createVaultClient({ address: vault.plainAddress.replace("http", "https") }, undefined, {
+        retryWindowMs: 0,
+    });
+    await expect(client.call("GET", "sys/health", anySchema)).rejects.toThrow("use its http:// address");
+});
+
+test("behind an HTTP balancer, a standby's redirect, old snapshot and incomplete one are discarded", async () => {
+    const [old, fresh] = [await buildArchive({}, { index: 41 }), await buildArchive()];
+    vault.answer({
+        ...spreadRequests(),
+        [DOWNLOAD]: answerInTurn(refuse(307), old, fresh.subarray(0, -30), fresh),
+    });
+    const { key } = await save();
+    expect(store.objects.get(key)).toEqual(fresh);
+});
+
+test("an HTTP balancer is named if no download reaches the active node", async () => {
+    vault.answer({ ...spreadRequests(), [DOWNLOAD]: refuse(307) });
+    await expect(save()).rejects.toThrow(/HTTP balancer.*vault-active.*TCP/s);
+    expect(store.objects.size).toBe(0);
+});
+
+test("the token follows a standby to a leader without TLS after the opt-in, once that has the cluster's id", async () => {
+    const { host } = new URL(vault.exposedAddress);
+    const readLeaderId = answerInTurn({ cluster_id: "other" }, { cluster_id: "own" });
+    vault.answer({
+        "GET sys/leader": ({ headers }) => ({
+            ...LEADER,
+            is_self: headers.host === host,
+            leader_address: vault.exposedAddress,
+        }),
+        "GET sys/seal-status": ({ headers }) =>
+            headers.host === host ? readLeaderId() : { cluster_id: "own" },
+    });
+    await save({ vault: { address: vault.plainAddress, allowPlainHttp: true } });
+    const calls = vault.calls.filter(({ headers, line }) => headers.host === host && /seal|login/.test(line));
+    expect(calls.slice(0, 2)).toMatchObject([
+        { line: "GET sys/seal-status" },
+        { line: "GET sys/seal-status" },
+    ]);
+    expect(calls.map(({ line }) => line)).toContain("POST auth/approle/login");
 });

@@ -81,6 +81,7 @@ async function drill(changes: Partial<Manifest> = {}, node: Partial<NodeOptions>
 test.each<[string, Partial<Manifest>]>([
     ["can act on other systems", { inventory: { ...inventory, mounts: { "db/": "database" } } }],
     ["does not record its mounts", { inventory: undefined }],
+    ["does not record its mounts", { inventory: undefined, sealKey: undefined }],
     ["does not match its manifest", { sha256: "0".repeat(64) }],
 ])("no server is started: %s", async (reason, changes) => {
     await expect(drill(changes)).rejects.toThrow(reason);
@@ -91,6 +92,12 @@ test("a snapshot that matches its manifest passes", async () => {
     expect(await drill()).toMatchObject({ inventory });
     expect(vault.listWrites()).toEqual(["POST sys/init", RESTORE]);
     expect(readdirSync(workDir)).toEqual([]);
+});
+
+test("a snapshot without a canary is compared by its inventory", async () => {
+    vault.answer(serveCanary());
+    expect(await drill({ canary: undefined })).toMatchObject({ inventory });
+    expect(vault.listCalls(/cubbyhole/)).toHaveLength(2);
 });
 
 test("a snapshot is not sent to a server with another seal key", async () => {

@@ -21,6 +21,7 @@ import {
     OTHER_KEY,
     READ_CANARY,
     RESTORE,
+    spreadRequests,
     STATUS,
 } from "../../../../provider/vault/snapshot/fixture";
 import { runAction } from "../run-action";
@@ -112,6 +113,20 @@ describe.each([
     test("nothing is sent if another name is confirmed", async () => {
         await expect(run({ confirm: "other" })).rejects.toThrow("Nothing was restored");
         expect(vault.listWrites()).toEqual([]);
+    });
+
+    test("the archive is sent over plain HTTP after the opt-in", async () => {
+        await run({ vaultAddress: vault.exposedAddress, allowPlainHttp: true });
+        expect(vault.calls.find(({ line }) => line === RESTORE)?.bytes).toEqual(archive);
+    });
+
+    test("behind an HTTP balancer, the archive is sent again only after a redirect", async () => {
+        vault.answer({ ...spreadRequests(), [RESTORE]: answerInTurn(refuse(307), refuse(502)) });
+        await expect(run()).rejects.toThrow("HTTP 502");
+        expect(vault.calls.filter(({ line }) => line === RESTORE)).toMatchObject([
+            { bytes: archive },
+            { bytes: archive },
+        ]);
     });
 
     test("the token is not sent without verified TLS", async () => {
