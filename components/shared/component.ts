@@ -4,6 +4,7 @@ import type { z } from "zod";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { IDENTITY_OUTPUT, parseUrn } from "../../provider/engine/engine-names";
 import { waitForCheck } from "./chain";
+import { createClusterCheck } from "./cluster/existing-objects";
 import type { ComponentContext } from "./component-context";
 import { createGuard } from "./guard";
 import type { DeployedContext } from "./labels";
@@ -59,6 +60,9 @@ export abstract class Component extends pulumi.ComponentResource {
         const options = withTransformation({ ...opts, ...(dependsOn && { dependsOn }) }, (child) =>
             aliasChild?.(child),
         );
+        let checkChild: pulumi.ResourceTransformation | undefined = undefined;
+        // This one comes after the program's own, which may rename or import a child.
+        options.transformations?.push((child) => checkChild?.(child));
         super(type, name, {}, withRevocableGrants(options, retainWarning));
         const guard = createGuard(name, this);
         const { readRenamed, ...readers } = createDeploymentReader(this, opts, guard, state);
@@ -68,6 +72,7 @@ export abstract class Component extends pulumi.ComponentResource {
             deployed: { kind, name, guard, ...readers },
             readRenamed,
         };
+        checkChild = canRunProviders() ? createClusterCheck(this, this.__portcullis.deployed) : undefined;
     }
 
     /**

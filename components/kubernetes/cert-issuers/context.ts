@@ -6,7 +6,7 @@ import type { CertIssuersArgs } from "./args";
 import type { CertManagerSettings } from "./cert-manager-settings";
 
 export interface BaseContext extends DeployedContext {
-    readonly parent: pulumi.Resource;
+    readonly parent: pulumi.ComponentResource;
     readonly manager: CertManagerSettings;
     /** Delays an input until the arguments have been validated. */
     readonly gate: InputGate;

@@ -14,6 +14,7 @@ import {
     WAIT_ANNOTATIONS,
     type ReadinessArgs,
 } from "../readiness";
+import { noteUnverified } from "../unverified";
 import { dependOnInstallation, type IssuersContext } from "./context";
 import { kubernetes } from "./kubernetes";
 
@@ -69,6 +70,7 @@ export function declareIssuer(
             ...(shouldWait && { customTimeouts: toCustomTimeouts(readiness) }),
         },
     );
+    if (!shouldWait && readiness.waitForReady === undefined) noteUnverified(context, issuer, { kind, name, namespace });
     const readinessCheck = willWait.then(async (isWaiting) => {
         if (!isWaiting || !canRunProviders() || pulumi.runtime.isDryRun()) return;
         await requireReady(context, readiness, issuer, object);

@@ -11,8 +11,8 @@ export interface TrustBundleArgs {
      */
     roots: pulumi.Input<string>;
     /**
-     * The name of the Bundle, and of its ConfigMap in each namespace. Choose one that no other ConfigMap has, or
-     * trust-manager takes that ConfigMap over. Default: the component's name.
+     * The name of the Bundle, and of its ConfigMap in each namespace. Choose one that no other ConfigMap has:
+     * trust-manager would take that over, so the preview refuses it. Default: the component's name.
      */
     configMapName?: string;
     /** The ConfigMap's key for the PEM file. Default: "ca.crt". */

@@ -4,6 +4,7 @@ import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
 import { warnAboutRenderedSize } from "../bundle-size";
+import { noteUnverified } from "../unverified";
 import type { TrustBundleArgs } from "./args";
 import { buildSources, buildTarget } from "./manifest";
 import { parseRoots } from "./roots";
@@ -40,7 +41,8 @@ export class TrustBundle extends Component {
             return parsed.pem;
         });
         warnAboutRenderedSize(this, "roots", pem);
-        const gate = createInputGate(rejectBundleRename(this.createChildContext(), settings));
+const context = this.createChildContext();
+        const gate = createInputGate(rejectBundleRename(context, settings));
         const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-bundle`,
             {
@@ -51,6 +53,7 @@ export class TrustBundle extends Component {
             },
             { parent: this },
         );
+        noteUnverified(context, bundle, { kind: "Bundle", name: configMapName });
         // Unlike the Bundle's metadata, its URN is known in every preview.
         this.configMapName = bundle.urn.apply(() => configMapName);
         this.key = key;

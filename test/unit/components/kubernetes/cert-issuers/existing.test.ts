@@ -93,6 +93,16 @@ test("refuses plain HTTP that comes from an output", async () => {
     await expect(deploy(declare(vault({ address })))).rejects.toThrow("allowPlainHttp");
 });
 
+test("notes that a new issuer or Bundle is not waited for, but only once", async () => {
+    const program = () => {
+        declare({ ...vault({}), waitForReady: undefined })();
+        new TrustBundle("acme", { roots: ANY_CA });
+    };
+    const { messages } = await preview(program);
+    for (const object of ["clusterissuer vault", "bundle acme"]) expect(messages.join()).toContain(`kubectl describe ${object}`);
+    expect((await (await deploy(program)).preview(program)).messages).toEqual([]);
+});
+
 describe("a bundle", () => {
     test.each([undefined, ""])("that resolves to %p does not mean the public CAs", async (value) => {
         await expect(deploy(declare(trusting(pulumi.output(value))))).rejects.toThrow("caBundle");

@@ -1,0 +1,68 @@
+/** Decides whether an object in the cluster stands in the way of a claim, and says what to do about it. */
+import type { Claim } from "./claims";
+
+/** cert-manager and trust-manager mark what they write with the name of the Certificate or the Bundle. */
+export const CERTIFICATE_ANNOTATION = "cert-manager.io/certificate-name";
+export const BUNDLE_LABEL = "trust.cert-manager.io/bundle";
+
+/** A field that the object lacks is empty. */
+export interface LiveObject {
+    readonly name: string;
+    readonly namespace: string;
+    readonly certificate: string;
+    readonly bundle: string;
+    /** The programs that have written its fields. */
+    readonly managers: string;
+}
+
+export interface Conflict {
+    readonly isRefused: boolean;
+    readonly message: string;
+}
+
+const RENAME = "Use another name or namespace";
+const REMEDIES: Readonly<Record<string, string>> = {
+    ServiceAccount: "To use it as it is, set `createServiceAccount: false`",
+    ClusterIssuer: `${RENAME}, or leave this issuer out and give GatewayTls its name`,
+    Issuer: `${RENAME}, or leave this issuer out and give GatewayTls its name`,
+    Gateway: "Set another `gatewayName`, or add listeners to it with `parentGateway`",
+    Bundle: "Set another `configMapName`",
+};
+const UPSERT = "PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true PULUMI_K8S_ENABLE_PATCH_FORCE=true";
+
+export function formatObject({ kind, name, namespace = "" }: Pick<Claim, "kind" | "name" | "namespace">): string {
+    return `${kind} "${namespace === "" ? "" : `${namespace}/`}${name}"`;
+}
+
+/** @param upserts whether the provider is set to take existing objects over */
+export function findConflict(claim: Claim, live: LiveObject, upserts: boolean): Conflict | undefined {
+    const { kind, name } = claim;
+    const exists = `The ${formatObject({ ...live, kind })} exists already`;
+    const target = `${name} -n ${live.namespace} --overwrite`;
+    switch (claim.writer) {
+        case "cert-manager": {
+            // Each of our Certificates is named after its Secret, which outlives it.
+            if (live.certificate === name) return undefined;
+            const first = live.certificate === "" ? "" : `delete the Certificate "${live.certificate}" and `;
+            const message = `${exists}, and cert-manager would overwrite its key and certificate. Use another secret, or serve this one with \`ownCertificate\`. To give it up, ${first}run \`kubectl annotate secret ${target} ${CERTIFICATE_ANNOTATION}=${name}\`.`;
+            return { isRefused: true, message };
+        }
+        case "trust-manager": {
+            if (live.bundle === name) return undefined;
+            const message = `${exists}. trust-manager would overwrite it, and it would be deleted with the Bundle. Set another \`configMapName\`, or leave that namespace out. To give it up, run \`kubectl label configmap ${target} ${BUNDLE_LABEL}=${name}\`.`;
+            return { isRefused: true, message };
+        }
+        case "helm": {
+            const message = `The ${formatObject({ ...claim, kind: "Helm release" })} exists already, so Helm will refuse to install it. To use it as it is, set \`certManager.existingVersion\`.`;
+            return { isRefused: false, message };
+        }
+        case "provider": {
+            const remedy = REMEDIES[kind] ?? RENAME;
+            const message = upserts
+                ? `${exists}. With upsertExistingObjects, this stack takes it over, and \`pulumi destroy\` will delete it. If it is not yours, stop. ${remedy}.`
+                : `${exists}, and is not in this stack's state, so it cannot be created. ${remedy}. To take it over, as after a lost state, run one update with ${UPSERT}, or with the provider's settings of those names.`;
+            // What Pulumi has written may be ours from before a lost state. The provider still refuses to create it.
+            return { isRefused: !upserts && !live.managers.includes("pulumi-kubernetes"), message };
+        }
+    }
+}

@@ -1,0 +1,130 @@
+/** Holds each new Kubernetes child of a component back until the cluster shows that its names are free (docs/adr/0061). */
+import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { getMocks, isProgramProcess } from "../../../provider/engine/classes/internals";
+import { PortcullisError } from "../../../provider/shared/errors";
+import { memoize } from "../../../provider/shared/memo";
+import { formatTruncatedList } from "../../../provider/shared/text/shorten";
+import { resolvePlanned } from "../access/planned-values";
+import { waitForCheck } from "../chain";
+import type { DeployedContext } from "../labels";
+import { readLastOutputs, readStackState } from "../state/read-state";
+import { warn } from "../warn";
+import { listClaims, type Claim } from "./claims";
+import { findConflict, formatObject, type LiveObject } from "./conflicts";
+import { listObjects, type Listing } from "./kubectl";
+
+const settingField = z.coerce.string().refine((text) => text !== pulumi.runtime.unknownValue).default("");
+const settingsSchema = z.object({
+    kubeconfig: settingField,
+    context: settingField,
+    cluster: settingField,
+    renderYamlToDirectory: settingField,
+    upsertExistingObjects: settingField,
+});
+
+interface Cluster {
+    readonly upserts: boolean;
+    list(...query: string[]): Promise<Listing>;
+}
+
+/** Returns a transformation for the component's children. Under mocks it does nothing: a test must reach no cluster. */
+export function createClusterCheck(component: pulumi.Resource, context: DeployedContext): pulumi.ResourceTransformation {
+    const clusters = new Map<pulumi.Resource | undefined, Promise<Cluster | undefined>>();
+    const inspections: Promise<readonly string[]>[] = [];
+    let deployedClaims: Promise<ReadonlySet<string> | undefined> | undefined;
+    const check = async ({ resource, type, props }: pulumi.ResourceTransformationArgs): Promise<void> => {
+        const deployed = await (deployedClaims ??= readDeployedClaims());
+        const provider = resource.getProvider(type);
+        if (!clusters.has(provider)) clusters.set(provider, openCluster(provider));
+        const cluster = await clusters.get(provider);
+        if (cluster === undefined || deployed === undefined) return;
+        const started = listClaims(type, (await resolvePlanned(props)).all)
+            .filter((claim) => !deployed.has(JSON.stringify(claim)))
+            .map((claim) => inspectClaim(component, cluster, claim));
+        inspections.push(...started);
+        // Waiting for the siblings too names them in one error, and keeps a Role from being created for a refused account.
+        await Promise.all(started);
+        const refusals = (await Promise.all(inspections)).flat();
+        if (refusals.length === 0) return;
+        await context.guard(() => {
+            throw new PortcullisError({
+                code: "InvalidConfiguration",
+                problem: `${context.kind} "${context.name}" is refused, because it would write objects that it did not create:`,
+                remedy: formatTruncatedList(refusals, (text) => text).map((text) => `  - ${text}`).join("\n"),
+            });
+        });
+    };
+    return (child) => {
+        const { type, name, props } = child;
+        const opts: pulumi.CustomResourceOptions = child.opts;
+        const isOwn = type.startsWith("kubernetes:") && !type.endsWith("Patch") && name.startsWith(`${context.name}-`);
+        if (!isOwn || getMocks() !== undefined || (opts.import ?? opts.id) !== undefined) return undefined;
+        return { props, opts: { ...opts, dependsOn: waitForCheck(check(child), opts.dependsOn) } };
+    };
+}
+
+async function readDeployedClaims(): Promise<ReadonlySet<string> | undefined> {
+    const state = await readStackState();
+    if (!("resources" in state)) return undefined;
+    const claims = state.resources.flatMap(({ type, outputs }) => listClaims(type, outputs));
+    return new Set(claims.map((claim) => JSON.stringify(claim)));
+}
+
+/** Returns undefined if the provider only renders files, or if a preview does not know its cluster. */
+async function openCluster(provider: pulumi.Resource | undefined): Promise<Cluster | undefined> {
+    const config = pulumi.runtime.allConfig();
+    const given =
+        provider === undefined
+            ? Object.fromEntries(Object.keys(settingsSchema.shape).map((key) => [key, config[`kubernetes:${key}`]]))
+            : await readLastOutputs(provider);
+    const settings = settingsSchema.safeParse(given).data;
+    if (settings?.renderYamlToDirectory !== "") return undefined;
+    // An inline program does not have the engine's environment, so its own KUBECONFIG may be for another cluster.
+    const isInline = pulumi.runtime.getStackResource() !== undefined && !isProgramProcess();
+    const list = memoize(
+        (query): Promise<Listing> =>
+            isInline && settings.kubeconfig === ""
+                ? Promise.resolve({ problem: "the provider of this inline program has no `kubeconfig`" })
+                : listObjects(settings, query.split("\n")),
+    );
+    return {
+        upserts: (settings.upsertExistingObjects || process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS) === "true",
+        list: (...query) => list(query.join("\n")),
+    };
+}
+
+/** Prints the warnings about a claim, and returns the reasons to refuse it. */
+async function inspectClaim(component: pulumi.Resource, cluster: Cluster, claim: Claim): Promise<string[]> {
+    const found = await findClaimed(cluster, claim);
+    if ("problem" in found) {
+        const overwrites = claim.writer === "provider" ? cluster.upserts : claim.writer !== "helm";
+        if (overwrites)
+            warn(
+                `If a ${formatObject(claim)} exists already, it will be overwritten. That cannot be checked, because ${found.problem}. Correct that, or make sure that the name is free.`,
+                component,
+            );
+        return [];
+    }
+    const conflicts = found.objects.flatMap((live) => findConflict(claim, live, cluster.upserts) ?? []);
+    for (const { isRefused, message } of conflicts) if (!isRefused) warn(message, component);
+    return conflicts.filter(({ isRefused }) => isRefused).map(({ message }) => message);
+}
+
+/** Lists a whole kind where it can, so that many objects need one process. */
+async function findClaimed(cluster: Cluster, claim: Claim): Promise<Listing> {
+    const { writer, kind, group, name, namespace = "", namespaceSelector = "" } = claim;
+    const query = [group === "" ? kind : `${kind}.${group}`, `--namespace=${namespace}`];
+    if (writer === "helm")
+        return filterListing(await cluster.list(...query, `--selector=owner=helm,name=${name}`), (_, index) => index === 0);
+    if (writer !== "trust-manager") return filterListing(await cluster.list(...query), (live) => live.name === name);
+    const found = await cluster.list(kind, "--all-namespaces", `--field-selector=metadata.name=${name}`);
+    if ("problem" in found || found.objects.length === 0 || namespaceSelector === "") return found;
+    const selected = await cluster.list("Namespace", `--selector=${namespaceSelector}`);
+    if ("problem" in selected) return selected;
+    return filterListing(found, (live) => selected.objects.some((other) => other.name === live.namespace));
+}
+
+function filterListing(listing: Listing, keep: (live: LiveObject, index: number) => boolean): Listing {
+    return "problem" in listing ? listing : { objects: listing.objects.filter(keep) };
+}

@@ -1,0 +1,44 @@
+/** Tests which names a Kubernetes resource claims, and which objects in the cluster stand in its way. */
+import { expect, test } from "@jest/globals";
+import { listClaims, type Claim } from "../../../../../components/shared/cluster/claims";
+import { findConflict, type LiveObject } from "../../../../../components/shared/cluster/conflicts";
+import { UNKNOWN } from "../../../../../provider/engine/resource";
+
+const metadata = { name: "edge", namespace: "shop" };
+
+test.each(["Gateway", "ListenerSet"])("a %s claims the secrets that its annotations have issued", (kind) => {
+    const listeners = [
+        ...[{ name: "issued" }, { name: "bought" }, { name: "remote", namespace: "blog" }].map((secret) => ({
+            name: secret.name,
+            tls: { certificateRefs: [secret] },
+        })),
+        { name: "http" },
+    ];
+    const listNames = (annotations: object) =>
+        listClaims(`kubernetes:gateway.networking.k8s.io/v1:${kind}`, { metadata: { ...metadata, annotations }, spec: { listeners } }).map(({ name }) => name);
+    expect(listNames({})).toEqual(["edge"]);
+    expect(listNames({ "cert-manager.io/issuer": UNKNOWN, "cert-manager.io/ignore-tls-listeners": "a, bought" })).toEqual(["edge", "issued"]);
+});
+
+test.each([
+    [undefined, ""],
+    [{ matchLabels: { team: "web", stage: "live" } }, "stage=live,team=web"],
+    [{ matchLabels: { team: UNKNOWN } }, undefined],
+])("a Bundle with the selector %j claims ConfigMaps in %p", (namespaceSelector, expected) => {
+    const [, claim] = listClaims("kubernetes:trust.cert-manager.io/v1alpha1:Bundle", { metadata, spec: { target: { namespaceSelector } } });
+    expect(claim?.namespaceSelector).toBe(expected);
+});
+
+test.each<[Claim["writer"], Partial<LiveObject>, boolean, boolean | undefined]>([
+    ["provider", { managers: "kubectl" }, false, true],
+    ["provider", { managers: "kubectl" }, true, false],
+    ["provider", { managers: "pulumi-kubernetes-1a2b traefik" }, false, false],
+    ["helm", {}, false, false],
+    ["cert-manager", { certificate: "edge" }, false, undefined],
+    ["cert-manager", { certificate: "theirs" }, true, true],
+    ["trust-manager", { bundle: "edge" }, false, undefined],
+    ["trust-manager", { managers: "pulumi-kubernetes" }, true, true],
+])("%s meets %j, with upserts %p: refused is %p", (writer, marks, upserts, isRefused) => {
+    const live = { ...metadata, certificate: "", bundle: "", managers: "", ...marks };
+    expect(findConflict({ ...metadata, writer, kind: "Secret", group: "" }, live, upserts)?.isRefused).toBe(isRefused);
+});
