@@ -14,7 +14,8 @@ export function noteUnverified(
     if (!canRunProviders()) return;
     resource.urn.apply(async () => {
         const isDeployed = (await readChildren()).some(
-            ({ type, outputs }) => type.endsWith(`:${object.kind}`) && readObjectName(outputs) === object.name,
+            ({ type, outputs }) =>
+                type.endsWith(`:${object.kind}`) && readObjectName(outputs) === object.name,
         );
         if (isDeployed || (await isRenderingYaml(parent))) return;
         inform(

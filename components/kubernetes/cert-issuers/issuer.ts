@@ -70,7 +70,8 @@ export function declareIssuer(
             ...(shouldWait && { customTimeouts: toCustomTimeouts(readiness) }),
         },
     );
-    if (!shouldWait && readiness.waitForReady === undefined) noteUnverified(context, issuer, { kind, name, namespace });
+    if (!shouldWait && readiness.waitForReady === undefined)
+        noteUnverified(context, issuer, { kind, name, namespace });
     const readinessCheck = willWait.then(async (isWaiting) => {
         if (!isWaiting || !canRunProviders() || pulumi.runtime.isDryRun()) return;
         await requireReady(context, readiness, issuer, object);

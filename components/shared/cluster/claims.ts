@@ -47,9 +47,13 @@ export function listClaims(type: string, properties: unknown): readonly Claim[] 
     const { name, namespace } = metadata;
     return [
         { writer: "provider", kind, group, name, namespace },
-        ...listIssuedSecrets(kind, properties, namespace).map(
-            (secret): Claim => ({ writer: "cert-manager", kind: "Secret", group: "", name: secret, namespace }),
-        ),
+        ...listIssuedSecrets(kind, properties, namespace).map((secret): Claim => ({
+            writer: "cert-manager",
+            kind: "Secret",
+            group: "",
+            name: secret,
+            namespace,
+        })),
         ...(kind === "Bundle" ? listBundleTargets(name, properties) : []),
     ];
 }

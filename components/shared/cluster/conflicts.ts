@@ -30,7 +30,11 @@ const REMEDIES: Readonly<Record<string, string>> = {
 };
 const UPSERT = "PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true PULUMI_K8S_ENABLE_PATCH_FORCE=true";
 
-export function formatObject({ kind, name, namespace = "" }: Pick<Claim, "kind" | "name" | "namespace">): string {
+export function formatObject({
+    kind,
+    name,
+    namespace = "",
+}: Pick<Claim, "kind" | "name" | "namespace">): string {
     return `${kind} "${namespace === "" ? "" : `${namespace}/`}${name}"`;
 }
 

@@ -14,7 +14,10 @@ import { listClaims, type Claim } from "./claims";
 import { findConflict, formatObject, type LiveObject } from "./conflicts";
 import { listObjects, type Listing } from "./kubectl";
 
-const settingField = z.coerce.string().refine((text) => text !== pulumi.runtime.unknownValue).default("");
+const settingField = z.coerce
+    .string()
+    .refine((text) => text !== pulumi.runtime.unknownValue)
+    .default("");
 const settingsSchema = z.object({
     kubeconfig: settingField,
     context: settingField,
@@ -29,7 +32,10 @@ interface Cluster {
 }
 
 /** Returns a transformation for the component's children. Under mocks it does nothing: a test must reach no cluster. */
-export function createClusterCheck(component: pulumi.Resource, context: DeployedContext): pulumi.ResourceTransformation {
+export function createClusterCheck(
+    component: pulumi.Resource,
+    context: DeployedContext,
+): pulumi.ResourceTransformation {
     const clusters = new Map<pulumi.Resource | undefined, Promise<Cluster | undefined>>();
     const inspections: Promise<readonly string[]>[] = [];
     let deployedClaims: Promise<ReadonlySet<string> | undefined> | undefined;
@@ -51,14 +57,17 @@ export function createClusterCheck(component: pulumi.Resource, context: Deployed
             throw new PortcullisError({
                 code: "InvalidConfiguration",
                 problem: `${context.kind} "${context.name}" is refused, because it would write objects that it did not create:`,
-                remedy: formatTruncatedList(refusals, (text) => text).map((text) => `  - ${text}`).join("\n"),
+                remedy: formatTruncatedList(refusals, (text) => text)
+                    .map((text) => `  - ${text}`)
+                    .join("\n"),
             });
         });
     };
     return (child) => {
         const { type, name, props } = child;
         const opts: pulumi.CustomResourceOptions = child.opts;
-        const isOwn = type.startsWith("kubernetes:") && !type.endsWith("Patch") && name.startsWith(`${context.name}-`);
+        const isOwn =
+            type.startsWith("kubernetes:") && !type.endsWith("Patch") && name.startsWith(`${context.name}-`);
         if (!isOwn || getMocks() !== undefined || (opts.import ?? opts.id) !== undefined) return undefined;
         return { props, opts: { ...opts, dependsOn: waitForCheck(check(child), opts.dependsOn) } };
     };
@@ -76,20 +85,22 @@ async function openCluster(provider: pulumi.Resource | undefined): Promise<Clust
     const config = pulumi.runtime.allConfig();
     const given =
         provider === undefined
-            ? Object.fromEntries(Object.keys(settingsSchema.shape).map((key) => [key, config[`kubernetes:${key}`]]))
+            ? Object.fromEntries(
+                  Object.keys(settingsSchema.shape).map((key) => [key, config[`kubernetes:${key}`]]),
+              )
             : await readLastOutputs(provider);
     const settings = settingsSchema.safeParse(given).data;
     if (settings?.renderYamlToDirectory !== "") return undefined;
     // An inline program does not have the engine's environment, so its own KUBECONFIG may be for another cluster.
     const isInline = pulumi.runtime.getStackResource() !== undefined && !isProgramProcess();
-    const list = memoize(
-        (query): Promise<Listing> =>
-            isInline && settings.kubeconfig === ""
-                ? Promise.resolve({ problem: "the provider of this inline program has no `kubeconfig`" })
-                : listObjects(settings, query.split("\n")),
+    const list = memoize((query): Promise<Listing> =>
+        isInline && settings.kubeconfig === ""
+            ? Promise.resolve({ problem: "the provider of this inline program has no `kubeconfig`" })
+            : listObjects(settings, query.split("\n")),
     );
     return {
-        upserts: (settings.upsertExistingObjects || process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS) === "true",
+        upserts:
+            (settings.upsertExistingObjects || process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS) === "true",
         list: (...query) => list(query.join("\n")),
     };
 }
@@ -116,8 +127,12 @@ async function findClaimed(cluster: Cluster, claim: Claim): Promise<Listing> {
     const { writer, kind, group, name, namespace = "", namespaceSelector = "" } = claim;
     const query = [group === "" ? kind : `${kind}.${group}`, `--namespace=${namespace}`];
     if (writer === "helm")
-        return filterListing(await cluster.list(...query, `--selector=owner=helm,name=${name}`), (_, index) => index === 0);
-    if (writer !== "trust-manager") return filterListing(await cluster.list(...query), (live) => live.name === name);
+        return filterListing(
+            await cluster.list(...query, `--selector=owner=helm,name=${name}`),
+            (_, index) => index === 0,
+        );
+    if (writer !== "trust-manager")
+        return filterListing(await cluster.list(...query), (live) => live.name === name);
     const found = await cluster.list(kind, "--all-namespaces", `--field-selector=metadata.name=${name}`);
     if ("problem" in found || found.objects.length === 0 || namespaceSelector === "") return found;
     const selected = await cluster.list("Namespace", `--selector=${namespaceSelector}`);

@@ -31,7 +31,10 @@ const FIELDS = [
 const TEMPLATE = `{range .items[*]}${FIELDS.map((field) => `{.metadata.${field}}`).join('{"\\t"}')}{"\\n"}{end}`;
 
 /** Never rejects. A kind that the cluster does not have yet has no objects. */
-export async function listObjects({ kubeconfig, context, cluster }: Connection, query: readonly string[]): Promise<Listing> {
+export async function listObjects(
+    { kubeconfig, context, cluster }: Connection,
+    query: readonly string[],
+): Promise<Listing> {
     const isText = /\n|^\s*\{/.test(kubeconfig);
     const paths = (kubeconfig || (process.env.KUBECONFIG ?? "") || "~/.kube/config").replace(/^~/, homedir);
     const isInCluster = kubeconfig === "" && Boolean(process.env.KUBERNETES_SERVICE_HOST);
@@ -66,6 +69,7 @@ function explainFailure(error: unknown): Listing {
     if (getSystemCode(error) === "ENOENT") return { problem: "kubectl is not on PATH" };
     if (stderr.includes("(Forbidden)")) return { problem: "the provider's credentials may not list them" };
     // Kubernetes's own kinds are only missing if the discovery has failed.
-    if (/doesn't have a resource type "(?!Secret"|ConfigMap"|Namespace")/i.test(stderr)) return { objects: [] };
+    if (/doesn't have a resource type "(?!Secret"|ConfigMap"|Namespace")/i.test(stderr))
+        return { objects: [] };
     return { problem: "kubectl cannot reach the cluster or sign in" };
 }

@@ -1,8 +1,12 @@
 /** cert-manager itself issues what the components ask for: on a real API server, by a role of Vault that somebody made by hand. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { rootCertificates } from "node:tls";
 import { after, before, describe, it } from "mocha";
 import { CertIssuers } from "../../../components/kubernetes/cert-issuers/cert-issuers";
 import { DEFAULT_VERSION } from "../../../components/kubernetes/cert-issuers/cert-manager-settings";
@@ -33,6 +37,7 @@ describe("cert-manager", function () {
     let manager: RunningCertManager | undefined;
     let vault: RunningVault | undefined;
     let authority: OpensslAuthority;
+    let serverPem: string;
 
     before(async function () {
         this.timeout(BUILDING);
@@ -44,10 +49,12 @@ describe("cert-manager", function () {
         );
         manager = await openCertManager(this, kubernetes, join(directory, "cert-manager"));
         authority = createOpensslAuthority(join(directory, "authority"));
+        const tls = authority.server();
+        serverPem = tls.certificatePem;
         vault = await startSingleNode({
             program,
             directory: join(directory, "vault"),
-            tls: authority.server(),
+            tls,
         });
         await prepareVault(vault.url);
     });
@@ -82,6 +89,19 @@ describe("cert-manager", function () {
             token_policies: "sign",
         });
         const { issuer, caBundle } = await publishIssuer(kubernetes);
+        await write("sys/auth/k8s/eu.example", { type: "jwt" });
+        await write("auth/k8s/eu.example/config", {
+            oidc_discovery_url: issuer,
+            oidc_discovery_ca_pem: caBundle,
+        });
+        await write("sys/policies/acl/team", { policy: 'path "pki/*" { capabilities = ["update"] }' });
+        await write("auth/k8s/eu.example/role/_team", {
+            role_type: "jwt",
+            user_claim: "sub",
+            bound_subject: "system:serviceaccount:cert-manager:team",
+            bound_audiences: "vault",
+            token_policies: "team",
+        });
         await write("sys/auth/jwt", { type: "jwt" });
         await write("auth/jwt/config", { oidc_discovery_url: issuer, oidc_discovery_ca_pem: caBundle });
         await write("auth/jwt/role/sign", {
@@ -151,6 +171,58 @@ describe("cert-manager", function () {
             return new GatewayTls("jwt", args, opts);
         });
         assert.deepEqual(await namesIn("jwt-tls", "shop"), [host("jwt")]);
+    });
+
+    it("issues with a team's own account, paths, bundles and proxy", async () => {
+        const address = vault?.url ?? "";
+        const proxy = createServer((incoming, outgoing) => {
+            const { method, headers, url = "" } = incoming;
+            const options = {
+                method,
+                headers,
+                ca: authority.certificatePem,
+                path: url.slice("/vault".length),
+            };
+            incoming.pipe(
+                request(address, options, (answer) =>
+                    answer.pipe(outgoing.writeHead(answer.statusCode ?? 502)),
+                ),
+            );
+        }).listen(0, "127.0.0.1");
+        try {
+            await once(proxy, "listening");
+            const bound = proxy.address();
+            assert(typeof bound === "object" && bound !== null);
+            const metadata = { name: "team", namespace: "cert-manager" };
+            await kubernetes.client.apply({ apiVersion: "v1", kind: "ServiceAccount", metadata }, TEST);
+            const auth = { jwt: { mount: "k8s/eu.example", role: "_team", serviceAccount: "team" } };
+            const team = { address, auth, createServiceAccount: false };
+            const variants = {
+                proxied: { ...team, address: `http://127.0.0.1:${bound.port}/vault/`, path: "/pki/sign/web" },
+                bundled: {
+                    ...team,
+                    path: "pki/issuer/default/sign/web",
+                    caBundle: [...rootCertificates, authority.certificatePem].join("\n"),
+                },
+                pinned: { ...team, path: "pki/sign-verbatim", caBundle: serverPem },
+            };
+            for (const [name, variant] of Object.entries(variants))
+                await declare(kubernetes.client, (opts) => {
+                    const certManager = { existingVersion: DEFAULT_VERSION };
+                    const issuer = new CertIssuers("team", { certManager, vault: { [name]: variant } }, opts)
+                        .issuers[name];
+                    assert(issuer);
+                    return new GatewayTls(
+                        name,
+                        { ...sharing, namespace: NAMESPACE, issuer, listeners: [listener(name)] },
+                        opts,
+                    );
+                });
+            for (const name of Object.keys(variants))
+                assert.deepEqual(await namesIn(`${name}-tls`), [host(name)]);
+        } finally {
+            proxy.close().closeAllConnections();
+        }
     });
 
     it("issues one for each where they have secrets of their own", async () => {

@@ -2,14 +2,20 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
+import { Provider } from "@pulumi/kubernetes/provider";
 import { after, before, describe, it } from "mocha";
 import { TrustBundle } from "../../../components/kubernetes/trust-bundle/trust-bundle";
+import { findPulumi } from "../../../tools/pulumi/cli";
+import { openStack } from "../../../tools/pulumi/engine";
+import { choosePlugins } from "../../../tools/pulumi/plugins";
 import { asProperties } from "../../../tools/pulumi/plugins/values";
 import { trustDefinitions } from "../../support/kubernetes/crds";
 import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { currentAuthority } from "../../support/pki/certificates";
 import { children } from "../../support/shared/components/children";
+import { OPENING } from "../../support/shared/deployment";
+import { failureOf } from "../../support/shared/secrets";
 
 const EVERY_OPTION = {
     configMapName: "example.org",
@@ -27,7 +33,7 @@ describe("the Bundle of a TrustBundle", function () {
 
     before(async function () {
         this.timeout(BUILDING);
-        cluster = await openKubernetes(this, directory, [await trustDefinitions()]);
+        cluster = await openKubernetes(this, directory, [await trustDefinitions()], ["shop", "blog"]);
     });
 
     after(async () => {
@@ -43,5 +49,34 @@ describe("the Bundle of a TrustBundle", function () {
             const stored = await cluster.client.apply(asProperties(bundle.inputs), TEST);
             assert.deepEqual(stored.spec, bundle.inputs.spec);
         }
+    });
+
+    it("is refused in a preview if its name is taken, by a Bundle or by a ConfigMap in its namespaces", async function () {
+        this.timeout(OPENING);
+        assert(cluster);
+        const { client, kubeconfig } = cluster;
+        const args = { roots: (await currentAuthority()).certificatePem, namespaces: ["shop"] };
+        const [, bundle] = await children((opts) => new TrustBundle("taken", args, opts));
+        await client.apply(asProperties(bundle?.inputs), TEST);
+        for (const namespace of ["shop", "blog"])
+            await client.apply(
+                { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "taken", namespace } },
+                TEST,
+            );
+        const engine = { cli: await findPulumi(), workDir: resolve(__dirname, "..", "..", "..") };
+        const stack = await openStack({
+            ...engine,
+            project: "bundle",
+            stack: "test",
+            directory: join(directory, "stack"),
+            plugins: await choosePlugins(["kubernetes"], engine),
+            program: () => {
+                new TrustBundle("taken", args, { provider: new Provider("cluster", { kubeconfig }) });
+                return Promise.resolve();
+            },
+        });
+        const { message } = await failureOf(stack.preview());
+        assert.match(message, /Bundle "taken" exists already[^]*ConfigMap "shop\/taken" exists already/);
+        assert.doesNotMatch(message, /blog/);
     });
 });

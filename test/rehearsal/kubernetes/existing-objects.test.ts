@@ -24,20 +24,31 @@ type Declare = (opts: pulumi.ComponentResourceOptions) => unknown;
 
 const bundle: Declare = (opts) => new TrustBundle("roots", { roots: ANY_CA, namespaces: ["shop"] }, opts);
 const gateway: Declare = (opts) =>
-    new GatewayTls("edge", {
-        namespace: "shop",
-        gatewayClassName: "cilium",
-        issuer: { name: "theirs", kind: "ClusterIssuer" },
-        listeners: [{ name: "web", hostname: "shop.example.org" }],
-        waitForReady: false,
-    }, opts);
+    new GatewayTls(
+        "edge",
+        {
+            namespace: "shop",
+            gatewayClassName: "cilium",
+            issuer: { name: "theirs", kind: "ClusterIssuer" },
+            listeners: [{ name: "web", hostname: "shop.example.org" }],
+            waitForReady: false,
+        },
+        opts,
+    );
 /** Declares an issuer for each service account, with that account's `createServiceAccount`. */
-const issuers = (accounts: Readonly<Record<string, boolean>>): Declare => (opts) => {
-    const entries = Object.entries(accounts).map(([serviceAccount, createServiceAccount]) =>
-        [serviceAccount, { ...VAULT, auth: { jwt: { role: "sign", serviceAccount } }, createServiceAccount }] as const);
-    const certManager = { existingVersion: "v1.21.3", namespace: "shop" };
-    return new CertIssuers("certs", { certManager, vault: Object.fromEntries(entries) }, opts);
-};
+const issuers =
+    (accounts: Readonly<Record<string, boolean>>): Declare =>
+    (opts) => {
+        const entries = Object.entries(accounts).map(
+            ([serviceAccount, createServiceAccount]) =>
+                [
+                    serviceAccount,
+                    { ...VAULT, auth: { jwt: { role: "sign", serviceAccount } }, createServiceAccount },
+                ] as const,
+        );
+        const certManager = { existingVersion: "v1.21.3", namespace: "shop" };
+        return new CertIssuers("certs", { certManager, vault: Object.fromEntries(entries) }, opts);
+    };
 
 describe("objects that exist in the cluster", function () {
     this.timeout(180_000);
@@ -84,7 +95,7 @@ describe("objects that exist in the cluster", function () {
             workDir: WORK_DIR,
             cli,
             environment: { KUBECONFIG: "/dev/null", KUBERNETES_SERVICE_HOST: "" },
-            plugins: await choosePlugins(["kubernetes"], { cli, workDir: WORK_DIR }),
+            plugins: await choosePlugins(["kubernetes"], { cli, workDir: WORK_DIR, realKubernetes: true }),
         });
     });
 
@@ -126,6 +137,23 @@ describe("objects that exist in the cluster", function () {
         assert.deepEqual(changesOf(await stack.preview(switched)), {});
         await stack.destroy();
         assert.deepEqual([await read("theirs"), await read("ours")], [theirs, ours]);
+    });
+
+    it("are taken over after a lost state, if the provider is set to", async () => {
+        const declare = issuers({ lost: true });
+        const empty = await stack.exportState();
+        await stack.up(declaring(declare));
+        await stack.importState(empty);
+        assert.match(
+            (await stack.preview(declaring(declare))).stdout,
+            /"shop\/lost" exists already.*after a lost state/,
+        );
+        const upserting: Declare = () =>
+            declare({ provider: new Provider("upserting", { kubeconfig, upsertExistingObjects: true }) });
+        assert.match(
+            (await stack.up(declaring(upserting))).stdout,
+            /"shop\/lost" exists already.*takes it over/,
+        );
     });
 
     it("count as absent if their kind is, and as unknown if kubectl fails", async () => {

@@ -21,12 +21,13 @@ import { currentAuthority } from "../../../../support/pki/certificates";
 import { recordOptions, useQuietConsole } from "../../vault/scripted-providers";
 
 const EXISTING = { createServiceAccount: false };
-const declare = (args: object, opts?: pulumi.ComponentResourceOptions) => () =>
-    void new CertIssuers(
+const declare = (args: object, opts?: pulumi.ComponentResourceOptions) => () => {
+    new CertIssuers(
         "certs",
         { certManager: { existingVersion: "v1.21.3" }, waitForReady: false, ...args },
         opts,
     );
+};
 const trusting = (caBundle: unknown) => vault({ caBundle, caBundleSecretRef: undefined });
 const listInputs = ({ resources }: Pick<Deployment, "resources">, kind: string) =>
     resources.filter(({ type }) => type.endsWith(`:${kind}`)).map(({ inputs }) => inputs);
@@ -99,7 +100,8 @@ test("notes that a new issuer or Bundle is not waited for, but only once", async
         new TrustBundle("acme", { roots: ANY_CA });
     };
     const { messages } = await preview(program);
-    for (const object of ["clusterissuer vault", "bundle acme"]) expect(messages.join()).toContain(`kubectl describe ${object}`);
+    for (const object of ["clusterissuer vault", "bundle acme"])
+        expect(messages.join()).toContain(`kubectl describe ${object}`);
     expect((await (await deploy(program)).preview(program)).messages).toEqual([]);
 });
 
@@ -136,7 +138,9 @@ describe("a bundle", () => {
         const roots = (await currentAuthority("vault", { basicConstraints: null, keyUsage: null }))
             .certificatePem;
         expect((await preview(declare(trusting(roots)))).warnings).toEqual([]);
-        const { warnings } = await preview(() => void new TrustBundle("vault", { roots }));
+        const { warnings } = await preview(() => {
+            new TrustBundle("vault", { roots });
+        });
         expect(warnings).toContainEqual(expect.stringContaining("self-signed"));
     });
 });

@@ -6,6 +6,17 @@ import { UNKNOWN } from "../../../../../provider/engine/resource";
 
 const metadata = { name: "edge", namespace: "shop" };
 
+test("a Certificate claims its Secret, and a Helm release its record", () => {
+    const certificate = { metadata, spec: { secretName: "tls" } };
+    expect(listClaims("kubernetes:cert-manager.io/v1:Certificate", certificate)).toEqual([
+        { writer: "provider", kind: "Certificate", group: "cert-manager.io", ...metadata },
+        { writer: "cert-manager", kind: "Secret", group: "", name: "tls", namespace: "shop" },
+    ]);
+    expect(listClaims("kubernetes:helm.sh/v3:Release", metadata)).toMatchObject([
+        { writer: "helm", ...metadata },
+    ]);
+});
+
 test.each(["Gateway", "ListenerSet"])("a %s claims the secrets that its annotations have issued", (kind) => {
     const listeners = [
         ...[{ name: "issued" }, { name: "bought" }, { name: "remote", namespace: "blog" }].map((secret) => ({
@@ -15,9 +26,14 @@ test.each(["Gateway", "ListenerSet"])("a %s claims the secrets that its annotati
         { name: "http" },
     ];
     const listNames = (annotations: object) =>
-        listClaims(`kubernetes:gateway.networking.k8s.io/v1:${kind}`, { metadata: { ...metadata, annotations }, spec: { listeners } }).map(({ name }) => name);
+        listClaims(`kubernetes:gateway.networking.k8s.io/v1:${kind}`, {
+            metadata: { ...metadata, annotations },
+            spec: { listeners },
+        }).map(({ name }) => name);
     expect(listNames({})).toEqual(["edge"]);
-    expect(listNames({ "cert-manager.io/issuer": UNKNOWN, "cert-manager.io/ignore-tls-listeners": "a, bought" })).toEqual(["edge", "issued"]);
+    expect(
+        listNames({ "cert-manager.io/issuer": UNKNOWN, "cert-manager.io/ignore-tls-listeners": "a, bought" }),
+    ).toEqual(["edge", "issued"]);
 });
 
 test.each([
@@ -25,7 +41,10 @@ test.each([
     [{ matchLabels: { team: "web", stage: "live" } }, "stage=live,team=web"],
     [{ matchLabels: { team: UNKNOWN } }, undefined],
 ])("a Bundle with the selector %j claims ConfigMaps in %p", (namespaceSelector, expected) => {
-    const [, claim] = listClaims("kubernetes:trust.cert-manager.io/v1alpha1:Bundle", { metadata, spec: { target: { namespaceSelector } } });
+    const [, claim] = listClaims("kubernetes:trust.cert-manager.io/v1alpha1:Bundle", {
+        metadata,
+        spec: { target: { namespaceSelector } },
+    });
     expect(claim?.namespaceSelector).toBe(expected);
 });
 
@@ -40,5 +59,7 @@ test.each<[Claim["writer"], Partial<LiveObject>, boolean, boolean | undefined]>(
     ["trust-manager", { managers: "pulumi-kubernetes" }, true, true],
 ])("%s meets %j, with upserts %p: refused is %p", (writer, marks, upserts, isRefused) => {
     const live = { ...metadata, certificate: "", bundle: "", managers: "", ...marks };
-    expect(findConflict({ ...metadata, writer, kind: "Secret", group: "" }, live, upserts)?.isRefused).toBe(isRefused);
+    expect(findConflict({ ...metadata, writer, kind: "Secret", group: "" }, live, upserts)?.isRefused).toBe(
+        isRefused,
+    );
 });
