@@ -150,7 +150,9 @@ function formatFirstReason(reasons: readonly string[]): string {
 
 /** Formats resource changes as "2 create, 1 update", or as "no changes". */
 function formatChanges(changes: Readonly<Record<string, number>>): string {
-    const changed = Object.entries(changes).filter(([operation, count]) => operation !== "same" && count > 0);
+    const changed = Object.entries(changes).filter(
+        ([operation, count]) => !["same", "read", "discard"].includes(operation) && count > 0,
+    );
     return changed.map(([operation, count]) => `${count} ${operation}`).join(", ") || "no changes";
 }
 

@@ -59,7 +59,7 @@ function withoutLibraryFrames(message: string): string {
 function isChange({ operation, phase, type }: ResourceEvent): boolean {
     // The engine adds provider resources itself; the program does not declare them.
     if (type.startsWith("pulumi:providers:")) return false;
-    return phase === "start" && operation !== "same" && operation !== "read";
+    return phase === "start" && !["same", "read", "discard"].includes(operation);
 }
 
 function getResourceName(urn: string): string {

@@ -17,6 +17,7 @@ import {
 } from "./certificates";
 import { findDuplicates } from "./checks/fields";
 import type { KnownSettings } from "./checks/gateway-schema";
+import { findNameWarnings } from "./checks/name-warnings";
 import { listManagedListeners, getHttpsPort, getRedirectPort, type Listener } from "./listeners";
 import {
     buildCertificateManifest,
@@ -108,6 +109,7 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
             namespace: args.parentGateway?.namespace ?? namespace,
         })),
         warnings: [
+            ...findNameWarnings(gatewayName, listeners),
             ...findMisspeltPrefixWarnings(annotations),
             ...(argsBySecret === undefined
                 ? [

@@ -1,7 +1,7 @@
 /** Checks that each listener of a Gateway gets a certificate that covers it, and that its issuer can issue. */
 import { ifKnown, isGiven, knownEntries, refuseAll } from "../../../shared/arguments/rules";
 import { checkIssuerAllowsHost } from "../../api/issuer";
-import { certificateCovers, isDnsLabel, isSubdomain } from "../../api/names";
+import { certificateCovers, isSubdomain } from "../../api/names";
 import { resolveDnsNames } from "../certificates";
 import { validateCertificateTiming } from "../renewal";
 import { checkOwnCertificates } from "./own-certificates";
@@ -16,7 +16,7 @@ const checkListenerSecrets: PlanRule = (args, { listeners, gatewayName }, refuse
             const reason =
                 "With secretPerListener, the secret already has a name. Remove this, or set ownCertificate if the secret contains your own certificate.";
             refuse(`listeners[${index}].tls.certificateRefs`, reason);
-        } else if (isDnsLabel(gatewayName) && isSubdomain(name) && !isSubdomain(secretName)) {
+        } else if (isSubdomain(gatewayName) && isSubdomain(name) && !isSubdomain(secretName)) {
             const reason = `The name of its secret would have ${secretName.length} characters, and Kubernetes allows 253. Use a shorter name.`;
             refuse(`listeners[${index}].name`, reason);
         }

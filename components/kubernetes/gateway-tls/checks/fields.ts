@@ -7,7 +7,14 @@ import { knownEntries, rule } from "../../../shared/arguments/rules";
 import { allowNoValue, mapOf, schemaFor } from "../../../shared/arguments/schema";
 import { isObject } from "../../../shared/arguments/type-guards";
 import { formatUnquoteHint } from "../../../shared/arguments/validate-args";
-import { isHostName, isLabelKey, isLabelValue, isSubdomain, normalizeHostName } from "../../api/names";
+import {
+    isDnsLabel,
+    isHostName,
+    isLabelKey,
+    isLabelValue,
+    isSubdomain,
+    normalizeHostName,
+} from "../../api/names";
 import type { InfrastructureArgs } from "../args";
 
 export const secretNameField = textField(
@@ -112,7 +119,8 @@ export function findPortProblem(port: unknown): string | undefined {
 }
 
 export function findHostNameProblem(text: string): string | undefined {
-    if (isHostName(text)) return undefined;
+    // Gateway API and private CAs also take a name without a domain.
+    if (isHostName(text) || (isDnsLabel(text) && !/^\d+$/.test(text))) return undefined;
     const quoted = JSON.stringify(text.slice(0, 255));
     if (text.includes("://")) return `${quoted} is a URL. Use only its host name.`;
     if (isIP(text) !== 0)

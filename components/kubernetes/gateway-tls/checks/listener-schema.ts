@@ -45,7 +45,7 @@ const tlsSchema = schemaFor<ListenerTlsArgs>()
         }),
         certificateRefs: z.array(certificateRefSchema).check(
             rule(({ length }, refuse) => {
-                const reason = `There are ${length}, but Gateways support exactly one. Use one secret, or remove this for the default.`;
+                const reason = `There are ${length}, but GatewayTls supports exactly one. Use one secret, or remove this for the default.`;
                 if (length !== 1) refuse("", reason);
             }),
         ),

@@ -41,10 +41,12 @@ const checkHostNames: PlanRule = ({ routes }, { listeners, declared }, refuse) =
         if (listener === undefined || ifKnown(listener, "hostname") === undefined) continue;
         const { name, hostname, secretName, hasOwnCertificate } = listener;
         const isCovered = (host: string): boolean =>
-            resolveDnsNames(secretName, declared?.[secretName] ?? {}, listeners).some((dnsName) =>
-                certificateCovers(dnsName, host),
+            resolveDnsNames(secretName, declared?.[secretName] ?? {}, listeners).some(
+                (dnsName) => certificateCovers(dnsName, host) || listenerAccepts(host, dnsName),
             );
         for (const [index, host] of knownEntries(ifKnown(route, "hostnames"))) {
+            // A route's wildcard may be wider than its listener, whose hosts it then serves.
+            if (host !== hostname && listenerAccepts(host, hostname)) continue;
             if (!listenerAccepts(hostname, host)) {
                 const reason = `"${host}" does not match "${hostname}" of the listener "${name}", so it would never be served. Use another listener.`;
                 refuse(`routes["${key}"].hostnames[${index}]`, reason);

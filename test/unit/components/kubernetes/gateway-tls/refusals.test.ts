@@ -20,8 +20,8 @@ describe("refused, with what to do", () => {
         ],
         [
             "no Gateway's name",
-            { gatewayName: "platform.public" },
-            "gatewayName: Invalid Gateway name. Use 1 to 63 lower-case letters, digits and hyphens.",
+            { gatewayName: "platform_public" },
+            "gatewayName: Invalid Gateway name. Use 1 to 63 lower-case letters, digits, hyphens and dots.",
         ],
         [
             "no class",
@@ -156,9 +156,9 @@ describe("refused, with what to do", () => {
             'listeners[0].hostname: Invalid wildcard "*". Use "*" only as the whole first label, before at least two others, such as "*.example.org".',
         ],
         [
-            "one label",
-            one({ hostname: "shop" }),
-            'listeners[0].hostname: Invalid host name "shop". Use at least two labels of letters, digits and hyphens, such as "shop.example.org".',
+            "a number",
+            one({ hostname: "8443" }),
+            'listeners[0].hostname: Invalid host name "8443". Use at least two labels of letters, digits and hyphens, such as "shop.example.org".',
         ],
         [
             "a trailing dot",
@@ -198,12 +198,12 @@ describe("refused, with what to do", () => {
         [
             "no secret",
             one({ tls: { certificateRefs: [] } }),
-            "listeners[0].tls.certificateRefs: There are 0, but Gateways support exactly one. Use one secret, or remove this for the default.",
+            "listeners[0].tls.certificateRefs: There are 0, but GatewayTls supports exactly one. Use one secret, or remove this for the default.",
         ],
         [
             "two secrets",
             one({ tls: { certificateRefs: [{ name: "a" }, { name: "b" }] } }),
-            "listeners[0].tls.certificateRefs: There are 2, but Gateways support exactly one. Use one secret, or remove this for the default.",
+            "listeners[0].tls.certificateRefs: There are 2, but GatewayTls supports exactly one. Use one secret, or remove this for the default.",
         ],
         [
             "a secret without name",
