@@ -1,7 +1,8 @@
 /** Creates the Kubernetes objects that back up Vault. Each object depends only on the arguments that it uses. */
 import * as pulumi from "@pulumi/pulumi";
 import { NO_SUBSTITUTION, buildPrometheusRule } from "../../../kubernetes/alerts";
-import type { ComponentContext } from "../../../shared/component-context";
+import { retainDeployedAccount } from "../../../kubernetes/existing-account";
+import type { Context } from "../../../shared/component";
 import type { InputGate } from "../../../shared/guard";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
@@ -38,7 +39,7 @@ export class Workloads {
     private readonly opts: pulumi.CustomResourceOptions;
 
     constructor(
-        private readonly context: ComponentContext,
+        private readonly context: Context,
         private readonly args: ParsedBackupArgs,
         private readonly settings: BackupSettings,
         /** Delays a value until validation has passed. Each object gates an input, even a constant, so it waits. */
@@ -54,9 +55,7 @@ export class Workloads {
         const { context, args, names, gate, opts } = this;
         const { ConfigMap } = kubernetes("core/v1/configMap");
         return [
-            ...(args.createServiceAccount === false
-                ? []
-                : [this.createServiceAccount("save", this.settings.saveAccount)]),
+            ...this.createSaveAccount(),
             this.createServiceAccount("prune"),
             // This account only serves to assume the IAM role that reads snapshots.
             ...(args.existingBucket ? [] : [this.createServiceAccount("restore")]),
@@ -211,6 +210,15 @@ export class Workloads {
             this.opts,
         );
         return [configMap];
+    }
+
+    private createSaveAccount(): Resources {
+        const { saveAccount: name, namespace } = this.settings;
+        if (this.args.createServiceAccount !== false) return [this.createServiceAccount("save", name)];
+        this.gate(name).apply(() =>
+            retainDeployedAccount(this.context, "save", { name, namespace }, this.opts),
+        );
+        return [];
     }
 
     private createServiceAccount(purpose: RolePurpose, name: string = this.names[purpose]): pulumi.Resource {

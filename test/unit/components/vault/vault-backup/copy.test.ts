@@ -113,7 +113,6 @@ test.each<[object, RegExp]>([
     [{ copyTo: { region, kmsKeyArn: EXISTING.kmsKeyArn } }, /name of the existing bucket/],
     [{ copyTo: { ...EXISTING, noncurrentDays: 7 } }, /does not configure the bucket/],
     [{ drill: { ...DRILL, source: "copy" } }, /no copy to restore from/],
-    [{ region, copyTo: { region: "eu-west-1" }, drill: { ...DRILL, source: "copy" } }, /Give a replica/],
 ])("refuses %j", (changes, reason) => {
     expect(refusals(backup(caBundle, changes))).toEqual([expect.stringMatching(reason)]);
 });

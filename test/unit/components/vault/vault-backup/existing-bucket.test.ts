@@ -25,7 +25,9 @@ const declare =
         const { bucketName, kmsKeyArn, writerRoleArn } = new VaultBackup(name, buildArgs(changes));
         return { bucketName, kmsKeyArn, writerRoleArn };
     };
-const withoutBackup = () => void new pulumi.ComponentResource("test:index:Other", "other");
+const withoutBackup = () => {
+    new pulumi.ComponentResource("test:index:Other", "other");
+};
 const findInputs = (stack: TestStack, suffix: string) =>
     stack.resources.find(({ name }) => name === `backup-${suffix}`)?.inputs;
 
@@ -186,6 +188,11 @@ describe("an existing bucket", () => {
 });
 
 describe("an existing service account", () => {
+    test("is not deleted if the component has created it", async () => {
+        const stack = await deploy(declare());
+        expect((await stack.preview(declare({ createServiceAccount: false }))).changes).toEqual([]);
+    });
+
     test.each(["kubernetes", "jwt"])(
         "runs the save job, and may assume its role, with %s",
         async (method) => {

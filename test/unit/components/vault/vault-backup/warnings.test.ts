@@ -9,7 +9,13 @@ useQuietConsole();
 
 async function listWarnings(changes: object): Promise<readonly string[]> {
     const args = backup("", { vault: { address: "https://vault.example.org" }, ...changes });
-    return [...(await preview(() => void new VaultBackup("backup", args))).warnings].sort();
+    return [
+        ...(
+            await preview(() => {
+                new VaultBackup("backup", args);
+            })
+        ).warnings,
+    ].sort();
 }
 
 test("warns of each unwise argument", async () => {
