@@ -1,11 +1,12 @@
 /** Describes a cert-manager issuer, and checks host names against its declared limits without contacting it. */
 import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
+import { matchesAny } from "../../../provider/shared/access/patterns";
 import { tryParseDuration } from "../../../provider/shared/duration";
 import { isWildcard, isWithinDomain, normalizeHostName } from "./names";
 
-/** The limits of an issuer. Limits that are not set are not checked. */
+/** The limits of an issuer. A limit that is not set refuses nothing. */
 export interface IssuerLimits {
-    /** The domains that the issuer may issue certificates for, including their subdomains. */
+    /** The domains that the issuer may issue certificates for, including their subdomains. One with `*` is a glob. */
     readonly domains?: readonly string[];
     /** Whether certificates for wildcards are allowed. */
     readonly allowWildcards?: boolean;
@@ -20,6 +21,18 @@ export interface IssuerLimits {
     readonly shortestLifetime?: string;
     /** Whether certificates may have the usage "client auth". */
     readonly allowClientAuth?: boolean;
+    /** Whether names below `domains` are allowed. Set it to false for a role that lists each host. Default: true. */
+    readonly allowSubdomains?: boolean;
+    /** The Vault role's `key_type`. Certificates get such a key. Without it, new ones of a Vault issuer get RSA keys. */
+    readonly keyType?: "any" | "rsa" | "ec" | "ed25519";
+    /** The Vault role's `key_bits`: the smallest key that it signs. Default, and for 0: 2048 for RSA, 256 for EC. */
+    readonly keyBits?: number;
+    /** The Vault role's `require_cn`. Unless it is false, certificates of a Vault issuer get a common name. */
+    readonly requireCommonName?: boolean;
+    /** Whether certificates may have IP addresses. */
+    readonly allowIpSans?: boolean;
+    /** Whether a certificate's subject may have a serial number, as with a Vault role's `allowed_serial_numbers`. */
+    readonly allowSubjectSerialNumber?: boolean;
 }
 
 /** The issuer that a certificate refers to. */
@@ -30,6 +43,7 @@ export interface Issuer {
     readonly group?: string;
     /** The namespace of an Issuer; a ClusterIssuer has none. */
     readonly namespace?: string;
+    readonly type?: "vault" | "acme";
     readonly limits?: IssuerLimits;
     readonly certificateDefaults?: CertificateDefaults;
     /**
@@ -56,18 +70,37 @@ export function describeIssuer({ kind, name, namespace }: Issuer): string {
     return `${kind} ${JSON.stringify(name)}${namespace === undefined ? "" : ` in the namespace ${JSON.stringify(namespace)}`}`;
 }
 
-/** Returns an error message if the issuer's declared limits rule out the host name. */
-export function checkIssuerAllowsHost(issuer: Issuer, hostName: string): string | undefined {
-    const { allowWildcards, allowBareDomains } = issuer.limits ?? {};
+/** Checks whether Vault signs for the issuer: its type says so, or it has limits that describe a Vault role. */
+export function isVaultIssuer({ type, limits }: Issuer): boolean {
+    if (type !== undefined) return type === "vault";
+    return (limits?.keyType ?? limits?.keyBits ?? limits?.requireCommonName) !== undefined;
+}
+
+/** Decides whether a certificate gets a common name by default. */
+export function needsCommonName(issuer: Issuer): boolean {
+    return (
+        issuer.certificateDefaults?.commonName ?? issuer.limits?.requireCommonName ?? isVaultIssuer(issuer)
+    );
+}
+
+/** Returns an error message if the issuer's declared limits rule out the host name or email address. */
+export function checkIssuerAllowsHost(issuer: Issuer, name: string): string | undefined {
+    // Vault checks the domain of an address like a host name, but a glob must match the whole address.
+    const hostName = name.replace(/^.*@/, "");
+    const { allowWildcards, allowBareDomains, allowSubdomains = true } = issuer.limits ?? {};
     const domains = issuer.limits?.domains?.map(normalizeHostName);
     if (isWildcard(hostName) && allowWildcards === false)
         return `"${hostName}" is a wildcard, which the role of the ${describeIssuer(issuer)} does not allow. List the host names, or allow wildcards there.`;
     if (domains === undefined) return undefined;
+    const globs = domains.filter((domain) => domain.includes("*"));
+    if (matchesAny(globs, name)) return undefined;
     if (!domains.some((domain) => isWithinDomain(domain, hostName)))
         return `"${hostName}" is not in any domain of the ${describeIssuer(issuer)}: ${domains.join(", ")}. Use another issuer, or a host name in one of these domains.`;
     // Domains may be nested: a listed domain does not count as bare if it is below another listed domain.
-    const isBare = domains.includes(hostName) && !domains.some((domain) => hostName.endsWith(`.${domain}`));
-    if (isBare && allowBareDomains === false)
+    if (allowSubdomains && domains.some((domain) => hostName.endsWith(`.${domain}`))) return undefined;
+    if (!domains.includes(hostName))
+        return `"${hostName}" is a subdomain, and the ${describeIssuer(issuer)} only issues for ${domains.join(", ")}. Add the name there, or allow subdomains.`;
+    if (allowBareDomains === false)
         return `"${hostName}" is a bare domain of the ${describeIssuer(issuer)}, which only issues for names below it. Use a host name below it, or allow bare domains there.`;
     return undefined;
 }

@@ -222,10 +222,7 @@ export interface VaultIssuerArgs {
     namespace?: string;
     /** The limits of the Vault role, such as VaultPki's `limits`. GatewayTls refuses certificates outside them. */
     limits?: IssuerLimits;
-    /**
-     * What the role requires of certificates. Default, unless `limits` is set: an RSA key and a common name, which Vault roles
-     * require by default. For a role that only accepts EC keys, use { keyAlgorithm: "EC-P256" }.
-     */
+    /** Defaults for certificates, within `limits`. Default: the key and the common name that the role requires. */
     certificateDefaults?: CertificateDefaults;
 }
 

@@ -33,7 +33,7 @@ export type { IssuerHandle };
 const RETAINED_ISSUER_WARNING =
     "an issuer that is taken out of the program stays in the cluster, and may still issue certificates. Delete it with kubectl.";
 
-/** What a default Vault role requires. Not applied to an issuer with `limits`, whose role comes from VaultPki. */
+/** What a default Vault role requires. Programs read it from an issuer without `limits`, for their own Certificates. */
 const VAULT_ROLE_DEFAULTS: CertificateDefaults = { keyAlgorithm: "RSA-2048", commonName: true };
 
 /** Issuers by name. The Let's Encrypt issuers are present only if they are configured. */

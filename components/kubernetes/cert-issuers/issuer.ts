@@ -25,7 +25,9 @@ export interface IssuerHandle {
     readonly kind: "ClusterIssuer" | "Issuer";
     /** The namespace of an Issuer; a ClusterIssuer has none. */
     readonly namespace?: string;
-    /** The host names and lifetimes that the issuer allows. */
+    /** What signs the certificates. */
+    readonly type?: "vault" | "acme";
+    /** The host names, keys and lifetimes that the issuer allows. */
     readonly limits?: IssuerLimits;
     readonly certificateDefaults?: CertificateDefaults;
     /** True if the deployment waits until the issuer can issue. A new Gateway can then wait for its certificates. */
@@ -80,6 +82,7 @@ export function declareIssuer(
         name: pulumi.all([issuer.urn, readinessCheck]).apply(() => name),
         kind,
         ...(namespace !== undefined && { namespace }),
+        type: "vault" in object.spec ? "vault" : "acme",
         ...(limits !== undefined && { limits }),
         ...(certificateDefaults !== undefined && { certificateDefaults }),
         ...(shouldWait && issuesWhenReady && { waitForCertificates: true }),

@@ -21,6 +21,7 @@ import {
 } from "../api/fields";
 import type { IssuerLimits } from "../api/issuer";
 import { findServerProblem, findSignPathProblem, isVaultPath } from "../api/vault-paths";
+import { keyBitsRule } from "../api/private-keys";
 import type { SecretKeyArgs, VaultAuthArgs, VaultIssuerArgs } from "./args";
 
 export type VaultIssuerSettings = Settings<VaultIssuerArgs, typeof createVaultIssuerSchema>;
@@ -75,10 +76,12 @@ export function createVaultIssuerSchema(now: Date) {
             caBundleSecretRef: secretRefSchema,
             auth: authSchema,
             createServiceAccount: z.boolean().default(true),
-            limits: schemaFor<IssuerLimits>().fields({
-                leafLifetime: durationField("90d"),
-                shortestLifetime: durationField("90d"),
-            }),
+            limits: schemaFor<IssuerLimits>()
+                .fields({
+                    leafLifetime: durationField("90d"),
+                    shortestLifetime: durationField("90d"),
+                })
+                .check(keyBitsRule),
         })
         .check(
             plainHttpRule,

@@ -1,11 +1,21 @@
 /** Builds and validates the cert-manager annotations of a Gateway, from which cert-manager creates certificates. */
-import { CERT_MANAGER_GROUP, type Issuer } from "../api/issuer";
+import { CERT_MANAGER_GROUP, needsCommonName, type Issuer } from "../api/issuer";
+import {
+    allowsKey,
+    formatKey,
+    getRequiredKey,
+    getSmallestKey,
+    KEY_SPECS,
+    type KeySpec,
+} from "../api/private-keys";
 import { suggestName } from "../../../provider/shared/text/suggest-name";
 import type { CheckFailure } from "../../../provider/engine/resource";
-import { checkAnnotationValue } from "./checks/annotation-values";
+import { checkAnnotationValue, findValueWarning } from "./checks/annotation-values";
 import { chooseCommonName } from "./certificates";
 import type { ServedHost } from "./listeners";
-import { findEarlyRenewalWarnings, validateCertificateTiming } from "./renewal";
+import { findTimingWarnings, validateCertificateTiming, type TimingArgs } from "./renewal";
+
+type Annotations = Readonly<Record<string, string>>;
 
 const PREFIX = "cert-manager.io/";
 
@@ -47,33 +57,72 @@ export function parseIgnoredListeners(annotations: Readonly<Record<string, strin
 const RENEW_BEFORE = `${PREFIX}renew-before`;
 const RENEW_PERCENTAGE = `${PREFIX}renew-before-percentage`;
 
-/** Returns the annotation for the issuer's default renewal percentage, unless the user's annotations set renewal. */
-export function buildRenewalAnnotations(
-    percentage: number | undefined,
-    annotations: Readonly<Record<string, string>>,
-): Readonly<Record<string, string>> {
-    const userSetsRenewal =
-        annotations[RENEW_BEFORE] !== undefined || annotations[RENEW_PERCENTAGE] !== undefined;
-    return percentage === undefined || userSetsRenewal ? {} : { [RENEW_PERCENTAGE]: String(percentage) };
+/** @param key without the "cert-manager.io/" prefix */
+export function readAnnotation(annotations: Annotations, key: string): string | undefined {
+    // Pulumi omits an entry that is null, which a program without types may pass.
+    return annotations[`${PREFIX}${key}`] ?? undefined;
 }
 
-export function findRenewalAnnotationWarnings(
-    annotations: Readonly<Record<string, string>>,
-    issuer: Issuer,
-): readonly string[] {
-    return findEarlyRenewalWarnings(`annotations["${RENEW_BEFORE}"]`, annotations[RENEW_BEFORE], issuer);
+export function formatAnnotationPath(key: string): string {
+    return `annotations["${PREFIX}${key}"]`;
+}
+
+/** Returns the key that cert-manager generates for a Gateway with these annotations. */
+export function readAnnotatedKey(annotations: Annotations): KeySpec {
+    const size = Number(readAnnotation(annotations, "private-key-size")) || 0;
+    return getSmallestKey(readAnnotation(annotations, "private-key-algorithm") ?? "RSA", size);
+}
+
+/** Completes the key in the user's annotations with what the issuer prefers or requires. */
+export function resolveAnnotatedKey(annotations: Annotations, issuer: Issuer): KeySpec {
+    const [key, required] = [readAnnotatedKey(annotations), getRequiredKey(issuer)];
+    if (readAnnotation(annotations, "private-key-size") !== undefined) return key;
+    if (readAnnotation(annotations, "private-key-algorithm") !== undefined)
+        return required?.algorithm === key.algorithm ? required : key;
+    const preferred = issuer.certificateDefaults?.keyAlgorithm;
+    // A mere preference must not change a key that cert-manager may not replace.
+    const isPinned = readAnnotation(annotations, "private-key-rotation-policy") === "Never";
+    if (preferred !== undefined && !isPinned && allowsKey(issuer, KEY_SPECS[preferred]))
+        return KEY_SPECS[preferred];
+    return required ?? key;
+}
+
+/** Returns the annotations for the issuer's key and renewal percentage. The user's own take precedence. */
+export function buildDefaultAnnotations(issuer: Issuer, annotations: Annotations): Annotations {
+    const percentage = issuer.certificateDefaults?.renewBeforePercentage;
+    const key = resolveAnnotatedKey(annotations, issuer);
+    return {
+        ...(percentage !== undefined &&
+            annotations[RENEW_BEFORE] === undefined && { [RENEW_PERCENTAGE]: String(percentage) }),
+        ...(formatKey(key) !== formatKey(readAnnotatedKey(annotations)) && {
+            [`${PREFIX}private-key-algorithm`]: key.algorithm,
+            ...(key.size !== undefined && { [`${PREFIX}private-key-size`]: String(key.size) }),
+            [`${PREFIX}private-key-rotation-policy`]: "Always",
+        }),
+    };
+}
+
+/** Warns about annotations that have passed validation. */
+export function findAnnotationWarnings(annotations: Annotations, issuer: Issuer): readonly CheckFailure[] {
+    const valueWarnings = SUPPORTED_KEYS.flatMap((key) => {
+        const value = readAnnotation(annotations, key);
+        const reason = value && findValueWarning(key, value, issuer);
+        return reason ? [{ property: formatAnnotationPath(key), reason }] : [];
+    });
+    return [
+        ...valueWarnings,
+        ...findTimingWarnings(readTiming(annotations), issuer).map(locateTimingFailure),
+    ];
 }
 
 /** Returns the annotations that select the issuer, plus a common name if the issuer requires one. */
-export function buildIssuerAnnotations(
-    { kind, name, group = CERT_MANAGER_GROUP, certificateDefaults = {} }: Issuer,
-    listeners: readonly ServedHost[],
-): Readonly<Record<string, string>> {
+export function buildIssuerAnnotations(issuer: Issuer, listeners: readonly ServedHost[]): Annotations {
+    const { kind, name, group = CERT_MANAGER_GROUP } = issuer;
     const managedListeners = listeners.filter(({ hasOwnCertificate }) => !hasOwnCertificate);
     const hasSingleCertificate = new Set(managedListeners.map(({ secretName }) => secretName)).size === 1;
     // cert-manager puts the common name into every certificate of the Gateway, so set it only for a single certificate.
     const commonName =
-        hasSingleCertificate && certificateDefaults.commonName === true
+        hasSingleCertificate && needsCommonName(issuer)
             ? chooseCommonName(managedListeners.map(({ hostname }) => hostname))
             : undefined;
     const issuerReference: Readonly<Record<string, string>> =
@@ -146,23 +195,24 @@ function validateValues(
         const reason = checkAnnotationValue(key, valuesByKey, issuer);
         return reason === undefined ? [] : [{ property: `annotations["${PREFIX}${key}"]`, reason }];
     });
-    const percentage = valuesByKey["renew-before-percentage"];
-    const timingArgs = {
-        validity: valuesByKey.duration,
-        renewBefore: valuesByKey["renew-before"],
-        renewBeforePercentage: percentage === undefined ? undefined : Number(percentage),
-    };
-    // Without a duration annotation, cert-manager requests its default, so skip the issuer's maximum (`leafLifetime`).
-    const { leafLifetime: _unused, ...otherLimits } = issuer.limits ?? {};
-    const effectiveIssuer = valuesByKey.duration === undefined ? { ...issuer, limits: otherLimits } : issuer;
-    const timingFailures = validateCertificateTiming(timingArgs, effectiveIssuer).map(
-        ({ property, reason }) => ({
-            property: `annotations["${ANNOTATION_BY_ARGUMENT[property] ?? property}"]`,
-            reason,
-        }),
+    const timingFailures = validateCertificateTiming(readTiming(annotations), issuer, true).map(
+        locateTimingFailure,
     );
     const invalidProperties = new Set(failures.map(({ property }) => property));
     return [...failures, ...timingFailures.filter(({ property }) => !invalidProperties.has(property))];
+}
+
+function readTiming(annotations: Annotations): TimingArgs {
+    const percentage = readAnnotation(annotations, "renew-before-percentage");
+    return {
+        validity: readAnnotation(annotations, "duration"),
+        renewBefore: readAnnotation(annotations, "renew-before"),
+        renewBeforePercentage: percentage === undefined ? undefined : Number(percentage),
+    };
+}
+
+function locateTimingFailure({ property, reason }: CheckFailure): CheckFailure {
+    return { property: `annotations["${ANNOTATION_BY_ARGUMENT[property] ?? property}"]`, reason };
 }
 
 const ANNOTATION_BY_ARGUMENT: Readonly<Record<string, string>> = {

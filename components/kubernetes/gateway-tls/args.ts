@@ -4,9 +4,9 @@ import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 import type { AlertRuleArgs } from "../alerts";
 import type { ReadinessArgs } from "../readiness";
 
-/** The limits of an issuer. Limits that are not set are not checked. */
+/** The limits of an issuer. A limit that is not set refuses nothing. */
 export interface IssuerLimitsArgs {
-    /** The domains that the issuer may issue certificates for, including their subdomains. */
+    /** The domains that the issuer may issue certificates for, including their subdomains. One with `*` is a glob. */
     domains?: pulumi.Input<readonly pulumi.Input<string>[]>;
     /** Whether certificates for wildcards are allowed. */
     allowWildcards?: pulumi.Input<boolean>;
@@ -18,6 +18,18 @@ export interface IssuerLimitsArgs {
     shortestLifetime?: pulumi.Input<string>;
     /** Whether certificates may have the usage "client auth". */
     allowClientAuth?: pulumi.Input<boolean>;
+    /** Whether names below `domains` are allowed. Set it to false for a role that lists each host. Default: true. */
+    allowSubdomains?: pulumi.Input<boolean>;
+    /** The Vault role's `key_type`. Certificates get such a key. Without it, new ones of a Vault issuer get RSA keys. */
+    keyType?: pulumi.Input<"any" | "rsa" | "ec" | "ed25519">;
+    /** The Vault role's `key_bits`: the smallest key that it signs. Default, and for 0: 2048 for RSA, 256 for EC. */
+    keyBits?: pulumi.Input<number>;
+    /** The Vault role's `require_cn`. Unless it is false, certificates of a Vault issuer get a common name. */
+    requireCommonName?: pulumi.Input<boolean>;
+    /** Whether certificates may have IP addresses. */
+    allowIpSans?: pulumi.Input<boolean>;
+    /** Whether a certificate's subject may have a serial number, as with a Vault role's `allowed_serial_numbers`. */
+    allowSubjectSerialNumber?: pulumi.Input<boolean>;
 }
 
 /** An issuer of cert-manager: one of the outputs of CertIssuers, or any other. */
@@ -34,6 +46,11 @@ export interface IssuerArgs {
     group?: pulumi.Input<string>;
     /** The namespace of an Issuer, which can only issue certificates in that namespace. Not for a ClusterIssuer. */
     namespace?: pulumi.Input<string>;
+    /**
+     * What signs the certificates. With "vault", they suit a role with Vault's defaults, unless `limits` says otherwise.
+     * Default: "vault" if `limits` has `keyType`, `keyBits` or `requireCommonName`.
+     */
+    type?: pulumi.Input<"vault" | "acme">;
     /** The issuer's limits. A preview refuses certificates that are outside them. */
     limits?: pulumi.Input<IssuerLimitsArgs>;
     /** Defaults for its certificates. */
@@ -110,15 +127,15 @@ export interface CertificateArgs {
     issuer?: IssuerArgs;
     /** The names that it is valid for. Default: the host names of the listeners that use it. */
     dnsNames?: pulumi.Input<pulumi.Input<string>[]>;
-    /** One of `dnsNames`, at most 64 bytes; clients ignore it. Default: none, unless the issuer needs one. */
+    /** At most 64 bytes; clients ignore it. ACME requires one of `dnsNames`. Default: none, unless the issuer needs one. */
     commonName?: pulumi.Input<string>;
     /** How long it is valid, at least "1h". Default: "2160h", or less if the issuer's limit is lower. */
     validity?: pulumi.Input<string>;
     /** @deprecated It is called `validity` now. */
     duration?: pulumi.Input<string>;
     /**
-     * How long before its expiry the certificate is renewed, at least "5m". Default: "360h", or a third of the validity
-     * if that is shorter. There is no default if the issuer has a `renewBeforePercentage` or a `shortestLifetime`.
+     * How long before its expiry the certificate is renewed, at least "5m". Default: the issuer's
+     * `renewBeforePercentage`, or else when a third of its actual validity is left.
      */
     renewBefore?: pulumi.Input<string>;
     /**
@@ -239,8 +256,10 @@ export interface GatewayTlsArgs extends ReadinessArgs {
     certificates?: Record<string, CertificateArgs>;
     /**
      * Whether each listener has a separate certificate, in the secret `<gatewayName>-<listener>-tls`. If false, all
-     * listeners share `<gatewayName>-tls`, and browsers may reuse a connection for another listener's host. Cannot be
-     * combined with `certificates`. Default: the last deployment's value. For a new Gateway, the default is true,
+     * listeners share `<gatewayName>-tls`, and browsers may reuse a connection for another listener's host. That certificate
+     * comes from the Gateway's annotations, which is deprecated. With `certificates`, only false is allowed: it accepts
+     * that listeners share one of them.
+     * Default: the last deployment's value. For a new Gateway, the default is true,
      * unless `certificateRefs` or cert-manager annotations are set, or `annotations` is an output.
      */
     secretPerListener?: boolean;

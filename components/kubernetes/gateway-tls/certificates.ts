@@ -1,8 +1,8 @@
 /** Applies defaults to the certificates that GatewayTls declares. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { Issuer } from "../api/issuer";
+import { needsCommonName, type Issuer } from "../api/issuer";
 import { certificateCovers } from "../api/names";
-import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
+import { getDefaultKey, isKeyTypeAssumed, KEY_SPECS, type KeySpec } from "../api/private-keys";
 import type { CertificateArgs } from "./args";
 import { MAX_COMMON_NAME_BYTES } from "./checks/certificate-schema";
 import type { ServedHost } from "./listeners";
@@ -22,7 +22,9 @@ export interface Certificate extends CertificateTiming {
     readonly issuer: Issuer;
     readonly dnsNames: readonly string[];
     readonly commonName: string | undefined;
-    readonly keyAlgorithm: KeyAlgorithm;
+    readonly key: KeySpec;
+    /** Whether `key` only rests on the assumption that a Vault role has the default key type. */
+    readonly isKeyAssumed: boolean;
 }
 
 /** Applies the defaults, which depend on the issuer and the listeners. */
@@ -39,11 +41,23 @@ export function resolveCertificate(
         secretName,
         issuer,
         dnsNames,
-        commonName:
-            args.commonName ?? (defaults.commonName === true ? chooseCommonName(dnsNames) : undefined),
+        commonName: resolveCommonName(args, issuer, dnsNames),
         ...resolveTiming(args, issuer),
-        keyAlgorithm: args.keyAlgorithm ?? defaults.keyAlgorithm ?? "EC-P256",
+        key: resolveKey(args, issuer),
+        isKeyAssumed: (args.keyAlgorithm ?? defaults.keyAlgorithm) === undefined && isKeyTypeAssumed(issuer),
     };
+}
+
+export function resolveKey({ keyAlgorithm }: ResolvedCertificateArgs, issuer: Issuer): KeySpec {
+    return keyAlgorithm === undefined ? getDefaultKey(issuer) : KEY_SPECS[keyAlgorithm];
+}
+
+export function resolveCommonName(
+    { commonName }: ResolvedCertificateArgs,
+    issuer: Issuer,
+    dnsNames: readonly string[],
+): string | undefined {
+    return commonName ?? (needsCommonName(issuer) ? chooseCommonName(dnsNames) : undefined);
 }
 
 export function resolveDnsNames(
@@ -81,7 +95,7 @@ export function findCoveringWildcard(name: string, names: readonly string[]): st
     return names.find((other) => other !== name && certificateCovers(other, name));
 }
 
-function listHostNames(hosts: readonly ServedHost[], secretName: string): readonly string[] {
+export function listHostNames(hosts: readonly ServedHost[], secretName: string): readonly string[] {
     return hosts
         .filter((host) => host.secretName === secretName && !host.hasOwnCertificate)
         .map(({ hostname }) => hostname);

@@ -11,6 +11,7 @@ import {
     type CertificateContext,
     type DeclaredCertificate,
 } from "./certificate-resources";
+import { reviewCertificateChanges } from "./checks/certificate-changes";
 import { claimObjects } from "./checks/claims";
 import type { KnownSettings } from "./checks/gateway-schema";
 import { findRedirectWarnings } from "./checks/redirects";
@@ -133,8 +134,13 @@ function validateAndPlan(
                 if (inferredPerListener !== undefined) claimObjects(component, name, finalPlan);
                 return finalPlan;
             });
+            const certificateReview = reviewCertificateChanges(children, plan);
+            await deployed.guard(() => {
+                throwIfFailures("GatewayTls", name, certificateReview.failures);
+            });
             const warnings = [
                 ...plan.warnings,
+                ...certificateReview.warnings,
                 ...findDowntimeWarnings(children, plan),
                 ...findRedirectWarnings(children, initial.resolvedArgs),
             ];

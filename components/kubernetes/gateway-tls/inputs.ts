@@ -5,6 +5,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { InputGate } from "../../shared/guard";
 import { isDeferred } from "../../shared/arguments/type-guards";
+import type { DeployedContext } from "../../shared/labels";
+import { needsCommonName } from "../api/issuer";
 import { buildRuleMetadata, type AlertRuleArgs } from "../alerts";
 import { withoutDependencies } from "../../shared/output-dependencies";
 import { buildAlertsManifest, getAlertsName } from "./alerts";
@@ -12,10 +14,11 @@ import {
     IGNORE_LISTENERS_ANNOTATION,
     parseIgnoredListeners,
     buildIssuerAnnotations,
-    buildRenewalAnnotations,
+    buildDefaultAnnotations,
 } from "./annotations";
 import type { CertificateArgs, GatewayTlsArgs, IssuerArgs, ListenerArgs, RouteArgs } from "./args";
 import { resolveCertificate, listMonitoredCertificates } from "./certificates";
+import { findKeyToKeep } from "./checks/certificate-changes";
 import type { GatewayTlsSettings } from "./checks/gateway-schema";
 import {
     getListenerSecretName,
@@ -58,6 +61,7 @@ export interface InputContext {
     readonly isPerListener: Promise<boolean>;
     /** Wraps a value in an output, like `pulumi.output`, but resolves only after the arguments are validated. */
     readonly gate: InputGate;
+    readonly deployed: Pick<DeployedContext, "readChildren">;
 }
 
 /** Reads one property of an input. For a plain object, the result is known even if other properties are not. */
@@ -159,30 +163,32 @@ export function buildGateway(context: InputContext): ObjectInputs {
 
 function buildAnnotations(context: InputContext): pulumi.Output<StringMap> {
     const { args, isPerListener, gate } = context;
-    const { name, kind, group, certificateDefaults } = args.issuer;
     return gate({ isPerListener, userAnnotations: args.annotations }).apply((resolved) => {
         const { isPerListener, userAnnotations } = resolved;
         if (!hasIssuerAnnotation(args, isPerListener)) return gate(userAnnotations);
-        const commonName = pick(certificateDefaults, "commonName");
+        const selected = gate(selectIssuer(args.issuer));
         return gate({
-            issuer: { name, kind, group, certificateDefaults: { commonName } },
-            hosts: gate(commonName).apply((needsCommonName) =>
-                needsCommonName === true ? resolveHosts(context) : gate([]),
-            ),
-            percentage: isPerListener ? undefined : pick(certificateDefaults, "renewBeforePercentage"),
-        }).apply(({ issuer, hosts, percentage }) => ({
+            issuer: selected,
+            hosts: selected.apply((issuer) => (needsCommonName(issuer) ? resolveHosts(context) : gate([]))),
+        }).apply(({ issuer, hosts }) => ({
             ...buildIssuerAnnotations(issuer, hosts),
-            ...buildRenewalAnnotations(percentage, userAnnotations),
+            ...(!isPerListener && buildDefaultAnnotations(issuer, userAnnotations)),
             ...userAnnotations,
         }));
     });
 }
 
 /** Selects the issuer's fields that affect a Certificate, and omits those that only validation reads. */
-function selectIssuer({ name, kind, group, limits, certificateDefaults }: IssuerArgs) {
-    const leafLifetime = pick(limits, "leafLifetime");
-    const shortestLifetime = pick(limits, "shortestLifetime");
-    return { name, kind, group, limits: { leafLifetime, shortestLifetime }, certificateDefaults };
+function selectIssuer(
+    { name, kind, group, type, limits, certificateDefaults }: IssuerArgs,
+    leafLifetime?: pulumi.Input<string>,
+) {
+    const demands = {
+        keyType: pick(limits, "keyType"),
+        keyBits: pick(limits, "keyBits"),
+        requireCommonName: pick(limits, "requireCommonName"),
+    };
+    return { name, kind, group, type, limits: { ...demands, leafLifetime }, certificateDefaults };
 }
 
 function buildCertificate(
@@ -192,10 +198,13 @@ function buildCertificate(
     hostnames: pulumi.Input<pulumi.Input<string>[]>,
 ): ObjectInputs {
     const { gate } = context;
-    const inputs = gate({ secretName, certificateArgs, issuer: selectIssuer(issuer), hostnames });
-    const spec = inputs.apply(({ secretName, certificateArgs, issuer, hostnames }) => {
+    const selected = selectIssuer(issuer, pick(issuer.limits, "leafLifetime"));
+    const inputs = gate({ secretName, certificateArgs, issuer: selected, hostnames });
+    const spec = inputs.apply(async ({ secretName, certificateArgs, issuer, hostnames }) => {
         const hosts = hostnames.map((hostname) => ({ hostname, secretName, hasOwnCertificate: false }));
-        return buildCertificateSpec(resolveCertificate(secretName, certificateArgs, issuer, hosts));
+        const certificate = resolveCertificate(secretName, certificateArgs, issuer, hosts);
+        const key = findKeyToKeep(await context.deployed.readChildren(), certificate) ?? certificate.key;
+        return buildCertificateSpec({ ...certificate, key });
     });
     return { metadata: buildMetadata(context, secretName), spec };
 }

@@ -3,7 +3,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { formatGoDuration } from "../api/durations";
 import { CERT_MANAGER_GROUP } from "../api/issuer";
 import type { KubernetesObject, Metadata } from "../api/object";
-import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 import type { AddressArgs, InfrastructureArgs, ParentGatewayArgs } from "./args";
 import type { Certificate } from "./certificates";
 import { REDIRECT_LISTENER, type Listener } from "./listeners";
@@ -125,14 +124,6 @@ function buildAllowedNamespaces(allowed: Listener["allowedRoutes"]): object {
         : { from: "Selector", selector: { matchLabels: allowed.matchLabels } };
 }
 
-const PRIVATE_KEY_SPECS: Readonly<Record<KeyAlgorithm, { algorithm: string; size: number }>> = {
-    "EC-P256": { algorithm: "ECDSA", size: 256 },
-    "EC-P384": { algorithm: "ECDSA", size: 384 },
-    "RSA-2048": { algorithm: "RSA", size: 2048 },
-    "RSA-3072": { algorithm: "RSA", size: 3072 },
-    "RSA-4096": { algorithm: "RSA", size: 4096 },
-};
-
 export function buildCertificateManifest(common: CommonSettings, certificate: Certificate): KubernetesObject {
     return {
         apiVersion: "cert-manager.io/v1",
@@ -143,7 +134,7 @@ export function buildCertificateManifest(common: CommonSettings, certificate: Ce
 }
 
 export function buildCertificateSpec(certificate: Certificate): Spec {
-    const { secretName, issuer, dnsNames, commonName, duration, keyAlgorithm } = certificate;
+    const { secretName, issuer, dnsNames, commonName, duration, key } = certificate;
     const { renewBefore, renewBeforePercentage } = certificate;
     return {
         secretName,
@@ -153,7 +144,7 @@ export function buildCertificateSpec(certificate: Certificate): Spec {
         ...(commonName !== undefined && { commonName }),
         dnsNames,
         issuerRef: { group: issuer.group ?? CERT_MANAGER_GROUP, kind: issuer.kind, name: issuer.name },
-        privateKey: { ...PRIVATE_KEY_SPECS[keyAlgorithm], rotationPolicy: "Always" },
+        privateKey: { ...key, rotationPolicy: "Always" },
         // No "client auth": public CAs no longer issue certificates with that usage.
         usages: ["digital signature", "server auth"],
         revisionHistoryLimit: 1,

@@ -1,24 +1,13 @@
 /** Computes the Kubernetes manifests and the warnings that follow from the checked arguments of GatewayTls. */
-import type { Issuer } from "../api/issuer";
 import type { KubernetesObject } from "../api/object";
 import { buildAlertsManifest } from "./alerts";
-import {
-    buildIssuerAnnotations,
-    findMisspeltPrefixWarnings,
-    findRenewalAnnotationWarnings,
-    buildRenewalAnnotations,
-} from "./annotations";
+import { buildIssuerAnnotations, findMisspeltPrefixWarnings, buildDefaultAnnotations } from "./annotations";
 import type { GatewayTlsArgs } from "./args";
-import {
-    resolveCertificate,
-    listMonitoredCertificates,
-    findCoveringWildcard,
-    type Certificate,
-} from "./certificates";
-import { findDuplicates } from "./checks/fields";
+import { resolveCertificate, listMonitoredCertificates, type Certificate } from "./certificates";
+import { findCertificateWarnings } from "./checks/certificate-warnings";
 import type { KnownSettings } from "./checks/gateway-schema";
 import { findNameWarnings } from "./checks/name-warnings";
-import { listManagedListeners, getHttpsPort, getRedirectPort, type Listener } from "./listeners";
+import { listManagedListeners, getHttpsPort, getRedirectPort } from "./listeners";
 import {
     buildCertificateManifest,
     buildGatewayManifest,
@@ -26,7 +15,6 @@ import {
     buildRouteManifest,
     type CommonSettings,
 } from "./manifests";
-import { findEarlyRenewalWarnings } from "./renewal";
 import { groupRedirects } from "./routes";
 import { assignSecrets } from "./secrets";
 
@@ -34,6 +22,8 @@ import { assignSecrets } from "./secrets";
 export interface GatewayPlan {
     readonly gateway: KubernetesObject;
     readonly certificates: Readonly<Record<string, KubernetesObject>>;
+    /** What `certificates` is built from. `findKeyToKeep` may replace a key that is only assumed. */
+    readonly certificateSettings: readonly Certificate[];
     readonly routes: Readonly<Record<string, KubernetesObject>>;
     /** The HTTPRoutes that redirect HTTP to HTTPS. */
     readonly redirects: readonly KubernetesObject[];
@@ -51,10 +41,9 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
     const { namespace, issuer, annotations, routes } = args;
     const { gatewayName, listeners, declared: argsBySecret } = assignSecrets(name, args);
     const httpPort = getRedirectPort(args);
-    const certificates = Object.entries(argsBySecret ?? {}).map(([secretName, certificateArgs]) => ({
-        certificateArgs,
-        certificate: resolveCertificate(secretName, certificateArgs, issuer, listeners),
-    }));
+    const certificates = Object.entries(argsBySecret ?? {}).map(([secretName, certificateArgs]) =>
+        resolveCertificate(secretName, certificateArgs, issuer, listeners),
+    );
     const common: CommonSettings = {
         namespace,
         gatewayName,
@@ -81,16 +70,16 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
         gateway: buildGatewayManifest(common, gatewaySettings, {
             ...(hasIssuerAnnotation(args, args.secretPerListener === true) &&
                 buildIssuerAnnotations(issuer, listeners)),
-            ...(argsBySecret === undefined &&
-                buildRenewalAnnotations(issuer.certificateDefaults?.renewBeforePercentage, annotations)),
+            ...(argsBySecret === undefined && buildDefaultAnnotations(issuer, annotations)),
             ...annotations,
         }),
         certificates: Object.fromEntries(
-            certificates.map(({ certificate }) => [
+            certificates.map((certificate) => [
                 certificate.secretName,
                 buildCertificateManifest(common, certificate),
             ]),
         ),
+        certificateSettings: certificates,
         routes: Object.fromEntries(
             Object.entries(routes).map(([route, routeArgs]) => [
                 route,
@@ -111,19 +100,7 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
         warnings: [
             ...findNameWarnings(gatewayName, listeners),
             ...findMisspeltPrefixWarnings(annotations),
-            ...(argsBySecret === undefined
-                ? [
-                      ...findAnnotationWarnings(listeners, issuer, args.secretPerListener),
-                      ...findRenewalAnnotationWarnings(annotations, issuer),
-                  ]
-                : certificates.flatMap(({ certificate, certificateArgs }) => [
-                      ...findRedundantNameWarnings(certificate),
-                      ...findEarlyRenewalWarnings(
-                          `certificates["${certificate.secretName}"].renewBefore`,
-                          certificateArgs.renewBefore,
-                          certificate.issuer,
-                      ),
-                  ])),
+            ...findCertificateWarnings(args, { gatewayName, listeners, declared: argsBySecret }),
         ],
     };
 }
@@ -141,50 +118,4 @@ export function hasIssuerAnnotation(
     return isPerListener
         ? listManagedListeners(listeners).length === listeners.length
         : certificates === undefined;
-}
-
-/** Warns about pitfalls of the certificates that cert-manager creates from the Gateway's annotation. */
-function findAnnotationWarnings(
-    listeners: readonly Listener[],
-    { certificateDefaults }: Issuer,
-    secretPerListener: boolean | undefined,
-): readonly string[] {
-    const secrets = listeners
-        .filter(({ hasOwnCertificate }) => !hasOwnCertificate)
-        .map(({ secretName }) => secretName);
-    if (certificateDefaults?.commonName === true && new Set(secrets).size > 1) {
-        return [
-            "With several secrets, certificates issued through the Gateway's annotation have no common name, which Vault roles reject by default. Declare them in `certificates`, or set secretPerListener: true.",
-        ];
-    }
-    const wildcardWarnings = findSharedWildcardWarnings(listeners);
-    const [sharedSecretName] = findDuplicates(secrets);
-    if (wildcardWarnings.length > 0) return wildcardWarnings;
-    if (secretPerListener !== undefined || sharedSecretName === undefined) return [];
-    return [
-        `Listeners share the certificate in "${sharedSecretName}", so browsers may send requests for one listener to another, which answers 404 or 421. Set secretPerListener: true for separate certificates, or false to keep sharing one.`,
-    ];
-}
-
-/** Warns if a certificate lists both a name and a wildcard that covers it. */
-function findRedundantNameWarnings({ secretName, dnsNames }: Certificate): readonly string[] {
-    return dnsNames.flatMap((name) => {
-        const wildcard = findCoveringWildcard(name, dnsNames);
-        if (wildcard === undefined) return [];
-        const warning = `certificates["${secretName}"] is for "${name}" and "${wildcard}", which Let's Encrypt rejects. Remove the first: the wildcard covers it.`;
-        return [warning];
-    });
-}
-
-/** Warns if a listener shares its certificate with a wildcard listener that covers its host name. */
-function findSharedWildcardWarnings(listeners: readonly Listener[]): readonly string[] {
-    return listeners.flatMap(({ hostname, secretName, hasOwnCertificate }) => {
-        const certificateHosts = listeners
-            .filter((other) => other.secretName === secretName)
-            .map((other) => other.hostname);
-        const wildcard = findCoveringWildcard(hostname, certificateHosts);
-        if (wildcard === undefined || hasOwnCertificate) return [];
-        const warning = `"${hostname}" and "${wildcard}" are in the same certificate, which Let's Encrypt rejects. Set secretPerListener: true, or use another secret for one of the listeners.`;
-        return [warning];
-    });
 }

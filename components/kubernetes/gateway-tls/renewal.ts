@@ -1,5 +1,6 @@
 /** Resolves and validates how long a Gateway's certificate is valid, and when cert-manager renews it. */
-import { describeIssuer, getMaxLifetime, type Issuer } from "../api/issuer";
+import { formatGoDuration } from "../api/durations";
+import { describeIssuer, getMaxLifetime, isVaultIssuer, type Issuer } from "../api/issuer";
 import { DURATION_FORMAT, tryParseDuration } from "../../../provider/shared/duration";
 import type { CheckFailure } from "../../../provider/engine/resource";
 
@@ -20,7 +21,8 @@ export interface CertificateTiming {
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 const DEFAULT_DURATION = 2_160 * HOUR_MS;
-const DEFAULT_RENEW_BEFORE = 360 * HOUR_MS;
+/** Issuers backdate a certificate, Vault by 30s by default, and cert-manager counts that as part of its lifetime. */
+const MAX_BACKDATING = HOUR_MS;
 /** The minimums that cert-manager's webhook enforces. Source: its pkg/apis/certmanager/v1/const.go. */
 const MIN_DURATION = HOUR_MS;
 const MIN_RENEW_BEFORE = 5 * MINUTE_MS;
@@ -37,20 +39,22 @@ export function resolveTiming(args: TimingArgs, issuer: Issuer): CertificateTimi
     if (renewBefore !== undefined) return { duration, renewBefore, renewBeforePercentage: undefined };
     const renewBeforePercentage =
         args.renewBeforePercentage ?? issuer.certificateDefaults?.renewBeforePercentage;
-    // An issuer with a `shortestLifetime` may grant less time than requested, so a fixed `renewBefore` is unsafe.
-    const usesRenewBefore =
-        renewBeforePercentage === undefined && issuer.limits?.shortestLifetime === undefined;
-    const thirdOfDuration = Math.floor(duration / 3 / MINUTE_MS) * MINUTE_MS;
-    return {
-        duration,
-        renewBefore: usesRenewBefore ? Math.min(DEFAULT_RENEW_BEFORE, thirdOfDuration) : undefined,
-        renewBeforePercentage,
-    };
+    return { duration, renewBefore: undefined, renewBeforePercentage };
 }
 
-/** Validates the settings. Each failure's `property` is a key of `TimingArgs`. */
-export function validateCertificateTiming(args: TimingArgs, issuer: Issuer): readonly CheckFailure[] {
-    const timing = resolveTiming(args, issuer);
+/**
+ * Validates the settings. Each failure's `property` is a key of `TimingArgs`.
+ * @param isAnnotated whether they are annotations, where the default validity does not follow the issuer
+ */
+export function validateCertificateTiming(
+    args: TimingArgs,
+    issuer: Issuer,
+    isAnnotated = false,
+): readonly CheckFailure[] {
+    const timing = {
+        ...resolveTiming(args, issuer),
+        ...(isAnnotated && args.validity === undefined && { duration: DEFAULT_DURATION }),
+    };
     const validityProblem =
         checkDurationSyntax(args.validity) ?? checkValidity(args, timing.duration, issuer);
     // `renewBefore` can only be compared with a well-formed validity.
@@ -67,6 +71,10 @@ export function validateCertificateTiming(args: TimingArgs, issuer: Issuer): rea
                   ? checkRenewalMargin(timing)
                   : undefined,
     };
+    return listReasons(reasons);
+}
+
+function listReasons(reasons: Readonly<Record<string, string | undefined>>): readonly CheckFailure[] {
     return Object.entries(reasons).flatMap(([property, reason]) =>
         reason === undefined ? [] : [{ property, reason }],
     );
@@ -79,7 +87,12 @@ function checkDurationSyntax(text: string | undefined): string | undefined {
 
 function checkValidity(args: TimingArgs, duration: number, issuer: Issuer): string | undefined {
     if (duration < MIN_DURATION) return "Too short. cert-manager requires at least 1h.";
-    if (args.validity === undefined || duration <= (getMaxLifetime(issuer) ?? duration)) return undefined;
+    // Vault and ACME servers grant their maximum instead. Other issuers may reject the request.
+    return isVaultIssuer(issuer) || issuer.type === "acme" ? undefined : checkMaxLifetime(args, issuer);
+}
+
+function checkMaxLifetime({ validity }: TimingArgs, issuer: Issuer): string | undefined {
+    if ((toMilliseconds(validity) ?? 0) <= (getMaxLifetime(issuer) ?? Infinity)) return undefined;
     return `It is longer than ${String(issuer.limits?.leafLifetime)}, the maximum of the ${describeIssuer(issuer)}. Use a shorter time, or remove it.`;
 }
 
@@ -88,6 +101,9 @@ function checkRenewBefore({ duration, renewBefore }: CertificateTiming, issuer: 
     if (renewBefore < MIN_RENEW_BEFORE) return "Too short. cert-manager requires at least 5m.";
     if (renewBefore >= duration)
         return "It is not shorter than the validity of the certificate, so it would be renewed endlessly. Use a shorter time.";
+    const excess = renewBefore - (getMaxLifetime(issuer) ?? Infinity);
+    if (excess >= 0 && excess <= MAX_BACKDATING)
+        return `Certificates of the ${describeIssuer(issuer)} last only ${String(issuer.limits?.leafLifetime)}, so they would be renewed endlessly. Remove it, or use a shorter time.`;
     if (renewBefore < (toMilliseconds(issuer.limits?.shortestLifetime) ?? Infinity)) return undefined;
     return `${describeShortestLifetime(issuer)}, so this value must be shorter. Remove it, or renew by a percentage.`;
 }
@@ -104,15 +120,26 @@ function describeShortestLifetime(issuer: Issuer): string {
     return `Certificates of the ${describeIssuer(issuer)} may last only ${String(issuer.limits?.shortestLifetime)}`;
 }
 
-/** Warns if `renewBefore` would renew the issuer's shortest certificates in the first third of their lifetime. */
-export function findEarlyRenewalWarnings(
-    property: string,
-    renewBefore: string | undefined,
-    issuer: Issuer,
-): readonly string[] {
-    const shortestLifetimeMs = toMilliseconds(issuer.limits?.shortestLifetime) ?? Infinity;
-    if ((toMilliseconds(renewBefore) ?? 0) * 3 <= shortestLifetimeMs * 2) return [];
-    return [
-        `${property}: ${describeShortestLifetime(issuer)}, so this renews them soon after they are issued, and may reach the issuer's rate limits. Remove the setting, or renew by a percentage.`,
-    ];
+/** Warns about settings that have passed validation. Each `property` is a key of `TimingArgs`. */
+export function findTimingWarnings(args: TimingArgs, issuer: Issuer): readonly CheckFailure[] {
+    return listReasons({
+        validity: checkMaxLifetime(args, issuer),
+        renewBefore: findRenewalRisk(resolveTiming(args, issuer), issuer),
+    });
+}
+
+/** Warns if `renewBefore` may renew a certificate in the first third of the lifetime that it really gets. */
+function findRenewalRisk({ duration, renewBefore }: CertificateTiming, issuer: Issuer): string | undefined {
+    if (renewBefore === undefined) return undefined;
+    const granted = toMilliseconds(issuer.limits?.shortestLifetime) ?? getMaxLifetime(issuer);
+    const lifetime = Math.min(duration, granted ?? duration);
+    if (renewBefore * 3 > lifetime * 2) {
+        const effect =
+            renewBefore > lifetime
+                ? "cert-manager ignores this"
+                : "this renews them soon after they are issued, and may reach the issuer's rate limits";
+        return `The certificates may last only ${formatGoDuration(lifetime)}, so ${effect}. Remove the setting, or renew by a percentage.`;
+    }
+    if (granted !== undefined) return undefined;
+    return `If the ${describeIssuer(issuer)} grants only about this much time, cert-manager issues certificates in a loop. Remove the setting, or set the issuer's limits.leafLifetime.`;
 }

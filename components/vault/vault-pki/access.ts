@@ -14,7 +14,12 @@ import { normalizeBoundCidrs } from "./auth/cidrs";
 import { APP_ROLE_SUCCESSORS, getWorkloadPolicySuffix } from "./auth/workload-roles";
 import { getSigningEnd, type ValidatedIssuer } from "./authority/issuer";
 import type { AppRoleSettings, VaultPkiSettings } from "./settings";
-import { readFlag, readText, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
+import {
+    readDuration,
+    readFlag,
+    readText,
+    type UncheckedArguments,
+} from "../../shared/access/unchecked-arguments";
 import type { Setting } from "../../../provider/shared/access/unchecked";
 import { isObject } from "../../shared/arguments/type-guards";
 import { APP_ROLE_PROPERTIES } from "./schema";
@@ -174,14 +179,17 @@ export function describeSecretIdExpiry(
     };
 }
 
-const SIGN_PATH_RISK = "whether clients in other stacks have the new `signPath`";
-const REQUEST_RISK = "which certificates clients request";
+const SIGN_PATH_RISK =
+    "whether clients in other stacks have the new `signPath`. Their renewals fail until they do";
+const REQUEST_RISK =
+    "which certificates clients request. Deploy the new `limits` in other stacks that use this role, or their next renewal may fail";
 
 export const PKI_UNCHECKED: UncheckedArguments = {
     mount: [readText(), SIGN_PATH_RISK],
     role: [readText(), SIGN_PATH_RISK],
     domains: [readDomains, REQUEST_RISK],
     leafKeyType: [readKeyTypes, REQUEST_RISK],
+    leafLifetime: [readDuration("90d"), REQUEST_RISK],
     allowClientAuth: [readFlag, REQUEST_RISK],
     allowWildcards: [readFlag, REQUEST_RISK],
     allowBareDomains: [readFlag, REQUEST_RISK],

@@ -26,7 +26,7 @@ export interface VaultPkiSettings extends Omit<
     /** The number of the CA's current key, followed by that of the previous key if there is one. */
     readonly generations: readonly number[];
     /** The limits on the certificates that the role issues. */
-    readonly limits: Required<Omit<IssuerLimits, "shortestLifetime" | "allowClientAuth">>;
+    readonly limits: Required<Omit<IssuerLimits, "shortestLifetime">>;
     /** `limits.leafLifetime` in seconds. */
     readonly leafLifetime: number;
 
@@ -38,13 +38,28 @@ export interface VaultPkiSettings extends Omit<
     readonly drill: AppRoleSettings | undefined;
 }
 
+const MIN_KEY_BITS = { any: 0, rsa: 2048, ec: 256, ed25519: 0 } as const;
+
 export function resolvePkiSettings(args: ParsedPkiArgs): VaultPkiSettings {
     const { generation, leafLifetime, allowWildcards, allowBareDomains, certManager, snapshot, drill } = args;
     const canaryMount = findCanary(args)?.path;
     return {
         ...args,
         generations: generation > 1 ? [generation, generation - 1] : [generation],
-        limits: { domains: listDomains(args), allowWildcards, allowBareDomains, leafLifetime },
+        limits: {
+            domains: listDomains(args),
+            allowWildcards,
+            allowBareDomains,
+            allowSubdomains: true,
+            leafLifetime,
+            allowClientAuth: args.allowClientAuth,
+            keyType: args.leafKeyType,
+            keyBits: MIN_KEY_BITS[args.leafKeyType],
+            // Names belong in the subject alternative name, and most requests have no common name.
+            requireCommonName: false,
+            allowIpSans: false,
+            allowSubjectSerialNumber: false,
+        },
         leafLifetime: toSeconds(leafLifetime),
         canaryMount,
         certManager: certManager && resolveAppRole(certManager),

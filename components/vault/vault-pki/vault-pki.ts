@@ -63,7 +63,7 @@ export class VaultPki extends GateComponent {
     public readonly workloadRoles: PkiWorkloadRoles;
     /** Path of the canary's mount, for VaultBackup's `vault.canaryMount`; undefined if no client takes snapshots. */
     public readonly canaryMount: string | undefined;
-    /** The role's limits on certificates. Pass them to CertIssuers, so that previews can check GatewayTls's hosts. */
+    /** The role's limits on certificates. Pass them to CertIssuers, so that GatewayTls's certificates follow the role. */
     public readonly limits: IssuerLimits;
 
     /** @param signIssuer only for DevelopmentVault, which signs the issuer in the same deployment */
@@ -192,7 +192,6 @@ export class VaultPki extends GateComponent {
  * Sets every input of the PKI role, because the Vault provider's defaults allow localhost, wildcards and IP addresses.
  */
 function buildRoleArgs(settings: VaultPkiSettings): Vault.pkisecret.SecretBackendRoleArgs {
-    const minKeyBits = { any: 0, rsa: 2048, ec: 256, ed25519: 0 } as const;
     const lifetime = String(settings.leafLifetime);
     return {
         backend: settings.mount,
@@ -203,22 +202,21 @@ function buildRoleArgs(settings: VaultPkiSettings): Vault.pkisecret.SecretBacken
         organizations: [settings.organization],
         countries: [settings.country],
         allowedDomains: [...settings.limits.domains],
-        allowSubdomains: true,
+        allowSubdomains: settings.limits.allowSubdomains,
         allowBareDomains: settings.limits.allowBareDomains,
         allowWildcardCertificates: settings.limits.allowWildcards,
         allowAnyName: false,
         allowGlobDomains: false,
         allowedDomainsTemplate: false,
         allowLocalhost: false,
-        allowIpSans: false,
+        allowIpSans: settings.limits.allowIpSans,
         enforceHostnames: true,
         cnValidations: ["hostname"],
-        // Names belong in the subject alternative name, and most requests have no common name.
-        requireCn: false,
+        requireCn: settings.limits.requireCommonName,
         useCsrCommonName: true,
         useCsrSans: true,
-        keyType: settings.leafKeyType,
-        keyBits: minKeyBits[settings.leafKeyType],
+        keyType: settings.limits.keyType,
+        keyBits: settings.limits.keyBits,
         // Enough for TLS 1.2 and 1.3 with every kind of key.
         keyUsages: ["DigitalSignature"],
         serverFlag: true,

@@ -176,7 +176,7 @@ describe("certificates at a Gateway", function () {
         });
         assert.deepEqual(
             [secretName, dnsNames, duration, renewBefore],
-            ["private-gateway-tls", ["harbor.priv.cloud.example.org"], "2160h", "360h"],
+            ["private-gateway-tls", ["harbor.priv.cloud.example.org"], "2160h", undefined],
         );
         assert.deepEqual(issuerRef, { name: "vault", kind: "ClusterIssuer", group: "cert-manager.io" });
         const issuer = await spec({ ...certificate, kind: "ClusterIssuer", name: "vault" });

@@ -7,13 +7,13 @@ import { isIP } from "node:net";
 import { z } from "zod";
 import { tryParseDuration } from "../../../../provider/shared/duration";
 import { tryParseJson } from "../../../../provider/shared/json";
-import { checkIssuerAllowsHost, describeIssuer, type Issuer } from "../../api/issuer";
+import { checkIssuerAllowsHost, describeIssuer, isVaultIssuer, type Issuer } from "../../api/issuer";
 import { isHostName } from "../../api/names";
 
 type ValueCheck = (value: string, issuer: Issuer) => string | undefined;
 
-/** cert-manager's names for key usages and extended key usages. */
-const USAGES = [
+/** cert-manager's names for key usages. */
+const KEY_USAGES = [
     "signing",
     "digital signature",
     "content commitment",
@@ -24,6 +24,10 @@ const USAGES = [
     "crl sign",
     "encipher only",
     "decipher only",
+];
+/** The same, with the extended key usages. */
+const USAGES = [
+    ...KEY_USAGES,
     "any",
     "server auth",
     "client auth",
@@ -71,12 +75,39 @@ function checkHostNames(value: string, issuer: Issuer): string | undefined {
     return undefined;
 }
 
-function checkCommonName(value: string, issuer: Issuer): string | undefined {
-    if (Buffer.byteLength(value) > 64)
-        return "It has more than 64 bytes. Remove it: clients ignore the common name.";
-    return isHostName(value)
-        ? checkIssuerAllowsHost(issuer, value)
-        : "Issuers reject a common name that is not a host name. Remove it: clients ignore the common name.";
+function checkCommonName(value: string): string | undefined {
+    if (Buffer.byteLength(value) <= 64) return undefined;
+    return "It has more than 64 bytes. Remove it: clients ignore the common name.";
+}
+
+function checkEmailAddresses(value: string, issuer: Issuer): string | undefined {
+    const addresses = value.split(",");
+    if (!addresses.every((address) => /^[^@\s,]+@[^@\s,]+$/.test(address)))
+        return "Use email addresses, separated by commas without spaces.";
+    if (!isVaultIssuer(issuer)) return undefined;
+    return addresses.flatMap((address) => checkIssuerAllowsHost(issuer, address) ?? [])[0];
+}
+
+function checkIpAddresses(value: string, issuer: Issuer): string | undefined {
+    if (value.split(",").some((address) => isIP(address) === 0))
+        return "Use IP addresses, separated by commas without spaces.";
+    if (issuer.limits?.allowIpSans !== false) return undefined;
+    return `The ${describeIssuer(issuer)} does not issue for IP addresses. Remove the annotation.`;
+}
+
+function checkSerialNumber(value: string, issuer: Issuer): string | undefined {
+    if (value === "" || issuer.limits?.allowSubjectSerialNumber !== false) return undefined;
+    return `The ${describeIssuer(issuer)} does not sign a subject with a serial number. Remove the annotation.`;
+}
+
+/** Warns about a valid annotation that a Vault role ignores, or probably rejects. */
+export function findValueWarning(key: string, value: string, issuer: Issuer): string | undefined {
+    if (!isVaultIssuer(issuer)) return undefined;
+    if (key === "usages" && value.includes("client auth") && issuer.limits?.allowClientAuth === false)
+        return `The ${describeIssuer(issuer)} leaves "client auth" out of its certificates. Remove that usage, or allow it in the role.`;
+    if (key === "subject-serialnumber" && issuer.limits?.allowSubjectSerialNumber === undefined)
+        return "By default, a Vault role rejects it. Remove it, or set the issuer's limits.allowSubjectSerialNumber if the role allows it.";
+    return undefined;
 }
 
 function checkUsages(value: string, issuer: Issuer): string | undefined {
@@ -84,9 +115,13 @@ function checkUsages(value: string, issuer: Issuer): string | undefined {
     const unknownUsage = usages.find((usage) => !USAGES.includes(usage));
     if (unknownUsage !== undefined)
         return `Unknown usage ${JSON.stringify(unknownUsage.slice(0, 40))}. cert-manager supports ${USAGES.join(", ")}.`;
+    // Vault takes the usages from its role, whatever the request says.
+    if (isVaultIssuer(issuer)) return undefined;
     if (usages.includes("client auth") && issuer.limits?.allowClientAuth === false)
         return `The ${describeIssuer(issuer)} does not issue for "client auth". Remove that usage, and get certificates for clients from a private issuer.`;
-    if (usages.includes("server auth")) return undefined;
+    // A certificate without any extended key usage is valid for all purposes.
+    if (usages.includes("server auth") || usages.every((usage) => KEY_USAGES.includes(usage)))
+        return undefined;
     return 'Without "server auth", clients reject the certificate of a server. Add that usage, or remove the annotation.';
 }
 
@@ -104,14 +139,8 @@ const VALUE_CHECKS: Readonly<Record<string, ValueCheck>> = {
     "alt-names": checkHostNames,
     "common-name": checkCommonName,
     duration: checkDuration,
-    "email-sans": (value) =>
-        value.split(",").every((address) => /^[^@\s,]+@[^@\s,]+$/.test(address))
-            ? undefined
-            : "Use email addresses, separated by commas without spaces.",
-    "ip-sans": (value) =>
-        value.split(",").every((address) => isIP(address) !== 0)
-            ? undefined
-            : "Use IP addresses, separated by commas without spaces.",
+    "email-sans": checkEmailAddresses,
+    "ip-sans": checkIpAddresses,
     "private-key-algorithm": requireOneOf("RSA", "ECDSA", "Ed25519"),
     "private-key-encoding": requireOneOf("PKCS1", "PKCS8"),
     "private-key-rotation-policy": requireOneOf("Always", "Never"),
@@ -119,6 +148,7 @@ const VALUE_CHECKS: Readonly<Record<string, ValueCheck>> = {
     "renew-before-percentage": requireInteger(1, 99),
     "revision-history-limit": requireInteger(1, 2_147_483_647),
     "secret-template": checkSecretTemplate,
+    "subject-serialnumber": checkSerialNumber,
     usages: checkUsages,
 };
 

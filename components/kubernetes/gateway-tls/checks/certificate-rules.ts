@@ -1,9 +1,9 @@
 /** Checks that each listener of a Gateway gets a certificate that covers it, and that its issuer can issue. */
 import { ifKnown, isGiven, knownEntries, refuseAll } from "../../../shared/arguments/rules";
 import { checkIssuerAllowsHost } from "../../api/issuer";
-import { certificateCovers, isSubdomain } from "../../api/names";
-import { resolveDnsNames } from "../certificates";
+import { certificateCovers, isSubdomain, listenerAccepts } from "../../api/names";
 import { validateCertificateTiming } from "../renewal";
+import { listRequests, REQUEST_CHECKS } from "./certificate-requests";
 import { checkOwnCertificates } from "./own-certificates";
 import type { PlanRule } from "../secrets";
 
@@ -30,7 +30,7 @@ const checkIssuerLimits: PlanRule = ({ issuer }, { listeners, declared }, refuse
         if (reason !== undefined) refuse(property, reason);
     };
     for (const [index, listener] of listeners.entries())
-        if (!listener.hasOwnCertificate)
+        if (!listener.hasOwnCertificate && !isGiven(declared?.[listener.secretName] ?? {}, "dnsNames"))
             checkHost(`listeners[${index}].hostname`, listener.secretName, ifKnown(listener, "hostname"));
     for (const [secret, { dnsNames }] of knownEntries(declared))
         for (const [index, host] of knownEntries(dnsNames))
@@ -50,8 +50,12 @@ const checkDeclaredSecrets: PlanRule = ({ certificates }, { listeners }, refuse)
         refuse(`listeners[${index}].tls.certificateRefs`, reason);
     }
     const unused = "No listener uses it. Add it to a listener's tls.certificateRefs, or remove it.";
+    // With dnsNames, it can be issued before a listener uses it.
     for (const secret of secrets)
-        if (!listeners.some(({ secretName }) => secretName === secret))
+        if (
+            !listeners.some(({ secretName }) => secretName === secret) &&
+            !ifKnown(certificates, secret)?.dnsNames?.length
+        )
             refuse(`certificates["${secret}"]`, unused);
 };
 
@@ -62,20 +66,20 @@ const checkCoverage: PlanRule = ({ certificates }, { listeners }, refuse) => {
             certificates?.[listener.secretName]?.dnsNames,
         ];
         if (listener.hasOwnCertificate || hostname === undefined || dnsNames === undefined) continue;
-        if (dnsNames.some((dnsName) => certificateCovers(dnsName, hostname))) continue;
+        // A wildcard listener serves those of its hosts that the certificate lists.
+        if (dnsNames.some((name) => certificateCovers(name, hostname) || listenerAccepts(hostname, name)))
+            continue;
         const reason = `None of them covers "${hostname}", which the listener "${listener.name}" serves with this certificate ("*" covers exactly one label). Add it, or remove dnsNames.`;
         refuse(`certificates["${listener.secretName}"].dnsNames`, reason);
     }
 };
 
-const checkCommonNames: PlanRule = ({ certificates }, { listeners }, refuse) => {
-    for (const [secret, certificate] of knownEntries(certificates)) {
-        const name = ifKnown(certificate, "commonName");
-        if (name === undefined || resolveDnsNames(secret, certificate, listeners).includes(name)) continue;
-        const reason = `"${name}" is not in dnsNames, and issuers reject that. Add it there, or remove it.`;
-        refuse(`certificates["${secret}"].commonName`, reason);
+const requestRules = REQUEST_CHECKS.map((check): PlanRule => (args, plan, refuse) => {
+    for (const request of listRequests(args, plan)) {
+        const problem = check(request);
+        if (problem?.isFatal === true) refuse(problem.property, problem.reason);
     }
-};
+});
 
 const checkTiming: PlanRule = ({ issuer }, { declared }, refuse) => {
     for (const [secret, certificate] of knownEntries(declared)) {
@@ -90,6 +94,6 @@ export const CERTIFICATE_RULES = [
     checkIssuerLimits,
     checkDeclaredSecrets,
     checkCoverage,
-    checkCommonNames,
+    ...requestRules,
     checkTiming,
 ];

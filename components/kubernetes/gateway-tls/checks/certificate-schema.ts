@@ -7,6 +7,7 @@ import { allowNoValue, schemaFor } from "../../../shared/arguments/schema";
 import { durationField } from "../../api/fields";
 import { CERT_MANAGER_GROUP } from "../../api/issuer";
 import { isSubdomain } from "../../api/names";
+import { keyBitsRule } from "../../api/private-keys";
 import type { CertificateArgs, CertificateDefaultsArgs, IssuerArgs, IssuerLimitsArgs } from "../args";
 import { hostNamesField } from "./fields";
 
@@ -15,11 +16,13 @@ export const MAX_COMMON_NAME_BYTES = 64;
 
 const lifetimeField = durationField("90d");
 const percentageField = integerField(1, 99, "Use a whole number from 1 to 99, such as 33.");
-const limitsSchema = schemaFor<IssuerLimitsArgs>().fields({
-    domains: z.array(z.string({ error: ({ input }) => (input === undefined ? NO_VALUE : undefined) })),
-    leafLifetime: lifetimeField,
-    shortestLifetime: lifetimeField,
-});
+const limitsSchema = schemaFor<IssuerLimitsArgs>()
+    .fields({
+        domains: z.array(z.string({ error: ({ input }) => (input === undefined ? NO_VALUE : undefined) })),
+        leafLifetime: lifetimeField,
+        shortestLifetime: lifetimeField,
+    })
+    .check(keyBitsRule);
 const defaultsSchema = schemaFor<CertificateDefaultsArgs>().fields({
     renewBeforePercentage: percentageField,
 });
@@ -33,6 +36,7 @@ export const issuerSchema = schemaFor<IssuerArgs>()
         ),
         // An issuer of CertIssuers may lack any of these. The issuer enforces its limits itself.
         namespace: allowNoValue(z.string()),
+        type: allowNoValue(z.string()),
         limits: allowNoValue(limitsSchema),
         certificateDefaults: allowNoValue(defaultsSchema),
         waitForCertificates: allowNoValue(z.boolean()),

@@ -83,6 +83,7 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
     "roles.*.path": "/other/",
     pathPrefix: "/other",
     port: 8443,
+    keyBits: 3072,
     redirectHttp: true,
     "tls.mode": "Terminate",
     "certificateRefs.*.kind": "Secret",

@@ -22,7 +22,7 @@ export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
     "\\.tags\\b": "Pulumi leaves out a tag without a value.",
     "\\.saml\\.formerMetadata$": "There is none between rotations, and without it AWS accepts fewer keys.",
     "^GatewayTls\\.(infrastructure\\.)?labels\\b": "Pulumi leaves out a label without a value.",
-    "^GatewayTls\\..*issuer\\.(namespace|limits(?!\\.domains\\.)|certificateDefaults|waitForCertificates)":
+    "^GatewayTls\\..*issuer\\.(namespace|type|limits(?!\\.domains\\.)|certificateDefaults|waitForCertificates)":
         "An issuer of CertIssuers may lack any of these.",
     "\\.jwt\\.discoveryUrl$": "VaultAccess gives none for a cluster with `publicKeys`.",
     "^VaultBackup\\.pod\\.(labels|annotations|env)\\.": "The pods go without the entry.",

@@ -136,6 +136,7 @@ test("by the chart, with a role of its own and an issuer for Vault in a namespac
         name: "vault",
         kind: "Issuer",
         namespace: "infra",
+        type: "vault",
         limits: { domains: ["priv.example.org"], allowWildcards: false },
     });
 });

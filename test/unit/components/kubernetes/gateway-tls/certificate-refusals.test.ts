@@ -81,8 +81,8 @@ describe("refused, with what to do", () => {
         ],
         [
             "a common name that is not among the names",
-            certificate({ commonName: "web.priv.example.org" }),
-            'certificates["shop-tls"].commonName: "web.priv.example.org" is not in dnsNames, and issuers reject that. Add it there, or remove it.',
+            certificate({ commonName: "web.priv.example.org", issuer: { ...PLAIN, type: "acme" } }),
+            'certificates["shop-tls"].commonName: "web.priv.example.org" is not among the certificate\'s DNS names, and ACME issuers reject that. Add it there, or remove it.',
         ],
         [
             "a duration in words",

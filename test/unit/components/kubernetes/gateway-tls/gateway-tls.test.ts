@@ -51,6 +51,7 @@ test("the least: one listener, whose certificate is issued by the annotation", (
             },
         },
         certificates: {},
+        certificateSettings: [],
         routes: {},
         redirects: [],
         secretNames: ["platform-tls"],
@@ -108,7 +109,6 @@ describe("a certificate that is declared", () => {
                 spec: {
                     secretName: "shop-tls",
                     duration: "2160h",
-                    renewBefore: "360h",
                     dnsNames: ["shop.priv.example.org", "web.priv.example.org"],
                     issuerRef: { group: "cert-manager.io", kind: "ClusterIssuer", name: "vault" },
                     privateKey: { algorithm: "ECDSA", size: 256, rotationPolicy: "Always" },
@@ -128,15 +128,16 @@ describe("a certificate that is declared", () => {
         });
     });
 
-    test("lasts no longer than its issuer's, and is renewed when a third is left where that is sooner", () => {
+    test("lasts no longer than its issuer's, and leaves the time of renewal to cert-manager", () => {
         const of = (leafLifetime: string): unknown =>
             spec({ issuer: { ...PLAIN, limits: { leafLifetime } } });
-        expect(of("397d")).toMatchObject({ duration: "2160h", renewBefore: "360h" });
-        expect(of("47d")).toMatchObject({ duration: "1128h", renewBefore: "360h" });
-        expect(of("45d")).toMatchObject({ duration: "1080h", renewBefore: "360h" });
-        expect(of("24h")).toMatchObject({ duration: "24h", renewBefore: "8h" });
-        expect(of("100m")).toMatchObject({ duration: "100m", renewBefore: "33m" });
-        expect(spec({ validity: "6h" })).toMatchObject({ duration: "6h", renewBefore: "2h" });
+        expect(of("397d")).toMatchObject({ duration: "2160h" });
+        expect(of("47d")).toMatchObject({ duration: "1128h" });
+        expect(of("45d")).toMatchObject({ duration: "1080h" });
+        expect(of("24h")).toMatchObject({ duration: "24h" });
+        expect(of("100m")).toMatchObject({ duration: "100m" });
+        expect(spec({ validity: "6h" })).toMatchObject({ duration: "6h" });
+        expect(of("15d")).not.toHaveProperty("renewBefore");
         expect(spec({ validity: "3601s", renewBefore: "301s" })).toMatchObject({
             duration: "3601s",
             renewBefore: "301s",

@@ -16,7 +16,7 @@ const PERCENTAGE = "cert-manager.io/renew-before-percentage";
 const plan = (changes: object) => parseAndPlan("edge", { ...LEAST, issuer: SHORT, ...changes });
 
 test.each<[object, object, string | undefined, number | undefined]>([
-    [PLAIN, {}, "360h", undefined],
+    [PLAIN, {}, undefined, undefined],
     [PLAIN, { renewBeforePercentage: 25 }, undefined, 25],
     [SHORT, {}, undefined, undefined],
     [BY_SHARE, {}, undefined, 33],

@@ -70,7 +70,7 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
         // The workloads' entries are those of VaultAccess.
         entries: `authMount {certManager,snapshot}.boundCidrs {certManager,snapshot,drill}.name workloads.boundCidrs
             workloads.certManager.{namespace,serviceAccount} workloads.backup.{name,namespace}`,
-        guarded: "signed.{issuer,intermediate,root} keepSigned generation leafLifetime enableAuthMount adopt",
+        guarded: "signed.{issuer,intermediate,root} keepSigned generation enableAuthMount adopt",
         // A secret id that was delivered keeps its lifetime.
         inert: `${CHECK} address revocationUrl reservedNames commonName organization country keyAlgorithm keepOnDestroy
             deletionProtection {certManager,snapshot,drill}.{tokenTtl,secretIdTtl,wrappingTtl,secretIdGeneration}`,
@@ -170,9 +170,9 @@ describe("an unchecked argument", () => {
         ],
         [
             "VaultPki",
-            "mount domains leafKeyType allowWildcards allowBareDomains workloads",
+            "mount domains leafKeyType leafLifetime allowWildcards allowBareDomains workloads",
             { allowWildcards: true, allowBareDomains: true, workloads: {} },
-            { mount: "other", domains: ["web.example.org"], leafKeyType: "ec" },
+            { mount: "other", domains: ["web.example.org"], leafKeyType: "ec", leafLifetime: "30d" },
         ],
         [
             "VaultAccess",

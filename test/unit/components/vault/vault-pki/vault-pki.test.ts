@@ -314,7 +314,14 @@ test("its limits are those of the role", async () => {
         allowWildcards: false,
         allowBareDomains: false,
         leafLifetime: "90d",
+        allowSubdomains: true,
+        allowClientAuth: false,
+        keyType: "any",
+        keyBits: 0,
+        requireCommonName: false,
+        allowIpSans: false,
+        allowSubjectSerialNumber: false,
     });
     const chosen = { allowWildcards: true, allowBareDomains: true, leafLifetime: "30d" };
-    expect((await declare(made, chosen)).pki.limits).toEqual({ domains: [DOMAIN], ...chosen });
+    expect((await declare(made, chosen)).pki.limits).toEqual({ ...pki.limits, ...chosen });
 });

@@ -28,6 +28,7 @@ test.each([
     ["secret-template", '{"labels":{"team":"platform"}}'],
     ["subject-organizations", 'Example, "Another, Inc."'],
     ["usages", "digital signature, server auth"],
+    ["usages", "digital signature, key encipherment"],
 ])("%s may be %s", (key, value) => {
     expect(said(key, { [key]: value })).toBeUndefined();
 });
@@ -37,8 +38,6 @@ test.each([
     ["alt-names", "a.priv.example.org,*.priv.example.org", "is a wildcard"],
     ["alt-names", "a.priv.example.org, b.priv.example.org", 'Invalid host name " b.priv.example.org"'],
     ["alt-names", "", 'Invalid host name ""'],
-    ["common-name", "shop.evil.com", "is not in any domain"],
-    ["common-name", "The Shop", "that is not a host name"],
     ["common-name", `${"x".repeat(60)}.org.x`, "more than 64 bytes"],
     ["email-sans", "ops", "email addresses"],
     ["ip-sans", "10.0.0.256", "IP addresses"],

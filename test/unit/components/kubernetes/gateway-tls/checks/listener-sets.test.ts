@@ -101,5 +101,9 @@ test("listeners that share a certificate are told of, until the program says wha
     expect(notes({})).toEqual([expect.stringContaining('share the certificate in "platform-tls"')]);
     expect(notes({ secretPerListener: false })).toEqual([]);
     expect(notes({ secretPerListener: true })).toEqual([]);
-    expect(notes({ certificates: { "platform-tls": {} } })).toEqual([]);
+    expect(notes({ certificates: { "platform-tls": {} } })).toEqual([
+        expect.stringContaining('share the certificate in "platform-tls"'),
+    ]);
+    expect(notes({ certificates: { "platform-tls": {} }, secretPerListener: false })).toEqual([]);
+    expect(notes({ listeners: [listeners[0], { ...listeners[1], port: 8443 }] })).toEqual([]);
 });

@@ -199,7 +199,11 @@ test("an issuer that asks for a common name and a kind of key gets both, unless 
     const secret = { ...SHOP, tls: { certificateRefs: [{ name: "shop-tls" }] } };
     const several = parseAndPlan("edge", { ...given, issuer, listeners: [WILD, secret] });
     expect(several.gateway.metadata.annotations).toEqual({ "cert-manager.io/cluster-issuer": "plain" });
-    expect(several.warnings).toEqual([expect.stringContaining("have no common name")]);
+    expect(several.warnings).toEqual(
+        ["platform-tls", "shop-tls"].map((name) =>
+            expect.stringContaining(`"${name}" would have no common name`),
+        ),
+    );
 });
 
 test("addresses and the load balancer's settings go to the controller", () => {

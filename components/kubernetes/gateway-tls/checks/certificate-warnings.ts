@@ -1,0 +1,90 @@
+/** Warns about a Gateway's certificates that may work, but are unwise or rest on an assumption. */
+import { isVaultIssuer } from "../../api/issuer";
+import { certificateCovers } from "../../api/names";
+import { findAnnotationWarnings } from "../annotations";
+import { findCoveringWildcard } from "../certificates";
+import type { Listener } from "../listeners";
+import { findTimingWarnings } from "../renewal";
+import type { SecretPlan } from "../secrets";
+import { listRequests, REQUEST_CHECKS, type CertificateRequest } from "./certificate-requests";
+import type { KnownSettings } from "./gateway-schema";
+
+/** The arguments must have passed the schema, which refuses the fatal problems. */
+export function findCertificateWarnings(args: KnownSettings, plan: SecretPlan): readonly string[] {
+    const { declared } = plan;
+    const requests = listRequests(args, plan);
+    const problems = [
+        ...requests.flatMap((request) => REQUEST_CHECKS.flatMap((check) => check(request) ?? [])),
+        ...(declared === undefined ? findAnnotationWarnings(args.annotations, args.issuer) : []),
+        ...Object.entries(declared ?? {}).flatMap(([secret, certificate]) =>
+            findTimingWarnings(certificate, certificate.issuer ?? args.issuer).map(
+                ({ property, reason }) => ({
+                    property: `certificates["${secret}"].${property}`,
+                    reason,
+                }),
+            ),
+        ),
+    ];
+    const nameWarnings = requests.flatMap((request) => {
+        const listeners = plan.listeners.filter(
+            ({ secretName, hasOwnCertificate }) => secretName === request.secretName && !hasOwnCertificate,
+        );
+        const redundant = findRedundantNameWarnings(request, declared !== undefined);
+        const reportsSharing = args.secretPerListener === undefined && redundant.length === 0;
+        return [
+            ...redundant,
+            ...findCoverageWarnings(request, listeners),
+            ...(reportsSharing ? findSharingWarnings(request, listeners, declared !== undefined) : []),
+        ];
+    });
+    return [
+        ...new Set([...problems.map(({ property, reason }) => `${property}: ${reason}`), ...nameWarnings]),
+    ];
+}
+
+function findCoverageWarnings(
+    { secretName, readDnsNames }: CertificateRequest,
+    listeners: readonly Listener[],
+): readonly string[] {
+    const path = `certificates["${secretName}"]`;
+    if (listeners.length === 0)
+        return [`${path}: No listener uses it. Add it to a listener's tls.certificateRefs, or remove it.`];
+    const dnsNames = readDnsNames();
+    return listeners
+        .filter(({ hostname }) => !dnsNames.some((name) => certificateCovers(name, hostname)))
+        .map(
+            ({ name, hostname }) =>
+                `${path}.dnsNames: The listener "${name}" accepts all of "${hostname}", but clients reject its certificate for any host that is not listed here. Add the wildcard, or give each host its own listener.`,
+        );
+}
+
+/** Browsers reuse an HTTPS connection for all names in its certificate, if the port is the same. */
+function findSharingWarnings(
+    { secretName }: CertificateRequest,
+    listeners: readonly Listener[],
+    isDeclared: boolean,
+): readonly string[] {
+    const ports = listeners.filter(({ protocol }) => protocol === "HTTPS").map(({ port }) => port);
+    if (new Set(ports).size === ports.length) return [];
+    const remedy = isDeclared
+        ? "Declare a certificate for each listener, or set secretPerListener: false to keep sharing one."
+        : "Set secretPerListener: true for separate certificates, or false to keep sharing one.";
+    return [
+        `Listeners share the certificate in "${secretName}", so browsers may send requests for one listener to another, which answers 404 or 421. ${remedy}`,
+    ];
+}
+
+/** Warns if a certificate lists both a name and a wildcard that covers it. */
+function findRedundantNameWarnings(
+    { secretName, issuer, readDnsNames }: CertificateRequest,
+    isDeclared: boolean,
+): readonly string[] {
+    if (isVaultIssuer(issuer)) return [];
+    return readDnsNames().flatMap((name, _index, names) => {
+        const wildcard = findCoveringWildcard(name, names);
+        if (wildcard === undefined) return [];
+        return isDeclared
+            ? `certificates["${secretName}"] is for "${name}" and "${wildcard}", which Let's Encrypt rejects. Remove the first: the wildcard covers it.`
+            : `"${name}" and "${wildcard}" are in the same certificate, which Let's Encrypt rejects. Set secretPerListener: true, or use another secret for one of the listeners.`;
+    });
+}
