@@ -432,6 +432,12 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                             leafLifetime: { plain: true, kind: "text" },
                             shortestLifetime: { plain: true, kind: "text" },
                             allowClientAuth: { plain: true, kind: "boolean" },
+                            allowSubdomains: { plain: true, kind: "boolean" },
+                            keyType: { plain: true, kind: "text", values: ["any", "rsa", "ec", "ed25519"] },
+                            keyBits: { plain: true },
+                            requireCommonName: { plain: true, kind: "boolean" },
+                            allowIpSans: { plain: true, kind: "boolean" },
+                            allowSubjectSerialNumber: { plain: true, kind: "boolean" },
                         },
                     },
                     certificateDefaults: {
@@ -481,7 +487,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         address: { kind: "text" },
         folder: { plain: true, kind: "text" },
-        product: { plain: true, kind: "text", values: ["openbao", "vault"] },
+        product: { plain: true, kind: "text", values: ["vault", "openbao"] },
         binary: {
             required: true,
             plain: true,
@@ -670,6 +676,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 kind: { required: true, remedy: 'Set it to "ClusterIssuer" or "Issuer".', kind: "text" },
                 group: { kind: "text" },
                 namespace: { kind: "text" },
+                type: { kind: "text", values: ["vault", "acme"] },
                 limits: {
                     kind: "object",
                     of: {
@@ -679,6 +686,12 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         leafLifetime: { kind: "text" },
                         shortestLifetime: { kind: "text" },
                         allowClientAuth: { kind: "boolean" },
+                        allowSubdomains: { kind: "boolean" },
+                        keyType: { kind: "text", values: ["any", "rsa", "ec", "ed25519"] },
+                        keyBits: {},
+                        requireCommonName: { kind: "boolean" },
+                        allowIpSans: { kind: "boolean" },
+                        allowSubjectSerialNumber: { kind: "boolean" },
                     },
                 },
                 certificateDefaults: {
@@ -767,6 +780,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                             },
                             group: { kind: "text" },
                             namespace: { kind: "text" },
+                            type: { kind: "text", values: ["vault", "acme"] },
                             limits: {
                                 kind: "object",
                                 of: {
@@ -776,6 +790,12 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                     leafLifetime: { kind: "text" },
                                     shortestLifetime: { kind: "text" },
                                     allowClientAuth: { kind: "boolean" },
+                                    allowSubdomains: { kind: "boolean" },
+                                    keyType: { kind: "text", values: ["any", "rsa", "ec", "ed25519"] },
+                                    keyBits: {},
+                                    requireCommonName: { kind: "boolean" },
+                                    allowIpSans: { kind: "boolean" },
+                                    allowSubjectSerialNumber: { kind: "boolean" },
                                 },
                             },
                             certificateDefaults: {
@@ -1727,7 +1747,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             values: ["development", "ha", "dev"],
         },
         nodes: { plain: true },
-        product: { plain: true, kind: "text", values: ["openbao", "vault"] },
+        product: { plain: true, kind: "text", values: ["vault", "openbao"] },
         binary: {
             required: true,
             plain: true,
@@ -2005,7 +2025,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         role: { plain: true, kind: "text" },
         leafLifetime: { plain: true, kind: "text" },
-        leafKeyType: { plain: true, kind: "text", values: ["ed25519", "any", "rsa", "ec"] },
+        leafKeyType: { plain: true, kind: "text", values: ["any", "rsa", "ec", "ed25519"] },
         allowClientAuth: { plain: true, kind: "boolean" },
         allowWildcards: { plain: true, kind: "boolean" },
         allowBareDomains: { plain: true, kind: "boolean" },

@@ -9,7 +9,7 @@ import { z } from "zod";
 import type { IssuerLimits } from "../../../components/kubernetes/api/issuer";
 import {
     gatewaySchema,
-    type KnownSettings,
+    ,
 } from "../../../components/kubernetes/gateway-tls/checks/gateway-schema";
 import { planGateway } from "../../../components/kubernetes/gateway-tls/plan";
 import { VaultPki } from "../../../components/vault/vault-pki/vault-pki";
@@ -116,12 +116,11 @@ const requestSchema = z.object({
 type Request = z.output<typeof requestSchema>;
 
 /** Returns what cert-manager would request if the preview let everything pass. */
-function planRequest(issuer: KnownSettings["issuer"], changes: object): Request {
+function planRequest(issuer: object, changes: object): Request {
     const args: KnownArgs = { ...LEAST, issuer: PLAIN, ...changes };
-    const { certificates, gateway, hostNames } = planGateway("edge", {
-        ...parseAs("GatewayTls", "edge", args, gatewaySchema),
-        issuer,
-    });
+    const settings = parseAs("GatewayTls", "edge", args, gatewaySchema);
+    Object.assign(settings, { issuer });
+    const { certificates, gateway, hostNames } = planGateway("edge", settings);
     const read = (key: string) => gateway.metadata.annotations?.[`cert-manager.io/${key}`];
     return requestSchema.parse(
         certificates["shop-tls"]?.spec ?? {
@@ -192,7 +191,7 @@ describe("the limits of a Vault role", function () {
         const issuer = {
             ...PLAIN,
             type: "vault",
-            limits: { ...limits, domains: [...(limits.domains ?? [])] },
+            limits,
         } as const;
         for (const changes of [...DEFAULTS, ...variations]) {
             const request = planRequest(issuer, changes);

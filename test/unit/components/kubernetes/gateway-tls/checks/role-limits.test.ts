@@ -150,7 +150,8 @@ describe("a deployment", () => {
         const status = { conditions: [{ type: "Ready", status: "False", reason: "DoesNotExist" }] };
         const newResource = ({ type }: pulumi.runtime.MockResourceArgs) =>
             type.endsWith(":Certificate") ? { state: { status } } : undefined;
-        const stack = await deploy(declare({ limits: { keyType: "ec" } }, { waitForReady: true }), {
+        const stack = await deploy(declare({}));
+        await stack.update(declare({ limits: { keyType: "ec" } }, { waitForReady: true }), {
             mocks: { newResource },
         });
         await stack.update(declare({ limits: { domains } }));
