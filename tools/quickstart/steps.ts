@@ -115,7 +115,9 @@ export function runUp(context: QuickstartContext, stack: EngineStack, name = "pu
 /** Summarizes an update, for example "3 created, 1 updated". */
 function summarizeChanges({ changes }: Pick<Report, "changes">): string {
     const counts = Object.entries(changes).flatMap(([operation, count]) =>
-        operation === "same" ? [] : [`${count} ${PAST_TENSE[operation] ?? operation}`],
+        ["same", "read", "discard"].includes(operation)
+            ? []
+            : [`${count} ${PAST_TENSE[operation] ?? operation}`],
     );
     return counts.length === 0 ? "no change" : counts.join(", ");
 }

@@ -1,4 +1,4 @@
-/** One ordinary life of a GatewayTls on the real Kubernetes provider. The test takes cert-manager's part. */
+/** One ordinary life of a GatewayTls on the real Kubernetes provider, with cert-manager and Traefik. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,10 +10,20 @@ import { GatewayTls, type GatewayTlsArgs } from "../../../sdk/kubernetes";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack } from "../../../tools/pulumi/engine";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
+import { getObjectName } from "../../../tools/pulumi/plugins/kubernetes/client";
 import { asProperties } from "../../../tools/pulumi/plugins/values";
 import { pollUntil } from "../../../tools/services/shared/poll";
-import { certificateDefinitions } from "../../support/kubernetes/crds";
-import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
+import { issued } from "../../support/kubernetes/cert-manager";
+import { curlUntilServed } from "../../support/kubernetes/curl";
+import {
+    BACKEND,
+    CA_ISSUER,
+    CA_ISSUER_OBJECT,
+    GATEWAY_CLASS,
+    openGatewayCluster,
+    type GatewayCluster,
+} from "../../support/kubernetes/gateway-cluster";
+import { BUILDING, TEST } from "../../support/kubernetes/kubernetes";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
 
 const WORK_DIR = resolve(__dirname, "..", "..", "..");
@@ -38,7 +48,7 @@ interface Settings {
 describe("the life of a GatewayTls, with the real provider", function () {
     this.timeout(240_000);
     const directory = mkdtempSync(join(tmpdir(), "portcullis-gateway-"));
-    let running: KubernetesGround | undefined;
+    let running: GatewayCluster | undefined;
     let stack: EngineStack;
     /** What the program says, as each step leaves it. */
     let settings: Settings = { replicas: "2", listener: "shop" };
@@ -60,19 +70,19 @@ describe("the life of a GatewayTls, with the real provider", function () {
             name,
             {
                 namespace,
-                gatewayClassName: "istio",
+                gatewayClassName: GATEWAY_CLASS,
                 issuer: {
-                    name: source.apply(() => "company"),
+                    name: source.apply(() => CA_ISSUER.name),
                     kind: "ClusterIssuer",
                     certificateDefaults: { renewBeforePercentage: 33 },
                 },
-                listeners: [{ name: listener, hostname: "shop.example.org" }],
-                routes: { shop: { listener, rules: [{ service: "shop", port: 80 }] } },
+                listeners: [{ name: listener, hostname: "shop.example.org", port: running?.ports.https }],
+                routes: { shop: { listener, rules: [BACKEND] } },
                 infrastructure: { labels: {}, parametersRef: { group: "", kind: "ConfigMap", name: source } },
                 labels: { options: source },
                 annotations: { "example.org/replicas": options.data.apply((data) => data.replicas ?? "") },
-                redirectHttp: true,
-                readyTimeout: "3s",
+                redirectHttp: { port: running?.ports.http, httpsPort: running?.ports.https },
+                readyTimeout: "90s",
                 ...changes,
             },
             { provider, aliases: name === "edge" ? [] : [{ name: "edge" }] },
@@ -91,16 +101,30 @@ describe("the life of a GatewayTls, with the real provider", function () {
                 async (name) => asProperties((await read(name))?.metadata).uid,
             ),
         );
-    const setReady = (listener: string) =>
-        running?.client.setStatus(certificateOf(listener), {
-            conditions: [{ type: "Ready", status: "True" }],
+    const stopIssuing = () => running?.client.remove(getObjectName(CA_ISSUER_OBJECT));
+
+    async function resumeIssuing(listener: string): Promise<void> {
+        assert.ok(running);
+        await running.client.apply(CA_ISSUER_OBJECT, TEST);
+        await issued(running.client, certificateOf(listener));
+    }
+
+    /** Asserts that the shop answers with the certificate of that listener. */
+    async function assertServes(listener: string): Promise<void> {
+        assert.ok(running);
+        const { client, ports, root } = running;
+        assert.match(await readSpec(), new RegExp(certificateOf(listener).name));
+        const { serialNumber } = (await issued(client, certificateOf(listener))).certificate;
+        await pollUntil(`the certificate of ${listener} is served`, 60_000, async () => {
+            const { certificate } = await curlUntilServed(`http://shop.example.org:${ports.http}/`, { root });
+            return certificate?.serialNumber === serialNumber;
         });
+    }
 
     before(async function () {
         skipWherePlain(this);
         this.timeout(OPENING + BUILDING);
-        const definitions = [await certificateDefinitions()];
-        running = await openKubernetes(this, join(directory, "kubernetes"), definitions, [namespace]);
+        running = await openGatewayCluster(this, directory, [namespace]);
         const cli = await findPulumi();
         stack = await openStack({
             project: "gates",
@@ -118,8 +142,9 @@ describe("the life of a GatewayTls, with the real provider", function () {
         rmSync(directory, { recursive: true, force: true });
     });
 
-    it("deploys without waiting, and is clean before and after a refresh", async () => {
-        assert.doesNotMatch((await stack.up()).stdout, /Waiting up to/);
+    it("deploys without waiting for its certificate, and is clean before and after a refresh", async () => {
+        assert.doesNotMatch((await stack.up()).stdout, /Waiting up to .* the Certificate/);
+        await assertServes("shop");
         await stack.preview({ expectNoChanges: true });
         await stack.refresh();
         await stack.preview({ expectNoChanges: true });
@@ -143,23 +168,23 @@ describe("the life of a GatewayTls, with the real provider", function () {
     });
 
     it("stays on the old certificate while that of a renamed listener is not ready", async () => {
-        settings = { ...settings, listener: "store" };
+        settings = { ...settings, listener: "store", changes: { readyTimeout: "3s" } };
+        await stopIssuing();
         let printed = "";
         await assert.rejects(stack.up({ onOutput: (text) => (printed += text) }), /timed out/);
         assert.match(printed, /Waiting up to 3s until the Certificate "edge-store-tls" is ready/);
-        assert.match(await readSpec(), /edge-shop-tls/);
-        assert.ok(await read(certificateOf("shop")));
+        await assertServes("shop");
     });
 
     it("stays there after a refresh, which ends the provider's own retry", async () => {
         await stack.refresh();
         await assert.rejects(stack.up(), /was\s+not\s+ready[^]*pulumi\s+up\s+--refresh/);
-        assert.match(await readSpec(), /edge-shop-tls/);
-        assert.ok(await read(certificateOf("shop")));
+        await assertServes("shop");
     });
 
     it("moves once it is ready, deletes the old certificate last, and is clean", async () => {
-        await setReady("store");
+        settings = { ...settings, changes: {} };
+        await resumeIssuing("store");
         const steps: string[] = [];
         await stack.up({
             refresh: true,
@@ -167,28 +192,30 @@ describe("the life of a GatewayTls, with the real provider", function () {
         });
         const moved = steps.findLastIndex((step) => /update .*:Gateway$/.test(step));
         assert.ok(moved >= 0 && moved < steps.findIndex((step) => /delete .*:Certificate$/.test(step)));
-        assert.match(await readSpec(), /edge-store-tls/);
+        await assertServes("store");
         assert.equal(await read(certificateOf("shop")), undefined);
         await stack.preview({ expectNoChanges: true });
     });
 
     it("moves in one update if the certificate gets ready in time", async () => {
-        settings = { ...settings, listener: "web", changes: { readyTimeout: "2m" } };
+        settings = { ...settings, listener: "web" };
+        await stopIssuing();
         const issue = async () => {
             await pollUntil(
                 "the new Certificate exists",
                 120_000,
                 async () => (await read(certificateOf("web"))) !== undefined,
             );
-            assert.match(await readSpec(), /edge-store-tls/);
-            await setReady("web");
+            await assertServes("store");
+            await resumeIssuing("web");
         };
         await Promise.all([stack.up(), issue()]);
-        assert.match(await readSpec(), /edge-web-tls/);
+        await assertServes("web");
     });
 
     it("stays on the old certificate until an update that was killed is run again", async () => {
         settings = { ...settings, listener: "app" };
+        await stopIssuing();
         const kill = async () => {
             await pollUntil(
                 "the new Certificate exists",
@@ -198,16 +225,16 @@ describe("the life of a GatewayTls, with the real provider", function () {
             stack.kill();
         };
         await Promise.all([assert.rejects(stack.up(), { reason: "killed" }), kill()]);
-        assert.match(await readSpec(), /edge-web-tls/);
+        await assertServes("web");
         await stack.cancel();
-        await setReady("app");
+        await resumeIssuing("app");
         process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS = "true";
         try {
             await stack.up();
         } finally {
             delete process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS;
         }
-        assert.match(await readSpec(), /edge-app-tls/);
+        await assertServes("app");
         await stack.refresh({ clearPendingCreates: true });
         // The provider keeps the variable among its settings.
         assert.deepEqual(changesOf(await stack.up()), { update: 1 });
@@ -216,6 +243,7 @@ describe("the life of a GatewayTls, with the real provider", function () {
 
     it("moves without a certificate with waitForReady: false", async () => {
         settings = { ...settings, listener: "www", changes: { waitForReady: false } };
+        await stopIssuing();
         await stack.up();
         assert.match(await readSpec(), /edge-www-tls/);
     });
@@ -230,7 +258,7 @@ describe("the life of a GatewayTls, with the real provider", function () {
         await setClass("cilium");
         // The provider's preview is a dry run, which meets the field's new manager.
         await assert.rejects(stack.preview(), /conflict with "test": \.spec\.gatewayClassName/);
-        await setClass("istio");
+        await setClass(GATEWAY_CLASS);
         await stack.preview({ expectNoChanges: true });
     });
 

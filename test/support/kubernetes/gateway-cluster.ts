@@ -18,6 +18,13 @@ export const GATEWAY_CLASS = "traefik";
 export const BACKEND = { service: "shop", port: 8080 } as const;
 /** A ClusterIssuer with a CA of its own. */
 export const CA_ISSUER = { kind: "ClusterIssuer", name: "company" } as const;
+/** While a test has removed this object, new certificates stay pending. */
+export const CA_ISSUER_OBJECT = {
+    apiVersion: "cert-manager.io/v1",
+    kind: CA_ISSUER.kind,
+    metadata: { name: CA_ISSUER.name },
+    spec: { ca: { secretName: CA_ISSUER.name } },
+};
 
 export type GatewayPorts = Readonly<Record<"http" | "https" | "other", number>>;
 
@@ -123,11 +130,10 @@ function buildService(namespace: string, port: number): readonly Properties[] {
 /** Creates `CA_ISSUER`, and returns the path of its certificate. */
 export async function addCaIssuer(client: KubernetesClient, directory: string): Promise<string> {
     const authority = createOpensslAuthority(directory, "Company CA");
-    const { kind, name } = CA_ISSUER;
+    const { name } = CA_ISSUER;
     const stringData = { "tls.crt": authority.certificatePem, "tls.key": authority.privateKeyPem };
     const metadata = { name, namespace: "cert-manager" };
     await client.apply({ apiVersion: "v1", kind: "Secret", metadata, stringData }, TEST);
-    const spec = { ca: { secretName: name } };
-    await client.apply({ apiVersion: "cert-manager.io/v1", kind, metadata: { name }, spec }, TEST);
+    await client.apply(CA_ISSUER_OBJECT, TEST);
     return authority.certificate;
 }
