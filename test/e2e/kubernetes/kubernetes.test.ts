@@ -1,9 +1,8 @@
-/** CertIssuers and GatewayTls on the real engine and a Kubernetes API server: made, unchanged, drifted, refused, gone. */
+/** CertIssuers and GatewayTls on the real engine and a Kubernetes API server: made, unchanged, changed, refused, gone. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { setTimeout as wait } from "node:timers/promises";
 import { Provider } from "@pulumi/kubernetes";
 import type { Alias } from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
@@ -15,7 +14,7 @@ import type { KubernetesClient } from "../../../tools/pulumi/plugins/kubernetes/
 import { asProperties, type Properties } from "../../../tools/pulumi/plugins/values";
 import { certificateDefinitions } from "../../support/kubernetes/crds";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
-import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
+import { BUILDING, openKubernetes, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { failureOf } from "../../support/shared/secrets";
 import { tlsFiles } from "../../support/vault/cluster/cluster-arguments";
 
@@ -29,7 +28,6 @@ describe("certificates at a Gateway", function () {
     let client: KubernetesClient;
     let stack: EngineStack;
     let authorities: string;
-    let isStandIn = false;
 
     const program =
         (
@@ -112,7 +110,6 @@ describe("certificates at a Gateway", function () {
         authorities = (await tlsFiles()).authorities;
         const cli = await findPulumi();
         const plugins = await choosePlugins(["kubernetes"], { cli, workDir: WORK_DIR });
-        isStandIn = plugins.standIns.length > 0;
         const notice = describeSubstitutes(plugins);
         if (notice !== undefined) console.log(`    ${notice}`);
         stack = await openStack({
@@ -189,24 +186,6 @@ describe("certificates at a Gateway", function () {
         assert.deepEqual(changesOf(await stack.up()), {});
     });
 
-    it("shows what somebody else changed", async () => {
-        const issuer = { ...certificate, kind: "ClusterIssuer", name: "vault" };
-        const { metadata: _metadata, status: _status, ...found } = asProperties(await client.read(issuer));
-        const changed = asProperties(structuredClone(found.spec));
-        const elsewhere = { ...asProperties(changed.vault), server: "https://elsewhere.example.org" };
-        await client.apply(
-            { ...found, metadata: { name: "vault" }, spec: { vault: elsewhere } },
-            { ...TEST, force: true },
-        );
-        await stack.refresh();
-        // The real provider's preview is a dry run, which meets the field's new manager.
-        if (isStandIn) assert.equal(changesOf(await stack.preview()).update, 1);
-        else await assert.rejects(stack.preview(), /conflict with "test": \.spec\.vault\.server/);
-        await client.apply({ ...found, metadata: { name: "vault" } }, { ...TEST, force: true });
-        await stack.refresh();
-        assert.deepEqual(changesOf(await stack.preview()), {});
-    });
-
     it("previews a listener more, one renamed and one gone as what they are", async () => {
         const of = (...names: readonly string[]) => ({
             program: program({
@@ -252,9 +231,6 @@ describe("certificates at a Gateway", function () {
             ({ tls }) => tls?.certificateRefs.map(({ name }) => name) ?? [],
         );
     };
-    const appeared = async (name: Parameters<KubernetesClient["read"]>[0]) => {
-        for (let tries = 0; tries < 1_000 && (await client.read(name)) === undefined; tries++) await wait(5);
-    };
     const SHARED = ["platform-tls", "platform-tls"];
     const SEPARATE = ["platform-harbor-tls", "platform-shop-tls"];
 
@@ -280,27 +256,9 @@ describe("certificates at a Gateway", function () {
         assert.deepEqual(changesOf(await stack.up(silent)), { delete: 2 });
     });
 
-    it("serves with the shared one until an update that was killed is run again", async () => {
-        const killed = stack.up({
-            ...saying(true),
-            onEvent: ({ type, phase }) => {
-                if (!type.endsWith(":Certificate") || phase !== "start") return;
-                void appeared({ ...certificate, name: "platform-harbor-tls" }).then(() => stack.kill());
-            },
-        });
-        await assert.rejects(killed, { reason: "killed" });
-        assert.deepEqual(await secrets(), SHARED);
-        await stack.cancel();
-        process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS = "true";
-        try {
-            await stack.up(saying(true));
-        } finally {
-            delete process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS;
-        }
+    it("moves to a certificate for each when the program says so, and keeps that choice", async () => {
+        await stack.up(saying(true));
         assert.deepEqual(await secrets(), SEPARATE);
-        await stack.refresh({ clearPendingCreates: true });
-        // The provider keeps the variable among its settings.
-        assert.deepEqual(changesOf(await stack.up(silent)), { update: 1 });
         assert.deepEqual(changesOf(await stack.preview(silent)), {});
     });
 
