@@ -14,7 +14,7 @@ import {
 } from "../values";
 import { getObjectName, type KubernetesClient, type ObjectName } from "./client";
 
-/** This plugin never installs Helm releases, as charts may be unreachable. Tests create their objects beforehand. */
+/** This plugin only records Helm releases. `test/support/kubernetes/helm-release.ts` installs a recorded one. */
 const HELM_RELEASE = "kubernetes:helm.sh/v3:Release";
 const DEFAULT_TIMEOUT_SECONDS = 600;
 const FIELD_MANAGER = "pulumi-kubernetes";
