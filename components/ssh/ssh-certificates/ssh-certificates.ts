@@ -20,6 +20,8 @@ import { buildCallerPolicy, buildVaultSigningPolicy } from "./policies";
 import { createCertificatesSchema } from "./schema";
 import { scheduleTrustReconciliation, createTrustResources, type TrustResources } from "./trust";
 import { createVaultAuthorities, createVaultRoles } from "./vault-authorities";
+import { loadPulumiVault } from "./vault";
+import { checkVaultClaims } from "./vault-claims";
 import { warn } from "../../shared/warn";
 import { GateComponent } from "../../shared/access/gate-component";
 
@@ -67,17 +69,23 @@ export class SshCertificates extends GateComponent {
         const config = resolveCertificatesConfig(name, parsed);
         for (const warning of findExtensionWarnings(config.rules.extensions)) warn(warning, this);
         const { mounts: vaultMountsPath, logRetentionDays } = config;
+        if (vaultMountsPath !== undefined) loadPulumiVault();
         const { vpc, callers, command, principals, sourceAddresses } = parsed;
         const context = this.createChildContext(parsed);
         const validated = Promise.all([
             resolvePlanned({ vpc, command }),
             checkAuthoritiesNotMoved(context, vaultMountsPath, parsed.vault?.mounts === undefined),
         ]);
+        const retained = validated.then(() =>
+            vaultMountsPath === undefined
+                ? new Set<string>()
+                : context.guard(() => checkVaultClaims(context, vaultMountsPath, config.authorities)),
+        );
         const scope = getArnScope(aws, this);
         const passed = this.startAccessCheck(context, {
             args: parsed,
             // An invalid argument is reported as such, and not as a lock-out.
-            inputs: { roles: validated.then(() => callers), scope, principals, sourceAddresses },
+            inputs: { roles: retained.then(() => callers), scope, principals, sourceAddresses },
             unchecked: CERTIFICATES_UNCHECKED,
             describe: (planned) => describeAccess(name, config, planned),
             readDeployed: (children) => readDeployedGates(name, children),
@@ -121,6 +129,7 @@ export class SshCertificates extends GateComponent {
                 vaultMountsPath,
                 chain,
                 afterChecks,
+                retained,
             );
             authorities = vaultAuthorities.authorities;
             trustResources = installOnWorkers(authorities);

@@ -8,11 +8,18 @@ import { extractSshPublicKey } from "../../../provider/ssh/public-key";
 import type { ResourceChain } from "../../shared/chain";
 import type { InputGate } from "../../shared/guard";
 import { withMockFallback } from "../../shared/mock-fallback";
+import { replaceOptions } from "../../../provider/engine/classes/internals";
+import { withTransform } from "../../vault/vault-pki/transforms";
 import type { CertificatesConfig } from "./config";
 import { loadPulumiVault } from "./vault";
 
 /** Certificates are backdated by this much, because the clock of a worker (an SSH server) may be behind. */
 const CLOCK_SKEW_SECONDS = 60;
+export const NO_CRITICAL_OPTIONS = "none";
+
+export function describeAuthority(name: string, authority: string): string {
+    return `Signs certificates of SSH users: the authority ${authority} of ${name}`;
+}
 
 export interface VaultAuthorities {
     readonly authorities: pulumi.Output<TrustedAuthority[]>;
@@ -24,6 +31,7 @@ export interface VaultAuthorities {
  * Creates the CAs' mounts and keys. The CAs cannot issue certificates until `createVaultRoles` adds their roles.
  * @param chain creates the resources one after another
  * @param afterChecks delays an input until the component's checks have passed
+ * @param retained the authorities that `destroy` must leave in Vault
  */
 export function createVaultAuthorities(
     name: string,
@@ -31,19 +39,27 @@ export function createVaultAuthorities(
     parentPath: string,
     chain: ResourceChain,
     afterChecks: InputGate,
+    retained: Promise<ReadonlySet<string>>,
 ): VaultAuthorities {
     const { Mount, ssh } = loadPulumiVault();
     const created = authorities.map((authority) => {
         const prefix = `${name}-authority-${authority}`;
-        const description = `Signs certificates of SSH users: the authority ${authority} of ${name}`;
+        const description = describeAuthority(name, authority);
+        const retention = withTransform(async (child) =>
+            (await retained).has(authority)
+                ? replaceOptions(child, { ...child.opts, retainOnDelete: true })
+                : undefined,
+        );
         const path = afterChecks(`${parentPath}/${authority}`);
         const mount = chain.add(
             (opts) => new Mount(`${prefix}-mount`, { type: "ssh", path, description }, opts),
+            retention,
         );
         const backend = mount.path;
         const keyOptions = { generateSigningKey: true, keyType: "ec", keyBits: 256 };
         const { publicKey } = chain.add(
             (opts) => new ssh.SecretBackendCa(`${prefix}-key`, { backend, ...keyOptions }, opts),
+            retention,
         );
         // Strip the trailing newline, so that the key matches the one that workers report.
         const trustedAuthority = withMockFallback(publicKey, "").apply((keyLine) => ({
@@ -101,6 +117,6 @@ function buildRoleArgs(rules: CertificatesConfig["rules"]): Omit<Vault.ssh.Secre
         defaultCriticalOptions: criticalOptions as pulumi.Output<Record<string, string>>,
         // Forbid critical options in requests: they would override the forced command and source addresses. Vault reads
         // an empty list as "allow all". So the list has one made-up option, "none", which sshd would reject.
-        allowedCriticalOptions: "none",
+        allowedCriticalOptions: NO_CRITICAL_OPTIONS,
     };
 }

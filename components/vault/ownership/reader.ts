@@ -1,4 +1,5 @@
 /** Reads what exists in Vault, through the program's Vault provider, and so in that provider's namespace. */
+import { posix } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { tryParseJson } from "../../../provider/shared/json";
@@ -6,7 +7,7 @@ import { loadVault } from "../vault-pki/vault";
 import { readOwner, type Found } from "./decision";
 
 /** The provider reports errors only as text. These two patterns show that Vault was reachable and responded. */
-const NOT_FOUND = /no secrets? found/;
+const NOT_FOUND = /no (secrets?|Identity Group) found/;
 const CLIENT_ERROR = /Code: 4\d\d/;
 
 const mountsSchema = z.record(
@@ -14,6 +15,7 @@ const mountsSchema = z.record(
     z.object({
         type: z.string(),
         description: z.string(),
+        accessor: z.string().optional(),
         options: z.record(z.string(), z.unknown()).nullish(),
     }),
 );
@@ -23,11 +25,13 @@ const resultSchema = z.object({
     dataJson: z.string().optional(),
     names: z.array(z.string()).optional(),
 });
+const groupSchema = z.object({ groupId: z.string(), groupName: z.string() });
 
 export type MountTable = "sys/mounts" | "sys/auth";
 
 export interface FoundMount extends Found {
     readonly description: string;
+    readonly accessor?: string | undefined;
     readonly options?: Readonly<Record<string, unknown>>;
 }
 
@@ -56,10 +60,28 @@ export class VaultReader {
         }
         return {
             description: mount.description,
+            accessor: mount.accessor,
             options: mount.options ?? {},
             owner: readOwner(mount.description),
             obstacle: mount.type === type ? undefined : `is of type "${mount.type}", not "${type}"`,
         };
+    }
+
+    /** Lists the paths of the secrets engines that are one level below a path. */
+    async listMountsBelow(parentPath: string): Promise<readonly string[]> {
+        const mounts = mountsSchema.parse((await this.readExisting("sys/mounts")) ?? {});
+        return Object.keys(mounts)
+            .map((at) => at.slice(0, -1))
+            .filter((path) => posix.dirname(path) === parentPath);
+    }
+
+    /** Finds the group that has an alias of this name, in any case, in an auth method. */
+    async findAliasGroup(
+        aliasMountAccessor: string,
+        aliasName: string,
+    ): Promise<z.output<typeof groupSchema> | undefined> {
+        const find = () => loadVault().identity.getGroup({ aliasMountAccessor, aliasName }, this.options);
+        return groupSchema.safeParse(await this.call(find)).data;
     }
 
     /** Returns the text of an ACL policy. Vault stores the names of policies in lower case. */
@@ -86,6 +108,14 @@ export class VaultReader {
         if (response === undefined) throw new Error(`permission denied to read "${path}"`);
         const { dataJson } = resultSchema.parse(response);
         return dataJson === undefined ? undefined : tryParseJson(dataJson);
+    }
+
+    /** Reads a path that no folder lists. Returns undefined if it is absent, but also if the token may not read it. */
+    async readIfVisible(path: string): Promise<unknown> {
+        const read = () => loadVault().generic.getSecret({ path }, this.options);
+        return (await this.callOnce(`read ${path}`, read)) === undefined
+            ? undefined
+            : this.readExisting(path);
     }
 
     /** Reads the provider's namespace, however it was configured: "" for the root, undefined without an answer. */

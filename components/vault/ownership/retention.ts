@@ -1,6 +1,6 @@
 /** Keeps a `destroy`, which runs no check, from deleting a mount in which others have something. */
 import * as pulumi from "@pulumi/pulumi";
-import { formatContents } from "./decision";
+import { formatContents, type Found } from "./decision";
 
 export interface SharedMount {
     /** Such as `The auth mount "approle"`. */
@@ -28,4 +28,10 @@ export async function shouldRetain(
             );
     }
     return true;
+}
+
+/** The result of the claim of a mount that the update would delete. */
+export function findDeletionObstacle(foreign: readonly string[]): Found | undefined {
+    if (foreign.length === 0) return undefined;
+    return { obstacle: `this update would delete it with ${formatContents(foreign)}` };
 }

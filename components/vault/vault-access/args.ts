@@ -58,7 +58,10 @@ export interface VaultOidcArgs {
 export interface VaultGroupArgs {
     /** The group as the token lists it. Entra ID lists object ids. It cannot contain a comma. Default: the group's label. */
     name?: pulumi.Input<string>;
-    /** Whether members get the policy of VaultInitialization's administrators, which allows everything. Default: false. */
+    /**
+     * Whether members get the policy of VaultInitialization's administrators, which allows everything. On a Vault that
+     * you set up yourself, name your own policy in `policies` instead. Default: false.
+     */
     administrators?: boolean;
     /** Names of the policies that members get, such as VaultPki's `adminPolicy`. Default: none. */
     policies?: pulumi.Input<pulumi.Input<string>[]>;
@@ -101,8 +104,9 @@ export interface VaultWorkloadRoleArgs {
 /** A Kubernetes cluster whose service accounts sign in. */
 export interface VaultWorkloadsArgs {
     /**
-     * The issuer in the cluster's service account tokens. Without `publicKeys`, Vault fetches the keys from this URL,
-     * and must reach it: VaultCluster's nodes only connect to port 443, within `egressCidrs`.
+     * The issuer in the cluster's service account tokens. Without `publicKeys`, Vault fetches the keys from this URL
+     * without credentials, which an API server refuses by default. Vault must reach it:
+     * VaultCluster's nodes only connect to port 443, within `egressCidrs`.
      *
      * @remedy Give the `issuer` that `kubectl get --raw /.well-known/openid-configuration` prints.
      */
@@ -110,7 +114,7 @@ export interface VaultWorkloadsArgs {
     /** The certificates that verify the issuer's server, PEM. Default: those that Vault's machine trusts. */
     caBundle?: pulumi.Input<string>;
     /**
-     * The keys that sign the tokens, for an issuer that Vault cannot reach. Each item is a public key in PEM, or what
+     * The keys that sign the tokens, for an issuer that Vault cannot read. Each item is a public key in PEM, or what
      * `kubectl get --raw /openid/v1/jwks` prints. Add a new key here before the cluster uses it. Default: Vault fetches
      * the keys.
      */
@@ -151,9 +155,9 @@ export interface VaultAccessArgs<Workloads extends WorkloadsByLabel = WorkloadsB
     /** Whether the auth methods are protected against `destroy`, and against removing the component. Default: true. */
     deletionProtection?: boolean;
     /**
-     * Whether to import auth methods and groups that already exist at this component's paths. They get the program's
-     * settings, and `destroy` deletes them. Other roles in such an auth method stay, and the lock-out check does not
-     * know them. Objects that this component created are imported even without this option. Default: false.
+     * Whether to import the auth methods, roles and groups of another stack's VaultAccess, as after a rebuild, and auth
+     * methods that have neither a role nor a configuration. They get the program's settings, and `destroy` deletes them.
+     * What others made is refused regardless, and what this component made is imported regardless. Default: false.
      */
     adopt?: boolean;
 }

@@ -3,15 +3,15 @@ import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import type { ResourceChain } from "../../shared/chain";
 import type { DeployedContext } from "../../shared/labels";
-import { markDescription } from "../vault-pki/ownership";
+import { markDescription } from "../ownership/decision";
 import { loadVault } from "../vault-pki/vault";
 import { SIGNING_ALGORITHMS } from "./settings";
-import type { Takeover } from "./takeover";
+import { applyTakeover, type Takeover } from "./takeover";
 
 export interface AccessContext extends DeployedContext {
     /** Declares resources so that Pulumi creates them one at a time, once the lock-out check has passed. */
     readonly chain: ResourceChain;
-    readonly takeover: Takeover;
+    readonly takeover: Promise<Takeover>;
     /** The component's URN, with which it marks what it owns. */
     readonly owner: Promise<string>;
     /** Delays work on the arguments until they are validated. */
@@ -21,8 +21,6 @@ export interface AccessContext extends DeployedContext {
 interface AuthMountOptions {
     readonly type: "jwt" | "oidc";
     readonly path: string;
-    /** The argument that sets the path. */
-    readonly property: string;
     readonly description: string;
     /** The fields of Vault's `auth/<path>/config`. Vault resets those that are left out. */
     readonly config: Readonly<Record<string, pulumi.Input<string | string[]> | undefined>>;
@@ -34,13 +32,13 @@ interface AuthMountOptions {
  */
 export function createAuthMount(
     { name, chain, takeover, owner }: AccessContext,
-    { type, path, property, description, config }: AuthMountOptions,
+    { type, path, description, config }: AuthMountOptions,
 ): Vault.AuthBackend {
     const { AuthBackend, generic } = loadVault("VaultAccess");
     const mountArgs = { type, path, description: owner.then((urn) => markDescription(description, urn)) };
     const mount = chain.add(
         (opts) => new AuthBackend(`${name}-auth-${path}`, mountArgs, opts),
-        takeover.mountOptions(path, type, property),
+        applyTakeover(takeover, `auth-${path}`),
     );
     const configArgs = {
         path: `auth/${path}/config`,

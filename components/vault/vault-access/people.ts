@@ -1,11 +1,11 @@
 /** Declares the OpenID Connect auth method through which people sign in, its role, and a Vault group for each group. */
-import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { isObject } from "../../shared/arguments/type-guards";
 import { createLabelAliases } from "../../shared/labels";
 import { loadVault } from "../vault-pki/vault";
 import { createAuthMount, type AccessContext } from "./auth-mount";
-import { listScopes, normalizePolicies, PEOPLE_ROLE, type PeopleSettings } from "./settings";
+import { applyTakeover } from "./takeover";
+import { deriveGroupName, listScopes, normalizePolicies, PEOPLE_ROLE, type PeopleSettings } from "./settings";
 import { toSeconds } from "../vault-pki/settings";
 import { toReadablePem } from "../../../provider/pki/x509/file-formats";
 
@@ -28,7 +28,6 @@ export function createPeople(
     const mount = createAuthMount(context, {
         type: "oidc",
         path,
-        property: "oidc.mount",
         description: "People, by OpenID Connect",
         config: {
             oidc_discovery_url: people.issuer,
@@ -70,7 +69,7 @@ export function createPeople(
     // The role comes before the groups: an update that requires MFA and grants more must not grant it without MFA first.
     chain.add(
         (opts) => new jwt.AuthBackendRole(`${name}-role-${path}.${PEOPLE_ROLE}`, roleArgs, opts),
-        takeover.roleOptions(path, PEOPLE_ROLE),
+        applyTakeover(takeover, `role-${path}.${PEOPLE_ROLE}`),
     );
     createGroups(context, people, mount.accessor);
 }
@@ -105,25 +104,18 @@ function createGroups(
             metadata: { owner, group: claimValue },
         };
         const group = chain.add((opts) => new identity.Group(`${name}-group-${label}`, groupArgs, opts), {
-            ...takeover.groupOptions(groupName),
+            ...applyTakeover(takeover, `group-${label}`),
             aliases: groupAliases(`group-${label}`),
             // Vault remembers a group's members until they sign in again. They must not pass to another group.
             replaceOnChanges: ["name"],
         });
         const aliasArgs = { name: claimValue, mountAccessor, canonicalId: group.id };
         chain.add((opts) => new identity.GroupAlias(`${name}-members-${label}`, aliasArgs, opts), {
-            ...takeover.aliasOptions(groupName),
+            ...applyTakeover(takeover, `members-${label}`),
             aliases: memberAliases(`members-${label}`),
             // An alias goes with its group, and Vault allows each name only once.
             replaceOnChanges: ["name", "canonicalId"],
             deleteBeforeReplace: true,
         });
     }
-}
-
-/** Names Vault's group after the identity provider's. The digest keeps "/a/b" and "a-b" apart. */
-function deriveGroupName(mount: string, claimValue: string): string {
-    const words = claimValue.toLowerCase().match(/[a-z0-9]+/g) ?? [];
-    const digest = createHash("sha256").update(claimValue).digest("hex").slice(0, 8);
-    return [mount, ...words, digest].join("-");
 }

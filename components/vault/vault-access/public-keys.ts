@@ -43,3 +43,8 @@ export function parseSigningKeys(text: string, property: string): readonly Signi
             .digest("base64url"),
     }));
 }
+
+export function listKeyPems(texts: readonly string[]): string[] {
+    const keys = texts.flatMap((text) => parseSigningKeys(text, "publicKeys"));
+    return [...new Set(keys.map(({ pem }) => pem))].sort();
+}

@@ -1,23 +1,20 @@
 /** Refuses to move a cluster's auth method by accident, when its label is renamed. */
 import * as pulumi from "@pulumi/pulumi";
-import { z } from "zod";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { tryParseJson } from "../../../provider/shared/json";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
 import type { ClusterSettings } from "./settings";
-
-const configSchema = z.object({ bound_issuer: z.string() });
+import { listDeployedMounts, readDeployedTrust } from "./deployed";
 
 /** A label counts as renamed if its default path is new, and a deployed path with the same issuer goes away. */
 export async function assertMountsKept(
     { kind, name, guard, readChildren }: DeployedContext,
     clusters: readonly ClusterSettings[],
 ): Promise<void> {
-    const deployed = (await readChildren()).flatMap(({ suffix, outputs: { dataJson } }) => {
-        const config =
-            typeof dataJson === "string" ? configSchema.safeParse(tryParseJson(dataJson)).data : undefined;
-        return config ? [{ path: suffix.replace(/^config-/, ""), issuer: config.bound_issuer }] : [];
+    const children = await readChildren();
+    const deployed = listDeployedMounts(children).flatMap((path) => {
+        const issuer = readDeployedTrust(children, path)?.bound_issuer;
+        return issuer ? [{ path, issuer }] : [];
     });
     const removed = deployed.filter(({ path }) => clusters.every(({ mount }) => mount !== path));
     const added = clusters.filter(

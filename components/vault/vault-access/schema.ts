@@ -63,7 +63,7 @@ const mountField = pathField.superRefine((mount, context) => {
 });
 const policyField = checkedText((name) => {
     if (name.toLowerCase() === "root")
-        return 'Vault grants "root" at no sign-in. Give a group `administrators: true` instead.';
+        return 'Vault grants "root" at no sign-in. Name a policy for administrators instead or, with VaultInitialization, give a group `administrators: true`.';
     if (name.toLowerCase() === NODE_POLICY)
         return `"${NODE_POLICY}" is for the cluster's nodes. Leave it out.`;
     return /^[^\s,\p{C}]+$/u.test(name) ? undefined : "Give the name of one policy, not its text.";

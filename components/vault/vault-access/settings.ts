@@ -1,4 +1,5 @@
 /** Arranges VaultAccess's checked arguments as sorted lists, and converts them to what Vault stores. */
+import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
 import type { Settings } from "../../shared/arguments/schema";
@@ -66,4 +67,11 @@ export function listScopes(scopes: readonly string[]): string[] {
 
 export function formatSubject(account: Pick<RoleSettings, "namespace" | "serviceAccount">): string {
     return `system:serviceaccount:${account.namespace}:${account.serviceAccount}`;
+}
+
+/** Names Vault's group after the identity provider's. The digest keeps "/a/b" and "a-b" apart. */
+export function deriveGroupName(mount: string, claimValue: string): string {
+    const words = claimValue.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+    const digest = createHash("sha256").update(claimValue).digest("hex").slice(0, 8);
+    return [mount, ...words, digest].join("-");
 }

@@ -92,20 +92,12 @@ async function awaitName(urn: string, polls: number): Promise<string | undefined
     return undefined;
 }
 
-/**
- * @param namespace the Vault provider's namespace, "" for the root
- * @throws PortcullisError `InvalidInput` if the administrators' policy is granted in a namespace, which lacks it
- */
-export function assertPoliciesInNamespace(
-    name: string,
-    { people, clusters }: PlannedSettings,
-    namespace: string,
-): void {
-    if (namespace === "") return;
+/** Lists the arguments that grant the administrators' policy. */
+export function listAdministratorGrants({ people, clusters }: PlannedSettings): readonly string[] {
     const hasPolicy = ({ policies }: Pick<PlannedRole, "policies">): boolean =>
         normalizePolicies(listKnown(policies)).includes(ADMINISTRATOR_POLICY);
     const groups = people?.groups ?? [];
-    const properties = [
+    return [
         ...groups
             .filter((group) => group.administrators)
             .map(({ label }) => `groups["${label}"].administrators`),
@@ -114,10 +106,18 @@ export function assertPoliciesInNamespace(
             roles.filter(hasPolicy).map(({ role }) => `workloads["${label}"].roles["${role}"].policies`),
         ),
     ];
+}
+
+/**
+ * @param namespace the Vault provider's namespace, "" for the root
+ * @throws PortcullisError `InvalidInput` if the administrators' policy is granted in a namespace, which lacks it
+ */
+export function assertPoliciesInNamespace(name: string, settings: PlannedSettings, namespace: string): void {
+    if (namespace === "") return;
     const reason = `The administrators' policy is in the root namespace, but the provider works in "${namespace}". Name a policy of that namespace instead.`;
     throwIfFailures(
         "VaultAccess",
         name,
-        properties.map((property) => ({ property, reason })),
+        listAdministratorGrants(settings).map((property) => ({ property, reason })),
     );
 }

@@ -6,7 +6,7 @@ import { ResourceChain, waitForCheck } from "../../shared/chain";
 import { createInputGate } from "../../shared/guard";
 import { resolveUrn } from "../../shared/state/read-state";
 import { readLastUpdate } from "../vault-pki/last-update";
-import { VaultLookups } from "../vault-pki/lookups";
+import { VaultReader } from "../ownership/reader";
 import { lookUpNamespace } from "../vault-pki/namespace";
 import { loadVault } from "../vault-pki/vault";
 import { SIGN_IN_UNCHECKED, alignPeople, describeGates } from "./access";
@@ -17,7 +17,8 @@ import { createPeople, listRedirectUris } from "./people";
 import type { PlannedSettings } from "./planned";
 import { assertMountsKept } from "./renamed-clusters";
 import { resolveAccessSettings } from "./settings";
-import { Takeover } from "./takeover";
+import { explainPrerequisites } from "./prerequisites";
+import { planTakeover } from "./takeover";
 import { createWorkloads, type DeclaredWorkloads, type WorkloadsAccess } from "./workloads";
 import { GateComponent } from "../../shared/access/gate-component";
 import { assertPoliciesInNamespace, followRenamedPolicies, warnOfMissingPolicies } from "./stack-policies";
@@ -48,13 +49,15 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         for (const { label, caBundle } of clusters)
             warnAboutBundle(this, `workloads["${label}"].caBundle`, caBundle);
         const deployed = this.createChildContext(parsed);
-        const lookups = new VaultLookups(this);
-        const namespace = lookUpNamespace(this, lookups, readLastUpdate(this)).path;
-        const mountsKept = assertMountsKept(deployed, clusters);
+        const reader = new VaultReader(this);
+        const namespace = lookUpNamespace(this, reader, readLastUpdate(this)).path;
+        const takeover = assertMountsKept(deployed, clusters).then(() =>
+            deployed.guard(() => planTakeover(deployed, reader, settings, parsed.adopt ?? false)),
+        );
         const passed = this.startAccessCheck(deployed, {
             args: parsed,
             // The advice for a renamed label is better than the refusal of the lock-out that it would cause.
-            inputs: { settings, namespace: mountsKept.then(() => namespace) },
+            inputs: { settings, namespace: takeover.then(() => namespace) },
             unchecked: SIGN_IN_UNCHECKED,
             describe: (inputs) => {
                 // The cast is safe: only the settings' inputs can be unknown.
@@ -68,12 +71,13 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             reviseDeployed: (gates, _children, planned) =>
                 followRenamedPolicies(deployed, people ? alignPeople(gates, people) : gates, planned),
         });
+        const explained = passed.then(() => explainPrerequisites(deployed, reader, settings));
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
-        const chain = new ResourceChain(this, waitForCheck(passed, opts?.dependsOn));
+        const chain = new ResourceChain(this, waitForCheck(explained, opts?.dependsOn));
         const context: AccessContext = {
             ...deployed,
             chain,
-            takeover: new Takeover(this, lookups, deployed.readChildren, parsed.adopt ?? false),
+            takeover,
             owner: resolveUrn(this.urn),
             whenValid: createInputGate(passed),
         };

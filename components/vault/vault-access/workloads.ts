@@ -4,7 +4,8 @@ import { normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
 import { loadVault } from "../vault-pki/vault";
 import type { WorkloadsByLabel } from "./args";
 import { createAuthMount, type AccessContext } from "./auth-mount";
-import { parseSigningKeys } from "./public-keys";
+import { listKeyPems } from "./public-keys";
+import { applyTakeover } from "./takeover";
 import { formatSubject, normalizePolicies, type ClusterSettings, type RoleSettings } from "./settings";
 import { toSeconds } from "../vault-pki/settings";
 import { toReadablePem } from "../../../provider/pki/x509/file-formats";
@@ -41,7 +42,7 @@ export type DeclaredWorkloads<Workloads extends WorkloadsByLabel> = {
 };
 
 export function createWorkloads(context: AccessContext, cluster: ClusterSettings): WorkloadsAccess {
-    const { label, mount, issuer, caBundle, publicKeys, roles } = cluster;
+    const { mount, issuer, caBundle, publicKeys, roles } = cluster;
     const config = context.whenValid({ issuer, caBundle, publicKeys });
     const keySource =
         publicKeys === undefined
@@ -53,7 +54,6 @@ export function createWorkloads(context: AccessContext, cluster: ClusterSettings
     createAuthMount(context, {
         type: "jwt",
         path: mount,
-        property: `workloads["${label}"].mount`,
         description: "Service accounts of a Kubernetes cluster",
         config: { bound_issuer: issuer, ...keySource },
     });
@@ -65,11 +65,6 @@ export function createWorkloads(context: AccessContext, cluster: ClusterSettings
         return [settings.role, { mount, role, audience, namespace, serviceAccount, discoveryUrl }];
     });
     return { mount, roles: Object.fromEntries(entries) };
-}
-
-function listKeyPems(texts: readonly string[]): string[] {
-    const keys = texts.flatMap((text) => parseSigningKeys(text, "publicKeys"));
-    return [...new Set(keys.map(({ pem }) => pem))].sort();
 }
 
 function createRole(
@@ -98,6 +93,6 @@ function createRole(
     };
     return chain.add(
         (opts) => new jwt.AuthBackendRole(`${name}-role-${mount}.${settings.role}`, args, opts),
-        takeover.roleOptions(mount, settings.role),
+        applyTakeover(takeover, `role-${mount}.${settings.role}`),
     ).roleName;
 }

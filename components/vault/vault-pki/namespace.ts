@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { resolveUrn } from "../../shared/state/read-state";
 import type { LastUpdate } from "./last-update";
-import type { VaultLookups } from "./lookups";
+import type { VaultReader } from "../ownership/reader";
 import { LookupGuard, type TransformOptions } from "./transforms";
 
 export interface NamespaceLookup {
@@ -18,7 +18,7 @@ export interface NamespaceLookup {
  */
 export function lookUpNamespace(
     component: pulumi.Resource,
-    lookups: VaultLookups,
+    lookups: Pick<VaultReader, "readNamespace">,
     lastUpdate: Promise<LastUpdate>,
 ): NamespaceLookup {
     const lookupGuard = new LookupGuard();

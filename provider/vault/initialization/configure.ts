@@ -170,7 +170,7 @@ const AUTOPILOT_PATH = "sys/storage/raft/autopilot/configuration";
 const rolesSchema = z.object({ keys: z.array(z.string()).default([]) });
 const dataSchema = z.object({ data: z.record(z.string(), z.unknown()).nullish() });
 
-async function read({ server, token }: Session, path: string): Promise<JsonObject | undefined> {
+export async function read({ server, token }: Session, path: string): Promise<JsonObject | undefined> {
     const { status, data } = await server.call("GET", path, dataSchema.or(anySchema), {
         token,
         acceptStatuses: [404],

@@ -26,6 +26,7 @@ import {
     writeRole,
 } from "./configure";
 import { VaultRefusal } from "../client/errors";
+import { assertNamesFree, assertNewRolesFree } from "../client/foreign-objects";
 import { readDriftedRoles, revokeFormerAccess } from "./former-administrators";
 import { sharesUndeliveredError, lockedOutError } from "./init-call";
 import type { VaultInitializationInputs } from "./inputs";
@@ -100,7 +101,8 @@ export async function finishInitialization(options: FinishOptions): Promise<Vaul
     let record = rootSession && (await readRecord(rootSession));
     if (rootSession !== undefined) {
         // The token from this resource's own `sys/init` call proves ownership. A recovery token does not.
-        if (rootSession.token !== progress?.rootToken) assertOwnedOrAdopted(record, options);
+        if (rootSession.token !== progress?.rootToken)
+            await assertOwnedOrAdopted(rootSession, record, options);
         // Enable auditing first, so that all later steps are logged.
         await writeAuditDevices(rootSession, inputs);
         // Write the record before anyone can sign in, so that an administrator can always resume a killed run.
@@ -124,7 +126,7 @@ export async function finishInitialization(options: FinishOptions): Promise<Vaul
     const session = await signInAdministrator(options, rootSession);
     if (rootSession === undefined) {
         record = await readRecord(session);
-        assertOwnedOrAdopted(record, options);
+        await assertOwnedOrAdopted(session, record, options);
         await ensureRecordMount(session);
     }
     await verifyPermissions(session);
@@ -213,10 +215,18 @@ async function signInAdministrator(
     }
 }
 
-/** Throws unless this resource initialised the cluster or `adopt` is set. */
-function assertOwnedOrAdopted(record: InitializationRecord | undefined, options: FinishOptions): void {
+/** Throws unless this resource initialised the cluster or `adopt` is set and nothing of others is in the way. */
+async function assertOwnedOrAdopted(
+    session: Session,
+    record: InitializationRecord | undefined,
+    options: FinishOptions,
+): Promise<void> {
     const { inputs, progress } = options;
-    if (progress?.isSameCluster === true || inputs.adopt) return;
+    if (progress?.isSameCluster === true) return;
+    if (inputs.adopt) {
+        if (record === undefined) await assertNamesFree(session, inputs);
+        return;
+    }
     if (record !== undefined && [inputs.owner, progress?.owner].includes(record.owner)) return;
     const initialisedBy = record === undefined ? "but not by this package" : `by "${record.owner}"`;
     throw new PortcullisError({
@@ -266,6 +276,7 @@ export async function updateCluster(options: UpdateOptions): Promise<void> {
     const removed = options.isHandover
         ? findRemoved(previous, declared)
         : findAdministratorsToRemove(previous, declared, currentAdmin, now);
+    await assertNewRolesFree(session, inputs, last);
     await ensureRecordMount(session);
     const record = await readRecord(session);
     const driftedRoles = await readDriftedRoles(session, inputs);

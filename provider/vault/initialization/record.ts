@@ -38,6 +38,7 @@ export interface InitializationRecord extends ShareDelivery {
     readonly rootAccessor?: string | undefined;
 }
 
+export const RECORD_DESCRIPTION = "pulumi-portcullis: how this cluster was initialised";
 const RECORD_PATH = `${RECORD_MOUNT}/initialization`;
 
 const recordSchema = z.object({
@@ -76,7 +77,7 @@ export async function ensureRecordMount({ server, token }: Session): Promise<voi
             token,
             body: {
                 type: "kv",
-                description: "pulumi-portcullis: how this cluster was initialised",
+                description: RECORD_DESCRIPTION,
                 options: { version: "1" },
             },
         });

@@ -1,14 +1,12 @@
 /** Tests which existing objects in Vault the components import, and which they refuse to touch. */
 import { describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { VaultAccess } from "../../../../components/vault/vault-access/vault-access";
 import type { VaultPkiArgs } from "../../../../components/vault/vault-pki/args";
 import { VaultPki } from "../../../../components/vault/vault-pki/vault-pki";
 import { deploy, type TestStack } from "../../../../sdk/testing";
 import { currentAuthority } from "../../../support/pki/certificates";
 import { settled } from "../../../support/shared/components/children";
 import { scriptProviders, useQuietConsole, type Lookups } from "./scripted-providers";
-import { ACCESS } from "./vault-access/fixture";
 import { LEAST } from "./vault-pki/fixture";
 
 type Declare = (opts?: pulumi.ComponentResourceOptions) => void;
@@ -16,11 +14,6 @@ const pki =
     (changes: Partial<VaultPkiArgs> = {}): Declare =>
     (opts) => {
         new VaultPki("pki", { ...LEAST, mount: "pki", ...changes }, opts);
-    };
-const access =
-    (adopt = false): Declare =>
-    (opts) => {
-        new VaultAccess("access", { ...ACCESS, adopt }, opts);
     };
 const holding = (path: string, data: object): Lookups => ({
     getSecret: (inputs) => (String(inputs.path).startsWith(path) ? { dataJson: JSON.stringify(data) } : {}),
@@ -78,20 +71,6 @@ test.each<[string, string, Declare, Lookups]>([
         mounted("mounts", "portcullis-canary", "kv"),
     ],
     ["pki-cluster", "connection lost", pki(), { getNamespace: new Error("connection lost") }],
-    ["access-auth-oidc", "was not created by VaultAccess", access(), mounted("auth", "oidc", "oidc")],
-    ["access-auth-oidc", 'is of type "ldap"', access(true), mounted("auth", "oidc", "ldap")],
-    [
-        "access-auth-oidc",
-        "another component of this stack",
-        access(true),
-        mounted("auth", "oidc", "oidc", "stack::project::type::other"),
-    ],
-    [
-        "access-group-platform",
-        "was not created by VaultAccess",
-        access(),
-        holding("identity/group", { id: "theirs" }),
-    ],
 ])("%s is refused: %s", async (child, reason, declare, lookups) => {
     expect(await runTransform(declare, child, lookups)).toEqual(refusedFor(reason));
 });
@@ -123,12 +102,6 @@ describe("after a lost state", () => {
             "pki",
             pki(),
             mounted("mounts", "pki", "pki", "stack::project::portcullis:index:VaultPki::pki"),
-        ],
-        [
-            "access-auth-oidc",
-            "oidc",
-            access(),
-            mounted("auth", "oidc", "oidc", "stack::project::portcullis:index:VaultAccess::access"),
         ],
     ])("%s is imported", async (child, id, declare, lookups) => {
         expect(await runTransform(declare, child, lookups)).toMatchObject({

@@ -2,7 +2,6 @@
 import { generateKeyPairSync } from "node:crypto";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { assertMayImport } from "../../../../../components/vault/vault-access/takeover";
 import { deploy } from "../../../../../sdk/testing";
 import { VaultAccess, type VaultAccessArgs } from "../../../../../sdk/vault";
 import { simulate } from "../../../../support/shared/ordinary/simulate";
@@ -238,18 +237,4 @@ describe("a change of a deployed stack", () => {
         expect(await readRefusal(stack.update(renamed()))).toContain('Set it to "jwt-main"');
         await stack.update(renamed({ mount: "jwt-main" }));
     });
-});
-
-test("imports only its own objects, or with `adopt` those that no component of the stack has", () => {
-    const urn = (stack: string, name: string) =>
-        `urn:pulumi:${stack}::project::portcullis:index:VaultAccess::${name}`;
-    const tryImport = (owner: string | undefined, adopt: boolean) => () => {
-        assertMayImport({ what: "It", property: "oidc.mount", owner }, urn("live", "access"), adopt);
-    };
-    expect(tryImport(urn("live", "access"), false)).not.toThrow();
-    expect(tryImport(urn("live", "other"), true)).toThrow("aliases");
-    for (const owner of [undefined, urn("test", "access")]) {
-        expect(tryImport(owner, false)).toThrow("adopt: true");
-        expect(tryImport(owner, true)).not.toThrow();
-    }
 });

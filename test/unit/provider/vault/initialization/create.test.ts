@@ -216,6 +216,43 @@ describe("an initialised cluster", () => {
         expect(isRevoked("s.root")).toBe(false);
     });
 
+    const theirRole = { data: { token_policies: ["theirs"] } };
+    test.each<[string, Script]>([
+        [
+            'role "auth/cert/certs/administrator-alice"',
+            { "GET auth/cert/certs/administrator-alice": theirRole },
+        ],
+        [
+            'role "auth/cert/certs/administrator-db"',
+            {
+                "GET auth/cert/certs": { data: { keys: ["administrator-db"] } },
+                "GET auth/cert/certs/administrator-db": theirRole,
+            },
+        ],
+        [
+            'policy "portcullis-node"',
+            { "GET sys/policies/acl/portcullis-node": { data: { policy: "# theirs" } } },
+        ],
+        [
+            'secrets engine "portcullis"',
+            { "GET sys/mounts": { data: { "portcullis/": { type: "kv", description: "" } } } },
+        ],
+        ['auth method "cert"', { "GET sys/auth": { data: { "cert/": { type: "ldap", description: "" } } } }],
+        ["permission denied", { "GET sys/mounts": refuse(403, "permission denied") }],
+    ])("that was set up by hand is not adopted: %s", async (reason, script) => {
+        vault.answer({ [READ_RECORD]: undefined, ...script });
+        for (const recoveryToken of [undefined, "s.root"])
+            await expect(create({ adopt: true }, { recoveryToken })).rejects.toThrow(reason);
+        expect(vault.listWrites()).toEqual([]);
+    });
+
+    test("that was set up by hand is adopted once its role is handed over", async () => {
+        const role = { data: { token_policies: ["theirs", "portcullis-administrator"] } };
+        vault.answer({ [READ_RECORD]: undefined, "GET auth/cert/certs/administrator-alice": role });
+        await create({ adopt: true });
+        expect(vault.listWrites()).toContain("POST auth/cert/certs/administrator-alice");
+    });
+
     test.each([
         [true, []],
         [false, ["bob"]],

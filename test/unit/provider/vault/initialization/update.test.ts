@@ -43,6 +43,12 @@ test.each<[string, Script]>([
     expect(vault.listWrites()).toEqual([]);
 });
 
+test("a new administrator does not replace somebody else's role", async () => {
+    vault.answer({ "GET auth/cert/certs/administrator-bob": { data: { token_policies: ["theirs"] } } });
+    await expect(update({}, admit("alice", "bob"))).rejects.toThrow("auth/cert/certs/administrator-bob");
+    expect(vault.listWrites()).toEqual([]);
+});
+
 test("a refresh of an empty node keeps the resource and its shares", async () => {
     vault.answer({ "GET sys/seal-status": EMPTY_NODE });
     expect((await refresh({}))?.state).toMatchObject({ condition: "uninitialised", encryptedShares: SHARES });

@@ -1,0 +1,80 @@
+/** Names what VaultAccess needs, and only VaultInitialization and managed Kubernetes clusters provide by themselves. */
+import { isIP } from "node:net";
+import type * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { UNKNOWN } from "../../../provider/engine/resource";
+import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
+import { resolvePlanned } from "../../shared/access/planned-values";
+import type { Context } from "../../shared/component";
+import type { DeployedChild } from "../../shared/state/find-deployment";
+import { inform, warn } from "../../shared/warn";
+import type { VaultReader } from "../ownership/reader";
+import { readDeployedTrust } from "./deployed";
+import type { PlannedCluster, PlannedSettings } from "./planned";
+import type { AccessSettings } from "./settings";
+import { listAdministratorGrants } from "./stack-policies";
+
+/** The hosts at which EKS, GKE and AKS publish their clusters' keys. */
+const PUBLIC_ISSUER = /^oidc[.-]eks\.|^container\.googleapis\.com$|\.oic\.prod-aks\.azure\.com$/;
+
+const DISCOVERY_ADVICE = `Vault fetches the cluster's keys from this URL without credentials, which a Kubernetes API server refuses by default. If the update fails with "error checking oidc discovery URL", do one of these, and run it again:
+- Set \`publicKeys\` to a list with the output of \`kubectl get --raw /openid/v1/jwks\`, and leave out \`caBundle\`.
+- Run \`kubectl create clusterrolebinding issuer-discovery --clusterrole=system:service-account-issuer-discovery --group=system:unauthenticated\`, and give the API server's CA as \`caBundle\`. Vault must reach the server, and the server must allow anonymous requests.`;
+
+export async function explainPrerequisites(
+    context: Omit<Context, "tags">,
+    reader: VaultReader,
+    settings: AccessSettings,
+): Promise<void> {
+    // The cast is safe: only the settings' inputs can be unknown.
+    const planned = (await resolvePlanned(settings)).all as PlannedSettings;
+    explainDiscovery(context.parent, planned.clusters, await context.readChildren(true));
+    await warnOfMissingAdministrators(context, reader, planned);
+}
+
+/** An internal name, an IP address, a port or a private CA suggests that the issuer is the API server itself. */
+function classifyIssuer(issuer: string, hasCaBundle: boolean): "public" | "apiServer" | "unclear" {
+    if (!URL.canParse(issuer)) return "unclear";
+    const { hostname, port } = new URL(issuer);
+    if (PUBLIC_ISSUER.test(hostname)) return "public";
+    const isInternal = /^kubernetes\.default(\.|$)|^\[/.test(hostname) || isIP(hostname) !== 0;
+    return isInternal || port !== "" || hasCaBundle ? "apiServer" : "unclear";
+}
+
+/**
+ * Explains discovery until Vault has once succeeded in it. Vault's error has no cause, and a request from this machine
+ * would not show what Vault can reach.
+ */
+function explainDiscovery(
+    parent: pulumi.Resource,
+    clusters: readonly PlannedCluster[],
+    children: readonly DeployedChild[],
+): void {
+    // Pulumi's usual mocks have no last deployment, so the advice would never end.
+    if (!canRunProviders()) return;
+    for (const { label, mount, issuer, caBundle, publicKeys } of clusters) {
+        if (publicKeys !== undefined || issuer === UNKNOWN) continue;
+        if (readDeployedTrust(children, mount)?.oidc_discovery_url === issuer) continue;
+        const kind = classifyIssuer(issuer, caBundle !== undefined);
+        const message = `workloads["${label}"].issuer: ${DISCOVERY_ADVICE}`;
+        if (kind === "apiServer") warn(message, parent);
+        if (kind === "unclear") inform(message, parent);
+    }
+}
+
+/** Only warns, because the same update may be about to write the policy. */
+async function warnOfMissingAdministrators(
+    { parent, readResources }: Pick<Context, "parent" | "readResources">,
+    reader: VaultReader,
+    settings: PlannedSettings,
+): Promise<void> {
+    const properties = listAdministratorGrants(settings);
+    if (properties.length === 0 || (await readResources("vault:VaultInitialization")).length > 0) return;
+    // Every Vault has the policy "default", so an empty list is no answer.
+    const policies = await reader.list("sys/policies/acl").catch((): readonly string[] => []);
+    if (policies.length === 0 || policies.includes(ADMINISTRATOR_POLICY)) return;
+    warn(
+        `${properties.join(", ")}: This grants nothing, because Vault has no policy "${ADMINISTRATOR_POLICY}", which VaultInitialization writes. Name your own administrators' policy in \`policies\` instead.`,
+        parent,
+    );
+}
