@@ -7,10 +7,7 @@ import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
 import type { IssuerLimits } from "../../../components/kubernetes/api/issuer";
-import {
-    gatewaySchema,
-    ,
-} from "../../../components/kubernetes/gateway-tls/checks/gateway-schema";
+import { gatewaySchema } from "../../../components/kubernetes/gateway-tls/checks/gateway-schema";
 import { planGateway } from "../../../components/kubernetes/gateway-tls/plan";
 import { VaultPki } from "../../../components/vault/vault-pki/vault-pki";
 import { preview } from "../../../sdk/testing";
