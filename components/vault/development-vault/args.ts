@@ -21,9 +21,9 @@ export const CLUSTER_ARGS = [
 ] as const;
 export type ClusterArgs = Pick<VaultClusterArgs, (typeof CLUSTER_ARGS)[number]>;
 
-export interface DevelopmentVaultArgs extends ClusterArgs, Pick<VaultPkiArgs, "domains"> {
+export interface DevelopmentVaultArgs extends ClusterArgs, Pick<VaultPkiArgs, "domains" | "allowImpersonationOf"> {
     /**
-     * The DNS name that clients connect to. It must be outside `domains`.
+     * The DNS name that clients connect to. It must be outside `domains`, or in `allowImpersonationOf`.
      *
      * @remedy Give the DNS name that clients connect to, for example "vault.dev.example.org".
      */

@@ -13,10 +13,10 @@ export function buildClusterArgs(args: DevelopmentVaultArgs, tls: TlsArgs): Vaul
 }
 
 export function buildPkiArgs(
-    { domains }: DevelopmentVaultArgs,
+    { domains, allowImpersonationOf }: DevelopmentVaultArgs,
     address: pulumi.Output<string>,
 ): VaultPkiArgs {
     // VaultPki requires an organization and a country, which mean nothing here.
     const subject = { commonName: "Development Issuer", organization: "Development", country: "US" };
-    return { ...subject, address, domains, workloads: {} };
+    return { ...subject, address, domains, allowImpersonationOf, workloads: {} };
 }

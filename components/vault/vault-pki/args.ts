@@ -17,15 +17,15 @@ export interface AppRoleArgs {
     boundCidrs: pulumi.Input<pulumi.Input<string>[]>;
     /** The role's name. Default: "cert-manager", "snapshot" or "drill". */
     name?: string;
-    /** How long a token is valid, "1m" to "1h". It is a batch token, which cannot be renewed. Default: "10m". */
+    /** How long a token is valid, "1m" to "32d", with a warning above "1h". It cannot be renewed. Default: "10m". */
     tokenTtl?: string;
     /**
-     * How long a secret id is valid, at most "397d". A secret id cannot be renewed. To prevent an outage, replace it
+     * How long a secret id is valid, at most "3650d". A secret id cannot be renewed. To prevent an outage, replace it
      * before it expires by raising `secretIdGeneration`. With `enableAuthMount: false`, Vault caps this lifetime at the
      * existing auth mount's maximum lease. Default: the secret id never expires.
      */
     secretIdTtl?: string;
-    /** How long the token that unwraps the secret id is valid, "1m" to "7d". Default: "24h". */
+    /** How long the token that unwraps the secret id is valid, "1m" to "32d", with a warning above "7d". Default: "24h". */
     wrappingTtl?: string;
     /**
      * A whole-number counter. Raise it by one to get a new wrapped secret id, either for a rotation or because the last
@@ -82,7 +82,7 @@ export interface SignedIssuerArgs {
 export interface VaultPkiArgs extends LockoutArgs {
     /**
      * Vault's URL as seen by clients that verify its certificates, for example "https://vault.example.org:8200". It is
-     * the base of the issuer, CRL and OCSP URLs in certificates. No leaf may be signed for its host name.
+     * the base of the issuer, CRL and OCSP URLs in certificates. Its host name is reserved: see `reservedNames`.
      *
      * @remedy Give Vault's address, for example "https://vault.example.org:8200".
      */
@@ -99,6 +99,12 @@ export interface VaultPkiArgs extends LockoutArgs {
      * Default: none.
      */
     reservedNames?: pulumi.Input<pulumi.Input<string>[]>;
+    /**
+     * The reserved names that `domains` may cover after all, for example ["vault.priv.example.org"]. Anyone who may
+     * request leaves can then pose as that host to clients that trust the root, and collect their tokens. With
+     * `allowClientAuth`, they can also sign in under that name, as VaultCluster's nodes do. Default: none.
+     */
+    allowImpersonationOf?: string[];
     /** Path of the secrets engine. Changing it later creates a new authority. Default: "pki_private_issuer". */
     mount?: string;
     /**
@@ -141,16 +147,18 @@ export interface VaultPkiArgs extends LockoutArgs {
      */
     keepSigned?: boolean;
     /**
-     * Domains whose subdomains may get certificates, each with at least two labels. All must be within the name
-     * constraints of the intermediate and root CAs. They must not cover the host of `address` or any of
-     * `reservedNames`, so give Vault a separate domain.
+     * Domains whose subdomains may get certificates. All must be within the name constraints of the intermediate and
+     * root CAs. They must not cover Vault's own names, unless those are in `allowImpersonationOf`.
      *
      * @remedy Give the domains for which certificates may be issued, for example ["priv.example.org"].
      */
     domains: string[];
     /** Name of the PKI role. Default: "server". */
     role?: string;
-    /** How long a leaf is valid, "1h" to "397d". Signing stops this long before the issuer expires. Default: "90d". */
+    /**
+     * How long a leaf is valid, "1h" to "3650d", with a warning above "397d". Signing stops this long before the issuer
+     * expires. Default: "90d".
+     */
     leafLifetime?: string;
     /** Keys of leaves: "any", "rsa" (at least 2048 bits), "ec" (at least P-256) or "ed25519". Default: "any". */
     leafKeyType?: "any" | "rsa" | "ec" | "ed25519";
@@ -209,10 +217,10 @@ export interface VaultPkiArgs extends LockoutArgs {
      */
     deletionProtection?: boolean;
     /**
-     * Whether to import mounts and AppRoles that already exist at this component's paths. They may come from another
-     * stack, from an earlier version of this package, or from a person. Imported objects get the program's settings,
-     * and `destroy` treats them like the component's other resources. Objects that this component created are imported
-     * even without this option. Default: false.
+     * Whether to take over what a VaultPki of another stack, or of version 0.2.0 or earlier, has at this component's
+     * paths, as after a rebuild, and mounts that are empty. They get the program's settings, and `destroy` treats them
+     * like the component's other resources. It never takes others' roles or policies, or their mounts in use. This
+     * component's own objects are taken over even without it. Default: false.
      */
     adopt?: boolean;
 }

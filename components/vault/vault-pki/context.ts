@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { ResourceChain } from "../../shared/chain";
 import type { Guard } from "../../shared/guard";
+import type { DeclaredPolicy } from "./auth/policy-list";
 import type { LastUpdate } from "./last-update";
 import type { VaultLookups } from "./lookups";
 import type { NamespaceLookup } from "./namespace";
@@ -14,6 +15,7 @@ export interface PkiContext {
     readonly namespace: NamespaceLookup;
     /** Imports objects that exist in Vault but not in the stack's state. */
     readonly takeover: Takeover;
+    readonly policies: readonly DeclaredPolicy[];
     readonly lastUpdate: Promise<LastUpdate>;
     /** Runs asynchronous work, and fails the Pulumi run if the work throws. */
     readonly guard: Guard;

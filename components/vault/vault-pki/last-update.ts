@@ -24,6 +24,7 @@ const lastUpdateSchema = z.object({
             drill: appRoleSchema.nullish(),
         })
         .optional(),
+    workloadRoles: z.record(z.string(), z.unknown()).nullish(),
     // `digest` is a hash of the mount and the CA certificates. It shows whether `chains` is still current.
     issuerChains: z.object({ digest: z.string(), chains: z.record(z.string(), issuerChainSchema) }).nullish(),
 });

@@ -44,8 +44,8 @@ const mountField = textField(
 );
 /** It appears in API paths and policies, and so must contain no wildcard or path separator. */
 const nameField = textField(
-    /^[A-Za-z0-9][\w-]{0,62}$/,
-    'Invalid name. Use 1 to 63 letters, digits, "_" and "-", starting with a letter or digit.',
+    /^(?=.{1,63}$)[A-Za-z0-9][\w-]*(\.[\w-]+)*$/,
+    'Invalid name. Use 1 to 63 letters, digits, "_" and "-", starting with a letter or digit. Dots may separate its parts.',
 );
 /** An AppRole's policy is `<mount>-<name>`, and the administrators' is `<mount>-admin`. */
 const appRoleNameField = nameField.refine(
@@ -57,8 +57,8 @@ const subjectField = textField(
     "Invalid text for a certificate's subject. Use 1 to 64 characters, without control characters and without spaces at either end.",
 );
 const domainField = textField(
-    (name) => isDnsName(name) && /^[^*.]+\./.test(name),
-    'Invalid domain. Use a DNS name with at least two labels and without "*", for example "priv.example.org". For wildcards, set `allowWildcards`.',
+    (name) => isDnsName(name) && !name.startsWith("*"),
+    'Invalid domain. Use a DNS name without "*", for example "priv.example.org". For wildcards, set `allowWildcards`.',
 );
 export const domainsField = z
     .array(domainField)
@@ -66,15 +66,16 @@ export const domainsField = z
         1,
         'Must not be empty: no certificate could be issued. Give at least one domain, for example "priv.example.org".',
     );
-const reservedNameField = textField(
+export const reservedNameField = textField(
     (name) => isDnsName(name) && !name.startsWith("*"),
     'Invalid DNS name. Use a full name without "*", for example "vault.example.org".',
 );
 
+/** By default, Vault shortens a token's lifetime to 32 days. */
 const lifetimeFields = {
-    tokenTtl: durationBetween("1m", "1h").default("10m"),
-    secretIdTtl: durationBetween("1h", "397d"),
-    wrappingTtl: durationBetween("1m", "7d").default("24h"),
+    tokenTtl: durationBetween("1m", "32d").default("10m"),
+    secretIdTtl: durationBetween("1h", "3650d"),
+    wrappingTtl: durationBetween("1m", "32d").default("24h"),
     secretIdGeneration: generationField.default(1),
 };
 
@@ -101,6 +102,7 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
         address: originField,
         revocationUrl: parsedText((url) => normaliseListFolder(url, "revocationUrl")),
         reservedNames: limitList(reservedNameField).default([]),
+        allowImpersonationOf: z.array(reservedNameField).default([]),
         mount: mountField.default("pki_private_issuer"),
         commonName: subjectField,
         organization: subjectField,
@@ -109,7 +111,7 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
         generation: generationField.default(1),
         domains: domainsField,
         role: nameField.default("server"),
-        leafLifetime: durationBetween("1h", "397d").default("90d"),
+        leafLifetime: durationBetween("1h", "3650d").default("90d"),
         leafKeyType: z.string().default("any"),
         allowClientAuth: z.boolean().default(false),
         allowWildcards: z.boolean().default(false),
@@ -159,7 +161,7 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
                 refuseAll(
                     refuse,
                     collectFailures(() => {
-                        assertNotIssuable(name, limits);
+                        assertNotIssuable(name, limits, args.allowImpersonationOf);
                     }),
                 );
         }),
@@ -205,7 +207,7 @@ export type ParsedPkiArgs = Settings<VaultPkiArgs, typeof pkiSchema>;
 export function findCanary({
     snapshot,
     workloads,
-}: Pick<VaultPkiArgs, "snapshot" | "workloads">): Record<"path" | "property", string> | undefined {
+}: Pick<VaultPkiArgs, "workloads"> & { readonly snapshot?: Pick<SnapshotRoleArgs, "canaryMount"> | undefined }): Record<"path" | "property", string> | undefined {
     const isFromSnapshot = snapshot !== undefined && workloads?.backup?.canaryMount === undefined;
     const client = isFromSnapshot ? snapshot : workloads?.backup;
     const property = `${isFromSnapshot ? "snapshot" : "workloads.backup"}.canaryMount`;

@@ -16,12 +16,15 @@ import type { PkiContext } from "./context";
 import { readLastUpdate } from "./last-update";
 import { VaultLookups } from "./lookups";
 import { lookUpNamespace } from "./namespace";
-import { buildAdminPolicy } from "./auth/policies";
+import { createPolicy } from "./auth/create-policy";
+import { listPolicies } from "./auth/policy-list";
+import { checkExistingObjects } from "./existing/check";
 import type { PkiWorkloadRoles } from "./auth/workload-roles";
 import { resolvePkiSettings, type VaultPkiSettings } from "./settings";
 import { formatNamespaceWarning, type SnapshotAccess } from "./auth/snapshot-role";
 import { Takeover } from "./takeover";
 import { loadVault } from "./vault";
+import { listUnwiseSettings } from "./warnings";
 import { warn } from "../../shared/warn";
 import { GateComponent } from "../../shared/access/gate-component";
 import { pkiSchema } from "./schema";
@@ -75,9 +78,9 @@ export class VaultPki extends GateComponent {
     ) {
         super({ type: "portcullis:index:VaultPki", isProtectedByDefault: false }, name, opts);
         const parsed = this.parseArgs(args, pkiSchema);
-        const { pkisecret, Policy } = loadVault();
+        const { pkisecret } = loadVault();
         const settings = resolvePkiSettings(parsed);
-        const { mount, authMount, certManager, snapshot, drill } = settings;
+        const { mount, snapshot } = settings;
         const lookups = new VaultLookups(this);
         const lastUpdate = readLastUpdate(this);
         // `guard` fails the run if asynchronous work throws. `readChildren` reads the children's last deployed state.
@@ -97,18 +100,22 @@ export class VaultPki extends GateComponent {
         });
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
         const checks = Promise.all([passed, stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);
-        // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
-        const chain = new ResourceChain(this, waitForCheck(checks, opts?.dependsOn));
-        // Imports objects that exist in Vault but not in the stack's state.
-        const takeover = new Takeover(this, lookups, { lastUpdate, readChildren }, parsed.adopt ?? false);
-        const warnWithName = (message: string): void => {
+const warnWithName = (message: string): void => {
             warn(`${name}: ${message}`, this);
         };
+for (const warning of listUnwiseSettings(settings)) warnWithName(warning);
+        const plan = checks.then(() => guard(async () => checkExistingObjects(this, {
+            lookups, settings, issuer, children: await readChildren(true), lastUpdate: await lastUpdate, namespace: await namespace.path, warn: warnWithName })));
+        // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
+        const chain = new ResourceChain(this, waitForCheck(plan, opts?.dependsOn));
+        // Imports objects that exist in Vault but not in the stack's state.
+        const takeover = new Takeover(this, lookups, { lastUpdate, readChildren }, plan);
         const context: PkiContext = {
             chain,
             lookups,
             namespace,
             takeover,
+policies: listPolicies(settings),
             lastUpdate,
             guard,
             warn: warnWithName,
@@ -122,16 +129,8 @@ export class VaultPki extends GateComponent {
         const role = chain.add(
             (childOpts) => new pkisecret.SecretBackendRole(`${name}-role`, roleArgs, childOpts),
         );
-        const policyPrefix = mount.replaceAll("/", "-");
-        const appRoles = [certManager, snapshot, drill].flatMap((roleSettings) => roleSettings?.name ?? []);
-        const adminArgs = {
-            name: `${policyPrefix}-admin`,
-            policy: buildAdminPolicy({ mount, authMount, appRoles }),
-        };
-        const adminPolicy = chain.add(
-            (childOpts) => new Policy(`${name}-admin-policy`, adminArgs, childOpts),
-        );
-        const clientsContext = { ...context, parent: this, readChildren, policyPrefix };
+        const adminPolicy = createPolicy(name, "admin-policy", context);
+        const clientsContext = { ...context, parent: this, readChildren };
         const { approles, workloadRoles, authMountReleased } = createClients(
             name,
             parsed,

@@ -84,8 +84,8 @@ describe("VaultPki on the real engine", function () {
             /domains: Certificates below .* could be issued for .*anyone allowed to request them could impersonate its owner, such as Vault\. Use a name for Vault outside/,
         );
         assert.match(
-            await refused({ leafLifetime: "1095d" }),
-            /leafLifetime: .*is out of range\. Give a duration from "1h" to "397d"/,
+            await refused({ leafLifetime: "59m" }),
+            /leafLifetime: .*is out of range\. Give a duration from "1h" to "3650d"/,
         );
         assert.match(
             await refused({ signed: signedBy(tiers.keys[0] ?? "") }),

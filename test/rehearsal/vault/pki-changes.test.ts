@@ -121,8 +121,8 @@ describe("VaultPki through ordinary changes", function () {
             await pki.api.ok("POST", "sys/auth/shared", { type: "approle" });
             edit({ authMount: "shared", snapshot: undefined });
             await update({ enableAuthMount: false });
-            const { diagnostics } = await pki.stack.preview(withArgs());
-            assert.match(JSON.stringify(diagnostics), /already exists.*`adopt: true`/);
+            const { message } = await failureOf(pki.stack.preview(withArgs()));
+            assert.match(message, /already exists.*`adopt: true`/);
             await update({ adopt: true });
             await assertClean();
         });

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AppRoleArgs } from "../args";
 import { normalizeBoundCidrs } from "./cidrs";
+import { createPolicy } from "./create-policy";
 import type { PkiContext } from "../context";
 import type { AppRoleSettings } from "../settings";
 import { loadVault } from "../vault";
@@ -32,10 +33,6 @@ export interface AppRoleOptions {
     readonly boundCidrs: AppRoleArgs["boundCidrs"];
     /** Path of the auth method. */
     readonly backend: string;
-    /** The policy is named `<policyPrefix>-<role name>`. */
-    readonly policyPrefix: string;
-    /** The HCL text of the only policy that the AppRole's tokens get. */
-    readonly policy: string;
 }
 
 /** Returns the suffix of the resource names of the AppRole that the argument `property` configures. */
@@ -50,19 +47,16 @@ export function getAppRoleSuffix(property: string): string {
 export function createAppRole(
     name: string,
     options: AppRoleOptions,
-    { chain, takeover }: PkiContext,
+    context: PkiContext,
 ): AppRoleAccess {
-    const { approle, Policy } = loadVault();
+    const { chain, takeover } = context;
+const { approle } = loadVault();
     const { property, settings, backend } = options;
     const suffix = getAppRoleSuffix(property);
-    const policyName = `${options.policyPrefix}-${settings.name}`;
     const boundRanges = pulumi
         .output(options.boundCidrs)
         .apply((cidrs) => normalizeBoundCidrs(cidrs, `${property}.boundCidrs`));
-    const policy = chain.add(
-        (opts) => new Policy(`${name}-${suffix}-policy`, { name: policyName, policy: options.policy }, opts),
-        takeover.policyOptions(`${suffix}-policy`, policyName, property),
-    );
+    const policy = createPolicy(name, `${suffix}-policy`, context);
     const role = chain.add(
         (opts) =>
             new approle.AuthBackendRole(
@@ -85,7 +79,7 @@ export function createAppRole(
                 },
                 opts,
             ),
-        takeover.appRoleOptions(backend, settings.name, policyName),
+        takeover.appRoleOptions(backend, settings.name),
     );
     const secretId = chain.add(
         (opts) =>

@@ -7,11 +7,10 @@ import type { VaultPkiSettings } from "../settings";
 import { createAppRole, type AppRoleAccess } from "./app-role";
 import { declareAuthMount, releaseAuthMount } from "./auth-mount";
 import { DRILL_CIDRS } from "./cidrs";
-import { buildDrillPolicy, buildSignPolicy } from "./policies";
 import { withSecretIdExpiry } from "./secret-id-expiry";
 import { createCanaryMount, createSnapshotRole, type SnapshotAccess } from "./snapshot-role";
 import { createWorkloadRoles, type PkiWorkloadRoles } from "./workload-roles";
-import { findCanary, type ParsedPkiArgs } from "../schema";
+import type { ParsedPkiArgs } from "../schema";
 
 export interface Clients {
     readonly approles: {
@@ -27,8 +26,6 @@ export interface Clients {
 interface ClientsContext extends PkiContext {
     readonly parent: pulumi.ComponentResource;
     readonly readChildren: ReadChildren;
-    /** What the names of all policies begin with. */
-    readonly policyPrefix: string;
 }
 
 export function createClients(
@@ -37,29 +34,26 @@ export function createClients(
     settings: VaultPkiSettings,
     context: ClientsContext,
 ): Clients {
-    const { parent, chain, policyPrefix } = context;
+    const { parent, chain } = context;
     const { certManager, snapshot, drill, canaryMount } = settings;
-    const signPath = `${settings.mount}/sign/${settings.role}`;
     const managesAuthMount = args.enableAuthMount;
     if (managesAuthMount && (certManager ?? snapshot ?? drill)) declareAuthMount(name, settings, context);
     const authMountReleased = managesAuthMount
         ? undefined
         : releaseAuthMount(name, parent, context.readChildren);
-    const shared = { backend: settings.authMount, policyPrefix };
+    const shared = { backend: settings.authMount };
     const createRole = (
         property: "certManager" | "drill",
         boundCidrs: pulumi.Input<pulumi.Input<string>[]>,
-        policy: string,
     ): AppRoleAccess | undefined => {
         const role = settings[property];
         return (
-            role && createAppRole(name, { ...shared, property, settings: role, boundCidrs, policy }, context)
+            role && createAppRole(name, { ...shared, property, settings: role, boundCidrs }, context)
         );
     };
     const certManagerAccess =
-        args.certManager && createRole("certManager", args.certManager.boundCidrs, buildSignPolicy(signPath));
-    const canary = findCanary(args);
-    if (canary) createCanaryMount(name, canary.path, canary.property, context);
+        args.certManager && createRole("certManager", args.certManager.boundCidrs);
+    if (canaryMount !== undefined) createCanaryMount(name, canaryMount, context);
     const snapshotAccess =
         snapshot &&
         args.snapshot &&
@@ -68,13 +62,10 @@ export function createClients(
             { ...shared, settings: snapshot, boundCidrs: args.snapshot.boundCidrs },
             context,
         );
-    const drillAccess =
-        canaryMount === undefined
-            ? undefined
-            : createRole("drill", DRILL_CIDRS, buildDrillPolicy(canaryMount));
+    const drillAccess = createRole("drill", DRILL_CIDRS);
     const workloadRoles =
         args.workloads &&
-        createWorkloadRoles(name, args.workloads, { policyPrefix, signPath, canaryMount }, context);
+        createWorkloadRoles(name, args.workloads, context);
     // `withSecretIdExpiry` asks Vault when a secret id expires. These lookups come last in the chain, so that a failed
     // lookup does not block the creation of anything else.
     const withExpiry = <Access extends AppRoleAccess>(

@@ -1,11 +1,11 @@
 /** Creates the AppRole that takes Vault snapshots, and a mount for the canary: a marker written before a snapshot. */
 import { createAppRole, type AppRoleAccess, type AppRoleOptions } from "./app-role";
 import type { PkiContext } from "../context";
-import { buildSnapshotPolicy } from "./policies";
+import { CANARY_DESCRIPTION } from "../existing/survey";
 import type { SnapshotRoleSettings } from "../settings";
 import { loadVault } from "../vault";
 
-export interface SnapshotRoleOptions extends Pick<AppRoleOptions, "boundCidrs" | "backend" | "policyPrefix"> {
+export interface SnapshotRoleOptions extends Pick<AppRoleOptions, "boundCidrs" | "backend"> {
     readonly settings: SnapshotRoleSettings;
 }
 
@@ -15,23 +15,19 @@ export interface SnapshotAccess extends AppRoleAccess {
     readonly canaryMount: string;
 }
 
-/**
- * Creates the canary's mount. It is safe to delete, as every snapshot rewrites the canary.
- * @param property the argument that sets `path`
- */
-export function createCanaryMount(name: string, path: string, property: string, context: PkiContext): void {
+/** Creates the canary's mount. It is safe to delete, as every snapshot rewrites the canary. */
+export function createCanaryMount(name: string, path: string, context: PkiContext): void {
     const { Mount } = loadVault();
     // `chain` creates resources one at a time. `takeover` imports objects that already exist in Vault.
     const { chain, takeover } = context;
-    const description = "Written before each snapshot, and read back after a restore";
     const mountArgs = {
         type: "kv",
         path,
         // KV version 1 keeps no history, which would otherwise grow with every snapshot.
         options: { version: "1" },
-        description: takeover.markAsOwned(description),
+        description: takeover.markAsOwned(CANARY_DESCRIPTION),
     };
-    const mountOptions = takeover.canaryMountOptions(path, property, description);
+    const mountOptions = takeover.mountOptions("canaryMount", path);
     chain.add((opts) => new Mount(`${name}-canary`, mountArgs, opts), mountOptions);
 }
 
@@ -41,8 +37,7 @@ export function createSnapshotRole(
     context: PkiContext,
 ): SnapshotAccess {
     const { canaryMount } = options.settings;
-    const policy = buildSnapshotPolicy(canaryMount);
-    return { ...createAppRole(name, { ...options, property: "snapshot", policy }, context), canaryMount };
+    return { ...createAppRole(name, { ...options, property: "snapshot" }, context), canaryMount };
 }
 
 /** Returns the warning for a snapshot role outside the root namespace, the only one that has `sys/storage`. */

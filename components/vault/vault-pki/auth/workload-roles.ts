@@ -2,9 +2,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { buildServiceAccountName } from "../../vault-backup/jobs/names";
 import type { PkiContext } from "../context";
-import { loadVault } from "../vault";
 import { DRILL_CIDRS } from "./cidrs";
-import { buildDrillPolicy, buildSignPolicy, buildSnapshotPolicy } from "./policies";
+import { createPolicy } from "./create-policy";
 import type { ParsedPkiArgs } from "../schema";
 
 /** A service account and what it may do: one of the `roles` of VaultAccess's `workloads`. */
@@ -36,48 +35,33 @@ export function getWorkloadPolicySuffix(role: RoleName): string {
     return `jwt-${role}-policy`;
 }
 
-export interface WorkloadRoleOptions {
-    /** A policy is named `<policyPrefix>-jwt-<role>`. */
-    readonly policyPrefix: string;
-    readonly signPath: string;
-    readonly canaryMount: string | undefined;
-}
-
 /** The policies are separate from those of the AppRoles, so that removing an AppRole does not touch them. */
 export function createWorkloadRoles(
     name: string,
     { certManager, backup, boundCidrs }: NonNullable<ParsedPkiArgs["workloads"]>,
-    { policyPrefix, signPath, canaryMount }: WorkloadRoleOptions,
-    { chain }: PkiContext,
+context: PkiContext,
 ): Partial<PkiWorkloadRoles> {
-    const { Policy } = loadVault();
-    const createPolicy = (role: RoleName, policy: string): pulumi.Output<string[]> => {
-        const args = { name: `${policyPrefix}-jwt-${role}`, policy };
-        const created = chain.add(
-            (opts) => new Policy(`${name}-${getWorkloadPolicySuffix(role)}`, args, opts),
-        );
-        return created.name.apply((policyName) => [policyName]);
-    };
+    const createPolicies = (role: RoleName): pulumi.Output<string[]> => createPolicy(name, getWorkloadPolicySuffix(role), context).name.apply((policyName) => [policyName]);
     const networks = boundCidrs === undefined ? {} : { boundCidrs };
     const sign = {
         namespace: certManager.namespace,
         serviceAccount: certManager.serviceAccount,
-        policies: createPolicy("sign", buildSignPolicy(signPath)),
+        policies: createPolicies("sign"),
         ...networks,
     };
-    if (backup === undefined || canaryMount === undefined) return { sign };
+    if (backup === undefined) return { sign };
     return {
         sign,
         snapshot: {
             namespace: backup.namespace,
             serviceAccount: buildServiceAccountName(backup.name, "save"),
-            policies: createPolicy("snapshot", buildSnapshotPolicy(canaryMount)),
+            policies: createPolicies("snapshot"),
             ...networks,
         },
         drill: {
             namespace: backup.namespace,
             serviceAccount: buildServiceAccountName(backup.name, "drill"),
-            policies: createPolicy("drill", buildDrillPolicy(canaryMount)),
+            policies: createPolicies("drill"),
             boundCidrs: DRILL_CIDRS,
         },
     };

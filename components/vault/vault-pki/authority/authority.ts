@@ -6,6 +6,7 @@ import type { KeyAlgorithm } from "../../../../provider/pki/x509/keys";
 import type { SignIssuer } from "../../../pki/offline-authority/development";
 import type { ResourceChain } from "../../../shared/chain";
 import type { PkiContext, Retention } from "../context";
+import { AUTHORITY_DESCRIPTION } from "../existing/survey";
 import { deriveIssuerName, type ValidatedIssuer } from "./issuer";
 import type { VaultPkiSettings } from "../settings";
 import { declareSignedIssuer, type SignedIssuer } from "./signed-issuer";
@@ -48,7 +49,7 @@ export function createAuthority(
     const { mount: mountPath, leafLifetime } = settings;
     const retention = { retainOnDelete: settings.keepOnDestroy };
     for (const warning of validatedIssuer?.warnings ?? []) warn(warning);
-    const description = `${settings.organization}: issuing authority`;
+    const description = settings.organization + AUTHORITY_DESCRIPTION;
     const mount = chain.add(
         (opts) =>
             new Mount(
@@ -68,7 +69,7 @@ export function createAuthority(
         {
             ...retention,
             replaceOnChanges: ["path"],
-            ...takeover.pkiMountOptions(mountPath, description, validatedIssuer?.name),
+            ...takeover.mountOptions("mount", mountPath),
         },
     );
     const address = pulumi.output(settings.address).apply((text) => new URL(text).origin);

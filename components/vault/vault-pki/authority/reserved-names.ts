@@ -13,11 +13,13 @@ export interface IssuableNames {
 /**
  * Throws if the role could issue a certificate for the reserved name. Any user of the role, such as cert-manager, could
  * then impersonate Vault to every client that trusts the same root, and collect the clients' tokens.
+ * @param accepted the names for which the program accepts that risk
  * @throws PortcullisError `InvalidInput`
  */
-export function assertNotIssuable(name: string, { domains, allowBareDomains }: IssuableNames): void {
+export function assertNotIssuable(name: string, { domains, allowBareDomains }: IssuableNames, accepted: readonly string[] = []): void {
     // Ignore the trailing dot of an absolute name. IP addresses need no check: the role never signs for them.
     const hostname = name.toLowerCase().replace(/\.$/, "");
+    if (accepted.some((each) => each.toLowerCase() === hostname)) return;
     const parentDomain = domains.find((domain) =>
         isInSubtree(hostname, allowBareDomains ? domain : `.${domain}`),
     );
@@ -25,6 +27,6 @@ export function assertNotIssuable(name: string, { domains, allowBareDomains }: I
     throw invalidInput(
         "domains",
         `Certificates below ${JSON.stringify(parentDomain)} could be issued for ${JSON.stringify(hostname)}, a reserved name: anyone allowed to request them could impersonate its owner, such as Vault.`,
-        'Use a name for Vault outside all of `domains`, for example "vault.vault-platform.example.org" next to "apps.example.org", or use narrower domains.',
+        `Use a name for Vault outside all of \`domains\`, for example "vault.vault-platform.example.org" next to "apps.example.org", or use narrower domains. To keep these names and accept the risk, set \`allowImpersonationOf: [${JSON.stringify(hostname)}]\`.`,
     );
 }

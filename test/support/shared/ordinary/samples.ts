@@ -19,7 +19,7 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
     ...each("kmsKeyArn volumeKeyArn", KEY_ARN),
     ...each("roleArn sealUsers.* breakGlass.*", `${IAM}:role/other`),
     ...each("managedPolicies.* permissionsBoundary", `${IAM}:policy/other`),
-    ...each("serverName reservedNames.*", "other.example.net"),
+    ...each("serverName reservedNames.* allowImpersonationOf.*", "other.example.net"),
     ...each("domains.* permittedDnsDomains.*", "example.org"),
     ...each("hostnames.* dnsNames.* GatewayTls.certificates.*.commonName", "shop.example.org"),
     ...each("caBundle VaultMonitoring.certificates.*", PEM),

@@ -79,10 +79,11 @@ export function addTakeoverCases(pki: DeployedPki): void {
         const { message: refusal } = await failureOf(
             pki.stack.preview(withArgs({ adopt: true }, { name: "renamed" })),
         );
-        const alias = /belongs to another VaultPki of this stack.*?`aliases: \["(.*?)"\]`/.exec(refusal)?.[1];
+        const alias = /belongs to another component of this stack.*?`aliases: \["(.*?)"\]`/.exec(refusal)?.[1];
         assert.ok(alias !== undefined, refusal);
         const { changes } = await update({}, { name: "renamed", aliases: [alias] });
-        assert.deepEqual([Object.keys(changes).sort(), changes.update], [["same", "update"], 4]);
+        // Three mounts and three policies get the new mark, and the record the new name.
+        assert.deepEqual([Object.keys(changes).sort(), changes.update], [["same", "update"], 7]);
     });
 
     it("takes over, with a warning, what a destroy left of a component with another name", async () => {

@@ -73,7 +73,7 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
         guarded: "signed.{issuer,intermediate,root} keepSigned generation enableAuthMount adopt",
         // A secret id that was delivered keeps its lifetime.
         inert: `${CHECK} address revocationUrl reservedNames commonName organization country keyAlgorithm keepOnDestroy
-            deletionProtection {certManager,snapshot,drill}.{tokenTtl,secretIdTtl,wrappingTtl,secretIdGeneration}`,
+            allowImpersonationOf deletionProtection {certManager,snapshot,drill}.{tokenTtl,secretIdTtl,wrappingTtl,secretIdGeneration}`,
     },
     VaultAccess: {
         unchecked: SIGN_IN_UNCHECKED,

@@ -82,9 +82,9 @@ describe("refused, with what to do", () => {
     test.each<readonly [string, Partial<VaultPkiArgs>, string]>([
         ["a country by its name", { country: "France" }, 'country: Invalid country code "France". Use "FR"'],
         [
-            "leaves of three years",
-            { leafLifetime: "1095d" },
-            'leafLifetime: "1095d" is out of range. Give a duration from "1h" to "397d".',
+            "leaves of twenty years",
+            { leafLifetime: "7300d" },
+            'leafLifetime: "7300d" is out of range. Give a duration from "1h" to "3650d".',
         ],
         ["leaves of minutes", { leafLifetime: "59m" }, 'leafLifetime: "59m" is out of range.'],
         ["a lifetime without unit", { leafLifetime: "90" }, "leafLifetime: Invalid duration"],
@@ -95,7 +95,6 @@ describe("refused, with what to do", () => {
         ],
         ["no domain", { domains: [] }, "domains: Must not be empty: no certificate could be issued."],
         ["a wildcard as domain", { domains: ["*.example.org"] }, "domains[0]: Invalid domain."],
-        ["a top-level domain", { domains: ["example.org", "org"] }, "domains[1]: Invalid domain."],
         ["a domain with a space", { domains: ["exa mple.org"] }, "Invalid domain."],
         ["an address as domain", { domains: ["10.0.0.1"] }, "domains[0]: Invalid domain."],
         ["a mount that leads elsewhere", { mount: "pki/../sys" }, "mount: Invalid mount path."],
@@ -109,9 +108,9 @@ describe("refused, with what to do", () => {
         ["an organization of 65 characters", { organization: "x".repeat(65) }, "organization: "],
         ["generation 0", { generation: 0 }, "generation: It is not a positive whole number."],
         [
-            "a token of two hours",
-            { certManager: { ...certManager, tokenTtl: "2h" } },
-            'certManager.tokenTtl: "2h" is out of range.',
+            "a token that Vault would shorten",
+            { certManager: { ...certManager, tokenTtl: "33d" } },
+            'certManager.tokenTtl: "33d" is out of range.',
         ],
         [
             "a secret id of minutes",
@@ -119,8 +118,8 @@ describe("refused, with what to do", () => {
             "certManager.secretIdTtl: ",
         ],
         [
-            "a wrapping of a month",
-            { certManager: { ...certManager, wrappingTtl: "30d" } },
+            "a wrapping of two months",
+            { certManager: { ...certManager, wrappingTtl: "60d" } },
             "certManager.wrappingTtl: ",
         ],
         [

@@ -1,0 +1,128 @@
+/** Looks at Vault before VaultPki's first write of a run, and decides what to refuse, import and retain. */
+import * as pulumi from "@pulumi/pulumi";
+import type { DeployedChild } from "../../../shared/state/find-deployment";
+import { resolveUrn } from "../../../shared/state/read-state";
+import { checkClaims } from "../../ownership/claims";
+import { formatContents } from "../../ownership/decision";
+import { shouldRetain } from "../../ownership/retention";
+import { listPolicies } from "../auth/policy-list";
+import type { LastUpdate } from "../last-update";
+import { APP_ROLE_PROPERTIES } from "../schema";
+import { claimDefaultIssuer } from "./default-issuer";
+import { claimMount, describeMounts, type ImportClaim, type MountKey } from "./mounts";
+import { buildAppRolePath, buildPolicyPath, buildRolePath } from "./objects";
+import { assertNoReusedName, listLastObjects, listStoredObjects } from "./objects";
+import { findAppRole, findPolicy, findRole, listForeignAuthorities, type Survey } from "./survey";
+
+export interface CheckInputs extends Pick<Survey, "lookups" | "settings" | "issuer"> {
+    readonly children: readonly DeployedChild[];
+    readonly lastUpdate: LastUpdate;
+    /** The provider's namespace. */
+    readonly namespace: string;
+    readonly warn: (message: string) => void;
+}
+
+export interface TakeoverPlan {
+    /** The keys of the mounts and the paths of the AppRoles to import. Roles and policies are simply written again. */
+    readonly imports: readonly string[];
+    /** The mounts that a `destroy` must leave in Vault, because others use them. */
+    readonly retained: readonly MountKey[];
+}
+
+/** @throws PortcullisError if the update would touch others' objects, or if that cannot be found out */
+export async function checkExistingObjects(component: pulumi.Resource, inputs: CheckInputs): Promise<TakeoverPlan> {
+    const { lookups, settings, issuer, lastUpdate, namespace, warn } = inputs;
+    // In another namespace, the same names are other objects.
+    const isSamePlace = (lastUpdate.namespace ?? namespace) === namespace;
+    const children = isSamePlace ? inputs.children : [];
+    const last = listLastObjects(isSamePlace ? lastUpdate : {});
+    // A run that goes on without the state has only the last outputs.
+    const stored = children.length > 0 ? listStoredObjects(children) : last;
+    const survey = { lookups, settings, issuer, stored, last, urn: await resolveUrn(component.urn) };
+    assertNoReusedName(settings, children);
+
+    const mounts = describeMounts(survey);
+    const claims: readonly ImportClaim[] = [
+        ...mounts.flatMap((mount) => claimMount(mount, survey)),
+        ...claimDefaultIssuer(survey, children, warn),
+        ...claimRole(survey),
+        ...claimAppRoles(survey),
+        ...claimPolicies(survey),
+    ];
+    const own = await checkClaims(component, { kind: "VaultPki", adopt: settings.adopt ?? false }, claims);
+    const imports = own.flatMap(({ importKey }) => importKey ?? []);
+const decisions = mounts.map(async ({ key, title, path, isKept, listForeign, wayToShare }) => {
+        if (path === undefined || isKept || (stored[key] !== path && !imports.includes(key))) return [];
+        const mount = { what: `${title} "${path}"`, listForeign: () => listForeign(path), remedy: wayToShare };
+        return (await shouldRetain(mount, warn)) ? [key] : [];
+    });
+    const [retained] = await Promise.all([Promise.all(decisions), warnOfTakeovers(survey, imports, warn)]);
+    return { imports, retained: retained.flat() };
+}
+
+function claimRole(survey: Survey): readonly ImportClaim[] {
+    const { mount, role } = survey.settings;
+    if (survey.stored.paths.includes(buildRolePath(mount, role))) return [];
+    return [
+        {
+            what: `The role "${role}" of the mount "${mount}"`,
+            property: "role",
+            ...(survey.stored.mount !== mount && { alternative: "set another `mount`, or another `role` if the mount is this component's" }),
+            find: () => findRole(survey),
+        },
+    ];
+}
+
+function claimAppRoles(survey: Survey): readonly ImportClaim[] {
+    const { settings, stored, lookups } = survey;
+    const { authMount, enableAuthMount } = settings;
+    // A mount that moves takes its roles along. They can only be imported once it has moved, so not in a preview.
+    const source = enableAuthMount ? (stored.authMount ?? authMount) : authMount;
+    const canImport = source === authMount || !pulumi.runtime.isDryRun();
+    return APP_ROLE_PROPERTIES.flatMap((property) => {
+        const name = settings[property]?.name;
+        if (name === undefined || stored.paths.includes(buildAppRolePath(authMount, name))) return [];
+        return {
+            what: `The AppRole "${name}" of the auth mount "${source}"`,
+            property: `${property}.name`,
+            ...(canImport && { importKey: buildAppRolePath(authMount, name) }),
+            async find() {
+                if (enableAuthMount && stored.authMount === undefined) {
+                    const mount = await lookups.findMount("sys/auth", authMount, "approle");
+                    if (mount === undefined || mount.obstacle !== undefined) return undefined;
+                }
+                const found = await findAppRole(survey, source, name);
+                return found && stored.paths.includes(buildAppRolePath(source, name)) ? { isRecognized: true } : found;
+            },
+        };
+    });
+}
+
+function claimPolicies(survey: Survey): readonly ImportClaim[] {
+    return listPolicies(survey.settings)
+        .filter(({ name }) => !survey.stored.paths.includes(buildPolicyPath(name)))
+        .map((policy) => ({
+            what: `The policy "${policy.name.toLowerCase()}"`,
+            property: policy.property,
+            alternative: `set another \`${policy.property}\`, after which it is named, or have its owner rename the policy`,
+            find: () => findPolicy(survey, policy),
+        }));
+}
+
+async function warnOfTakeovers(survey: Survey, imports: readonly string[], warn: CheckInputs["warn"]): Promise<void> {
+    const { lookups, stored, urn } = survey;
+    const { mount, authMount, adopt } = survey.settings;
+    if (imports.includes("mount") && adopt !== true && (await lookups.findMount("sys/mounts", mount, "pki"))?.owner !== urn)
+        warn(`Taking over the mount "${mount}": it holds signed.issuer, and has no roles, as after a destroy.`);
+    if (imports.includes("authMount") && (await lookups.findMount("sys/auth", authMount, "approle"))?.owner === undefined)
+        warn(
+            `Taking over the auth mount "${authMount}", which no VaultPki has marked. A destroy deletes it: if others will use it, set \`enableAuthMount: false\` instead.`,
+        );
+    if (stored.mount !== mount) return;
+    // Releases up to 0.3.0 adopted mounts that were in use. No write depends on this look-up, so it may fail.
+    const authorities = await listForeignAuthorities(survey, mount).catch(() => []);
+    if (authorities.length > 0)
+        warn(
+            `The mount "${mount}" also holds ${formatContents(authorities)}, which VaultPki did not create, but this component sets the whole mount's URLs, lifetimes and default issuer. Give it another \`mount\`: see "What others keep in Vault" in docs/vault-operations.md.`,
+        );
+}

@@ -1,0 +1,24 @@
+/** Lists the arguments of VaultPki that work, but are unwise. */
+import { APP_ROLE_PROPERTIES } from "./schema";
+import { toSeconds, type VaultPkiSettings } from "./settings";
+
+/** Top-level domains that are set aside for private use, or that Consul and Kubernetes use. */
+const PRIVATE_TOP_LEVEL = ["internal", "local", "localhost", "test", "example", "consul", "svc"];
+
+export function listUnwiseSettings(settings: VaultPkiSettings): readonly string[] {
+    const warnAbove = (property: string, seconds: number | undefined, limit: string, risk: string) =>
+        (seconds ?? 0) > toSeconds(limit) ? [`${property}: ${risk} Use at most "${limit}".`] : [];
+    return [
+        ...settings.limits.domains
+            .filter((domain) => !domain.includes(".") && !PRIVATE_TOP_LEVEL.includes(domain))
+            .map(
+                (domain) =>
+                    `domains: "${domain}" is a whole top-level domain, so leaves could impersonate others' servers. Use your own domain below it.`,
+            ),
+        ...warnAbove("leafLifetime", settings.leafLifetime, "397d", "A stolen key works for that long, and some clients refuse long-lived certificates."),
+        ...APP_ROLE_PROPERTIES.flatMap((role) => [
+            ...warnAbove(`${role}.tokenTtl`, settings[role]?.tokenTtl, "1h", "A stolen batch token works for that long, and cannot be revoked."),
+            ...warnAbove(`${role}.wrappingTtl`, settings[role]?.wrappingTtl, "7d", "Until it is used, the token in the state gives the secret id for that long."),
+        ]),
+    ];
+}

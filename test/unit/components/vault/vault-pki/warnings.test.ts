@@ -1,0 +1,36 @@
+/** Tests the arguments of VaultPki that work although they are unwise. */
+import { expect, test } from "@jest/globals";
+import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
+import { VaultPki } from "../../../../../components/vault/vault-pki/vault-pki";
+import { preview } from "../../../../../sdk/testing";
+import { useQuietConsole } from "../scripted-providers";
+import { DOMAIN, LEAST } from "./fixture";
+
+useQuietConsole();
+
+async function listWarnings(changes: Partial<VaultPkiArgs>): Promise<readonly string[]> {
+    const { warnings } = await preview(() => void new VaultPki("pki", { ...LEAST, ...changes }));
+    return warnings.filter((warning) => !warning.includes("its issuer is not signed"));
+}
+
+test.each<[string, Partial<VaultPkiArgs>]>([
+    ['domains: "com" is a whole top-level domain', { domains: ["com"] }],
+    ["leafLifetime: A stolen key", { leafLifetime: "398d" }],
+    ["certManager.tokenTtl: A stolen", { certManager: { ...LEAST.certManager, tokenTtl: "2h" } }],
+    ["snapshot.wrappingTtl: Until it is used", { snapshot: { ...LEAST.certManager, wrappingTtl: "8d" } }],
+])("warns: %s", async (warning, changes) => {
+    expect(await listWarnings(changes)).toEqual([expect.stringContaining(warning)]);
+});
+
+test("a private top-level domain, a role with dots and the advised lifetime get no warning", async () => {
+    expect(await listWarnings({ domains: ["internal"], role: "example.org", leafLifetime: "397d" })).toEqual([]);
+});
+
+test("Vault's name may be within the domains once that very name is accepted", async () => {
+    const address = `https://vault.${DOMAIN}:8200`;
+    await expect(listWarnings({ address })).rejects.toThrow(`allowImpersonationOf: ["vault.${DOMAIN}"]`);
+    const accepted = { address, allowImpersonationOf: [`Vault.${DOMAIN}`] };
+    expect(await listWarnings(accepted)).toEqual([]);
+    await expect(listWarnings({ ...accepted, reservedNames: [`bao.${DOMAIN}`] })).rejects.toThrow(`"bao.${DOMAIN}", a reserved name`);
+    await expect(listWarnings({ address, allowImpersonationOf: [DOMAIN] })).rejects.toThrow("a reserved name");
+});
