@@ -30,8 +30,8 @@ export async function shouldRetain(
     return true;
 }
 
-/** The result of the claim of a mount that the update would delete. */
-export function findDeletionObstacle(foreign: readonly string[]): Found | undefined {
+/** The result of the claim of a mount that the update would delete or move. */
+export function findDeletionObstacle(foreign: readonly string[], verb: "delete" | "move" = "delete"): Found | undefined {
     if (foreign.length === 0) return undefined;
-    return { obstacle: `this update would delete it with ${formatContents(foreign)}` };
+    return { obstacle: `this update would ${verb} it with ${formatContents(foreign)}` };
 }

@@ -44,7 +44,7 @@ export async function checkExistingObjects(component: pulumi.Resource, inputs: C
     const mounts = describeMounts(survey);
     const claims: readonly ImportClaim[] = [
         ...mounts.flatMap((mount) => claimMount(mount, survey)),
-        ...claimDefaultIssuer(survey, children, warn),
+        ...(await claimDefaultIssuer(survey, children, warn)),
         ...claimRole(survey),
         ...claimAppRoles(survey),
         ...claimPolicies(survey),

@@ -14,14 +14,14 @@ export const OTHER_MOUNT = "set another `mount`, or use CertIssuers alone to get
 const roleSchema = z.object({ issuer_ref: z.string() });
 
 /** Returns no claim if the update leaves the default issuer as the state has it. */
-export function claimDefaultIssuer(
+export async function claimDefaultIssuer(
     survey: Survey,
     children: readonly DeployedChild[],
     warn: (message: string) => void,
-): readonly Claim[] {
+): Promise<readonly Claim[]> {
     const { lookups, issuer } = survey;
     const { mount } = survey.settings;
-    if (isUnchanged(survey, children)) return [];
+    if (isUnchanged(survey, children) && !(await mayResetDefault(survey))) return [];
     const findDefault = async () => {
         const current = (await hasAuthority(survey)) ? await lookups.readDefaultIssuer(mount) : undefined;
         return current && { ...current, isOwn: isOwnKey((await lookups.listKeys(mount))[current.key_id] ?? "") };
@@ -30,7 +30,7 @@ export function claimDefaultIssuer(
     const ofOthers: Claim = {
         what,
         property: "mount",
-        alternative: OTHER_MOUNT,
+        alternative: `${OTHER_MOUNT}. To share the mount, its other users must name their issuer in each role's \`issuer_ref\`, and make this component's the default`,
         async find() {
             const current = await findDefault();
             // An issuer without a key, such as an imported root, signs for nobody.
@@ -64,6 +64,14 @@ export function claimDefaultIssuer(
     return [ofOthers, usedByOthers];
 }
 
+/** If others have chosen their own issuer, `up --refresh` would undo that, and the stored state does not show it. */
+async function mayResetDefault({ issuer, lookups, settings }: Survey): Promise<boolean> {
+    if (issuer === undefined) return false;
+    // An update without a change must work while Vault is down. A refresh does not.
+    const keys = await lookups.listKeys(settings.mount).catch(() => ({}));
+    return !Object.values<string>(keys).every(isOwnKey);
+}
+
 function isUnchanged({ issuer, stored, settings: { mount } }: Survey, children: readonly DeployedChild[]): boolean {
     const read = (suffix: string, output: string) => readChildText(children, suffix, output);
     // The mount's URLs and other settings apply to its default issuer too. `tidy` is the last of them.
@@ -72,7 +80,6 @@ function isUnchanged({ issuer, stored, settings: { mount } }: Survey, children: 
     return (
         read("issuer", "issuerName") === issuer.name &&
         read("chain", "certificate")?.includes(issuer.parents.root.trim()) === true &&
-        // These two differ once a refresh has found that somebody chose another default.
         read("issuers", "default") === read("issuer", "issuerId")
     );
 }

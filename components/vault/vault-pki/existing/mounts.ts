@@ -1,6 +1,6 @@
 /** Claims VaultPki's three mounts, and keeps those in which others have something from being moved or deleted. */
 import type { Claim } from "../../ownership/claims";
-import { formatContents } from "../../ownership/decision";
+import { findDeletionObstacle } from "../../ownership/retention";
 import { findCanary } from "../schema";
 import { OTHER_MOUNT } from "./default-issuer";
 import { findAuthMount, findCanaryMount, findPkiMount, type Survey } from "./survey";
@@ -89,11 +89,7 @@ export function claimMount(mount: ManagedMount, { stored }: Survey): readonly Im
             what: `${title} "${oldPath}"`,
             property,
             alternative: mount.wayToShare,
-            async find() {
-                const foreign = await mount.listForeign(oldPath);
-                if (foreign.length === 0) return undefined;
-                return { obstacle: `holds ${formatContents(foreign)}, which this update would ${isMoved ? "move" : "delete"} with it` };
-            },
+            find: async () => findDeletionObstacle(await mount.listForeign(oldPath), isMoved ? "move" : "delete"),
         });
     return claims;
 }

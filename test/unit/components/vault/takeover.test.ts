@@ -1,4 +1,4 @@
-/** Tests which existing objects in Vault the components import, and which they refuse to touch. */
+/** Tests the transforms that import, mark and retain VaultPki's children. */
 import { describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import type { VaultPkiArgs } from "../../../../components/vault/vault-pki/args";
@@ -34,9 +34,11 @@ async function runTransform(declare: Declare, child: string, lookups: Lookups, s
     const results: (pulumi.ResourceTransformResult | undefined)[] = [];
     const program = async () => {
         const transforms: pulumi.ResourceTransform[] = [];
+        let inputs = {};
         const resources = new Map<string, pulumi.Resource>();
         const takeTransforms: pulumi.ResourceTransformation = ({ name, resource, props, opts }) => {
             resources.set(name, resource);
+            if (name === child) inputs = props;
             if (name === child) transforms.push(...(opts.transforms ?? []));
             return { props, opts: { ...opts, transforms: [] } };
         };
@@ -47,7 +49,7 @@ async function runTransform(declare: Declare, child: string, lookups: Lookups, s
         await settled(pulumi.output(resources.get(child)?.urn));
         for (const transform of transforms)
             results.push(
-                await transform({ name: child, type: "", custom: true, props: { declared: true }, opts: {} }),
+                await transform({ name: child, type: "", custom: true, props: inputs, opts: {} }),
             );
     };
     await (stack
@@ -61,26 +63,25 @@ async function runTransform(declare: Declare, child: string, lookups: Lookups, s
 const refusedFor = (reason: string) => ({ props: {}, opts: {}, errors: [expect.stringContaining(reason)] });
 
 test.each<[string, string, Declare, Lookups]>([
-    ["pki-mount", "was not created by VaultPki", pki(), mounted("mounts", "pki", "pki")],
-    ["pki-mount", "is managed by", pki(), mounted("mounts", "pki", "pki", "other::project::type::pki")],
-    ["pki-auth", "was not created by VaultPki", pki(), mounted("auth", "approle", "approle")],
-    [
-        "pki-canary",
-        "was not created by VaultPki",
-        pki({ snapshot: LEAST.certManager }),
-        mounted("mounts", "portcullis-canary", "kv"),
-    ],
-    ["pki-cluster", "connection lost", pki(), { getNamespace: new Error("connection lost") }],
+    ["pki-cluster", "Code: 403", pki(), { getNamespace: new Error("Code: 403") }],
+    ["pki-request-1", "Code: 403", pki(), { getBackendKeys: new Error("Code: 403") }],
 ])("%s is refused: %s", async (child, reason, declare, lookups) => {
     expect(await runTransform(declare, child, lookups)).toEqual(refusedFor(reason));
 });
 
-test("an AppRole cannot take the name of another, whose deletion would remove its policy", async () => {
-    const stack = await deploy(pki({ snapshot: { ...LEAST.certManager, name: "shared" } }));
-    const renamed = pki({ certManager: { ...LEAST.certManager, name: "shared" } });
-    expect(await runTransform(renamed, "pki-cert-manager-policy", {}, stack)).toEqual(
-        refusedFor("Another AppRole"),
-    );
+test.each<[string, Lookups[string], true | undefined]>([
+    ["is deleted with only its own roles", { names: ["cert-manager"] }, undefined],
+    ["is retained with others' roles", { names: ["cert-manager", "ci"] }, true],
+    ["is retained if its roles cannot be listed", new Error("Code: 403"), true],
+])("the auth mount %s", async (_title, getSecretsList, expected) => {
+    const { opts } = await runTransform(pki(), "pki-auth", { getSecretsList }, await deploy(pki()));
+    expect(opts?.retainOnDelete).toBe(expected);
+});
+
+test("a new policy is marked, and one that was deployed without a mark stays as it is", async () => {
+    const { props } = await runTransform(pki(), "pki-admin-policy", {});
+    expect(props?.policy).toMatch(/}\n# managed by "urn:pulumi:.*::pki"\n$/);
+    expect(await runTransform(pki(), "pki-admin-policy", {}, await deploy(pki()))).toEqual({ errors: [] });
 });
 
 test("a new issuer is not configured while the mount's other issuers cannot be read", async () => {
@@ -116,14 +117,5 @@ describe("after a lost state", () => {
             props: { type: "existing", keyRef: "generation-1" },
             opts: { ignoreChanges: ["type", "keyRef"] },
         });
-    });
-
-    test("somebody else's AppRole is not imported", async () => {
-        const result = await runTransform(
-            pki(),
-            "pki-cert-manager",
-            holding("auth/approle/role", { token_policies: ["theirs"] }),
-        );
-        expect(result).not.toHaveProperty("opts.import");
     });
 });

@@ -142,9 +142,9 @@ describe("a later update", () => {
         ['The policy "pki-jwt-sign"', { workloads: {}, adopt: true }, { "sys/policies/acl/pki-jwt-sign": { policy: SIGN_POLICY } }],
         ['The AppRole "drill"', { drill: {}, adopt: true }, { "auth/approle/role/drill": { token_policies: ["pki-drill"] } }],
         ['The mount "next"', { mount: "next" }, mounted("next", "pki")],
-        ['the entry "note", which this update would delete', { snapshot: undefined }, { "portcullis-canary/note": {} }],
-        ['the entry "note", which this update would move', { snapshot: { ...LEAST.certManager, canaryMount: "next" } }, { "portcullis-canary/note": {} }],
-        ['the role "databases", which this update would delete', { mount: "next", keepOnDestroy: false }, DATABASES],
+        ['would delete it with the entry "note"', { snapshot: undefined }, { "portcullis-canary/note": {} }],
+        ['would move it with the entry "note"', { snapshot: { ...LEAST.certManager, canaryMount: "next" } }, { "portcullis-canary/note": {} }],
+        ['would delete it with the role "databases"', { mount: "next", keepOnDestroy: false }, DATABASES],
         ["Only the case of the policy", { snapshot: { ...LEAST.certManager, name: "Snapshot" } }, {}],
         ["drill.name: Another AppRole", { snapshot: { ...LEAST.certManager, name: "next" }, drill: { name: "snapshot" } }, {}],
     ])("is refused: %s", async (reason, changes, contents) => {
@@ -189,6 +189,12 @@ describe("a later update", () => {
         expect((await stack.preview(declare(), vault)).warnings).toContainEqual(expect.stringContaining('also holds the issuer "company"'));
         await expect(stack.preview(declare(signed), vault)).rejects.toThrow(/is "company".*the role "databases"/);
         await stack.update(declare({ mount: "other" }), vault);
+    });
+
+    test("does not take the default back from others' issuer", async () => {
+        const stack = await deploy(declare(signed), serve({}));
+        await expect(stack.preview(declare(signed), serve({ ...ownIssuer(), ...companyIssuer() }))).rejects.toThrow('is "company"');
+        await stack.update(declare(signed), serve({ ...companyIssuer(), ...ownIssuer() }));
     });
 
     test("lets others' roles follow a renewal, but not a change of root", async () => {
