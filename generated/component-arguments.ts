@@ -563,6 +563,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             kind: "list",
             each: { kind: "text", plain: true },
         },
+        allowImpersonationOf: { plain: true, kind: "list", each: { kind: "text", plain: true } },
     },
     FederatedCredentials: {
         saml: {
@@ -1967,6 +1968,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         revocationUrl: { kind: "text" },
         reservedNames: { kind: "list", each: { kind: "text" } },
+        allowImpersonationOf: { plain: true, kind: "list", each: { kind: "text", plain: true } },
         mount: { plain: true, kind: "text" },
         commonName: {
             required: true,

@@ -21,7 +21,8 @@ export const CLUSTER_ARGS = [
 ] as const;
 export type ClusterArgs = Pick<VaultClusterArgs, (typeof CLUSTER_ARGS)[number]>;
 
-export interface DevelopmentVaultArgs extends ClusterArgs, Pick<VaultPkiArgs, "domains" | "allowImpersonationOf"> {
+export interface DevelopmentVaultArgs
+    extends ClusterArgs, Pick<VaultPkiArgs, "domains" | "allowImpersonationOf"> {
     /**
      * The DNS name that clients connect to. It must be outside `domains`, or in `allowImpersonationOf`.
      *

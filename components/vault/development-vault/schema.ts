@@ -9,11 +9,20 @@ import type { DevelopmentVaultArgs } from "./args";
 
 export function createDevelopmentSchema(name: string) {
     return schemaFor<DevelopmentVaultArgs>()
-        .fields({ ...sharedFields, domains: domainsField, allowImpersonationOf: z.array(reservedNameField).default([]), folder: z.string().default(".vault") })
+        .fields({
+            ...sharedFields,
+            domains: domainsField,
+            allowImpersonationOf: z.array(reservedNameField).default([]),
+            folder: z.string().default(".vault"),
+        })
         .check(
             ...listSharedRules(name, "development"),
             rule((args) => {
-                assertNotIssuable(args.serverName, { domains: listDomains(args), allowBareDomains: false }, args.allowImpersonationOf);
+                assertNotIssuable(
+                    args.serverName,
+                    { domains: listDomains(args), allowBareDomains: false },
+                    args.allowImpersonationOf,
+                );
             }),
         );
 }

@@ -31,7 +31,10 @@ export async function shouldRetain(
 }
 
 /** The result of the claim of a mount that the update would delete or move. */
-export function findDeletionObstacle(foreign: readonly string[], verb: "delete" | "move" = "delete"): Found | undefined {
+export function findDeletionObstacle(
+    foreign: readonly string[],
+    verb: "delete" | "move" = "delete",
+): Found | undefined {
     if (foreign.length === 0) return undefined;
     return { obstacle: `this update would ${verb} it with ${formatContents(foreign)}` };
 }

@@ -31,7 +31,9 @@ export class VaultLookups extends VaultReader {
 
     /** Lists the issuers as they were before this run's writes. */
     async listExistingIssuers(backend: string): Promise<readonly ExistingIssuer[]> {
-        return Promise.all((await this.list(`${backend}/issuers`)).map((id) => this.#readIssuer(backend, id)));
+        return Promise.all(
+            (await this.list(`${backend}/issuers`)).map((id) => this.#readIssuer(backend, id)),
+        );
     }
 
     async readDefaultIssuer(backend: string): Promise<ExistingIssuer | undefined> {

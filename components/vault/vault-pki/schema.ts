@@ -207,7 +207,9 @@ export type ParsedPkiArgs = Settings<VaultPkiArgs, typeof pkiSchema>;
 export function findCanary({
     snapshot,
     workloads,
-}: Pick<VaultPkiArgs, "workloads"> & { readonly snapshot?: Pick<SnapshotRoleArgs, "canaryMount"> | undefined }): Record<"path" | "property", string> | undefined {
+}: Pick<VaultPkiArgs, "workloads"> & {
+    readonly snapshot?: Pick<SnapshotRoleArgs, "canaryMount"> | undefined;
+}): Record<"path" | "property", string> | undefined {
     const isFromSnapshot = snapshot !== undefined && workloads?.backup?.canaryMount === undefined;
     const client = isFromSnapshot ? snapshot : workloads?.backup;
     const property = `${isFromSnapshot ? "snapshot" : "workloads.backup"}.canaryMount`;

@@ -39,7 +39,9 @@ export class Takeover {
                 ...(imports.includes(key) && { import: path }),
                 ...(retained.includes(key) && { retainOnDelete: true }),
             };
-            return Object.keys(changes).length === 0 ? undefined : replaceOptions(child, { ...child.opts, ...changes });
+            return Object.keys(changes).length === 0
+                ? undefined
+                : replaceOptions(child, { ...child.opts, ...changes });
         });
     }
 
@@ -55,7 +57,8 @@ export class Takeover {
             const children = await this.deployed.readChildren(true);
             const rules: unknown = props.policy;
             const isUnchanged =
-                readChildText(children, suffix, "name") === name && readChildText(children, suffix, "policy") === rules;
+                readChildText(children, suffix, "name") === name &&
+                readChildText(children, suffix, "policy") === rules;
             if (isUnchanged || typeof rules !== "string") return undefined;
             const policy = markPolicy(rules, await resolveUrn(this.component.urn));
             return replaceOptions({ props: { ...props, policy } }, opts);

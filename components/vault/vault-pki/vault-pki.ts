@@ -100,12 +100,23 @@ export class VaultPki extends GateComponent {
         });
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
         const checks = Promise.all([passed, stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);
-const warnWithName = (message: string): void => {
+        const warnWithName = (message: string): void => {
             warn(`${name}: ${message}`, this);
         };
-for (const warning of listUnwiseSettings(settings)) warnWithName(warning);
-        const plan = checks.then(() => guard(async () => checkExistingObjects(this, {
-            lookups, settings, issuer, children: await readChildren(true), lastUpdate: await lastUpdate, namespace: await namespace.path, warn: warnWithName })));
+        for (const warning of listUnwiseSettings(settings)) warnWithName(warning);
+        const plan = checks.then(() =>
+            guard(async () =>
+                checkExistingObjects(this, {
+                    lookups,
+                    settings,
+                    issuer,
+                    children: await readChildren(true),
+                    lastUpdate: await lastUpdate,
+                    namespace: await namespace.path,
+                    warn: warnWithName,
+                }),
+            ),
+        );
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
         const chain = new ResourceChain(this, waitForCheck(plan, opts?.dependsOn));
         // Imports objects that exist in Vault but not in the stack's state.
@@ -115,7 +126,7 @@ for (const warning of listUnwiseSettings(settings)) warnWithName(warning);
             lookups,
             namespace,
             takeover,
-policies: listPolicies(settings),
+            policies: listPolicies(settings),
             lastUpdate,
             guard,
             warn: warnWithName,

@@ -15,10 +15,25 @@ export function listUnwiseSettings(settings: VaultPkiSettings): readonly string[
                 (domain) =>
                     `domains: "${domain}" is a whole top-level domain, so leaves could impersonate others' servers. Use your own domain below it.`,
             ),
-        ...warnAbove("leafLifetime", settings.leafLifetime, "397d", "A stolen key works for that long, and some clients refuse long-lived certificates."),
+        ...warnAbove(
+            "leafLifetime",
+            settings.leafLifetime,
+            "397d",
+            "A stolen key works for that long, and some clients refuse long-lived certificates.",
+        ),
         ...APP_ROLE_PROPERTIES.flatMap((role) => [
-            ...warnAbove(`${role}.tokenTtl`, settings[role]?.tokenTtl, "1h", "A stolen batch token works for that long, and cannot be revoked."),
-            ...warnAbove(`${role}.wrappingTtl`, settings[role]?.wrappingTtl, "7d", "Until it is used, the token in the state gives the secret id for that long."),
+            ...warnAbove(
+                `${role}.tokenTtl`,
+                settings[role]?.tokenTtl,
+                "1h",
+                "A stolen batch token works for that long, and cannot be revoked.",
+            ),
+            ...warnAbove(
+                `${role}.wrappingTtl`,
+                settings[role]?.wrappingTtl,
+                "7d",
+                "Until it is used, the token in the state gives the secret id for that long.",
+            ),
         ]),
     ];
 }

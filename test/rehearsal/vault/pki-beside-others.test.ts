@@ -34,14 +34,30 @@ describe("VaultPki beside a team's objects", function () {
     });
     const readTheirs = () =>
         Promise.all(
-            ["pki/roles/server", "pki/config/issuers", "pki/config/urls", "sys/mounts/pki/tune", "sys/policies/acl/pki-admin", "auth/approle/role/cert-manager", "portcullis-canary/note"].map((path) => api.ok("GET", path)),
+            [
+                "pki/roles/server",
+                "pki/config/issuers",
+                "pki/config/urls",
+                "sys/mounts/pki/tune",
+                "sys/policies/acl/pki-admin",
+                "auth/approle/role/cert-manager",
+                "portcullis-canary/note",
+            ].map((path) => api.ok("GET", path)),
         );
     const signBelowNewRoot = async () => {
         const { root, intermediate } = await makeTiers();
-        return { issuer: await certified("issuer", request, intermediate), intermediate: intermediate.pem, root: root.pem };
+        return {
+            issuer: await certified("issuer", request, intermediate),
+            intermediate: intermediate.pem,
+            root: root.pem,
+        };
     };
     const createRoot = (mount: string) =>
-        api.ok("POST", `${mount}/root/generate/internal`, { common_name: "Company", issuer_name: "company", key_type: "ec" });
+        api.ok("POST", `${mount}/root/generate/internal`, {
+            common_name: "Company",
+            issuer_name: "company",
+            key_type: "ec",
+        });
 
     before(async function () {
         await requireProviders(this, "vault");
@@ -49,8 +65,11 @@ describe("VaultPki beside a team's objects", function () {
         api = new VaultApi(vault.server.url, vault.token);
         await api.ok("POST", "sys/mounts/pki", { type: "pki" });
         await createRoot("pki");
-        for (const role of ["databases", "server"]) await api.ok("POST", `pki/roles/${role}`, { allow_any_name: true });
-        await api.ok("PUT", "sys/policies/acl/PKI-Admin", { policy: 'path "pki/*" { capabilities = ["read"] }' });
+        for (const role of ["databases", "server"])
+            await api.ok("POST", `pki/roles/${role}`, { allow_any_name: true });
+        await api.ok("PUT", "sys/policies/acl/PKI-Admin", {
+            policy: 'path "pki/*" { capabilities = ["read"] }',
+        });
         await api.ok("POST", "sys/auth/approle", { type: "approle" });
         await api.ok("POST", "auth/approle/role/Cert-Manager", { token_policies: "pki-cert-manager" });
         await api.ok("POST", "sys/mounts/portcullis-canary", { type: "kv" });
@@ -89,7 +108,9 @@ describe("VaultPki beside a team's objects", function () {
         await api.ok("POST", "Own/roles/guest", { allow_any_name: true });
         args.signed = await signBelowNewRoot();
         const { message } = await failureOf(stack.preview(withArgs()));
-        const issuer = /is "(issuer-\w+)"\. It also signs for the role "guest"/.exec(message)?.[1] ?? assert.fail(message);
+        const issuer =
+            /is "(issuer-\w+)"\. It also signs for the role "guest"/.exec(message)?.[1] ??
+            assert.fail(message);
         await api.ok("POST", "Own/roles/guest", { allow_any_name: true, issuer_ref: issuer });
         await stack.up(withArgs());
     });

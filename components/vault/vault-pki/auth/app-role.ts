@@ -44,13 +44,9 @@ export function getAppRoleSuffix(property: string): string {
  * Creates the policy, role and secret id. `chain` orders the writes to Vault, and `takeover` imports objects that already
  * exist.
  */
-export function createAppRole(
-    name: string,
-    options: AppRoleOptions,
-    context: PkiContext,
-): AppRoleAccess {
+export function createAppRole(name: string, options: AppRoleOptions, context: PkiContext): AppRoleAccess {
     const { chain, takeover } = context;
-const { approle } = loadVault();
+    const { approle } = loadVault();
     const { property, settings, backend } = options;
     const suffix = getAppRoleSuffix(property);
     const boundRanges = pulumi

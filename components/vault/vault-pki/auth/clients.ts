@@ -47,12 +47,9 @@ export function createClients(
         boundCidrs: pulumi.Input<pulumi.Input<string>[]>,
     ): AppRoleAccess | undefined => {
         const role = settings[property];
-        return (
-            role && createAppRole(name, { ...shared, property, settings: role, boundCidrs }, context)
-        );
+        return role && createAppRole(name, { ...shared, property, settings: role, boundCidrs }, context);
     };
-    const certManagerAccess =
-        args.certManager && createRole("certManager", args.certManager.boundCidrs);
+    const certManagerAccess = args.certManager && createRole("certManager", args.certManager.boundCidrs);
     if (canaryMount !== undefined) createCanaryMount(name, canaryMount, context);
     const snapshotAccess =
         snapshot &&
@@ -63,9 +60,7 @@ export function createClients(
             context,
         );
     const drillAccess = createRole("drill", DRILL_CIDRS);
-    const workloadRoles =
-        args.workloads &&
-        createWorkloadRoles(name, args.workloads, context);
+    const workloadRoles = args.workloads && createWorkloadRoles(name, args.workloads, context);
     // `withSecretIdExpiry` asks Vault when a secret id expires. These lookups come last in the chain, so that a failed
     // lookup does not block the creation of anything else.
     const withExpiry = <Access extends AppRoleAccess>(

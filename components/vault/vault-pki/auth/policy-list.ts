@@ -2,7 +2,15 @@
 import type { VaultPkiSettings } from "../settings";
 import { buildAdminPolicy, buildDrillPolicy, buildSignPolicy, buildSnapshotPolicy } from "./policies";
 
-const LABELS = ["admin", "cert-manager", "snapshot", "drill", "jwt-sign", "jwt-snapshot", "jwt-drill"] as const;
+const LABELS = [
+    "admin",
+    "cert-manager",
+    "snapshot",
+    "drill",
+    "jwt-sign",
+    "jwt-snapshot",
+    "jwt-drill",
+] as const;
 
 /** The suffixes of the resource names of all policies that a VaultPki can have. */
 export const POLICY_SUFFIXES = LABELS.map((label) => `${label}-policy`);
@@ -22,7 +30,12 @@ export function buildPolicyName(mount: string, name: string): string {
 
 export function listPolicies(settings: VaultPkiSettings): readonly DeclaredPolicy[] {
     const { mount, authMount, role, canaryMount, certManager, snapshot, drill, workloads } = settings;
-    const describe = (label: (typeof LABELS)[number], rules: string, name: string = label, property = "mount") => ({
+    const describe = (
+        label: (typeof LABELS)[number],
+        rules: string,
+        name: string = label,
+        property = "mount",
+    ) => ({
         suffix: `${label}-policy`,
         name: buildPolicyName(mount, name),
         rules,

@@ -39,9 +39,10 @@ export function getWorkloadPolicySuffix(role: RoleName): string {
 export function createWorkloadRoles(
     name: string,
     { certManager, backup, boundCidrs }: NonNullable<ParsedPkiArgs["workloads"]>,
-context: PkiContext,
+    context: PkiContext,
 ): Partial<PkiWorkloadRoles> {
-    const createPolicies = (role: RoleName): pulumi.Output<string[]> => createPolicy(name, getWorkloadPolicySuffix(role), context).name.apply((policyName) => [policyName]);
+    const createPolicies = (role: RoleName): pulumi.Output<string[]> =>
+        createPolicy(name, getWorkloadPolicySuffix(role), context).name.apply((policyName) => [policyName]);
     const networks = boundCidrs === undefined ? {} : { boundCidrs };
     const sign = {
         namespace: certManager.namespace,

@@ -16,7 +16,11 @@ export interface IssuableNames {
  * @param accepted the names for which the program accepts that risk
  * @throws PortcullisError `InvalidInput`
  */
-export function assertNotIssuable(name: string, { domains, allowBareDomains }: IssuableNames, accepted: readonly string[] = []): void {
+export function assertNotIssuable(
+    name: string,
+    { domains, allowBareDomains }: IssuableNames,
+    accepted: readonly string[] = [],
+): void {
     // Ignore the trailing dot of an absolute name. IP addresses need no check: the role never signs for them.
     const hostname = name.toLowerCase().replace(/\.$/, "");
     if (accepted.some((each) => each.toLowerCase() === hostname)) return;

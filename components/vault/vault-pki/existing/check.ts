@@ -30,7 +30,10 @@ export interface TakeoverPlan {
 }
 
 /** @throws PortcullisError if the update would touch others' objects, or if that cannot be found out */
-export async function checkExistingObjects(component: pulumi.Resource, inputs: CheckInputs): Promise<TakeoverPlan> {
+export async function checkExistingObjects(
+    component: pulumi.Resource,
+    inputs: CheckInputs,
+): Promise<TakeoverPlan> {
     const { lookups, settings, issuer, lastUpdate, namespace, warn } = inputs;
     // In another namespace, the same names are other objects.
     const isSamePlace = (lastUpdate.namespace ?? namespace) === namespace;
@@ -51,9 +54,13 @@ export async function checkExistingObjects(component: pulumi.Resource, inputs: C
     ];
     const own = await checkClaims(component, { kind: "VaultPki", adopt: settings.adopt ?? false }, claims);
     const imports = own.flatMap(({ importKey }) => importKey ?? []);
-const decisions = mounts.map(async ({ key, title, path, isKept, listForeign, wayToShare }) => {
+    const decisions = mounts.map(async ({ key, title, path, isKept, listForeign, wayToShare }) => {
         if (path === undefined || isKept || (stored[key] !== path && !imports.includes(key))) return [];
-        const mount = { what: `${title} "${path}"`, listForeign: () => listForeign(path), remedy: wayToShare };
+        const mount = {
+            what: `${title} "${path}"`,
+            listForeign: () => listForeign(path),
+            remedy: wayToShare,
+        };
         return (await shouldRetain(mount, warn)) ? [key] : [];
     });
     const [retained] = await Promise.all([Promise.all(decisions), warnOfTakeovers(survey, imports, warn)]);
@@ -67,7 +74,9 @@ function claimRole(survey: Survey): readonly ImportClaim[] {
         {
             what: `The role "${role}" of the mount "${mount}"`,
             property: "role",
-            ...(survey.stored.mount !== mount && { alternative: "set another `mount`, or another `role` if the mount is this component's" }),
+            ...(survey.stored.mount !== mount && {
+                alternative: "set another `mount`, or another `role` if the mount is this component's",
+            }),
             find: () => findRole(survey),
         },
     ];
@@ -92,7 +101,9 @@ function claimAppRoles(survey: Survey): readonly ImportClaim[] {
                     if (mount === undefined || mount.obstacle !== undefined) return undefined;
                 }
                 const found = await findAppRole(survey, source, name);
-                return found && stored.paths.includes(buildAppRolePath(source, name)) ? { isRecognized: true } : found;
+                return found && stored.paths.includes(buildAppRolePath(source, name))
+                    ? { isRecognized: true }
+                    : found;
             },
         };
     });
@@ -109,12 +120,25 @@ function claimPolicies(survey: Survey): readonly ImportClaim[] {
         }));
 }
 
-async function warnOfTakeovers(survey: Survey, imports: readonly string[], warn: CheckInputs["warn"]): Promise<void> {
+async function warnOfTakeovers(
+    survey: Survey,
+    imports: readonly string[],
+    warn: CheckInputs["warn"],
+): Promise<void> {
     const { lookups, stored, urn } = survey;
     const { mount, authMount, adopt } = survey.settings;
-    if (imports.includes("mount") && adopt !== true && (await lookups.findMount("sys/mounts", mount, "pki"))?.owner !== urn)
-        warn(`Taking over the mount "${mount}": it holds signed.issuer, and has no roles, as after a destroy.`);
-    if (imports.includes("authMount") && (await lookups.findMount("sys/auth", authMount, "approle"))?.owner === undefined)
+    if (
+        imports.includes("mount") &&
+        adopt !== true &&
+        (await lookups.findMount("sys/mounts", mount, "pki"))?.owner !== urn
+    )
+        warn(
+            `Taking over the mount "${mount}": it holds signed.issuer, and has no roles, as after a destroy.`,
+        );
+    if (
+        imports.includes("authMount") &&
+        (await lookups.findMount("sys/auth", authMount, "approle"))?.owner === undefined
+    )
         warn(
             `Taking over the auth mount "${authMount}", which no VaultPki has marked. A destroy deletes it: if others will use it, set \`enableAuthMount: false\` instead.`,
         );

@@ -9,7 +9,8 @@ import { deriveIssuerName } from "../authority/issuer";
 import { readChildText } from "./objects";
 import { describeAll, hasAuthority, isOwnKey, listForeignRoles, type Survey } from "./survey";
 
-export const OTHER_MOUNT = "set another `mount`, or use CertIssuers alone to get certificates from the existing authority";
+export const OTHER_MOUNT =
+    "set another `mount`, or use CertIssuers alone to get certificates from the existing authority";
 
 const roleSchema = z.object({ issuer_ref: z.string() });
 
@@ -24,7 +25,9 @@ export async function claimDefaultIssuer(
     if (isUnchanged(survey, children) && !(await mayResetDefault(survey))) return [];
     const findDefault = async () => {
         const current = (await hasAuthority(survey)) ? await lookups.readDefaultIssuer(mount) : undefined;
-        return current && { ...current, isOwn: isOwnKey((await lookups.listKeys(mount))[current.key_id] ?? "") };
+        return (
+            current && { ...current, isOwn: isOwnKey((await lookups.listKeys(mount))[current.key_id] ?? "") }
+        );
     };
     const what = `The default issuer of the mount "${mount}"`;
     const ofOthers: Claim = {
@@ -37,7 +40,9 @@ export async function claimDefaultIssuer(
             if (current === undefined || current.isOwn || current.key_id === "") return undefined;
             const roles = await describeFollowers(survey);
             const name = JSON.stringify(current.issuer_name || current.issuer_id);
-            return { obstacle: `is ${name}, which VaultPki did not create${roles && `. It signs for ${roles}`}` };
+            return {
+                obstacle: `is ${name}, which VaultPki did not create${roles && `. It signs for ${roles}`}`,
+            };
         },
     };
     const usedByOthers: Claim = {
@@ -54,7 +59,9 @@ export async function claimDefaultIssuer(
             if (roles === "") return undefined;
             const name = current.issuer_name || current.issuer_id;
             if (!keepsRoot)
-                return { obstacle: `is "${name}". It also signs for ${roles}, which \`signed\` would move to another root` };
+                return {
+                    obstacle: `is "${name}". It also signs for ${roles}, which \`signed\` would move to another root`,
+                };
             warn(
                 `The new issuer, below the same root, will also sign for ${roles}. To keep a role on today's issuer: \`bao patch ${mount}/roles/<name> issuer_ref=${name}\`.`,
             );
@@ -72,7 +79,10 @@ async function mayResetDefault({ issuer, lookups, settings }: Survey): Promise<b
     return !Object.values<string>(keys).every(isOwnKey);
 }
 
-function isUnchanged({ issuer, stored, settings: { mount } }: Survey, children: readonly DeployedChild[]): boolean {
+function isUnchanged(
+    { issuer, stored, settings: { mount } }: Survey,
+    children: readonly DeployedChild[],
+): boolean {
     const read = (suffix: string, output: string) => readChildText(children, suffix, output);
     // The mount's URLs and other settings apply to its default issuer too. `tidy` is the last of them.
     if (stored.mount !== mount || read("tidy", "backend") !== mount) return false;
@@ -89,7 +99,9 @@ async function describeFollowers(survey: Survey): Promise<string> {
     const { mount } = survey.settings;
     const followers = await Promise.all(
         (await listForeignRoles(survey, mount)).map(async (name) => {
-            const role = roleSchema.safeParse(await survey.lookups.readExisting(`${mount}/roles/${name}`)).data;
+            const role = roleSchema.safeParse(
+                await survey.lookups.readExisting(`${mount}/roles/${name}`),
+            ).data;
             return (role?.issuer_ref || "default") === "default" ? [name] : [];
         }),
     );

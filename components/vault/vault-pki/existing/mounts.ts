@@ -51,8 +51,10 @@ export function describeMounts(survey: Survey): readonly ManagedMount[] {
             isKept: !settings.enableAuthMount,
             find: () => findAuthMount(survey),
             listForeign: (path) => listForeignAppRoles(survey, path),
-            alternative: "set another `authMount`, or `enableAuthMount: false` to share an existing AppRole mount",
-            wayToShare: "set `enableAuthMount: false`, which leaves the mount where it is, and enable any new `authMount` yourself",
+            alternative:
+                "set another `authMount`, or `enableAuthMount: false` to share an existing AppRole mount",
+            wayToShare:
+                "set `enableAuthMount: false`, which leaves the mount where it is, and enable any new `authMount` yourself",
         },
         {
             key: "canaryMount",
@@ -89,7 +91,8 @@ export function claimMount(mount: ManagedMount, { stored }: Survey): readonly Im
             what: `${title} "${oldPath}"`,
             property,
             alternative: mount.wayToShare,
-            find: async () => findDeletionObstacle(await mount.listForeign(oldPath), isMoved ? "move" : "delete"),
+            find: async () =>
+                findDeletionObstacle(await mount.listForeign(oldPath), isMoved ? "move" : "delete"),
         });
     return claims;
 }

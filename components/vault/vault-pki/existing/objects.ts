@@ -49,14 +49,21 @@ export function listStoredObjects(children: readonly DeployedChild[]): PkiObject
         canaryMount: read("canary", "path"),
         paths: [
             ...locate("role", "name", buildRolePath),
-            ...["cert-manager", "snapshot", "drill"].flatMap((suffix) => locate(suffix, "roleName", buildAppRolePath)),
+            ...["cert-manager", "snapshot", "drill"].flatMap((suffix) =>
+                locate(suffix, "roleName", buildAppRolePath),
+            ),
             ...POLICY_SUFFIXES.flatMap((suffix) => read(suffix, "name") ?? []).map(buildPolicyPath),
         ],
     };
 }
 
 /** Lists what the outputs of the last completed update name. The auth mount may be one that it only shared. */
-export function listLastObjects({ signPath = "", approles, canaryMount, workloadRoles }: LastUpdate): PkiObjects {
+export function listLastObjects({
+    signPath = "",
+    approles,
+    canaryMount,
+    workloadRoles,
+}: LastUpdate): PkiObjects {
     const [, mount, role] = /^(.+)\/sign\/(.+)$/.exec(signPath) ?? [];
     if (mount === undefined || role === undefined) return { paths: [] };
     const appRoles = Object.values(approles ?? {}).flatMap((appRole) => appRole ?? []);

@@ -49,7 +49,9 @@ export async function hasAuthority({ lookups, settings: { mount }, stored }: Sur
     if (found.owner !== undefined) return true;
     const keys = Object.values(await lookups.listKeys(mount));
     if (!keys.some(isOwnKey)) return false;
-    return found.description.endsWith(AUTHORITY_DESCRIPTION) || (await listOwnIssuers(lookups, mount)).length > 0;
+    return (
+        found.description.endsWith(AUTHORITY_DESCRIPTION) || (await listOwnIssuers(lookups, mount)).length > 0
+    );
 }
 
 export async function findPkiMount(survey: Survey): Promise<Found | undefined> {
@@ -104,7 +106,11 @@ export async function findRole(survey: Survey): Promise<Found | undefined> {
     };
 }
 
-export async function findAppRole(survey: Survey, authMount: string, name: string): Promise<Found | undefined> {
+export async function findAppRole(
+    survey: Survey,
+    authMount: string,
+    name: string,
+): Promise<Found | undefined> {
     const data = await survey.lookups.readListed(`auth/${authMount}/role`, name.toLowerCase());
     if (data === undefined) return undefined;
     const policy = buildPolicyName(survey.settings.mount, name).toLowerCase();
@@ -117,7 +123,10 @@ export async function findAppRole(survey: Survey, authMount: string, name: strin
     return { isRecognized };
 }
 
-export async function findPolicy(survey: Survey, { name, rules }: DeclaredPolicy): Promise<Found | undefined> {
+export async function findPolicy(
+    survey: Survey,
+    { name, rules }: DeclaredPolicy,
+): Promise<Found | undefined> {
     const text = await survey.lookups.readPolicy(name);
     if (text === undefined) return undefined;
     const owner = readPolicyOwner(text);
@@ -125,7 +134,9 @@ export async function findPolicy(survey: Survey, { name, rules }: DeclaredPolicy
     // Releases up to 0.3.0 left no mark. They wrote the PKI role before their policies, and deleted it after them.
     const { mount, role } = survey.settings;
     const isRecognized =
-        text === rules && mayHaveLost(survey, buildPolicyPath(name)) && (await isOwnRole(survey, mount, role));
+        text === rules &&
+        mayHaveLost(survey, buildPolicyPath(name)) &&
+        (await isOwnRole(survey, mount, role));
     return { isRecognized };
 }
 
@@ -143,15 +154,23 @@ export async function listForeignPkiContents(survey: Survey, mount: string): Pro
 export async function listForeignAuthorities(survey: Survey, mount: string): Promise<readonly string[]> {
     const { lookups, stored } = survey;
     const isHandMade = stored.mount !== mount && !(await hasAuthority(survey));
-    const keys = Object.entries(await lookups.listKeys(mount)).filter(([, name]) => isHandMade || !isOwnKey(name));
+    const keys = Object.entries(await lookups.listKeys(mount)).filter(
+        ([, name]) => isHandMade || !isOwnKey(name),
+    );
     if (keys.length === 0 && !isHandMade) return [];
     const issuers = (await lookups.listExistingIssuers(mount)).filter(
         ({ key_id }) => isHandMade || keys.some(([id]) => id === key_id),
     );
     const unused = keys.filter(([id]) => !issuers.some(({ key_id }) => key_id === id));
     return [
-        ...describeAll("issuer", issuers.map(({ issuer_name, issuer_id }) => issuer_name || issuer_id)),
-        ...describeAll("key", unused.map(([id, name]) => name || id)),
+        ...describeAll(
+            "issuer",
+            issuers.map(({ issuer_name, issuer_id }) => issuer_name || issuer_id),
+        ),
+        ...describeAll(
+            "key",
+            unused.map(([id, name]) => name || id),
+        ),
     ];
 }
 
@@ -160,11 +179,17 @@ export async function listForeignAppRoles(survey: Survey, authMount: string): Pr
     const isOwn = async (name: string): Promise<boolean> =>
         survey.stored.paths.includes(buildAppRolePath(authMount, name)) ||
         (declared.includes(name) && (await findAppRole(survey, authMount, name))?.isRecognized === true);
-    return describeAll("AppRole", await rejectOwn(await survey.lookups.list(`auth/${authMount}/role`), isOwn));
+    return describeAll(
+        "AppRole",
+        await rejectOwn(await survey.lookups.list(`auth/${authMount}/role`), isOwn),
+    );
 }
 
 export async function listForeignEntries({ lookups }: Survey, mount: string): Promise<readonly string[]> {
-    return describeAll("entry", (await lookups.list(mount)).filter((name) => `${mount}/${name}` !== canaryPath(mount)));
+    return describeAll(
+        "entry",
+        (await lookups.list(mount)).filter((name) => `${mount}/${name}` !== canaryPath(mount)),
+    );
 }
 
 export function isOwnKey(name: string): boolean {
@@ -183,7 +208,9 @@ function mayHaveLost({ settings: { mount }, stored, last }: Survey, path: string
 async function isOwnRole(survey: Survey, mount: string, name: string): Promise<boolean> {
     const { stored, settings } = survey;
     if (stored.paths.includes(buildRolePath(mount, name))) return true;
-    return mount === settings.mount && name === settings.role && (await findRole(survey))?.isRecognized === true;
+    return (
+        mount === settings.mount && name === settings.role && (await findRole(survey))?.isRecognized === true
+    );
 }
 
 /** A VaultPki names each of its issuers after the certificate's fingerprint. */

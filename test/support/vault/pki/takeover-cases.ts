@@ -79,7 +79,9 @@ export function addTakeoverCases(pki: DeployedPki): void {
         const { message: refusal } = await failureOf(
             pki.stack.preview(withArgs({ adopt: true }, { name: "renamed" })),
         );
-        const alias = /belongs to another component of this stack.*?`aliases: \["(.*?)"\]`/.exec(refusal)?.[1];
+        const alias = /belongs to another component of this stack.*?`aliases: \["(.*?)"\]`/.exec(
+            refusal,
+        )?.[1];
         assert.ok(alias !== undefined, refusal);
         const { changes } = await update({}, { name: "renamed", aliases: [alias] });
         // Three mounts and three policies get the new mark, and the record the new name.

@@ -29,11 +29,11 @@ test("VaultPki", async () => {
         commonName: "Issuer",
         organization: "Example",
         country: "France",
-        domains: ["nope", "example.org", "*.example.org"],
+        domains: ["*.org", "example.org", "*.example.org"],
         reservedNames: ["vault.example.org"],
         leafLifetime: "9999d",
         allowWildcards: "yes",
-        certManager: { boundCidrs: ["0.0.0.0/0", Promise.resolve("10.0.0.0/8")], tokenTtl: "2h" },
+        certManager: { boundCidrs: ["0.0.0.0/0", Promise.resolve("10.0.0.0/8")], tokenTtl: "33d" },
         drill: {},
         signed: { issuer: "a", intermediate: "b", root: "c" },
     });

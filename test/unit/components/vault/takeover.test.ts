@@ -48,9 +48,7 @@ async function runTransform(declare: Declare, child: string, lookups: Lookups, s
         // As in the engine, the transform runs only once the child's inputs are known.
         await settled(pulumi.output(resources.get(child)?.urn));
         for (const transform of transforms)
-            results.push(
-                await transform({ name: child, type: "", custom: true, props: inputs, opts: {} }),
-            );
+            results.push(await transform({ name: child, type: "", custom: true, props: inputs, opts: {} }));
     };
     await (stack
         ? stack.update(program, scriptProviders(lookups))

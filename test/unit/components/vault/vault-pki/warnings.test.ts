@@ -9,7 +9,9 @@ import { DOMAIN, LEAST } from "./fixture";
 useQuietConsole();
 
 async function listWarnings(changes: Partial<VaultPkiArgs>): Promise<readonly string[]> {
-    const { warnings } = await preview(() => void new VaultPki("pki", { ...LEAST, ...changes }));
+    const { warnings } = await preview(() => {
+        new VaultPki("pki", { ...LEAST, ...changes });
+    });
     return warnings.filter((warning) => !warning.includes("its issuer is not signed"));
 }
 
@@ -23,7 +25,9 @@ test.each<[string, Partial<VaultPkiArgs>]>([
 });
 
 test("a private top-level domain, a role with dots and the advised lifetime get no warning", async () => {
-    expect(await listWarnings({ domains: ["internal"], role: "example.org", leafLifetime: "397d" })).toEqual([]);
+    expect(await listWarnings({ domains: ["internal"], role: "example.org", leafLifetime: "397d" })).toEqual(
+        [],
+    );
 });
 
 test("Vault's name may be within the domains once that very name is accepted", async () => {
@@ -31,6 +35,10 @@ test("Vault's name may be within the domains once that very name is accepted", a
     await expect(listWarnings({ address })).rejects.toThrow(`allowImpersonationOf: ["vault.${DOMAIN}"]`);
     const accepted = { address, allowImpersonationOf: [`Vault.${DOMAIN}`] };
     expect(await listWarnings(accepted)).toEqual([]);
-    await expect(listWarnings({ ...accepted, reservedNames: [`bao.${DOMAIN}`] })).rejects.toThrow(`"bao.${DOMAIN}", a reserved name`);
-    await expect(listWarnings({ address, allowImpersonationOf: [DOMAIN] })).rejects.toThrow("a reserved name");
+    await expect(listWarnings({ ...accepted, reservedNames: [`bao.${DOMAIN}`] })).rejects.toThrow(
+        `"bao.${DOMAIN}", a reserved name`,
+    );
+    await expect(listWarnings({ address, allowImpersonationOf: [DOMAIN] })).rejects.toThrow(
+        "a reserved name",
+    );
 });
