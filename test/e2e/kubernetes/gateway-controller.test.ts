@@ -121,7 +121,7 @@ describe("a Gateway and its controller", function () {
             buildListener("bare", ports.other, "missing"),
         ];
         const reasons = /"closed": PortUnavailable[^]*"bare": InvalidCertificateRef/;
-        await assert.rejects(stack.up(withArgs({ listeners })), reasons);
+        await assert.rejects(stack.up(withArgs({ listeners, readyTimeout: "5s" })), reasons);
         await assert.rejects(stack.up(withArgs({ listeners, readyTimeout: "1s" })), reasons);
     });
 
