@@ -116,13 +116,13 @@ describe("the Vault example on the real engine", function () {
     });
 
     const output = (result: UpResult, name: string): unknown => result.outputs[name]?.value;
-    /** Asserts that the run has one warning, which names the next step, or none. */
-    const assertNextStep = ({ diagnostics }: RunResult, step?: RegExp): void => {
+    /** Asserts that the run has exactly these warnings, which name the next steps. */
+    const assertNextStep = ({ diagnostics }: RunResult, ...steps: RegExp[]): void => {
         const warnings = diagnostics
             .filter(({ severity }) => severity === "warning")
             .map(({ message }) => message);
-        assert.equal(warnings.length, step === undefined ? 0 : 1, warnings.join("\n"));
-        if (step !== undefined) assert.match(warnings.join(), step);
+        assert.equal(warnings.length, steps.length, warnings.join("\n"));
+        for (const step of steps) assert.match(warnings.join(), step);
     };
     const resources = async () =>
         stateSchema.parse((await platform.stack.exportState()).deployment).resources;
@@ -165,7 +165,8 @@ describe("the Vault example on the real engine", function () {
     it("starts and initialises the cluster in the second run, whose preview has no server to ask", async () => {
         platform.introduce();
         const result = await platform.up();
-        assertNextStep(result.preview, /portcullis sign csr --tier issuer/);
+        // Unlike that of EKS, the issuer here is an API server.
+        assertNextStep(result.preview, /portcullis sign csr --tier issuer/, /issuer-discovery/);
         // As the component declares its output.
         await platform.learnShares(output(result, "shares") as readonly string[]);
         platform.operator.write("issuer.csr", String(output(result, "issuerRequest")));
