@@ -113,8 +113,10 @@ export class VaultBackup extends Component {
         this.copyBucketName = pulumi.output(settings.copy?.bucketName);
         this.copyKmsKeyArn = pulumi.output(onAws?.copy?.kmsKeyArn);
         this.copyRoleArn = pulumi.output(onAws?.roles.copy?.role.arn);
+        // `status` takes stored outputs for a finished deployment, and without AWS none would wait for a resource.
+        const jobs = pulumi.all(workloads.finalResources.map(({ urn }) => urn));
         this.registerOutputs({
-            bucketName: this.bucketName,
+            bucketName: isOnAws ? this.bucketName : jobs.apply(() => settings.bucketName),
             kmsKeyArn: this.kmsKeyArn,
             writerRoleArn: this.writerRoleArn,
             retentionRoleArn: this.retentionRoleArn,

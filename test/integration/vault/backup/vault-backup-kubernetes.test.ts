@@ -225,10 +225,26 @@ describe("VaultBackup on an API server", function () {
                     urn: parent.replace(/::backup$/, () => `$${type}::job-${index}`),
                     type,
                     parent,
+                    custom: true,
                     outputs,
                 }));
             const [stateFile, caFile] = [join(directory, "state.json"), join(directory, "store-ca.pem")];
-            writeFileSync(stateFile, JSON.stringify({ version: 3, deployment: { resources } }));
+            writeFileSync(
+                stateFile,
+                JSON.stringify({
+                    version: 3,
+                    deployment: {
+                        resources: [
+                            {
+                                urn: parent,
+                                type: "portcullis:index:VaultBackup",
+                                outputs: { bucketName: "team.backups" },
+                            },
+                            ...resources,
+                        ],
+                    },
+                }),
+            );
             writeFileSync(caFile, authority.certificatePem);
             const status = {
                 args: [CLI, "status", "--state", stateFile, "--live", "--json"],
