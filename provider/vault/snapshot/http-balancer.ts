@@ -1,4 +1,4 @@
-/** Repeats a snapshot's transfer behind an HTTP balancer, which sends each request of a connection to another node. */
+/** Repeats downloads and refuses restores behind an HTTP balancer, which spreads one connection's requests over nodes. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PortcullisError } from "../../shared/errors";
 import type { Connection } from "../client/client";
@@ -45,6 +45,24 @@ export async function transferWithActiveNode<T>(
         }
         await sleep(PAUSE_MS);
     }
+}
+
+/**
+ * Returns a connection on which only the active node answers. A restore cannot be tried until it works: an OpenBao 2.6
+ * standby accepts it, fails to apply it, and seals itself.
+ * @throws SnapshotRefused, VaultRefusal, VaultUnreachable
+ */
+export async function requireOnlyActiveNode(node: ActiveNode): Promise<Connection> {
+    const connection = await node.confirmActive();
+    for (let count = 0; count < MAX_REQUESTS; count += 1) {
+        const { is_self: isActive } = await readLeaderStatus(connection);
+        if (isActive) continue;
+        throw new SnapshotRefused(
+            `Requests to ${connection.target.address} also reach a standby, as behind an HTTP balancer, and a standby that gets a restore may seal itself. Nothing was restored.`,
+            ACTIVE_NODE_REMEDY,
+        );
+    }
+    return connection;
 }
 
 /** Checks whether both the active node and a standby answer on this connection. */

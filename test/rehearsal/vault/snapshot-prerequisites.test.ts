@@ -46,7 +46,7 @@ for (const [product, findProgram] of [
             }
         });
 
-        it("are saved and restored through an HTTP balancer, which is also the leader's address", async function () {
+        it("are saved but not restored through an HTTP balancer, which is also the leader's address", async function () {
             const program = foundOrSkip(this, await findProgram());
             const haproxy = foundOrSkip(this, await findHaproxy());
             const apiAddress = `http://127.0.0.1:${String((await findFreePorts(1))[0])}`;
@@ -63,7 +63,13 @@ for (const [product, findProgram] of [
             for (let count = 0; count < 6; count += 1)
                 assert.doesNotMatch((await servers.runSuccessfully("save", environment)).err, /warning/);
             await callVaultApi(url, "DELETE", "bulk/0", { token });
-            await servers.runSuccessfully("restore latest --confirm main", environment);
+            const restore = "restore latest --confirm main";
+            assert.match(
+                (await servers.run(restore, environment)).err,
+                /HTTP balancer.*only the active node/,
+            );
+            for (const standby of standbys) assert.equal(await getHealthStatus(standby), 429);
+            await servers.runSuccessfully(restore, active.environment);
             await callVaultApi(url, "GET", "bulk/0", { token });
         });
     });

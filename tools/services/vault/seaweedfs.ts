@@ -56,6 +56,8 @@ export async function startSeaweedFs(
     const server = await startServer({
         command,
         cwd: directory,
+        // One volume at a time, because a new master delays all but its first volume.
+        environment: { WEED_MASTER_VOLUME_GROWTH_COPY_1: "1" },
         args: [
             "-logtostderr",
             "server",
@@ -67,7 +69,6 @@ export async function startSeaweedFs(
             // A single master does not wait for an election.
             "-master.peers=none",
             "-master.volumeSizeLimitMB=64",
-            // Each bucket takes seven volumes.
             "-volume.max=100",
             "-volume.minFreeSpace=0",
             "-filer.localSocket=filer.sock",

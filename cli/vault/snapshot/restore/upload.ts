@@ -7,7 +7,7 @@ import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { checkArchive } from "../../../../provider/vault/snapshot/archive/archive";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
-import { isRedirect, transferWithActiveNode } from "../../../../provider/vault/snapshot/http-balancer";
+import { requireOnlyActiveNode } from "../../../../provider/vault/snapshot/http-balancer";
 import { sendSnapshot } from "./send";
 import { StateReader } from "./state-reader";
 
@@ -78,16 +78,14 @@ async function sendWithProgress(
     { token, size, read, report }: UploadOptions,
     force: boolean,
 ): Promise<void> {
-    const readChunks = async function* () {
+    const chunks = (async function* () {
         let bytes = 0;
         for await (const chunk of read()) {
             report({ event: "restoring", bytes: (bytes += chunk.length), of: size });
             yield chunk;
         }
-    };
-    await transferWithActiveNode(node, isRedirect, (connection) =>
-        sendSnapshot(connection, token, { chunks: readChunks(), size }, force),
-    );
+    })();
+    await sendSnapshot(await requireOnlyActiveNode(node), token, { chunks, size }, force);
     report({ event: "taken" });
 }
 

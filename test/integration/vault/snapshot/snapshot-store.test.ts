@@ -65,7 +65,7 @@ describe("snapshots on SeaweedFS", () => {
         );
         assert.ok((await run("verify")).out.includes(Key));
 
-        await call("DELETE", "bulk/0");
+        for (const path of ["bulk/0", "portcullis-canary/snapshot"]) await call("DELETE", path);
         assert.match((await run("restore latest --bucket copies --confirm main")).out, /"canary":"read"/);
         await call("GET", "bulk/0");
     });

@@ -120,13 +120,10 @@ describe.each([
         expect(vault.calls.find(({ line }) => line === RESTORE)?.bytes).toEqual(archive);
     });
 
-    test("behind an HTTP balancer, the archive is sent again only after a redirect", async () => {
-        vault.answer({ ...spreadRequests(), [RESTORE]: answerInTurn(refuse(307), refuse(502)) });
-        await expect(run()).rejects.toThrow("HTTP 502");
-        expect(vault.calls.filter(({ line }) => line === RESTORE)).toMatchObject([
-            { bytes: archive },
-            { bytes: archive },
-        ]);
+    test("nothing is sent through an HTTP balancer that also reaches standbys", async () => {
+        vault.answer(spreadRequests());
+        await expect(run()).rejects.toThrow(/HTTP balancer.*vault-active/s);
+        expect(listRestores()).toEqual([]);
     });
 
     test("the token is not sent without verified TLS", async () => {
