@@ -156,6 +156,33 @@ describe("objects that exist in the cluster", function () {
         );
     });
 
+    it("get a warning if they are a Helm release, or cannot be looked up", async () => {
+        const labels = { owner: "helm", name: "cert-manager" };
+        const metadata = { name: "sh.helm.release.v1.cert-manager.v1", namespace: "shop", labels };
+        await cluster?.client.apply({ apiVersion: "v1", kind: "Secret", metadata }, TEST);
+        const { program } = declaring(
+            (opts) => new CertIssuers("certs", { certManager: { namespace: "shop" } }, opts),
+            () => bundle({}),
+        );
+        // The real provider would download the chart.
+        const engine = { cli: await findPulumi(), workDir: WORK_DIR };
+        const other = await openStack({
+            ...engine,
+            project: "warned",
+            stack: "test",
+            program,
+            directory: join(directory, "warned"),
+            environment: { KUBECONFIG: kubeconfig },
+            plugins: await choosePlugins(["kubernetes"], engine),
+        });
+        const { stdout } = await other.preview();
+        assert.match(stdout, /Helm release "shop\/cert-manager" exists already/);
+        assert.match(
+            stdout,
+            /ConfigMap "roots" .* cannot be checked, because the provider of this inline program/,
+        );
+    });
+
     it("count as absent if their kind is, and as unknown if kubectl fails", async () => {
         const connection = { kubeconfig, context: "", cluster: "" };
         assert.deepEqual(await listObjects(connection, ["Widget.example.org"]), { objects: [] });
