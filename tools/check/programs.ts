@@ -104,7 +104,7 @@ const FOR_CI: readonly Entry[] = [
     fromDebian("libfaketime", "outscale"),
     download("NSS", findNss, "pki"),
     download("pkilint", findPkilint, "pki", "vault"),
-    download("SeaweedFS", findSeaweedFs, "vault"),
+    download("SeaweedFS", findSeaweedFs, ...ON_KUBERNETES),
     download("HAProxy", findHaproxy, "vault"),
     download("nftables", findNftables, "vault"),
     download("cloud-init", findCloudInit, "vault"),

@@ -109,7 +109,7 @@ export interface RevocationArgs {
      * `bucketName`. Default: no limit.
      */
     vpcEndpointIds?: pulumi.Input<pulumi.Input<string>[]>;
-    /** Whether to import the existing bucket, after a lost state. Its policy is overwritten. Default: false. */
+    /** Whether to import the existing bucket, after a lost state. One with a policy of yours is refused. Default: false. */
     adopt?: boolean;
 }
 

@@ -125,6 +125,8 @@ export function callAws(token: string, inputs: Properties, region: string): Prop
             return { names: [] };
         case "aws:cloudhsmv2/getCluster:getCluster":
             return describeHsmCluster(asText(inputs.clusterId) ?? "");
+        case "aws:s3/getBucketPolicy:getBucketPolicy":
+            return {};
         case "aws:kms/getKey:getKey":
             return { arn: inputs.keyId };
         case "aws:kms/getPublicKey:getPublicKey":

@@ -1,6 +1,8 @@
 /** Declares the S3 bucket that serves an OfflineAuthority's revocation lists over plain HTTP. */
 import * as pulumi from "@pulumi/pulumi";
 import type { PublishedList } from "../../../../provider/pki/trust-record";
+import { invalidInput } from "../../../../provider/shared/errors";
+import { ignoreNotFound, listStatementIds } from "../../../shared/adoption";
 import { createAwsLoader } from "../../../shared/aws";
 import { policyDocument } from "../../../shared/iam-policies";
 import { warn } from "../../../shared/warn";
@@ -11,14 +13,34 @@ const aws = createAwsLoader(
     "Or leave `revocation.bucketName` out, and serve the lists yourself.",
 );
 
+const STATEMENT_ID = "ReadLists";
+
+/** Refuses to import a bucket that an OfflineAuthority did not set up: its policy would be replaced by a public one. */
+async function assertOwnBucket(bucket: string, parent: pulumi.Resource): Promise<void> {
+    const lookup = aws("s3/getBucketPolicy").getBucketPolicy({ bucket }, { parent });
+    const found: { readonly policy?: string } | undefined = await ignoreNotFound(lookup);
+    if (found === undefined) {
+        const message = `revocation.adopt: The bucket ${bucket} has no policy, so it may not be this authority's. The update makes its .crl files public, and replaces its block of public access. If others use it, give another \`bucketName\`.`;
+        warn(message, parent);
+    }
+    // The answer is empty in a preview in which the provider's configuration is unknown.
+    if (found?.policy === undefined || listStatementIds(found.policy).join() === STATEMENT_ID) return;
+    throw invalidInput(
+        "revocation.adopt",
+        `The policy of the bucket ${bucket} has statements that OfflineAuthority did not write, and would delete.`,
+        "Give another `bucketName`, or leave it out and serve the lists yourself.",
+    );
+}
+
 /** Returns the resources that must exist before a client can fetch the lists. */
-export function declareListBucket(
+export async function declareListBucket(
     name: string,
     { url: folder, bucketName, vpcEndpointIds, adopt = false }: RevocationArgs,
     lists: readonly PublishedList[],
     parent: pulumi.Resource,
-): pulumi.Resource[] {
+): Promise<pulumi.Resource[]> {
     if (bucketName === undefined) return [];
+    if (adopt) await assertOwnBucket(bucketName, parent);
     const { arn, bucket, region } = new (aws("s3/bucket").Bucket)(
         `${name}-lists`,
         { bucket: bucketName },
@@ -48,7 +70,7 @@ export function declareListBucket(
         JSON.stringify(
             policyDocument([
                 {
-                    Sid: "ReadLists",
+                    Sid: STATEMENT_ID,
                     Effect: "Allow",
                     Principal: "*",
                     Action: ["s3:GetObject"],

@@ -1,10 +1,8 @@
 /** Finds the ids with which VaultBackup's `adopt` option imports the existing buckets, KMS keys and test-restore role. */
 import * as pulumi from "@pulumi/pulumi";
-import { z } from "zod";
 import { invalidArgsError } from "../../../../provider/shared/invalid-args";
-import { tryParseJson } from "../../../../provider/shared/json";
 import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
-import { parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/adoption";
+import { parseKmsKeyId, ignoreNotFound, listStatementIds, type FindId } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { readLastOutputs } from "../../../shared/state/read-state";
 import { warn } from "../../../shared/warn";
@@ -16,15 +14,11 @@ import type { BackupSettings } from "../settings";
 /** Matches a KMS key's ARN. The bucket's policy contains only one: the key that encrypts the snapshots. */
 const KEY_ARN = /arn:aws[a-z-]*:kms:[a-z0-9-]+:\d{12}:key\/[A-Za-z0-9-]+/;
 
-const policySchema = z.object({
-    Statement: z.array(z.object({ Sid: z.string().default("one without a Sid") })),
-});
-
 /** Says why a bucket with this policy must not be imported. Every release has given its statements the same ids. */
 function findForeignPolicyProblem(bucketName: string, policy: string): string | undefined {
     const anywhere = { account: "", partition: "", region: "", bucketName, folder: "" };
     const ownIds = new Set(buildBucketPolicy(anywhere, "").Statement.map(({ Sid }) => Sid));
-    const ids = policySchema.safeParse(tryParseJson(policy)).data?.Statement.map(({ Sid }) => Sid) ?? [];
+    const ids = listStatementIds(policy);
     const foreignIds = ids.filter((id) => !ownIds.has(id));
     if (foreignIds.length === ids.length || !KEY_ARN.test(policy))
         return `The bucket ${bucketName} does not have a VaultBackup's policy. Importing it would replace its policy, lifecycle rules and encryption. Give another bucketName, or use the bucket as it is: with existingBucket, or for a copy with copyTo.kmsKeyArn.`;

@@ -9,6 +9,7 @@ import { OfflineAuthority, type OfflineAuthorityArgs } from "../../../../../sdk/
 import { NOW } from "../../../../support/pki/certificates";
 import { certified, makeTiers, SERVER_NAMES, signerOf, type Tiers } from "../../../../support/pki/tiers";
 import { childrenWith } from "../../../../support/shared/components/children";
+import { scriptProviders } from "../../vault/scripted-providers";
 
 type Change = Partial<OfflineAuthorityArgs>;
 
@@ -166,4 +167,19 @@ test("publishes the lists, and nothing else, before the certificates that name t
     expect(JSON.parse(String(getInputs("pki-lists-policy")?.policy))).toMatchObject({
         Statement: [{ Action: ["s3:GetObject"], Resource: ["arn:aws:s3:::lists/*.crl"] }],
     });
+});
+
+test("adopts the lists' bucket unless others have written its policy", async () => {
+    const adopt = (getBucketPolicy: Error | { policy: string }) =>
+        deploy(
+            () => declare({ signed: {}, revocation: { url, bucketName: "lists", adopt: true } }).stage,
+            scriptProviders({ getBucketPolicy }),
+        );
+    const withStatements = (...ids: string[]) => ({ policy: JSON.stringify({ Statement: ids.map((Sid) => ({ Sid })) }) });
+    const { resources } = await adopt(withStatements("ReadLists"));
+    expect(resources.map(({ name }) => name)).toContain("pki-lists-policy");
+    await expect(adopt(withStatements("ReadLists", "Theirs"))).rejects.toThrow("did not write");
+    await expect(adopt(new Error("AccessDenied"))).rejects.toThrow("AccessDenied");
+    await adopt(new Error("NoSuchBucketPolicy"));
+    expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("lists has no policy"));
 });
