@@ -44,13 +44,16 @@ describe("the quickstart of Gateways", function () {
         return runQuickstart(["gateway"], { environment: { HOME: home, PATH: prependToPath(home) } });
     }
 
-    it("refuses a second certificate for one secret, and ends with curl", async function () {
+    it("refuses a second certificate for one secret, ends with curl, and can be destroyed", async function () {
         const found = await findKubernetesProvider();
         const provider = foundOrSkip(this, "why" in found ? { missing: found.why } : found);
-        const run = await runQuickstart(["gateway"], {
-            environment: { PATH: prependToPath(dirname(provider.path)) },
-        });
-        assertTidy(run);
+        const environment = { PATH: prependToPath(dirname(provider.path)) };
+        const meanwhile = async (): Promise<void> => {
+            const { code, printed } = await runQuickstart(["gateway", "destroy"], { environment });
+            assert.equal(code, 0, printed);
+        };
+        const run = await runQuickstart(["gateway", "--keep"], { environment, meanwhile });
+        assertTidy(run, 130);
         assert.doesNotMatch(run.printed, /stand-in|is missing|Unhandled|^ +at /m);
         assert.match(
             run.printed,

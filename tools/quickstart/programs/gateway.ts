@@ -39,7 +39,11 @@ function declareWithVault(address: string): VaultPki {
     });
     const cluster = config.requireObject<{ issuer: string; caBundle: string }>("cluster");
     const workloads = { main: { ...cluster, roles: pki.workloadRoles } };
-    const access = new VaultAccess("access", { address, workloads }, { dependsOn: pki });
+    const access = new VaultAccess(
+        "access",
+        { address, workloads, deletionProtection: false },
+        { dependsOn: pki },
+    );
     const vault = {
         address,
         caBundle: config.require("caBundle"),
