@@ -29,6 +29,16 @@ test("refuses domains for which a client could get a certificate with Vault's ow
     await expect(deploy(program)).rejects.toThrow(/domains: .*"vault\.example\.org", a reserved name/);
 });
 
+test("deploys with its name within the domains once that is accepted", async () => {
+    const args = {
+        ...ARGS,
+        domains: ["cluster.local", "example.org"],
+        allowImpersonationOf: [ARGS.serverName],
+    };
+    const stack = await deploy(() => ({ url: new DevelopmentVault("dev", args).url }));
+    expect(stack.outputs.url).toBe("https://vault.example.org:8200");
+});
+
 test("stays one on-demand node, even if an untyped program asks for a production cluster", async () => {
     const args = { ...ARGS, mode: "ha", nodes: 5, adopt: true, onDemandBase: 0 };
     const { resources } = await deploy(() => ({ url: new DevelopmentVault("dev", args).url }));
