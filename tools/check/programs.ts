@@ -19,7 +19,7 @@ import { findKeycloak } from "../services/aws/keycloak";
 import { findMoto } from "../services/aws/moto";
 import { findCertManager } from "../services/kubernetes/cert-manager";
 import { findHelm } from "../services/kubernetes/helm";
-import { findKubernetes } from "../services/kubernetes/kubernetes";
+import { findKubectl, findKubernetes } from "../services/kubernetes/kubernetes";
 import { findPebble } from "../services/kubernetes/pebble";
 import { findTraefik } from "../services/kubernetes/traefik";
 import { findTrustManager } from "../services/kubernetes/trust-manager";
@@ -90,6 +90,7 @@ const FOR_CI: readonly Entry[] = [
     download("Keycloak", findKeycloak, "aws"),
     download("the CRDs of certificates", crds.certificateDefinitions, ...ON_KUBERNETES),
     download("the CRDs of a Gateway's controller", crds.gatewayDefinitions, ...ON_KUBERNETES),
+    download("kubectl", findKubectl, "kubernetes"),
     download("Traefik", findTraefik, ...ON_KUBERNETES),
     download("Helm", findHelm, "kubernetes"),
     download("the CRDs of backups", crds.backupDefinitions, ...ON_KUBERNETES),

@@ -80,8 +80,9 @@ async function readDeployedClaims(): Promise<ReadonlySet<string> | undefined> {
     return new Set(claims.map((claim) => JSON.stringify(claim)));
 }
 
-/** Returns undefined if the provider only renders files, or if a preview does not know its cluster. */
-async function openCluster(provider: pulumi.Resource | undefined): Promise<Cluster | undefined> {
+/** Returns undefined under mocks, if the provider only renders files, or if a preview does not know its cluster. */
+export async function openCluster(provider: pulumi.Resource | undefined): Promise<Cluster | undefined> {
+    if (getMocks() !== undefined) return undefined;
     const config = pulumi.runtime.allConfig();
     const given =
         provider === undefined

@@ -17,6 +17,7 @@ import { startSingleNode } from "../../../tools/services/vault/single-node";
 import { sendVaultRequest } from "../../../tools/services/vault/vault-calls";
 import { curlUntilServed } from "../../support/kubernetes/curl";
 import { CA_ISSUER, openGatewayCluster, type GatewayCluster } from "../../support/kubernetes/gateway-cluster";
+import { useKubectl } from "../../support/kubernetes/kubectl";
 import { BUILDING, TEST } from "../../support/kubernetes/kubernetes";
 import { OPENING, skipWherePlain } from "../../support/shared/deployment";
 import { shellBlocks } from "../../support/shared/pages";
@@ -41,7 +42,10 @@ type Edits = Readonly<Record<string, string>>;
 function addPki(args: object): Edits {
     const subject = { commonName: "Apps", organization: "Example", country: "FR" };
     const all = JSON.stringify({ ...subject, domains: ["apps.example.org"], workloads: {}, ...args });
-    return { "{ VaultAccess }": "{ VaultAccess, VaultPki }", "const roles": `new VaultPki("pki", { address, ...${all} });\nconst roles` };
+    return {
+        "{ VaultAccess }": "{ VaultAccess, VaultPki }",
+        "const roles": `new VaultPki("pki", { address, ...${all} });\nconst roles`,
+    };
 }
 
 describe("You already have a Vault", function () {
@@ -85,6 +89,7 @@ describe("You already have a Vault", function () {
         assert.deepEqual([body, certificate?.issuer], ["shop /", "CN=Company pki"]);
     }
 
+    useKubectl();
     before(async function () {
         skipWherePlain(this);
         this.timeout(OPENING + BUILDING);
@@ -93,13 +98,18 @@ describe("You already have a Vault", function () {
         const node = await startSingleNode({ program, directory: join(directory, "bao"), seal: "" });
         servers.push(node);
         vault = await setUpByHand(program, node.url, directory);
-        store = await startSeaweedFs(foundOrSkip(this, await findSeaweedFs()), join(directory, "store"), [Bucket]);
+        store = await startSeaweedFs(foundOrSkip(this, await findSeaweedFs()), join(directory, "store"), [
+            Bucket,
+        ]);
         servers.push(store);
         await store.client.send(new PutObjectCommand({ Bucket, Key: TEAM_FILE, Body: "theirs" }));
         cluster = await openGatewayCluster(this, directory, ["shop", "vault"]);
         servers.push(cluster);
         const metadata = { name: "backup-key", namespace: "vault" };
-        await cluster.client.apply({ apiVersion: "v1", kind: "Secret", metadata, stringData: store.environment }, TEST);
+        await cluster.client.apply(
+            { apiVersion: "v1", kind: "Secret", metadata, stringData: store.environment },
+            TEST,
+        );
 
         await vault.run(shellBlocks(PAGE, "Write two policies").join("\n"));
         original = await readObjects();
@@ -149,7 +159,18 @@ describe("You already have a Vault", function () {
     });
 
     it("names the team's roles in the preview of a VaultPki that would adopt their mount", async () => {
-        await assert.rejects(stack.preview(editProgram(addPki({ adopt: true }))), /databases[^]*another `mount`/);
+        await assert.rejects(
+            stack.preview(editProgram(addPki({ adopt: true }))),
+            /databases[^]*another `mount`/,
+        );
+    });
+
+    it("names the team's ClusterIssuer in the preview of one with its name", async () => {
+        const edits = {
+            "vault: { apps:": `vault: { ${CA_ISSUER.name}:`,
+            "issuers.apps": `issuers.${CA_ISSUER.name}`,
+        };
+        await assert.rejects(stack.preview(editProgram(edits)), /did not create:[^]*ClusterIssuer "company"/);
     });
 
     it("refuses to adopt the team's auth method, also without a preview", async () => {
@@ -162,7 +183,10 @@ describe("You already have a Vault", function () {
         const certManager = { name: "apps", boundCidrs: ["10.0.0.0/16"] };
         const pki = addPki({ mount: "pki_apps", enableAuthMount: false, certManager, keepOnDestroy: false });
         const unprotect = { "workloads: { apps }": "deletionProtection: false, workloads: { apps }" };
-        await stack.up({ ...editProgram({ ...pki, ...unprotect, "shop.example.org": "store.example.org" }), outputs: false });
+        await stack.up({
+            ...editProgram({ ...pki, ...unprotect, "shop.example.org": "store.example.org" }),
+            outputs: false,
+        });
         await assertServed("store.example.org");
         assert.ok((await listAdditions()).includes("auth/approle/role/apps"));
     });

@@ -10,6 +10,7 @@ import { GatewayTls, type GatewayTlsArgs } from "../../../sdk/kubernetes";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack } from "../../../tools/pulumi/engine";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
+import { TRAEFIK_CONTROLLER } from "../../../tools/services/kubernetes/traefik";
 import { createOpensslAuthority } from "../../../tools/services/pki/openssl-authority";
 import { gatewayDefinitions } from "../../support/kubernetes/crds";
 import { curl, curlUntilServed } from "../../support/kubernetes/curl";
@@ -22,6 +23,7 @@ import {
     type GatewayController,
     type GatewayPorts,
 } from "../../support/kubernetes/gateway-cluster";
+import { useKubectl } from "../../support/kubernetes/kubectl";
 import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
 
@@ -63,6 +65,7 @@ describe("a Gateway and its controller", function () {
     });
     const getUrl = () => `https://${HOST}:${ports.https}/`;
 
+    useKubectl();
     before(async function () {
         skipWherePlain(this);
         this.timeout(OPENING + BUILDING);
@@ -94,7 +97,7 @@ describe("a Gateway and its controller", function () {
         rmSync(directory, { recursive: true, force: true });
     });
 
-    it("fails for an unknown class with waitForReady, and otherwise warns", async () => {
+    it("fails without any controller with waitForReady, and otherwise warns", async () => {
         const strict = withArgs({ waitForReady: true, readyTimeout: "1s" });
         await assert.rejects(stack.up(strict), /No controller has reported on it.*kubectl get gatewayclass/);
         assert.match((await stack.up()).stdout, /The Gateway "web" is not verified/);
@@ -132,5 +135,26 @@ describe("a Gateway and its controller", function () {
         assert.match(state, /web-status-1-route-shop/);
         assert.ok(!state.includes(SECRET_PATH));
         await stack.destroy();
+    });
+
+    it("fails for a new Gateway whose class is not among the cluster's, unless the program adds it", async () => {
+        const gatewayClassName = "internal";
+        await assert.rejects(
+            stack.up(withArgs({ gatewayClassName, readyTimeout: "1s" })),
+            /no GatewayClass .+ only traefik/,
+        );
+        const addClass = async () => {
+            const gatewayClass = {
+                apiVersion: "gateway.networking.k8s.io/v1",
+                kind: "GatewayClass",
+                metadata: { name: gatewayClassName },
+            };
+            await cluster?.client.apply(
+                { ...gatewayClass, spec: { controllerName: TRAEFIK_CONTROLLER } },
+                TEST,
+            );
+        };
+        await stack.up(withArgs({ gatewayClassName }, addClass));
+        await curlUntilServed(getUrl(), { root: authority.certificate });
     });
 });

@@ -14,6 +14,7 @@ import { openStack, type EngineStack } from "../../../tools/pulumi/engine";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
 import { certificateDefinitions, trustDefinitions } from "../../support/kubernetes/crds";
 import { VAULT } from "../../support/kubernetes/issuer-arguments";
+import { useKubectl } from "../../support/kubernetes/kubectl";
 import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { ANY_CA } from "../../support/pki/any-authority";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
@@ -71,6 +72,7 @@ describe("objects that exist in the cluster", function () {
         execFileSync("kubectl", [...args, `--kubeconfig=${kubeconfig}`, `--cache-dir=${directory}`]);
     };
 
+    useKubectl();
     before(async function () {
         skipWherePlain(this);
         this.timeout(OPENING + BUILDING);

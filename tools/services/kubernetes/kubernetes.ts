@@ -2,7 +2,7 @@
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { installFromConda } from "../shared/conda";
+import { findCondaProgram, installFromConda } from "../shared/conda";
 import { buildGo } from "../shared/go-build";
 import { getHttpsStatus } from "../shared/https-status";
 import { hashFolder, ensureCached } from "../shared/program-cache";
@@ -164,4 +164,8 @@ export function buildKubeconfig(server: string, caPem: string, token: string): s
         clusters: [{ name: "test", cluster: { server, "certificate-authority-data": caData } }],
         users: [{ name: "deployer", user: { token } }],
     });
+}
+
+export function findKubectl(): ReturnType<typeof findCondaProgram> {
+    return findCondaProgram({ name: "kubernetes-client", version: VERSION }, "kubectl");
 }

@@ -21,6 +21,7 @@ export const liveMetadataSchema = z.object({ uid: z.string(), generation: z.numb
 export const liveObjectSchema = z.object({
     metadata: liveMetadataSchema,
     spec: z.object({
+        gatewayClassName: z.string().optional(),
         listeners: z.array(z.object({ name: z.string(), tls: tlsSchema.optional() })).default([]),
         parentRefs: z.array(parentRefSchema).default([]),
     }),
@@ -42,8 +43,8 @@ export interface Problem {
     /**
      * - "refused": the controller has rejected something.
      * - "pending": a controller is at work.
-     * - "deferred": something is missing that may be deployed later, such as a certificate or a service.
-     * - "held": the object that this one replaces is in its way, until the update ends.
+     * - "deferred": something is missing that may be deployed later, such as a certificate or an address.
+     * - "held": it may end only after this update: a predecessor is in the way, or a route's service is missing.
      * - "unclaimed": no controller has ever reported on the object.
      */
     readonly kind: "refused" | "pending" | "deferred" | "held" | "unclaimed";
@@ -139,7 +140,7 @@ export function findRouteProblems(live: LiveObject, isGatewayReady: boolean): re
     if (!isGatewayReady) return [];
     if (rejection !== undefined && rejection.reason !== unresolved?.reason)
         return [toProblem("refused", rejection)];
-    if (unresolved !== undefined) return [toProblem("deferred", unresolved)];
+    if (unresolved !== undefined) return [toProblem("held", unresolved)];
     return isAccepted(conditions) ? [] : [{ kind: "pending", text: NO_REPORT }];
 }
 

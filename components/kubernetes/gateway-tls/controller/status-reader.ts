@@ -40,7 +40,7 @@ export class StatusReader {
 
     /** Reads until the object has no problems or the policy ends the wait, and returns those that are left. */
     async poll(
-        findProblems: (live: LiveObject) => readonly Problem[],
+        findProblems: (live: LiveObject) => readonly Problem[] | Promise<readonly Problem[]>,
         policy: WaitPolicy,
     ): Promise<readonly Problem[]> {
         const { component, args } = this.owner;
@@ -50,7 +50,7 @@ export class StatusReader {
             await sleep(delayMs);
             waitedMs += delayMs;
             const live = await this.#read();
-            problems = live === undefined ? [UNREADABLE] : findProblems(live);
+            problems = live === undefined ? [UNREADABLE] : await findProblems(live);
             delayMs = getNextDelay(problems, waitedMs, policy);
             if (delayMs > 0 && waitedMs === GRACE_MS)
                 inform(

@@ -14,6 +14,7 @@ import type { GatewayPlan } from "../plan";
 import type { DeclaredObject } from "../resources";
 import { findGatewayProblems, findRouteProblems, liveMetadataSchema, type Problem } from "./conditions";
 import { isFatal, type WaitPolicy } from "./schedule";
+import { findUnknownClass } from "./unknown-class";
 import { StatusReader, type ReadTarget } from "./status-reader";
 
 /** A declared object that the controller must accept. */
@@ -30,6 +31,7 @@ interface Declarations {
 }
 
 interface StoredObject {
+    readonly resource: DeclaredObject;
     readonly reader: StatusReader;
     /** Undefined if no API server has stored the object. */
     readonly version: z.output<typeof liveMetadataSchema> | undefined;
@@ -94,7 +96,7 @@ async function findStored(
     const version = liveMetadataSchema.safeParse(metadata).data;
     const before = children.find(({ suffix }) => suffix === object.suffix)?.outputs.metadata;
     const isChanged = !isDeepStrictEqual(version, liveMetadataSchema.safeParse(before).data);
-    return { reader: new StatusReader(context, { ...object, ...name }), version, isChanged };
+    return { resource, reader: new StatusReader(context, { ...object, ...name }), version, isChanged };
 }
 
 async function listUnissuedSecrets(
@@ -126,10 +128,11 @@ async function requireAccepted(
         isChanged: [gateway, ...routes].some(({ isChanged }) => isChanged),
         timeoutMs: getReadyTimeoutMs(args),
     };
-    const problems = await gateway.reader.poll(
-        (live) => findGatewayProblems(live, { unissuedSecrets, hasPredecessor }),
-        policy,
-    );
+    const problems = await gateway.reader.poll(async (live) => {
+        const found = findGatewayProblems(live, { unissuedSecrets, hasPredecessor });
+        if (found[0]?.kind !== "unclaimed") return found;
+        return [(await findUnknownClass(gateway.resource, live.spec.gatewayClassName)) ?? found[0]];
+    }, policy);
     await reportProblems(context, [{ target: gateway.reader.target, problems }], policy);
     if (problems.some(({ kind }) => kind === "unclaimed")) return;
     // The routes have had their time while the Gateway was read.
@@ -149,9 +152,11 @@ async function reportProblems(
     policy: WaitPolicy,
 ): Promise<void> {
     const failed = reports.filter(({ problems }) => problems.some((problem) => isFatal(problem, policy)));
-    const hint = policy.isStrict
-        ? ""
-        : " To wait for it, set `waitForReady: true`; to skip the check, `false`.";
+    const canWait = reports.some(({ problems }) => problems.some(({ kind }) => kind !== "held"));
+    const hint =
+        policy.isStrict || !canWait
+            ? ""
+            : " To wait for it, set `waitForReady: true`; to skip the check, `false`.";
     for (const report of reports.filter((each) => each.problems.length > 0 && !failed.includes(each)))
         warn(
             `${describeReport(report, "is not verified, and may not serve yet")} The next update checks again.${hint}`,

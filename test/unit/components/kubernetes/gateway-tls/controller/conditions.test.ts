@@ -75,7 +75,7 @@ test.each<[object[], boolean, string]>([
     [[no("Accepted", "NoMatchingParent")], true, "refused"],
     [[no("Accepted", "NoMatchingParent")], false, ""],
     [[no("Accepted", "NotAllowedByListeners")], false, "refused"],
-    [[yes("Accepted"), no("ResolvedRefs", "BackendNotFound")], true, "deferred"],
+    [[yes("Accepted"), no("ResolvedRefs", "BackendNotFound")], true, "held"],
 ])("a route with %j, if the Gateway's readiness is %s", (conditions, isGatewayReady, expected) => {
     const parentRef = { name: "web", sectionName: "shop" };
     const parents = [
