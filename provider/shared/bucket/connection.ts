@@ -28,11 +28,9 @@ export interface S3Connection extends S3Location, StoreFeatures {
 export async function connectToS3(location: S3Location): Promise<S3Connection> {
     const { region, endpoint, kmsKeyId } = location;
     const sdk = await import("@aws-sdk/client-s3");
-    const client: S3.S3Client = new sdk.S3Client({
+    const client = new sdk.S3Client({
         ...(region !== undefined && { region }),
         ...(endpoint !== undefined && { endpoint }),
-        // Other stores rarely have a DNS name and a certificate for each bucket.
-        forcePathStyle: async () => endpoint !== undefined || hasOtherEndpoint(client),
         maxAttempts: 4,
         ...awsClientSettings({
             connectionTimeout: 10_000,
@@ -42,6 +40,8 @@ export async function connectToS3(location: S3Location): Promise<S3Connection> {
         // With custom agents, the SDK would send `Expect: 100-continue` without waiting for the response.
         expectContinueHeader: false,
     });
+    // Other stores rarely have a DNS name and a certificate for each bucket.
+    client.config.forcePathStyle = endpoint !== undefined || (await hasOtherEndpoint(client));
     const features: StoreFeatures = {
         sendsChecksums: (await client.config.requestChecksumCalculation()) !== "WHEN_REQUIRED",
         asksForChecksums: (await client.config.responseChecksumValidation()) !== "WHEN_REQUIRED",

@@ -104,9 +104,10 @@ async function saveFromNode(
     const health = await readHealth(node.server);
     const inventory = await tryReadInventory(node.server, token, report);
     const startedAt = new Date();
-    const canary = await renewCanary(node.server, token, canaryMount, startedAt).catch((error: unknown) =>
-        skipCanary(error, options),
-    );
+    const canary = await renewCanary(node.server, token, canaryMount, startedAt).catch((error: unknown) => {
+        skipCanary(error, options);
+        return undefined;
+    });
     const minIndex = await node.readIndex();
     if (canary !== undefined) report({ event: "canary", index: minIndex });
 
@@ -163,13 +164,12 @@ async function readHealth(server: VaultServer): Promise<z.infer<typeof healthSch
 }
 
 /** Warns if Vault is not set up for the canary, as the snapshot is valid without it. A mount that was named must work. */
-function skipCanary(error: unknown, { canaryMount, report }: SaveOptions): undefined {
+function skipCanary(error: unknown, { canaryMount, report }: SaveOptions): void {
     const isNotSetUp =
         error instanceof SnapshotRefused || (error instanceof VaultRefusal && error.status === 403);
     if (!isNotSetUp || canaryMount !== CANARY_MOUNT) throw error;
     const text = `The snapshot gets no canary, so a drill (test restore) cannot read back a known value. To add one, see "Let it sign in" in docs/snapshots.md. ${error.problem}`;
     report({ event: "warning", text });
-    return undefined;
 }
 
 /** Lists the server's mounts, policies and issuers, or warns if it cannot. Only test restores need this inventory. */

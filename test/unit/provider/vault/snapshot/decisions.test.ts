@@ -74,7 +74,7 @@ describe("a manifest", () => {
             "of a canary that leads elsewhere",
             serializeManifest({
                 ...manifest,
-                canary: { ...manifest.canary, mount: "../../v1/database/creds/app?x=" },
+                canary: { key: "snapshot", nonce: "nonce", mount: "../../v1/database/creds/app?x=" },
             }),
             /is invalid/,
         ],
