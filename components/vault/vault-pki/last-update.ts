@@ -14,6 +14,8 @@ const appRoleSchema = z.object({ path: z.string(), roleName: z.string() });
 const lastUpdateSchema = z.object({
     signPath: z.string().optional(),
     namespace: z.string().optional(),
+    // Releases up to 0.3.0 did not record it.
+    keepOnDestroy: z.boolean().optional(),
     // Earlier releases recorded it only in `approles.snapshot`.
     canaryMount: z.string().nullish(),
     approles: z

@@ -174,6 +174,7 @@ export class VaultPki extends GateComponent {
             stage: authMountReleased?.then(() => this.stage) ?? this.stage,
             signPath: this.signPath,
             issuerPath: this.issuerPath,
+            keepOnDestroy: settings.keepOnDestroy,
             issuerChains: ca.issuer?.chains,
             namespace: this.namespace,
             roleName: this.roleName,

@@ -44,7 +44,7 @@ export async function checkExistingObjects(
     const survey = { lookups, settings, issuer, stored, last, urn: await resolveUrn(component.urn) };
     assertNoReusedName(settings, children);
 
-    const mounts = describeMounts(survey);
+    const mounts = describeMounts(survey, lastUpdate);
     const claims: readonly ImportClaim[] = [
         ...mounts.flatMap((mount) => claimMount(mount, survey)),
         ...(await claimDefaultIssuer(survey, children, warn)),

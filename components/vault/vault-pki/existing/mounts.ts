@@ -1,6 +1,7 @@
 /** Claims VaultPki's three mounts, and keeps those in which others have something from being moved or deleted. */
 import type { Claim } from "../../ownership/claims";
 import { findDeletionObstacle } from "../../ownership/retention";
+import type { LastUpdate } from "../last-update";
 import { findCanary } from "../schema";
 import { OTHER_MOUNT } from "./default-issuer";
 import { findAuthMount, findCanaryMount, findPkiMount, type Survey } from "./survey";
@@ -19,6 +20,8 @@ export interface ManagedMount {
     readonly path: string | undefined;
     /** Whether the mount stays in Vault, at its path, when the stack no longer has it. */
     readonly isKept: boolean;
+    /** Whether the deployed mount is known to stay if this update replaces it. Default: `isKept`. */
+    readonly isKeptIfReplaced?: boolean;
     readonly find: (path: string) => ReturnType<Claim["find"]>;
     readonly listForeign: (path: string) => Promise<readonly string[]>;
     /** What to do if the path is taken. */
@@ -27,7 +30,7 @@ export interface ManagedMount {
     readonly wayToShare: string;
 }
 
-export function describeMounts(survey: Survey): readonly ManagedMount[] {
+export function describeMounts(survey: Survey, lastUpdate: LastUpdate): readonly ManagedMount[] {
     const { settings } = survey;
     const hasAppRoles = (settings.certManager ?? settings.snapshot ?? settings.drill) !== undefined;
     const canaryProperty = findCanary(settings)?.property ?? "canaryMount";
@@ -38,10 +41,13 @@ export function describeMounts(survey: Survey): readonly ManagedMount[] {
             property: "mount",
             path: settings.mount,
             isKept: settings.keepOnDestroy,
+            // Pulumi deletes a replaced resource according to its stored options, and not the program's.
+            isKeptIfReplaced: settings.keepOnDestroy && lastUpdate.keepOnDestroy === true,
             find: () => findPkiMount(survey),
             listForeign: (path) => listForeignPkiContents(survey, path),
             alternative: OTHER_MOUNT,
-            wayToShare: "deploy `keepOnDestroy: true` before any change of `mount`",
+            wayToShare:
+                "deploy once with `keepOnDestroy: true` and this `mount`. A later update can change `mount`",
         },
         {
             key: "authMount",
@@ -86,7 +92,7 @@ export function claimMount(mount: ManagedMount, { stored }: Survey): readonly Im
             find: () => mount.find(path),
             ...(!isMoved && { importKey: key }),
         });
-    if (oldPath !== undefined && !mount.isKept)
+    if (oldPath !== undefined && !(mount.isKeptIfReplaced ?? mount.isKept))
         claims.push({
             what: `${title} "${oldPath}"`,
             property,

@@ -241,6 +241,15 @@ describe("a later update", () => {
         expect(vault.changed).toEqual([]);
     });
 
+    test("leaves a mount with others' roles only once `keepOnDestroy` is deployed", async () => {
+        const stack = await deploy(declare({ keepOnDestroy: false }), serve({}));
+        const vault = serve({ ...deployedBy(OWN), ...DATABASES });
+        const moved = declare({ mount: "next", keepOnDestroy: true });
+        await expect(stack.preview(moved, vault)).rejects.toThrow('delete it with the role "databases"');
+        await stack.update(declare({ keepOnDestroy: true }), vault);
+        await stack.update(moved, vault);
+    });
+
     test("deletes no auth mount that has others' roles", async () => {
         const stack = await deploy(declare({ workloads: {} }));
         const vault = serve({ ...deployedBy(OWN), "auth/approle/role/ci": {} });
