@@ -42,9 +42,15 @@ export function formatDescribeCommand({ kind, name, namespace }: ObjectRef): str
     return `kubectl describe ${kind.toLowerCase()} ${name}${namespace === undefined ? "" : ` -n ${namespace}`}`;
 }
 
+/** cert-manager backs off after a failed request. Neither a change in Vault nor another kind of key ends that. */
+export function describeRetry({ name, namespace = "" }: ObjectRef): string {
+    return `After a failed request, cert-manager waits an hour or more: correct the cause, then run \`cmctl renew ${name} -n ${namespace}\`.`;
+}
+
 /** Returns the message to log before a wait, because the provider's own error only says that it timed out. */
 export function describeWait(object: ObjectRef, { readyTimeout = DEFAULT_TIMEOUT }: ReadinessArgs): string {
-    return `Waiting up to ${readyTimeout} until the ${object.kind} "${object.name}" is ready. If that fails, \`${formatDescribeCommand(object)}\` says why. To deploy without waiting, set \`waitForReady: false\`.`;
+    const retry = object.kind === "Certificate" ? ` ${describeRetry(object)}` : "";
+    return `Waiting up to ${readyTimeout} until the ${object.kind} "${object.name}" is ready. If that fails, \`${formatDescribeCommand(object)}\` says why.${retry} To deploy without waiting, set \`waitForReady: false\`.`;
 }
 
 const statusSchema = z.object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })) });

@@ -92,6 +92,8 @@ export function checkIssuerAllowsHost(issuer: Issuer, name: string): string | un
     if (isWildcard(hostName) && allowWildcards === false)
         return `"${hostName}" is a wildcard, which the role of the ${describeIssuer(issuer)} does not allow. List the host names, or allow wildcards there.`;
     if (domains === undefined) return undefined;
+    if (domains.length === 0)
+        return `"${hostName}" is not in any domain of the ${describeIssuer(issuer)}: its limits.domains is empty. List the domains, or remove it if the issuer signs any name.`;
     const globs = domains.filter((domain) => domain.includes("*"));
     if (matchesAny(globs, name)) return undefined;
     if (!domains.some((domain) => isWithinDomain(domain, hostName)))

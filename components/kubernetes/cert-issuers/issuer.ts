@@ -1,11 +1,13 @@
 /** Declares one cert-manager issuer, and waits until cert-manager reports it as ready. */
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
 import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
 import type { KubernetesObject } from "../api/object";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
+import { warn } from "../../shared/warn";
 import {
     describeWait,
     formatDescribeCommand,
@@ -75,6 +77,7 @@ export function declareIssuer(
     if (!shouldWait && readiness.waitForReady === undefined)
         noteUnverified(context, issuer, { kind, name, namespace });
     const readinessCheck = willWait.then(async (isWaiting) => {
+        await warnAboutNewPath(context, object);
         if (!isWaiting || !canRunProviders() || pulumi.runtime.isDryRun()) return;
         await requireReady(context, readiness, issuer, object);
     });
@@ -89,6 +92,28 @@ export function declareIssuer(
     };
 }
 
+async function findDeployedIssuer(context: IssuersContext, kind: string, name: string) {
+    const children = await context.readChildren();
+    return children.find(({ type, suffix }) => suffix === name && type.endsWith(`:${kind}`));
+}
+
+const pathSchema = z.object({ vault: z.object({ path: z.string() }) }).transform(({ vault }) => vault.path);
+
+/** A Vault issuer is ready once it can sign in, and a change to it renews no certificate. */
+async function warnAboutNewPath(
+    context: IssuersContext,
+    { kind, metadata: { name }, spec }: KubernetesObject,
+): Promise<void> {
+    const deployed = pathSchema.safeParse((await findDeployedIssuer(context, kind, name))?.outputs.spec).data;
+    if (deployed === undefined) return;
+    const planned = pathSchema.safeParse(await valueIfKnown(pulumi.output(spec))).data;
+    if (planned === undefined || planned === deployed) return;
+    warn(
+        `vault["${name}"].path changes. The issuer is ready even if Vault refuses to sign there, so a wrong path or policy only shows at the next renewal. After the update, run \`cmctl renew <certificate> -n <namespace>\`, and check the result with \`kubectl get certificaterequest -n <namespace>\`.`,
+        context.parent,
+    );
+}
+
 /** Logs a message if the Kubernetes provider will wait. Fails the run if a deployed issuer is still not ready. */
 async function requireReady(
     context: IssuersContext,
@@ -97,9 +122,7 @@ async function requireReady(
     { kind, metadata, spec }: KubernetesObject,
 ): Promise<void> {
     const { name, namespace } = metadata;
-    const deployedIssuer = (await context.readChildren()).find(
-        ({ type, suffix }) => suffix === name && type.endsWith(`:${kind}`),
-    );
+    const deployedIssuer = await findDeployedIssuer(context, kind, name);
     const [plannedSpec] = await Promise.all([valueIfKnown(context.gate(spec)), context.installation]);
     const wasReady = deployedIssuer !== undefined && isReady(deployedIssuer.outputs.status);
     if (!wasReady || !isDeepStrictEqual(deployedIssuer.outputs.spec, JSON.parse(JSON.stringify(plannedSpec))))

@@ -5,7 +5,15 @@ import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
 import { isRenderingYaml } from "../../shared/rendering";
-import { describeWait, isReady, toCustomTimeouts, WAIT_ANNOTATIONS } from "../readiness";
+import { warn } from "../../shared/warn";
+import {
+    describeRetry,
+    describeWait,
+    formatDescribeCommand,
+    isReady,
+    toCustomTimeouts,
+    WAIT_ANNOTATIONS,
+} from "../readiness";
 import type { IssuerArgs } from "./args";
 import {
     buildDeclaredCertificate,
@@ -108,9 +116,15 @@ function declareCertificate(context: CertificateContext, source: CertificateSour
             customTimeouts: toCustomTimeouts(args),
         },
     );
-    const usable = waitDecision.then(async ({ blocksGateway, object }) => {
-        if (!blocksGateway || pulumi.runtime.isDryRun() || !(await isUnready(resource))) return;
-        const reason = `The Certificate "${object.name}" was not ready when Pulumi last read it, so the Gateway stays as it is. \`kubectl describe certificate ${object.name} -n ${object.namespace ?? ""}\` says why. Once it is ready, run \`pulumi up --refresh\`. To update the Gateway without waiting, set \`waitForReady: false\`.`;
+    const usable = waitDecision.then(async ({ isAnnotated, blocksGateway, object }) => {
+        if (!isAnnotated || pulumi.runtime.isDryRun() || !(await isUnready(resource))) return;
+        const problem = `The Certificate "${object.name}" was not ready when Pulumi last read it`;
+        const remedy = `\`${formatDescribeCommand(object)}\` says why. ${describeRetry(object)} Once it is ready, run \`pulumi up --refresh\`.`;
+        if (!blocksGateway) {
+            warn(`${problem}, so the certificate in its secret may expire. ${remedy}`, component);
+            return;
+        }
+        const reason = `${problem}, so the Gateway stays as it is. ${remedy} To update the Gateway without waiting, set \`waitForReady: false\`.`;
         await deployed.guard(() => {
             throw invalidArgsError(deployed.kind, name, [{ property: "waitForReady", reason }]);
         });

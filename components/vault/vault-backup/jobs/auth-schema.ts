@@ -125,12 +125,12 @@ export function createAccountRule(componentName: string, job: "save" | "drill") 
         const admitted = `${login.jwt.namespace ?? namespace}/${login.jwt.serviceAccount ?? account}`;
         if (admitted === `${namespace}/${account}`) return;
         const [property, role] = job === "save" ? ["auth.jwt", "snapshot"] : ["drill.auth.jwt", "drill"];
-        const reason = `The role admits the service account ${admitted}, but the job runs as ${namespace}/${account}. Give the role \`${role}\`, and set VaultPki's workloads.backup to { name: "${name}", namespace: "${namespace}" }.`;
+        const reason = `The role admits the service account ${admitted}, but the job runs as ${namespace}/${account}. Use a role that is bound to the job's account. With VaultPki, give the role \`${role}\`, and set its workloads.backup to { name: "${name}", namespace: "${namespace}" }.`;
         const canReuse = job === "save" && admitted.startsWith(`${namespace}/`);
         refuse(
             property,
             canReuse
-                ? `${reason} To run as that account, if it exists, set createServiceAccount: false.`
+                ? `${reason} To run as the role's account, if it exists, set createServiceAccount: false.`
                 : reason,
         );
     });

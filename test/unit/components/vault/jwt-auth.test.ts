@@ -94,9 +94,9 @@ describe("VaultBackup", () => {
             "the drill's role for saves",
             CHECK,
             CHECK,
-            /^auth\.jwt: .*vault\/backup-drill, but the job runs as vault\/backup-save/,
+            /^auth\.jwt: .*vault\/backup-drill, but the job runs as vault\/backup-save.*bound to the job's account/,
         ],
-        ["the role that saves for drills", SAVE, SAVE, /^drill\.auth\.jwt: .*Give the role `drill`/],
+        ["the role that saves for drills", SAVE, SAVE, /^drill\.auth\.jwt: .*give the role `drill`/],
         [
             "a role of another namespace",
             { ...SAVE, namespace: "ops" },

@@ -193,3 +193,13 @@ describe("a service account", () => {
         }
     });
 });
+
+test("warns of another signing path until it is deployed", async () => {
+    const stack = await deploy(declare(vault({ path: "pki/sign/server" })));
+    const moved = declare(vault({ path: pulumi.output("pki/sign/web") }));
+    expect((await stack.preview(moved)).warnings).toEqual([
+        expect.stringMatching(/path changes.*cmctl renew/),
+    ]);
+    await stack.update(moved);
+    expect((await stack.preview(moved)).warnings).toEqual([]);
+});

@@ -51,6 +51,7 @@ test.each<[string, object, object]>([
     ['Invalid size for the keyType "rsa"', { keyBits: 256 }, {}],
     ["would have no common name", { requireCommonName: true }, LONG],
     ["is not in any domain", {}, annotate("common-name", "shop.example.com")],
+    ["remove it if the issuer signs any name", { domains: [] }, {}],
     ["is not a host name", {}, annotate("common-name", "The Shop")],
     ["renewed endlessly", { leafLifetime: "15d" }, annotate("renew-before", "360h")],
     ["renewed endlessly", { leafLifetime: "15d" }, certificate({ validity: "90d", renewBefore: "15d" })],

@@ -110,3 +110,25 @@ test("a transformation finds its inputs in reads too, and a preview keeps them",
     expect(stack.resources.map(({ name }) => name)).toContain("edge-status-1-gateway");
     expect((await stack.preview(program, scriptCluster())).changes).toEqual([]);
 });
+
+test("the wait for a certificate, and its failure, say how to end cert-manager's back-off", async () => {
+    const command = "`cmctl renew platform-shop-tls -n infra";
+    const program = declare({ waitForReady: true });
+    const [, { messages }] = await recordDiagnostics(() =>
+        expect(deploy(program, scriptCluster({ Certificate: [] }))).rejects.toThrow(command),
+    );
+    expect(messages.find((text) => text.includes("Waiting up to"))).toContain(command);
+});
+
+test("a served certificate that is no longer ready gets a warning", async () => {
+    const withKey = (keyType: "ec" | "rsa") =>
+        declare({
+            issuer: { name: "vault", kind: "ClusterIssuer", limits: { keyType }, waitForCertificates: true },
+        });
+    const [stack, before] = await recordDiagnostics(() => deploy(withKey("ec"), scriptCluster()));
+    const [, after] = await recordDiagnostics(() =>
+        stack.update(withKey("rsa"), scriptCluster({ Certificate: [] })),
+    );
+    expect(before.warnings).toEqual([]);
+    expect(after.warnings.join()).toMatch(/was not ready.*may expire.*cmctl renew/);
+});
