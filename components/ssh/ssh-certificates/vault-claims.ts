@@ -16,7 +16,7 @@ const ownRoleSchema = z.object({ allowed_critical_options: z.literal(NO_CRITICAL
  * @throws PortcullisError as `checkClaims` does
  */
 export async function checkVaultClaims(
-    { kind, name, parent, protection, readChildren, readResources }: Omit<Context, "tags">,
+    { kind, name, parent, readChildren, readResources }: Omit<Context, "tags">,
     parentPath: string,
     authorities: readonly string[],
 ): Promise<ReadonlySet<string>> {
@@ -85,7 +85,7 @@ export async function checkVaultClaims(
             `vault.mounts: The output \`vault.policy\` also allows signing with a role "${VAULT_ROLE}" of ${formatContents(neighbours)}, which this component did not create. Use a path that has no other mounts below it.`,
         );
     const retained = new Set<string>();
-    for (const authority of protection.protect ? [] : kept) {
+    for (const authority of kept) {
         const path = toPath(authority);
         const mount = {
             what: `The mount "${path}"`,

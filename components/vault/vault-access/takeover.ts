@@ -31,7 +31,7 @@ export interface Takeover {
  * @internal
  */
 export async function planTakeover(
-    { kind, parent, protection, readChildren, readResources }: Omit<Context, "tags">,
+    { kind, parent, readChildren, readResources }: Omit<Context, "tags">,
     reader: VaultReader,
     settings: AccessSettings,
     adopt: boolean,
@@ -61,8 +61,8 @@ export async function planTakeover(
         warn(message, parent);
     };
     const retained = new Set<string>();
-    // `destroy` runs no program, so the update that allows it is the last chance to look.
-    for (const method of protection.protect ? [] : methods) {
+    // `destroy` runs no program, and `pulumi state unprotect` allows it without an update. So every run looks.
+    for (const method of methods) {
         const suffix = `auth-${method.mount}`;
         if (!importIds.has(suffix) && !listDeployedMounts(existing.children).includes(method.mount)) continue;
         const shared = {

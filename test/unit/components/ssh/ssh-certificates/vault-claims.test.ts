@@ -60,11 +60,11 @@ test("keeps an authority in which somebody else has a role", async () => {
     const stack = await deploy(program({ authorities }));
     const vault = scriptVault({ "ssh/2026/roles/login": {}, "ssh/2026/roles/hosts": {} });
     await stack.update(program({ authorities }), vault);
-    expect(vault.asked).toEqual([]);
+    expect(vault.asked).toEqual(["ssh/2026/roles", "ssh/2027/roles"]);
     await expect(stack.update(program({ authorities: ["2027"] }), vault)).rejects.toThrow(
         'delete it with the role "hosts".',
     );
-    const { declare, options } = collectTransformed(program({ authorities, deletionProtection: false }));
+    const { declare, options } = collectTransformed(program({ authorities }));
     await stack.update(declare, vault);
     expect(options).toEqual({
         "cluster-authority-2026-mount": { retainOnDelete: true },

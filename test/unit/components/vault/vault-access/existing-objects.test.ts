@@ -103,7 +103,7 @@ test.each([{ id: "1" }, "denied" as const])("does not reveal a secret group's na
 });
 
 test("imports its own objects after a lost state, and keeps an auth method with others' roles from a destroy", async () => {
-    const { declare, options } = collectTransformed(program({ deletionProtection: false }));
+    const { declare, options } = collectTransformed(program({}));
     await deploy(
         declare,
         scriptVault({
@@ -125,12 +125,12 @@ test("imports its own objects after a lost state, and keeps an auth method with 
 describe("a later update", () => {
     const withCi = withMain({ roles: { ...main.roles, ci: main.roles.shop } });
 
-    test("looks up nothing that the state has", async () => {
+    test("only lists the roles of the auth methods that the state has", async () => {
         const withLabel = (label: string) =>
             program({ groups: { [label]: { name: "ops", policies: ["ops"] } } });
         const vault = scriptVault({});
         await (await deploy(withLabel("ops"))).update(withLabel("renamed"), vault);
-        expect(vault.asked).toEqual([]);
+        expect(vault.asked).toEqual(["auth/jwt-main/role", "auth/oidc/role"]);
     });
 
     test.each<[string, object, string]>([
