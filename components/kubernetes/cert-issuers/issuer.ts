@@ -77,7 +77,7 @@ export function declareIssuer(
     if (!shouldWait && readiness.waitForReady === undefined)
         noteUnverified(context, issuer, { kind, name, namespace });
     const readinessCheck = willWait.then(async (isWaiting) => {
-        await warnAboutNewPath(context, object);
+        await warnAboutUntestedChange(context, object);
         if (!isWaiting || !canRunProviders() || pulumi.runtime.isDryRun()) return;
         await requireReady(context, readiness, issuer, object);
     });
@@ -97,19 +97,38 @@ async function findDeployedIssuer(context: IssuersContext, kind: string, name: s
     return children.find(({ type, suffix }) => suffix === name && type.endsWith(`:${kind}`));
 }
 
-const pathSchema = z.object({ vault: z.object({ path: z.string() }) }).transform(({ vault }) => vault.path);
+/** The settings that decide whether Vault signs, by the names of their arguments. */
+const signingSchema = z
+    .object({
+        vault: z.object({
+            server: z.string(),
+            path: z.string(),
+            namespace: z.string().optional(),
+            auth: z.unknown(),
+        }),
+    })
+    .transform(({ vault: { server, path, namespace, auth } }): Record<string, unknown> => ({
+        path,
+        vaultNamespace: namespace,
+        auth,
+        address: server,
+    }));
 
 /** A Vault issuer is ready once it can sign in, and a change to it renews no certificate. */
-async function warnAboutNewPath(
+async function warnAboutUntestedChange(
     context: IssuersContext,
     { kind, metadata: { name }, spec }: KubernetesObject,
 ): Promise<void> {
-    const deployed = pathSchema.safeParse((await findDeployedIssuer(context, kind, name))?.outputs.spec).data;
+    const deployed = signingSchema.safeParse(
+        (await findDeployedIssuer(context, kind, name))?.outputs.spec,
+    ).data;
     if (deployed === undefined) return;
-    const planned = pathSchema.safeParse(await valueIfKnown(pulumi.output(spec))).data;
-    if (planned === undefined || planned === deployed) return;
+    const planned = signingSchema.safeParse(await valueIfKnown(pulumi.output(spec))).data;
+    const changed =
+        planned && Object.keys(planned).find((key) => !isDeepStrictEqual(planned[key], deployed[key]));
+    if (changed === undefined) return;
     warn(
-        `vault["${name}"].path changes. The issuer is ready even if Vault refuses to sign there, so a wrong path or policy only shows at the next renewal. After the update, run \`cmctl renew <certificate> -n <namespace>\`, and check the result with \`kubectl get certificaterequest -n <namespace>\`.`,
+        `vault["${name}"].${changed} changes. The issuer is ready even if Vault refuses to sign there, so a wrong path or policy only shows at the next renewal. After the update, run \`cmctl renew <certificate> -n <namespace>\`, and check the result with \`kubectl get certificaterequest -n <namespace>\`.`,
         context.parent,
     );
 }

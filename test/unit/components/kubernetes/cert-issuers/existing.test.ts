@@ -194,11 +194,16 @@ describe("a service account", () => {
     });
 });
 
-test("warns of another signing path until it is deployed", async () => {
+test.each([
+    ["path", () => pulumi.output("pki/sign/web")],
+    ["vaultNamespace", () => "team"],
+    ["auth", () => ({ jwt: { role: "other" } })],
+    ["address", () => "https://other.example.org"],
+])("warns of another %s until it is deployed", async (argument, getValue) => {
     const stack = await deploy(declare(vault({ path: "pki/sign/server" })));
-    const moved = declare(vault({ path: pulumi.output("pki/sign/web") }));
+    const moved = declare(vault({ path: "pki/sign/server", [argument]: getValue() }));
     expect((await stack.preview(moved)).warnings).toEqual([
-        expect.stringMatching(/path changes.*cmctl renew/),
+        expect.stringMatching(`${argument} changes.*cmctl renew`),
     ]);
     await stack.update(moved);
     expect((await stack.preview(moved)).warnings).toEqual([]);
