@@ -48,7 +48,7 @@ export interface IssuerArgs {
     namespace?: pulumi.Input<string>;
     /**
      * What signs the certificates. With "vault", they suit a role with Vault's defaults, unless `limits` says otherwise.
-     * Default: "vault" if `limits` has `keyType`, `keyBits` or `requireCommonName`.
+     * Default: none, or "vault" if `limits` has `keyType`, `keyBits` or `requireCommonName`.
      */
     type?: pulumi.Input<"vault" | "acme">;
     /** The issuer's limits. A preview refuses certificates that are outside them. */

@@ -29,8 +29,23 @@ openssl x509 -in pki.pem -noout -pubkey > signer.pem
 bao write auth/jwt-main/config jwt_validation_pubkeys=@signer.pem
 bao write auth/jwt-main/role/sign role_type=jwt user_claim=sub bound_audiences=team token_policies=snapshot
 `;
-const FOLDERS = ["sys/policies/acl", "auth/approle/role", "auth/jwt-main/role", "portcullis-canary", ...PKI_MOUNTS.map((mount) => `${mount}/roles`)];
-const PKI_SETTINGS = ["config/urls", "config/crl", "config/issuers", "config/keys", "config/auto-tidy", "issuer/default", "issuers?list=true", "keys?list=true"];
+const FOLDERS = [
+    "sys/policies/acl",
+    "auth/approle/role",
+    "auth/jwt-main/role",
+    "portcullis-canary",
+    ...PKI_MOUNTS.map((mount) => `${mount}/roles`),
+];
+const PKI_SETTINGS = [
+    "config/urls",
+    "config/crl",
+    "config/issuers",
+    "config/keys",
+    "config/auto-tidy",
+    "issuer/default",
+    "issuers?list=true",
+    "keys?list=true",
+];
 
 const initSchema = z.object({ unseal_keys_b64: z.array(z.string()), root_token: z.string() });
 
@@ -45,16 +60,27 @@ export interface HandMadeVault {
 }
 
 /** @param address a new server without a `seal` block */
-export async function setUpByHand(program: VaultProgram, address: string, directory: string): Promise<HandMadeVault> {
+export async function setUpByHand(
+    program: VaultProgram,
+    address: string,
+    directory: string,
+): Promise<HandMadeVault> {
     const environment = { VAULT_ADDR: address, BAO_ADDR: address, VAULT_TOKEN: "", BAO_TOKEN: "" };
     const run = async (commands: string): Promise<string> => {
         const PATH = [dirname(program.command), process.env.PATH].join(delimiter);
-        const options = { cwd: directory, environment: { ...environment, PATH, HOME: directory }, input: commands, timeoutMs: 180_000 };
+        const options = {
+            cwd: directory,
+            environment: { ...environment, PATH, HOME: directory },
+            input: commands,
+            timeoutMs: 180_000,
+        };
         const { code, stdout, stderr } = await runProgram("sh", ["-e"], options);
         assert.equal(code, 0, stderr);
         return stdout;
     };
-    const keys = initSchema.parse(JSON.parse(await run("bao operator init -key-shares=3 -key-threshold=2 -format=json")));
+    const keys = initSchema.parse(
+        JSON.parse(await run("bao operator init -key-shares=3 -key-threshold=2 -format=json")),
+    );
     for (const key of keys.unseal_keys_b64.slice(1)) await run(`bao operator unseal ${key}`);
     await pollUntil("the server is active", 60_000, async () => (await getHealthStatus(address)) === 200);
     environment.VAULT_TOKEN = environment.BAO_TOKEN = keys.root_token;
@@ -66,11 +92,20 @@ export async function setUpByHand(program: VaultProgram, address: string, direct
 async function readObjects(api: VaultApi): Promise<Record<string, unknown>> {
     const objects: Record<string, unknown> = {};
     for (const table of ["sys/mounts", "sys/auth"])
-        for (const [path, mount] of Object.entries(await api.ok("GET", table))) objects[`${table}/${path}`] = mount;
-    const paths = ["auth/jwt-main/config", ...PKI_MOUNTS.flatMap((mount) => PKI_SETTINGS.map((path) => `${mount}/${path}`))];
+        for (const [path, mount] of Object.entries(await api.ok("GET", table)))
+            objects[`${table}/${path}`] = mount;
+    const paths = [
+        "auth/jwt-main/config",
+        ...PKI_MOUNTS.flatMap((mount) => PKI_SETTINGS.map((path) => `${mount}/${path}`)),
+    ];
     for (const folder of FOLDERS) {
         const { keys } = await api.ok("GET", `${folder}?list=true`);
-        paths.push(...z.array(z.string()).parse(keys).map((key) => `${folder}/${key}`));
+        paths.push(
+            ...z
+                .array(z.string())
+                .parse(keys)
+                .map((key) => `${folder}/${key}`),
+        );
     }
     for (const path of paths) objects[path] = await api.ok("GET", path);
     return objects;

@@ -77,8 +77,10 @@ function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof progr
     const auth = { jwt: { role: "example" } };
     const caBundle = readFileSync("test/fixtures/released-38d4f59/root.pem", "utf8");
     const vault = { address: "https://vault.example.org:8200", path: "pki/sign/server", caBundle, auth };
+    const issuer = { name: "vault", kind: "ClusterIssuer", limits: { domains: ["example.org"] } };
     return {
-        CertIssuers: [{ vault: { vault } }],
+        GatewayTls: [{ ...all.GatewayTls?.[1], issuer, certificates: { "gateway-tls": { issuer } } }],
+        CertIssuers: [{ vault: { vault: { ...vault, limits: { domains: ["example.org"] } } } }],
         DevelopmentVault: [{ ...all.DevelopmentVault?.[0], image: { owner: "self", name: "own-*" } }],
         OfflineAuthority: [
             {

@@ -59,6 +59,7 @@ export const REFUSED: Readonly<Record<string, string>> = {
     "^VaultBackup\\.copyTo(\\.(bucketName|kmsKeyArn))?$": "The second bucket and its key are protected.",
     "^VaultCluster\\.privateZoneId$": "Clients need the record, so it is protected.",
     "^VaultAccess\\.workloads\\.\\*\\.mount$": "Workloads would have to sign in at another path.",
+    "^VaultCluster\\.product$": "Vault and OpenBao cannot share a Raft cluster.",
     "^VaultCluster\\.clusterName$": "It names the group of nodes, which hold the data.",
     "^FederatedCredentials\\.(saml\\.name|roles\\.\\*\\.path)$":
         "It is part of an ARN that the identity provider sends.",

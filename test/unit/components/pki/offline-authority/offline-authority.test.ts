@@ -9,7 +9,6 @@ import { OfflineAuthority, type OfflineAuthorityArgs } from "../../../../../sdk/
 import { NOW } from "../../../../support/pki/certificates";
 import { certified, makeTiers, SERVER_NAMES, signerOf, type Tiers } from "../../../../support/pki/tiers";
 import { childrenWith } from "../../../../support/shared/components/children";
-import { scriptProviders } from "../../vault/scripted-providers";
 
 type Change = Partial<OfflineAuthorityArgs>;
 
@@ -171,11 +170,18 @@ test("publishes the lists, and nothing else, before the certificates that name t
 
 test("adopts the lists' bucket unless others have written its policy", async () => {
     const adopt = (getBucketPolicy: Error | { policy: string }) =>
-        deploy(
-            () => declare({ signed: {}, revocation: { url, bucketName: "lists", adopt: true } }).stage,
-            scriptProviders({ getBucketPolicy }),
-        );
-    const withStatements = (...ids: string[]) => ({ policy: JSON.stringify({ Statement: ids.map((Sid) => ({ Sid })) }) });
+        deploy(() => declare({ signed: {}, revocation: { url, bucketName: "lists", adopt: true } }).stage, {
+            mocks: {
+                call({ token }) {
+                    if (!token.endsWith(":getBucketPolicy")) return undefined;
+                    if (getBucketPolicy instanceof Error) throw getBucketPolicy;
+                    return getBucketPolicy;
+                },
+            },
+        });
+    const withStatements = (...ids: string[]) => ({
+        policy: JSON.stringify({ Statement: ids.map((Sid) => ({ Sid })) }),
+    });
     const { resources } = await adopt(withStatements("ReadLists"));
     expect(resources.map(({ name }) => name)).toContain("pki-lists-policy");
     await expect(adopt(withStatements("ReadLists", "Theirs"))).rejects.toThrow("did not write");

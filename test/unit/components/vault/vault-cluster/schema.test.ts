@@ -142,7 +142,7 @@ describe("programs without types", () => {
         ["instanceTypes", "m5.large", "Give a list of instance types"],
         ["image", "ami-1", "Give the machine image"],
         ["tls", undefined, "Give the nodes' TLS files: { certificate, privateKey, authorities }"],
-        ["product", "consul", 'Give "openbao" or "vault".'],
+        ["product", "consul", 'Give "vault" or "openbao".'],
     ])("%s: %j", (property, value, remedy) => {
         const error = untyped({ [property]: value });
         expect(error).toMatchObject({ code: "InvalidInput", property });
