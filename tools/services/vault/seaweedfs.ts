@@ -3,8 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CreateBucketCommand, ListBucketsCommand, S3Client } from "@aws-sdk/client-s3";
-import { installFromConda } from "../shared/conda";
-import { ensureCached } from "../shared/program-cache";
+import { findCondaProgram } from "../shared/conda";
 import { findFreePorts, startServer } from "../shared/server";
 
 const VERSION = "4.18";
@@ -29,10 +28,8 @@ export interface SeaweedFs {
 
 /** Returns the `weed` binary from conda-forge, or the reason why it is missing. */
 export async function findSeaweedFs(): Promise<{ readonly command: string } | { readonly missing: string }> {
-    const binary = await ensureCached(`seaweedfs-${VERSION}`, "weed", (staging) =>
-        installFromConda({ name: "seaweedfs", version: VERSION }, "weed", staging),
-    );
-    return "why" in binary ? { missing: binary.why } : { command: binary.path };
+    const found = await findCondaProgram({ name: "seaweedfs", version: VERSION }, "weed");
+    return "missing" in found ? found : { command: found.path };
 }
 
 /** Starts all parts of SeaweedFS in one process, with its data in `directory`, and creates the buckets. */
