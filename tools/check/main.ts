@@ -47,11 +47,13 @@ async function runPlan(plan: Plan): Promise<Counts> {
         for (const path of candidates.filter(isRandom)) tests.add(path);
     }
     mkdirSync(REPORTS, { recursive: true });
-    // Side by side, so that no core idles while the longest file finishes.
-    const unitRuns = [runJest(describeRun("unit", [...tests].filter(isUnitTest)))];
-    if (steps.includes("node24"))
-        unitRuns.push(runOnNode24(candidates.filter(isUnitTest).filter(isInNpmTest)));
-    counts.push(...(await Promise.all(unitRuns)));
+    const unitTests = [...tests].filter(isUnitTest);
+    // The sweeps run only once, and Node 24 is the faster at them.
+    const onNode24 = steps.includes("node24")
+        ? candidates.filter((path) => isUnitTest(path) && (isInNpmTest(path) || tests.has(path)))
+        : [];
+    const onThisNode = unitTests.filter((path) => isInNpmTest(path) || !onNode24.includes(path));
+    counts.push(await runJest(describeRun("unit", onThisNode)), await runOnNode24(onNode24));
 
     const others = [...tests].filter((path) => !isUnitTest(path));
     const working = describeRun("working", sortLongestFirst(others.filter((path) => !isMostlyWaiting(path))));
@@ -80,6 +82,7 @@ function isRandom(path: string): boolean {
 }
 
 async function runOnNode24(files: readonly string[]): Promise<Counts> {
+    if (files.length === 0) return countFailures();
     const release = await fetchNodeRelease(NODE_24);
     if ("missing" in release) return countFailures(release.missing);
     const PATH = [dirname(release.node), process.env.PATH].join(delimiter);

@@ -51,6 +51,8 @@ export function wrapSecret(value: unknown): Properties {
 
 /** Compares two values deeply, ignoring secret wrappers and key order. An unknown value equals nothing. */
 export function isSameValue(left: unknown, right: unknown): boolean {
+    if (typeof left === "string" && typeof right === "string")
+        return left === right && !left.includes(UNKNOWN);
     const [leftJson, rightJson] = [left, right].map((value) =>
         JSON.stringify([sortKeys(unwrapSecrets(value))]),
     );
