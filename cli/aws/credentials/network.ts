@@ -1,5 +1,6 @@
 /** Resolves the STS endpoint preferences, proxy and CA certificates of an AWS sign-in. */
-import { chooseStsEndpoint, readStsPreferences, type SignInNetwork } from "../session/endpoint";
+import { readStsPreferences } from "../../../provider/aws/api/partitions";
+import { chooseStsEndpoint, type SignInNetwork } from "../session/endpoint";
 import { SignInFailed } from "../sign-in/failure";
 import { expandHome, readProfiles, getSelectedProfile } from "../../../provider/shared/aws-profiles";
 import { PortcullisError } from "../../../provider/shared/errors";

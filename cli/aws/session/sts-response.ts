@@ -1,4 +1,5 @@
 /** Interprets AWS STS responses: decides whether to retry, and explains why STS refused a request. */
+import { readXmlElement } from "../../../provider/aws/api/xml-element";
 import { SignInFailed } from "../sign-in/failure";
 
 export interface StsResponse {
@@ -21,15 +22,6 @@ export interface StsCallContext {
 const MAX_LOCAL_SKEW_MS = 5 * 60_000;
 /** STS gets a SAML response or ID token right after it is issued, so a larger gap means the issuer's clock is wrong. */
 const MAX_PROVIDER_SKEW_MS = 60_000;
-
-export function readXmlElement(xml: string, name: string): string | undefined {
-    const text = new RegExp(`<${name}>([^<]*)</${name}>`).exec(xml)?.[1];
-    return text
-        ?.replace(/&(lt|gt|quot|apos|#\d+|amp);/g, (entity, key: string) => ENTITIES[key] ?? entity)
-        .trim();
-}
-
-const ENTITIES: Partial<Record<string, string>> = { lt: "<", gt: ">", quot: '"', apos: "'", amp: "&" };
 
 export function isRetryable({ status, body }: StsResponse): boolean {
     return status >= 500 || /Throttling|IDPCommunicationError/.test(readXmlElement(body, "Code") ?? "");

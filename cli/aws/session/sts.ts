@@ -6,7 +6,8 @@ import { SignInFailed } from "../sign-in/failure";
 import { pause } from "../sign-in/pause";
 import { unreachableError } from "../sign-in/unreachable";
 import type { Credentials } from "./credentials";
-import { readXmlElement, isRetryable, explainStsError } from "./sts-response";
+import { readXmlElement } from "../../../provider/aws/api/xml-element";
+import { isRetryable, explainStsError } from "./sts-response";
 
 /** The parameters of the STS action. The assertion and the token are secret. */
 export type AssumeRoleParams =

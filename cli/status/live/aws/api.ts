@@ -2,8 +2,8 @@
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { isRegion } from "../../../../provider/shared/region";
-import { createAwsApi, type AwsApi } from "../../../aws/api/calls";
-import { readXmlElement } from "../../../aws/session/sts-response";
+import { createAwsApi, type AwsApi } from "../../../../provider/aws/api/calls";
+import { readXmlElement } from "../../../../provider/aws/api/xml-element";
 import { otherTargetError, type ProbeContext } from "../probe";
 
 export type { AwsApi };

@@ -5,7 +5,7 @@ import { listComponents, parseAll } from "../deployed";
 import { describeSetChange, toDriftVerdict, type Probe, type ProbeContext, type Verdict } from "../probe";
 import { connectToAws, type AwsApi } from "./api";
 import { comparePolicies } from "./policy-drift";
-import { listElements, listTexts, readPolicyText, readText } from "../../../aws/api/xml";
+import { listElements, listTexts, readPolicyText, readText } from "../../../../provider/aws/api/xml";
 
 const samlSchema = z.object({ arn: z.string(), samlMetadataDocument: z.string() });
 const oidcSchema = z.object({ arn: z.string(), clientIdLists: z.array(z.string()) });

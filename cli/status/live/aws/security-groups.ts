@@ -4,7 +4,7 @@ import type { ExportedResource } from "../../../../provider/engine/exported-stat
 import { filterByType, listComponents, parseAll } from "../deployed";
 import { describeSetChange, toDriftVerdict, type Probe, type ProbeContext, type Verdict } from "../probe";
 import { connectToAws, type AwsApi } from "./api";
-import { listElements, listTexts, readText } from "../../../aws/api/xml";
+import { listElements, listTexts, readText } from "../../../../provider/aws/api/xml";
 
 const INGRESS_TYPE = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
 const EGRESS_TYPE = "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule";

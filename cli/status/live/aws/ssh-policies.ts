@@ -5,7 +5,7 @@ import { listComponents, parseAll } from "../deployed";
 import { REFRESH_REMEDY, toDriftVerdict, type Probe, type ProbeContext, type Verdict } from "../probe";
 import { connectToAws, type AwsApi } from "./api";
 import { comparePolicies } from "./policy-drift";
-import { readPolicyText } from "../../../aws/api/xml";
+import { readPolicyText } from "../../../../provider/aws/api/xml";
 
 const rolePolicySchema = z.object({ role: z.string(), name: z.string(), policy: z.string() });
 const resourceSchema = z.object({ arn: z.string(), policy: z.string().nullish() });

@@ -4,7 +4,7 @@ import { escapeMultiline } from "../../../../provider/shared/text/escape-control
 import { loadVaultAccess } from "../../../../provider/vault/client/connect";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
 import { findSnapshot } from "../../../../workloads/vault/snapshot-jobs/verify";
-import type { AwsApi } from "../../../aws/api/calls";
+import type { AwsApi } from "../../../../provider/aws/api/calls";
 import { confirmName, printRestoreEvent } from "../restore/command";
 import type { RestoreEvent } from "../restore/restore";
 import { runSnapshotAction, withStore, type ActionResult } from "../run";

@@ -6,8 +6,8 @@ import { explainAwsFailure } from "../../../../provider/shared/https/aws-client"
 import { isPermanentFailure, TransportFailure } from "../../../../provider/shared/https/failure";
 import { isRegion } from "../../../../provider/shared/region";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
-import { createAwsApi, type AwsApi } from "../../../aws/api/calls";
-import { PARTITIONS, readStsPreferences } from "../../../aws/session/endpoint";
+import { createAwsApi, type AwsApi } from "../../../../provider/aws/api/calls";
+import { PARTITIONS, readStsPreferences } from "../../../../provider/aws/api/partitions";
 
 const MAX_ATTEMPTS = 4;
 

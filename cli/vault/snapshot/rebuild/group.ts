@@ -4,7 +4,7 @@ import { z } from "zod";
 import { JOIN_TAG } from "../../../../provider/vault/nodes/deployed-settings";
 import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
-import { AwsRefusal, type AwsApi } from "../../../aws/api/calls";
+import { AwsRefusal, type AwsApi } from "../../../../provider/aws/api/calls";
 import { NODE_TAG, observeGroup, readDeclaredSettings, readProgress, REBUILT_TAG } from "./observe-group";
 import { formatProgress, PROGRESS_TAG, type Progress } from "./progress";
 import type { Group } from "./rebuild";

@@ -3,8 +3,8 @@ import type { Element } from "@xmldom/xmldom";
 import { z } from "zod";
 import { JOIN_TAG, readSettingsFile } from "../../../../provider/vault/nodes/deployed-settings";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
-import type { AwsApi } from "../../../aws/api/calls";
-import { listChildren, listElements, readChildText, readText } from "../../../aws/api/xml";
+import type { AwsApi } from "../../../../provider/aws/api/calls";
+import { listChildren, listElements, readChildText, readText } from "../../../../provider/aws/api/xml";
 import { parseProgress, PROGRESS_TAG, type Progress } from "./progress";
 import type { Situation, VolumeSnapshot } from "./situation";
 

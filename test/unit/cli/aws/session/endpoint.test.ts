@@ -1,6 +1,7 @@
 /** Whose STS is called, in every partition. */
 import { expect, test } from "@jest/globals";
-import { chooseStsEndpoint, readStsPreferences } from "../../../../../cli/aws/session/endpoint";
+import { readStsPreferences } from "../../../../../provider/aws/api/partitions";
+import { chooseStsEndpoint } from "../../../../../cli/aws/session/endpoint";
 import { readEndpointOverride } from "../../../../../cli/aws/session/endpoint-override";
 
 const roleIn = (partition: string) => `arn:${partition}:iam::123456789012:role/Deploy`;

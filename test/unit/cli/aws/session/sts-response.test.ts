@@ -1,6 +1,7 @@
 /** Why STS refuses, told apart by its codes and words, without what it repeats of the proof. */
 import { expect, test } from "@jest/globals";
-import { readXmlElement, isRetryable, explainStsError } from "../../../../../cli/aws/session/sts-response";
+import { readXmlElement } from "../../../../../provider/aws/api/xml-element";
+import { isRetryable, explainStsError } from "../../../../../cli/aws/session/sts-response";
 
 const NOW = new Date("2026-03-01T12:00:00Z");
 const role = "arn:aws:iam::123456789012:role/Deploy";

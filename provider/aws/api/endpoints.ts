@@ -1,7 +1,7 @@
 /** Chooses the endpoint of an AWS service, and the region for which its requests are signed. */
-import type { ProfileSettings } from "../../../provider/shared/aws-profiles";
-import { invalidInput } from "../../../provider/shared/errors";
-import { PARTITIONS, readStsPreferences } from "../session/endpoint";
+import type { ProfileSettings } from "../../shared/aws-profiles";
+import { invalidInput } from "../../shared/errors";
+import { PARTITIONS, readStsPreferences } from "./partitions";
 
 export type QueryService = "sts" | "iam" | "ec2" | "autoscaling" | "elasticloadbalancing";
 export type JsonService = "kms" | "secretsmanager";

@@ -3,12 +3,12 @@
  * to ship a client for each service.
  */
 import { z } from "zod";
-import { getSelectedProfile, readProfiles } from "../../../provider/shared/aws-profiles";
-import { PortcullisError } from "../../../provider/shared/errors";
-import { awsClientSettings } from "../../../provider/shared/https/aws-client";
-import { sendHttpRequest, type HttpResponse } from "../../../provider/shared/https/send-request";
-import { tryParseJson } from "../../../provider/shared/json";
-import { readXmlElement } from "../session/sts-response";
+import { getSelectedProfile, readProfiles } from "../../shared/aws-profiles";
+import { PortcullisError } from "../../shared/errors";
+import { awsClientSettings } from "../../shared/https/aws-client";
+import { sendHttpRequest, type HttpResponse } from "../../shared/https/send-request";
+import { tryParseJson } from "../../shared/json";
+import { readXmlElement } from "./xml-element";
 import { chooseEndpoint, type JsonService, type QueryService, type Service } from "./endpoints";
 
 /** Each call returns undefined if the object does not exist, and throws on any other error. */
