@@ -1,4 +1,4 @@
-/** Creates the CloudWatch alarms and EventBridge rules with which components notify an SNS topic. */
+/** Creates the CloudWatch alarms with which components notify an SNS topic. */
 import type * as pulumi from "@pulumi/pulumi";
 import type { createAwsLoader } from "./aws";
 import type { ComponentContext } from "./component-context";
@@ -14,7 +14,7 @@ export const TOPIC_ARN = /^arn:aws[a-z-]*:sns:([a-z0-9-]+):[0-9]{12}:[\w-]{1,256
 export interface AlarmContext extends Omit<ComponentContext, "protection"> {
     readonly aws: ReturnType<typeof createAwsLoader>;
     readonly topicArn: pulumi.Output<string>;
-    /** The region of EventBridge rules. Default: the provider's. */
+    /** The region of the alarms and rules. Default: the provider's. */
     readonly region?: string;
 }
 
@@ -37,12 +37,13 @@ export interface Alarm {
 }
 
 export function createAlarm(
-    { aws, name, parent, tags, topicArn }: AlarmContext,
+    { aws, name, parent, tags, topicArn, region }: AlarmContext,
     { nameSuffix, ...alarm }: Alarm,
 ): pulumi.Resource {
     return new (aws("cloudwatch/metricAlarm").MetricAlarm)(
         `${name}-${nameSuffix}`,
         {
+            ...(region !== undefined && { region }),
             period: 300,
             evaluationPeriods: 1,
             threshold: 1,
@@ -53,26 +54,6 @@ export function createAlarm(
             okActions: [topicArn],
             tags,
         },
-        { parent },
-    );
-}
-
-/** Creates a rule that publishes matching events to the topic. Returns its target, which depends on it. */
-export function forwardEventsToTopic(
-    { aws, name, parent, tags, topicArn, region }: AlarmContext,
-    nameSuffix: string,
-    description: string,
-    pattern: pulumi.Output<object>,
-): pulumi.Resource {
-    const place = region === undefined ? {} : { region };
-    const rule = new (aws("cloudwatch/eventRule").EventRule)(
-        `${name}-${nameSuffix}`,
-        { ...place, description, eventPattern: pattern.apply((value) => JSON.stringify(value)), tags },
-        { parent },
-    );
-    return new (aws("cloudwatch/eventTarget").EventTarget)(
-        `${name}-${nameSuffix}-target`,
-        { ...place, rule: rule.name, arn: topicArn },
         { parent },
     );
 }

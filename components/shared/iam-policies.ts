@@ -37,7 +37,7 @@ export interface ArnScope {
  * partition, because a partition's own DNS suffix only applies to endpoints.
  */
 export function viaServiceCondition(
-    service: "s3" | "secretsmanager",
+    service: "logs" | "s3" | "secretsmanager" | "sns",
     { region }: ArnScope,
 ): Readonly<Record<string, string>> {
     return { "kms:ViaService": `${service}.${region}.amazonaws.com` };

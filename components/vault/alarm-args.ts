@@ -1,7 +1,7 @@
 /** Defines the `alarms` argument of VaultCluster and VaultBackup. */
 import type * as pulumi from "@pulumi/pulumi";
 
-/** Sends alarms to an SNS topic, whose policy must allow `cloudwatch.amazonaws.com` and `events.amazonaws.com` to publish. */
+/** Sends alarms to an SNS topic. Its default policy is enough, unless it is encrypted or in another account. */
 export interface VaultAlarmsArgs {
     /**
      * ARN of a standard SNS topic in the component's region.

@@ -1,12 +1,14 @@
-/** Reports to an SNS topic that a KMS key of VaultCluster or VaultBackup is disabled or to be deleted. */
+/** Reports to an SNS topic that a KMS key of VaultCluster or VaultBackup becomes unusable, or may have new users. */
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../provider/engine/resource";
+import { parseKmsKeyId } from "../shared/adoption";
 import { topicArnField } from "../shared/arguments/aws-fields";
 import { schemaFor } from "../shared/arguments/schema";
-import { forwardEventsToTopic, TOPIC_ARN, type AlarmContext } from "../shared/cloudwatch";
+import { TOPIC_ARN } from "../shared/cloudwatch";
+import { createRuleRole, forwardEventsToTopic, type RuleContext } from "../shared/event-rules";
 import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam-policies";
+import { withMockFallback } from "../shared/mock-fallback";
 import type { VaultAlarmsArgs } from "./alarm-args";
-import { createRole } from "../shared/iam-role";
 
 export const alarmsSchema = schemaFor<VaultAlarmsArgs>().fields({ topicArn: topicArnField });
 
@@ -17,56 +19,65 @@ export function checkTopicRegion(topicArn: string | undefined, region: string): 
     return [{ property: "alarms.topicArn", reason }];
 }
 
-/** Matches the calls that make a key unusable. `resources` has the key's ARN, however the caller named the key. */
+const DISABLING_CALLS = ["DisableKey", "ScheduleKeyDeletion", "DeleteImportedKeyMaterial"];
+/** A replica has a policy of its own, and a new primary key can be replicated from its region. */
+const SHARING_CALLS = ["PutKeyPolicy", "CreateGrant", "ReplicateKey", "UpdatePrimaryRegion"];
+
+/**
+ * Matches the calls that make a key unusable, or change who can use it.
+ * @param keyArns the key in the component's region, and then any others
+ */
 export function buildKeyEventPattern(keyArns: readonly string[]): object {
+    const localKeyNames = keyArns.slice(0, 1).flatMap((arn) => [arn, parseKmsKeyId(arn)]);
     return {
         source: ["aws.kms"],
         "detail-type": ["AWS API Call via CloudTrail"],
         detail: {
-            eventName: ["DisableKey", "ScheduleKeyDeletion", "DeleteImportedKeyMaterial"],
-            resources: { ARN: keyArns },
+            eventName: [...DISABLING_CALLS, ...SHARING_CALLS],
+            // `resources` has the ARN, however the caller named the key. The event of a promoted replica lacks it.
+            $or: [{ resources: { ARN: keyArns } }, { requestParameters: { keyId: localKeyNames } }],
+            // If the key also encrypts volumes, each launch creates a grant, which opens only that volume.
+            requestParameters: {
+                constraints: { encryptionContextSubset: { "aws:ebs:id": [{ exists: false }] } },
+            },
         },
     };
 }
 
 export interface WatchedKeys {
-    /** The component's account and region. */
-    readonly scope: pulumi.Output<ArnScope>;
-    readonly arns: readonly pulumi.Input<string>[];
+    /** The key in the component's region, and then any others. */
+    readonly arns: readonly pulumi.Output<string>[];
     /** The regions of those keys that are not in the component's region. */
     readonly otherRegions: readonly string[];
-    readonly permissionsBoundary: pulumi.Input<string> | undefined;
 }
 
+/** @param subject names the keys at the start of a sentence */
 export function createKeyAlarms(
-    context: AlarmContext,
-    description: string,
-    keys: WatchedKeys,
+    context: RuleContext,
+    subject: string,
+    { arns, otherRegions }: WatchedKeys,
 ): readonly pulumi.Resource[] {
-    const pattern = pulumi.all([...keys.arns]).apply(buildKeyEventPattern);
+    const description = `${subject} is disabled or to be deleted, or its policy, grants or replicas changed`;
+    const pattern = pulumi.all(arns.map((arn) => withMockFallback(arn, ""))).apply(buildKeyEventPattern);
     return [
-        forwardEventsToTopic(context, "key-alarm", description, pattern),
-        ...(keys.otherRegions.length === 0 ? [] : relayEvents(context, description, pattern, keys)),
+        ...forwardEventsToTopic(context, "key-alarm", description, pattern),
+        ...(otherRegions.length === 0 ? [] : relayEvents(context, description, pattern, otherRegions)),
     ];
 }
 
 /** A key's events appear in its own region, and a rule reaches no topic in another. So they go to this region's bus. */
 function relayEvents(
-    context: AlarmContext,
+    context: RuleContext,
     description: string,
     pattern: pulumi.Output<object>,
-    { scope, otherRegions, permissionsBoundary }: WatchedKeys,
+    otherRegions: readonly string[],
 ): readonly pulumi.Resource[] {
-    const { aws, name, parent, tags } = context;
-    const role = createRole(aws, context, "key-relay", {
-        description: "Passes events of KMS keys on to the region of the alarms' topic",
-        trustPolicy: scope.apply(buildRelayTrustPolicy),
-        permissionsBoundary,
-    });
-    const policy = new (aws("iam/rolePolicy").RolePolicy)(
-        `${name}-key-relay-policy`,
-        { role: role.name, policy: scope.apply((known) => JSON.stringify(buildRelayPolicy(known))) },
-        { parent },
+    const { aws, name, parent, tags, scope } = context;
+    const role = createRuleRole(
+        context,
+        "key-relay",
+        "Passes events of KMS keys on to the region of the alarms' topic",
+        scope.apply(buildRelayPolicy),
     );
     return otherRegions.map((region) => {
         const rule = new (aws("cloudwatch/eventRule").EventRule)(
@@ -77,25 +88,13 @@ function relayEvents(
         return new (aws("cloudwatch/eventTarget").EventTarget)(
             `${name}-key-relay-${region}-target`,
             { region, rule: rule.name, arn: scope.apply(formatBusArn), roleArn: role.arn },
-            { parent, dependsOn: policy },
+            { parent, dependsOn: role.policy },
         );
     });
 }
 
 function formatBusArn({ partition, region, account }: ArnScope): string {
     return `arn:${partition}:events:${region}:${account}:event-bus/default`;
-}
-
-function buildRelayTrustPolicy({ account }: ArnScope): PolicyDocument {
-    return policyDocument([
-        {
-            Sid: "RulesOfThisAccount",
-            Effect: "Allow",
-            Principal: { Service: "events.amazonaws.com" },
-            Action: ["sts:AssumeRole"],
-            Condition: { StringEquals: { "aws:SourceAccount": account } },
-        },
-    ]);
 }
 
 function buildRelayPolicy(scope: ArnScope): PolicyDocument {

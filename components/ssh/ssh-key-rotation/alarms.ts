@@ -3,9 +3,11 @@ import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import * as pulumi from "@pulumi/pulumi";
 import { METRICS } from "../../../workloads/ssh/rotation/metrics";
-import { createAlarm, forwardEventsToTopic } from "../../shared/cloudwatch";
+import { createAlarm } from "../../shared/cloudwatch";
 import type { ComponentContext } from "../../shared/component-context";
+import { createRuleContext, forwardEventsToTopic } from "../../shared/event-rules";
 import type { InputGate } from "../../shared/guard";
+import type { ArnScope } from "../../shared/iam-policies";
 import { withMockFallback } from "../../shared/mock-fallback";
 import type { RotationAlarmsArgs } from "./args";
 import { aws } from "./aws";
@@ -20,6 +22,8 @@ export function createRotationAlarms(
     { name, parent, tags }: ComponentContext,
     { topicArn: topic, trailLogGroup }: RotationAlarmsArgs,
     options: {
+        readonly scope: pulumi.Output<ArnScope>;
+        readonly permissionsBoundary: pulumi.Input<string> | undefined;
         readonly secret: Secret;
         readonly lambda: LambdaFunction;
         readonly prerequisites: FunctionPrerequisites;
@@ -32,7 +36,9 @@ export function createRotationAlarms(
     },
 ): readonly pulumi.Resource[] {
     const { secret, lambda, prerequisites, readers, gate: afterInputChecks, reconcileSeconds } = options;
-    const context = { aws, name, parent, tags, topicArn: afterInputChecks(topic) };
+    const { scope, permissionsBoundary } = options;
+    const topicArn = afterInputChecks(topic);
+    const context = createRuleContext({ aws, name, parent, tags, topicArn, scope, permissionsBoundary });
     const resources = [
         createAlarm(context, {
             nameSuffix: "errors",
@@ -64,13 +70,13 @@ export function createRotationAlarms(
             period: 2 * reconcileSeconds,
             treatMissingData: "ignore",
         }),
-        forwardEventsToTopic(
+        ...forwardEventsToTopic(
             context,
             "failed",
             "Secrets Manager could not rotate an SSH key",
             secret.arn.apply(buildRotationFailedPattern),
         ),
-        forwardEventsToTopic(
+        ...forwardEventsToTopic(
             context,
             "changes",
             "Somebody changed or deleted the secret of an SSH key, or tried to",

@@ -16,7 +16,7 @@ export interface RotationVpcArgs {
     securityGroupIds: pulumi.Input<pulumi.Input<string>[]>;
 }
 
-/** Sends alarms to an SNS topic, whose policy must allow `cloudwatch.amazonaws.com` and `events.amazonaws.com` to publish. */
+/** Sends alarms to an SNS topic. Its default policy is enough, unless it is encrypted or in another account. */
 export interface RotationAlarmsArgs {
     /** @remedy Nobody would be notified. Set it to the ARN of an SNS topic. */
     topicArn: pulumi.Input<string>;

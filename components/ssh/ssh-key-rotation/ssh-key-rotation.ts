@@ -135,6 +135,8 @@ export class SshKeyRotation extends GateComponent {
             alarms === undefined
                 ? []
                 : createRotationAlarms(context, alarms, {
+                      scope: arnScope,
+                      permissionsBoundary: parsed.permissionsBoundary,
                       secret,
                       lambda,
                       prerequisites,

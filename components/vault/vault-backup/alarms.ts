@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ComponentContext } from "../../shared/component-context";
+import { createRuleContext } from "../../shared/event-rules";
 import type { ArnScope } from "../../shared/iam-policies";
 import { createKeyAlarms } from "../key-alarms";
 import type { CopyStorage } from "./copy/storage";
@@ -25,13 +26,11 @@ export function createBackupAlarms(
     topicArn: pulumi.Output<string>,
     { region, location, keyArn, copy, permissionsBoundary }: BackupKeys,
 ): readonly pulumi.Resource[] {
-    const description = "A key of Vault's snapshots is disabled or to be deleted";
+    const name = shortenName(context.name);
     return createKeyAlarms(
-        { ...context, name: shortenName(context.name), aws, region, topicArn },
-        description,
+        createRuleContext({ ...context, name, aws, region, topicArn, scope: location, permissionsBoundary }),
+        "A key of Vault's snapshots",
         {
-            scope: location,
-            permissionsBoundary,
             arns: copy === undefined ? [keyArn] : [keyArn, copy.kmsKeyArn],
             otherRegions: copy === undefined || copy.settings.region === region ? [] : [copy.settings.region],
         },

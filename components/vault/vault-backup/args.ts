@@ -357,8 +357,8 @@ export interface VaultBackupArgs {
     /** Alerts when a job has not succeeded for too long. Default: none. */
     alerts?: BackupAlertsArgs;
     /**
-     * Reports that the KMS key of the snapshots, or of their copies, is disabled or to be deleted. It needs a CloudTrail
-     * trail, but no Prometheus. Default: no alarms.
+     * Reports that the KMS key of the snapshots, or of their copies, is disabled, to be deleted, or has a new policy or
+     * grant. It needs a CloudTrail trail, but no Prometheus. Default: no alarms.
      */
     alarms?: VaultAlarmsArgs;
     /**

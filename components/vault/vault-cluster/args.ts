@@ -247,9 +247,9 @@ export interface VaultClusterArgs extends LockoutArgs {
      */
     audit?: AuditLogArgs;
     /**
-     * Reports that the seal key is disabled or to be deleted (which needs a CloudTrail trail), and that an upgrade
-     * failed or stalls. With `audit`, it also reports the use of a root token, and audit entries that do not arrive.
-     * Default: no alarms.
+     * Reports that no node is healthy, or fewer than declared, and that an upgrade failed or stalls. With a CloudTrail
+     * trail, it reports that the seal key is disabled, to be deleted, or has a new policy, grant or replica. With
+     * `audit`, it also reports the use of a root token, and audit entries that do not arrive. Default: no alarms.
      */
     alarms?: VaultAlarmsArgs;
     /**

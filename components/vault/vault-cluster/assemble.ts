@@ -164,7 +164,7 @@ export function createNodes(
         template,
         targetGroupArn: balancer.targetGroup.arn,
         metrics: evidence.groupMetrics,
-        dependsOn: [...prerequisites, ...securityGroups.rules],
+        dependsOn: [...prerequisites, ...evidence.watchHealth(balancer), ...securityGroups.rules],
     });
     createLifecycleHooks(context, group, settings);
     return { balancer, dnsRecords, group, release: awaitRelease(context, plan, region, upgrade, group) };

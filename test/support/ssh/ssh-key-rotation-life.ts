@@ -68,7 +68,7 @@ export const SSH_KEY_ROTATION: Life<Facts> = {
             },
             expected: {
                 first,
-                extended: { ...first, readers: ["late", "master"], securityGroups: 2, alarms: 4 },
+                extended: { ...first, readers: ["late", "master"], securityGroups: 2, alarms: 6 },
                 updated: { ...first, schedules: ["rate(10 days)"] },
                 destroyed: { schedules: [], readers: [], securityGroups: 0, alarms: 0 },
             },

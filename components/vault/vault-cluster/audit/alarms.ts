@@ -1,7 +1,10 @@
-/** Creates VaultCluster's alarms for upgrades and for the audit log. */
+/** Creates VaultCluster's alarms for the nodes' health, for upgrades and for the audit log. */
 import * as pulumi from "@pulumi/pulumi";
-import { createAlarm, forwardEventsToTopic, type Alarm, type AlarmContext } from "../../../shared/cloudwatch";
+import { createAlarm, type Alarm, type AlarmContext } from "../../../shared/cloudwatch";
+import { forwardEventsToTopic, type RuleContext } from "../../../shared/event-rules";
+import { withMockFallback } from "../../../shared/mock-fallback";
 import type { PlannedSettings } from "../node/settings";
+import type { Balancer } from "../resources/balancer";
 
 type Cluster = Pick<PlannedSettings, "clusterName" | "nodes">;
 
@@ -31,7 +34,43 @@ export function buildFailedRefreshPattern(clusterName: string): object {
     };
 }
 
-export function createUpgradeAlarms(context: AlarmContext, { clusterName }: Cluster): pulumi.Resource[] {
+/** Watches how many nodes pass the load balancer's check: those that are unsealed, whether active or on standby. */
+export function createHealthAlarms(
+    context: AlarmContext,
+    { clusterName, nodes }: Cluster,
+    { loadBalancer, targetGroup }: Balancer,
+): pulumi.Resource[] {
+    const watchCount = (nameSuffix: string, threshold: number, minutes: number, problem: string) =>
+        createAlarm(context, {
+            nameSuffix,
+            alarmDescription: `For ${minutes} minutes, the Vault cluster ${clusterName} has had ${problem}. Nodes are missing, stopped, sealed or not initialised. Check the seal key, and run aws autoscaling describe-scaling-activities --auto-scaling-group-name ${clusterName}.`,
+            namespace: "AWS/NetworkELB",
+            metricName: "HealthyHostCount",
+            // Each node of the load balancer reports its own count. AWS recommends alarms on the highest.
+            statistic: "Maximum",
+            dimensions: {
+                LoadBalancer: toDimension(loadBalancer.arn),
+                TargetGroup: toDimension(targetGroup.arn),
+            },
+            comparisonOperator: "LessThanThreshold",
+            threshold,
+            period: 60,
+            evaluationPeriods: minutes,
+            // A target group without targets may report nothing.
+            treatMissingData: "breaching",
+        });
+    const outage = watchCount("no-healthy-node", 1, 3, "no healthy node");
+    if (nodes === 1) return [outage];
+    // The delay lets Auto Scaling replace an instance that ended before its successor was ready.
+    return [outage, watchCount("nodes-missing", nodes, 10, `fewer than ${nodes} healthy nodes`)];
+}
+
+/** CloudWatch knows a load balancer as `net/<name>/<id>`, and a target group as `targetgroup/<name>/<id>`. */
+function toDimension(arn: pulumi.Output<string>): pulumi.Output<string> {
+    return withMockFallback(arn, "").apply((text) => text.replace(/^.*:(loadbalancer\/)?/, ""));
+}
+
+export function createUpgradeAlarms(context: RuleContext, { clusterName }: Cluster): pulumi.Resource[] {
     // An instance refresh that waits for a lifecycle hook sends no event. The join hook gives up after 30 minutes.
     const createStallAlarm = (state: keyof typeof GROUP_METRICS, problem: string): pulumi.Resource =>
         createAlarm(context, {
@@ -44,7 +83,7 @@ export function createUpgradeAlarms(context: AlarmContext, { clusterName }: Clus
             evaluationPeriods: 4,
         });
     return [
-        forwardEventsToTopic(
+        ...forwardEventsToTopic(
             context,
             "upgrade-failed",
             "An upgrade of the Vault cluster failed, was cancelled, or is being rolled back",

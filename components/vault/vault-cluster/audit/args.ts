@@ -12,7 +12,7 @@ export interface AuditLogArgs {
     retention: string;
     /**
      * ARN of a KMS key that encrypts new entries, in the cluster's region. Its policy must allow CloudWatch Logs to use
-     * it. Default: the service's own encryption.
+     * it, and the account through that service. Default: the service's own encryption.
      */
     kmsKeyArn?: pulumi.Input<string>;
 }

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { createRuleContext } from "../../../shared/event-rules";
 import type { ArnScope } from "../../../shared/iam-policies";
 import { checkWhenKnown, createInputGate } from "../../../shared/guard";
 import { withMockFallback } from "../../../shared/mock-fallback";
@@ -11,7 +12,14 @@ import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { getNodePaths, type NodeSettings, type PlannedSettings } from "../node/settings";
-import { createAuditAlarms, createUpgradeAlarms, GROUP_METRICS, type GroupMetric } from "./alarms";
+import type { Balancer } from "../resources/balancer";
+import {
+    createAuditAlarms,
+    createHealthAlarms,
+    createUpgradeAlarms,
+    GROUP_METRICS,
+    type GroupMetric,
+} from "./alarms";
 import { createAuditLog } from "./log-group";
 import { checkKeyRegion } from "../seal/rules";
 
@@ -23,6 +31,8 @@ export interface Evidence {
     readonly groupMetrics: readonly GroupMetric[];
     /** What must exist for as long as any node does. */
     readonly resources: readonly pulumi.Resource[];
+    /** With `alarms`, creates those that need the load balancer. They too must exist for as long as any node does. */
+    readonly watchHealth: (balancer: Balancer) => readonly pulumi.Resource[];
 }
 
 interface ClusterParts {
@@ -48,19 +58,25 @@ export function createEvidence(
     const scope = verifyArgs(context, args, parts.arnScope);
     const log = audit && createAuditLog(context, audit, scope, role);
     const resources = log ? [log.policy] : [];
-    if (alarms !== undefined) {
-        const alarmContext = { ...context, aws, topicArn: scope.apply(() => pulumi.output(alarms.topicArn)) };
+    const alarmContext =
+        alarms &&
+        createRuleContext({
+            ...context,
+            aws,
+            scope,
+            topicArn: scope.apply(() => pulumi.output(alarms.topicArn)),
+            permissionsBoundary: args.permissionsBoundary,
+        });
+    if (alarmContext !== undefined) {
         const otherRegions = args.seal?.replicaRegions ?? [];
         // The ARNs are derived, so that no alarm depends on a replica, which may have to be dropped from the state.
         const replicaArns = otherRegions.map((region) =>
             withMockFallback(kmsKeyArn, "").apply((arn) => arn.replace(/:kms:[^:]+:/, `:kms:${region}:`)),
         );
         resources.push(
-            ...createKeyAlarms(alarmContext, "The seal key of a Vault cluster is disabled or to be deleted", {
-                scope,
+            ...createKeyAlarms(alarmContext, "The seal key of a Vault cluster", {
                 arns: [kmsKeyArn, ...replicaArns],
                 otherRegions,
-                permissionsBoundary: args.permissionsBoundary,
             }),
             ...createUpgradeAlarms(alarmContext, settings),
             ...(log ? createAuditAlarms(alarmContext, settings, log.groupName) : []),
@@ -73,6 +89,7 @@ export function createEvidence(
             log?.groupName.apply((logGroup) => ({ audit: { logGroup, file } })) ?? pulumi.output({}),
         groupMetrics: alarms === undefined ? [] : Object.values(GROUP_METRICS),
         resources,
+        watchHealth: (balancer) => (alarmContext ? createHealthAlarms(alarmContext, settings, balancer) : []),
     };
 }
 

@@ -2,7 +2,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import { isAwsVersionAtLeast } from "../../../shared/aws";
-import { policyDocument, type ArnScope, type PolicyDocument } from "../../../shared/iam-policies";
+import {
+    policyDocument,
+    viaServiceCondition,
+    type ArnScope,
+    type PolicyDocument,
+    type Statement,
+} from "../../../shared/iam-policies";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
 import { aws } from "../aws";
@@ -17,10 +23,8 @@ export interface AuditLog {
 }
 
 /** Lets a node create streams and append to them. It cannot read, change or delete anything. */
-export function buildAuditPolicy(
-    { partition, region, account }: ArnScope,
-    groupName: string,
-): PolicyDocument {
+export function buildAuditPolicy(scope: ArnScope, groupName: string, kmsKeyArn?: string): PolicyDocument {
+    const { partition, region, account } = scope;
     return policyDocument([
         {
             Sid: "AppendToAuditLog",
@@ -28,7 +32,27 @@ export function buildAuditPolicy(
             Action: ["logs:CreateLogStream", "logs:PutLogEvents"],
             Resource: [`arn:${partition}:logs:${region}:${account}:log-group:${groupName}:log-stream:*`],
         },
+        ...(kmsKeyArn === undefined ? [] : [allowLogKey(scope, kmsKeyArn)]),
     ]);
+}
+
+/** CloudWatch Logs uses the group's key on behalf of the caller. The node cannot use it directly. */
+function allowLogKey(scope: ArnScope, kmsKeyArn: string): Statement {
+    return {
+        Sid: "EncryptAuditLog",
+        Effect: "Allow",
+        Action: [
+            "kms:Decrypt",
+            "kms:DescribeKey",
+            "kms:Encrypt",
+            "kms:GenerateDataKey",
+            "kms:GenerateDataKeyWithoutPlaintext",
+            "kms:ReEncryptFrom",
+            "kms:ReEncryptTo",
+        ],
+        Resource: [kmsKeyArn],
+        Condition: { StringEquals: viaServiceCondition("logs", scope) },
+    };
 }
 
 /**
@@ -57,8 +81,8 @@ export function createAuditLog(
     );
     const groupName = withMockFallback(group.name, `${name}-audit`);
     const document = pulumi
-        .all([scope, groupName])
-        .apply(([known, knownName]) => JSON.stringify(buildAuditPolicy(known, knownName)));
+        .all([scope, groupName, kmsKeyArn])
+        .apply(([known, knownName, key]) => JSON.stringify(buildAuditPolicy(known, knownName, key)));
     const policy = new (aws("iam/rolePolicy").RolePolicy)(
         `${name}-role-audit`,
         { role: role.name, policy: document },

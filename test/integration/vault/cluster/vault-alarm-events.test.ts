@@ -8,8 +8,8 @@ import { foundOrSkip } from "../../../support/shared/skip";
 
 const toArn = (id: string, region = "eu-west-3"): string => `arn:aws:kms:${region}:123456789012:key/${id}`;
 
-/** The caller names the key by its id. Only `resources` has the ARN in every call. */
-const kmsEvent = (eventName: string, id: string, region?: string) => ({
+/** The caller names the key by its id. */
+const kmsEvent = (eventName: string, id: string, region?: string, changes: object = {}) => ({
     source: "aws.kms",
     "detail-type": "AWS API Call via CloudTrail",
     resources: [],
@@ -18,6 +18,7 @@ const kmsEvent = (eventName: string, id: string, region?: string) => ({
         eventName,
         requestParameters: { keyId: id },
         resources: [{ accountId: "123456789012", type: "AWS::KMS::Key", ARN: toArn(id, region) }],
+        ...changes,
     },
 });
 
@@ -34,16 +35,48 @@ describe("the events that raise Vault's alarms", () => {
         ({ jars } = foundOrSkip(this, await findEventRuler()));
     });
 
-    it("are the calls that make the key or its replica unusable", () => {
+    it("are the calls that make the key or its replica unusable, or change who can use it", () => {
         const pattern = buildKeyEventPattern([toArn("mrk-1"), toArn("mrk-1", "eu-central-1")]);
-        const events = {
-            disabled: kmsEvent("DisableKey", "mrk-1"),
-            enabled: kmsEvent("EnableKey", "mrk-1"),
-            deleted: kmsEvent("ScheduleKeyDeletion", "mrk-1"),
-            replicaDeleted: kmsEvent("ScheduleKeyDeletion", "mrk-1", "eu-central-1"),
-            otherDeleted: kmsEvent("ScheduleKeyDeletion", "mrk-2"),
+        const calls = [
+            "DisableKey",
+            "ScheduleKeyDeletion",
+            "DeleteImportedKeyMaterial",
+            "PutKeyPolicy",
+            "CreateGrant",
+            "ReplicateKey",
+            "UpdatePrimaryRegion",
+        ];
+        const callEach = (label: string, id: string, region?: string, changes?: object) =>
+            Object.fromEntries(
+                calls.map((call) => [`${call} ${label}`, kmsEvent(call, id, region, changes)]),
+            );
+        const grantFor = (encryptionContextSubset: object) =>
+            kmsEvent("CreateGrant", "mrk-1", undefined, {
+                requestParameters: {
+                    keyId: toArn("mrk-1"),
+                    operations: ["Decrypt"],
+                    constraints: { encryptionContextSubset },
+                },
+            });
+        const reported = {
+            ...callEach("by id", "mrk-1"),
+            ...callEach("without parameters", "mrk-1", undefined, { requestParameters: null }),
+            ...callEach("by the replica's ARN", "mrk-1", "eu-central-1", {
+                requestParameters: { keyId: toArn("mrk-1", "eu-central-1") },
+            }),
+            promoted: kmsEvent("UpdatePrimaryRegion", "mrk-1", undefined, {
+                requestParameters: { keyId: toArn("mrk-1") },
+                resources: undefined,
+            }),
+            grantForSecret: grantFor({ SecretARN: "tls" }),
         };
-        assert.deepEqual(listMatches(jars, pattern, events), ["disabled", "deleted", "replicaDeleted"]);
+        const ignored = {
+            ...callEach("of another key", "mrk-2"),
+            enabled: kmsEvent("EnableKey", "mrk-1"),
+            used: kmsEvent("Decrypt", "mrk-1"),
+            grantForVolume: grantFor({ "aws:ebs:id": "vol-0a1b2c3d" }),
+        };
+        assert.deepEqual(listMatches(jars, pattern, { ...reported, ...ignored }), Object.keys(reported));
     });
 
     it("are the refreshes of this group that end badly", () => {

@@ -69,7 +69,7 @@ export const LAMBDA_TYPES: Readonly<Record<string, ResourceType>> = {
     "aws:cloudwatch/metricAlarm:MetricAlarm": defineNamedType("cloudwatch alarm:", 255, [
         ...["alarmDescription", "namespace", "metricName", "statistic", "dimensions", "period"],
         ...["evaluationPeriods", "threshold", "comparisonOperator", "treatMissingData"],
-        ...["alarmActions", "okActions"],
+        ...["alarmActions", "okActions", "region"],
     ]),
     "aws:dynamodb/table:Table": defineNamedType(
         "dynamodb table/",

@@ -86,9 +86,15 @@ test("protects what would be lost, and the rotation, which all the rest goes aft
         "cluster-instances-mapping",
         "cluster-network-policy",
         "cluster-reader-master",
-        ...["errors", "dead-letters", "quarantined", "failed-target", "changes-target"].map(
-            (of) => `cluster-${of}`,
-        ),
+        ...[
+            "errors",
+            "dead-letters",
+            "quarantined",
+            "failed-target",
+            "failed-undelivered",
+            "changes-target",
+            "changes-undelivered",
+        ].map((of) => `cluster-${of}`),
     ]);
     // The keys leave the workers while the function may still reach them, and nothing puts them back.
     const policies = [`cluster-workers-policy-${TARGET}`, "cluster-function-policy"];

@@ -77,8 +77,8 @@ test("leaves room for Pulumi's suffix in the names of the alarms' rules and targ
         backup(caBundle, { copyTo: { region: "ap-southeast-2" }, alarms }),
         "n".repeat(40),
     );
-    const names = found.map(({ name }) => name).filter((name) => /-key-(alarm|relay)/.test(name));
-    expect(names).toHaveLength(6);
+    const names = found.map(({ name }) => name).filter((name) => /-(alarm|key-relay)/.test(name));
+    expect(names).toHaveLength(9);
     expect(names.filter((name) => `${name}-0123456`.length > 64)).toEqual([]);
 });
 
@@ -96,7 +96,7 @@ test("gives every role the permissions boundary", async () => {
     const alarms = { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" };
     const { found } = await declareWith({ copyTo: { region }, drill: DRILL, alarms, permissionsBoundary });
     const roles = found.filter(({ type }) => type === "aws:iam/role:Role");
-    expect(roles.map(({ inputs }) => inputs.permissionsBoundary)).toEqual(Array(6).fill(permissionsBoundary));
+    expect(roles.map(({ inputs }) => inputs.permissionsBoundary)).toEqual(Array(7).fill(permissionsBoundary));
 });
 
 test.each<[object, RegExp]>([

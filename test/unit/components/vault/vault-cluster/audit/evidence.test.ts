@@ -95,6 +95,10 @@ test("audit declares a protected log group, to which the nodes may only append",
                 Action: ["logs:CreateLogStream", "logs:PutLogEvents"],
                 Resource: [`arn:aws:logs:eu-west-3:123456789012:log-group:${group}:log-stream:*`],
             },
+            {
+                Resource: [KEY],
+                Condition: { StringEquals: { "kms:ViaService": "logs.eu-west-3.amazonaws.com" } },
+            },
         ],
     });
     expect(readUserData(stack)).toContain(
@@ -110,7 +114,16 @@ test("alarms leave the nodes alone, and those for the log need audit", async () 
     ];
     expect(readUserData(watched)).toBe(readUserData(plain));
     expect(listMonitoring(watched)).toEqual(
-        ["joining-stalled", "key-alarm", "leaving-stalled", "upgrade-failed"].map((name) => `vault-${name}`),
+        [
+            "joining-stalled",
+            "key-alarm",
+            "key-alarm-undelivered",
+            "leaving-stalled",
+            "no-healthy-node",
+            "nodes-missing",
+            "upgrade-failed",
+            "upgrade-failed-undelivered",
+        ].map((name) => `vault-${name}`),
     );
     expect(inputsOf(watched, "vault-group").enabledMetrics).toEqual(
         ["joining", "leaving"].map((state) => inputsOf(watched, `vault-${state}-stalled`).metricName),
@@ -138,11 +151,60 @@ test.each([3, 5, 7])(
     },
 );
 
+test.each<[Partial<VaultClusterArgs>, { threshold: number; evaluationPeriods: number }[]]>([
+    [{ mode: "development" }, []],
+    [{ nodes: 3 }, [{ threshold: 3, evaluationPeriods: 10 }]],
+    [{}, [{ threshold: 5, evaluationPeriods: 10 }]],
+])("with %j, too few healthy nodes raise an alarm, and so does no count at all", async (size, fewer) => {
+    const { resources } = await deployCluster(() => ({ ...size, alarms: { topicArn } }));
+    const alarms = resources
+        .map(({ inputs }) => inputs)
+        .filter(({ metricName }) => metricName === "HealthyHostCount");
+    expect(alarms.sort((a, b) => Number(a.threshold) - Number(b.threshold))).toMatchObject(
+        [{ threshold: 1, evaluationPeriods: 3 }, ...fewer].map((limits) => ({
+            ...limits,
+            namespace: "AWS/NetworkELB",
+            statistic: "Maximum",
+            period: 60,
+            comparisonOperator: "LessThanThreshold",
+            treatMissingData: "breaching",
+            dimensions: {
+                LoadBalancer: expect.stringMatching(/^net\/vault-lb\/\w+$/),
+                TargetGroup: expect.stringMatching(/^targetgroup\/vault-api\/\w+$/),
+            },
+            alarmActions: [topicArn],
+        })),
+    );
+});
+
+test("rules publish with a role within the boundary, and a failed delivery is an alarm", async () => {
+    const permissionsBoundary = "arn:aws:iam::123456789012:policy/boundary";
+    const stack = await deployCluster(() => ({ alarms: { topicArn }, permissionsBoundary }));
+    expect(inputsOf(stack, "vault-alarms")).toMatchObject({
+        permissionsBoundary,
+        assumeRolePolicy: expect.stringContaining("events.amazonaws.com"),
+    });
+    expect(inputsOf(stack, "vault-alarms-policy")).toMatchObject({
+        role: "vault-alarms",
+        policy: expect.stringContaining(topicArn),
+    });
+    for (const rule of ["vault-key-alarm", "vault-upgrade-failed"]) {
+        expect(inputsOf(stack, `${rule}-target`).roleArn).toBe("arn:aws:iam::123456789012:role/vault-alarms");
+        expect(inputsOf(stack, `${rule}-undelivered`)).toMatchObject({
+            metricName: "FailedInvocations",
+            dimensions: { RuleName: rule },
+            alarmActions: [topicArn],
+        });
+    }
+});
+
 test("the events of a replica are relayed from its region", async () => {
     const stack = await deployCluster(() => ({ ...BOTH, seal: { replicaRegions: ["eu-central-1"] } }));
     const primary = String(stack.outputs.kmsKeyArn);
     const pattern = {
-        detail: { resources: { ARN: [primary, primary.replace("eu-west-3", "eu-central-1")] } },
+        detail: {
+            $or: [{ resources: { ARN: [primary, primary.replace("eu-west-3", "eu-central-1")] } }, {}],
+        },
     };
     expect(parsePattern(stack, "vault-key-alarm")).toMatchObject(pattern);
     expect(parsePattern(stack, "vault-key-relay-eu-central-1")).toMatchObject(pattern);
@@ -156,7 +218,9 @@ test("the nodes depend on their permission and on the alarms, so that a refused 
     const { child } = await declare(tls, BOTH);
     expect(child("group").dependsOn).toEqual(
         expect.arrayContaining(
-            ["role-audit", "key-alarm-target", "root-token"].map((name) => `example-vault-${name}`),
+            ["role-audit", "key-alarm-target", "root-token", "no-healthy-node"].map(
+                (name) => `example-vault-${name}`,
+            ),
         ),
     );
 });
@@ -207,15 +271,24 @@ test("VaultBackup watches its key in the bucket's region, whatever the provider'
         );
     const stack = await deployBackup({ region: "us-east-1", alarms: { topicArn: FOREIGN_TOPIC } });
     expect(parsePattern(stack, "backup-key-alarm")).toMatchObject({
-        detail: { resources: { ARN: [stack.outputs.key] } },
+        detail: { $or: [{ resources: { ARN: [stack.outputs.key] } }, {}] },
     });
     expect(inputsOf(stack, "backup-key-alarm").region).toBe("us-east-1");
     expect(inputsOf(stack, "backup-key-alarm-target")).toMatchObject({
         region: "us-east-1",
         arn: FOREIGN_TOPIC,
     });
+    expect(inputsOf(stack, "backup-key-alarm-undelivered").region).toBe("us-east-1");
+    expect(inputsOf(stack, "backup-alarms-policy").policy).toContain("sns.us-east-1.amazonaws.com");
     const copied = await deployBackup({ alarms: { topicArn }, copyTo: { region: "eu-central-1" } });
-    expect(JSON.stringify(parsePattern(copied, "backup-key-alarm")).match(/:key\//g)).toHaveLength(2);
+    expect(parsePattern(copied, "backup-key-alarm")).toMatchObject({
+        detail: {
+            $or: [
+                { resources: { ARN: [copied.outputs.key, expect.stringContaining(":eu-central-1:")] } },
+                {},
+            ],
+        },
+    });
     expect(inputsOf(copied, "backup-key-relay-eu-central-1").region).toBe("eu-central-1");
     const copyTo = { region: "eu-central-1", bucketName: "elsewhere", kmsKeyArn: noValue() };
     await expect(deployBackup({ copyTo })).rejects.toThrow(/copyTo\.kmsKeyArn: The output has no value/);
