@@ -98,8 +98,8 @@ export interface SshKeyRotationArgs extends LockoutArgs {
     /** Whether the key, and the resources that keep it working, are protected against `destroy`. Default: true. */
     deletionProtection?: boolean;
     /**
-     * The ARN of a managed policy that limits the permissions of the function's IAM role. It must allow all that the
-     * role's own policies allow. Default: none.
+     * The ARN of a managed policy that limits the permissions of the component's IAM roles. It must allow all that their
+     * own policies allow. Default: none.
      */
     permissionsBoundary?: pulumi.Input<string>;
     /** Tags for every resource that supports them. Default: none. */

@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { before, describe, it } from "mocha";
+import { buildPublishPolicy } from "../../../../components/shared/event-rules";
+import { buildAuditPolicy } from "../../../../components/vault/vault-cluster/audit/log-group";
 import type { Statement } from "../../../../components/shared/iam-policies";
 import {
     buildSealKeyPolicy,
@@ -28,9 +30,29 @@ const NODES = buildNodePolicy(PLACE, {
 const KEY = buildSealKeyPolicy(PLACE, "arn:aws:iam::123456789012:role/vault", [
     "arn:aws:iam::123456789012:role/backup-drill",
 ]);
-const STATEMENTS = [NODES, KEY, buildSessionManagerPolicy(), buildNodeTrustPolicy(PLACE)].flatMap(
-    ({ Statement }) => Statement,
-);
+const TOPIC = "arn:aws:sns:eu-west-3:123456789012:ops";
+const OWN_KEY = "arn:aws:kms:eu-west-3:123456789012:key/3";
+const PUBLISHER = buildPublishPolicy(PLACE, TOPIC);
+const AUDIT = buildAuditPolicy(PLACE, "audit", OWN_KEY);
+const DEFAULT_KEY_POLICY = {
+    Version: "2012-10-17",
+    Statement: [
+        {
+            Effect: "Allow",
+            Principal: { AWS: "arn:aws:iam::123456789012:root" },
+            Action: "kms:*",
+            Resource: "*",
+        },
+    ],
+};
+const STATEMENTS = [
+    NODES,
+    KEY,
+    PUBLISHER,
+    AUDIT,
+    buildSessionManagerPolicy(),
+    buildNodeTrustPolicy(PLACE),
+].flatMap(({ Statement }) => Statement);
 
 /** What the reference says of an action; null where there is none of that name. */
 interface Described {
@@ -96,21 +118,10 @@ describe("what nodes may fetch at boot, by a simulator of IAM", function () {
         };
         const secrets = "arn:aws:secretsmanager:eu-west-3:123456789012:secret";
         const key = "arn:aws:kms:eu-central-1:123456789012:key/2";
-        const resourcePolicy = {
-            Version: "2012-10-17",
-            Statement: [
-                {
-                    Effect: "Allow",
-                    Principal: { AWS: "arn:aws:iam::123456789012:root" },
-                    Action: "kms:*",
-                    Resource: "*",
-                },
-            ],
-        };
         const decrypt = (service: string, path: string) => ({
             action: "kms:Decrypt",
             resource: key,
-            resourcePolicy,
+            resourcePolicy: DEFAULT_KEY_POLICY,
             context: {
                 "kms:ViaService": `${service}.eu-central-1.amazonaws.com`,
                 "kms:EncryptionContext:aws:s3:arn": `arn:aws:s3:::${path}`,
@@ -145,3 +156,41 @@ describe("what nodes may fetch at boot, by a simulator of IAM", function () {
 function actionsOf(statements: readonly Statement[]): readonly string[] {
     return [...new Set(statements.flatMap(({ Action }) => Action))].sort();
 }
+
+describe("what alarms and the audit log may use, by a simulator of IAM", function () {
+    this.timeout(600_000);
+
+    it("is one topic, and keys only through SNS or CloudWatch Logs", async function () {
+        const simulator = foundOrSkip(this, await findSimulator());
+        const publish = (resource: string) => ({
+            identityPolicy: PUBLISHER,
+            action: "sns:Publish",
+            resource,
+            context: {},
+        });
+        const useKey = (identityPolicy: object, service?: string, resource = OWN_KEY) =>
+            ["kms:Decrypt", "kms:GenerateDataKey"].map((action) => ({
+                identityPolicy,
+                action,
+                resource,
+                resourcePolicy: DEFAULT_KEY_POLICY,
+                context: {
+                    ...(service !== undefined && { "kms:ViaService": `${service}.eu-west-3.amazonaws.com` }),
+                },
+            }));
+        const allowed = [publish(TOPIC), ...useKey(PUBLISHER, "sns"), ...useKey(AUDIT, "logs")];
+        const denied = [
+            publish(`${TOPIC}-2`),
+            ...useKey(PUBLISHER),
+            ...useKey(PUBLISHER, "s3"),
+            ...useKey(AUDIT),
+            ...useKey(AUDIT, "logs", `${OWN_KEY}0`),
+        ];
+        const principal = "arn:aws:iam::123456789012:role/vault";
+        const attempts = [...allowed, ...denied].map((call) => ({ principal, ...call }));
+        assert.deepEqual(await simulate(simulator, attempts), [
+            ...allowed.map(() => "Allowed"),
+            ...denied.map(() => "ImplicitlyDenied"),
+        ]);
+    });
+});
