@@ -22,9 +22,9 @@ const ROLE_COUNTS: Readonly<Record<string, number>> = {
     DevelopmentVault: 1,
     FederatedCredentials: 3,
     SshCertificates: 2,
-    SshKeyRotation: 1,
-    VaultBackup: 6,
-    VaultCluster: 2,
+    SshKeyRotation: 2,
+    VaultBackup: 7,
+    VaultCluster: 3,
 };
 
 let base: Readonly<Record<string, Bag>>;

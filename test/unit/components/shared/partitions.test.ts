@@ -69,6 +69,7 @@ describe.each(PARTITIONS)("in %s", (partition, dnsSuffix, region, ec2, signIn) =
             `s3.${region}.amazonaws.com`,
             "secretsmanager.amazonaws.com",
             `secretsmanager.${region}.amazonaws.com`,
+            `sns.${region}.amazonaws.com`,
             "sts.amazonaws.com",
         ]);
     });
