@@ -1060,6 +1060,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 },
                 lists: { plain: true, kind: "table", each: { kind: "text", plain: true } },
                 bucketName: { plain: true, kind: "text" },
+                region: { plain: true, kind: "text" },
                 vpcEndpointIds: { kind: "list", each: { kind: "text" } },
                 adopt: { plain: true, kind: "boolean" },
             },

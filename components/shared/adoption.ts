@@ -5,6 +5,7 @@ import { z } from "zod";
 import { tryParseJson } from "../../provider/shared/json";
 import { canRunProviders, hasTestingMocks } from "../../provider/engine/classes/engine";
 import { replaceOptions } from "../../provider/engine/classes/internals";
+import { warn } from "./warn";
 
 /** Returns the id of the existing AWS object for a child, or undefined if the child should be created. */
 export type FindId = (child: pulumi.ResourceTransformArgs) => Promise<string | undefined>;
@@ -37,6 +38,25 @@ export async function ignoreNotFound<T>(lookup: Promise<T>): Promise<T | undefin
             return undefined;
         throw error;
     }
+}
+
+/**
+ * Looks for an object that an earlier stack may have retained, before it is created. A failed lookup only warns,
+ * because AWS itself refuses to create the object twice.
+ */
+export async function findRetained<T>(
+    parent: pulumi.Resource,
+    { what, permission, remedy }: Readonly<Record<"what" | "permission" | "remedy", string>>,
+    lookUp: () => Promise<T>,
+): Promise<Partial<T> | undefined> {
+    if (!canRunProviders()) return undefined;
+    return ignoreNotFound(lookUp()).catch(() => {
+        warn(
+            `Could not check whether ${what} exists already, which needs ${permission}. If it does, its creation will fail. ${remedy}`,
+            parent,
+        );
+        return undefined;
+    });
 }
 
 /** Returns the key id in a KMS key's ARN, which is the id that the AWS provider uses. */

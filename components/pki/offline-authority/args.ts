@@ -102,14 +102,20 @@ export interface RevocationArgs {
     /**
      * The name of an S3 bucket to create, which serves the lists to everyone. `url` must lead to it, for example
      * "http://<bucketName>.s3.<region>.amazonaws.com". Default: none; serve the output `revocationLists` yourself.
+     * `destroy` leaves the bucket and its lists, because certificates still name them.
      */
     bucketName?: string;
+    /** The bucket's region, for a stack that takes it over from another region. Default: the AWS provider's. */
+    region?: string;
     /**
      * Serves the bucket only through these VPC endpoints, for an account that blocks public buckets. Requires
      * `bucketName`. Default: no limit.
      */
     vpcEndpointIds?: pulumi.Input<pulumi.Input<string>[]>;
-    /** Whether to import the existing bucket, after a lost state. One with a policy of yours is refused. Default: false. */
+    /**
+     * Whether to import the existing bucket, after a lost state or a `destroy`. One with a policy of yours is refused.
+     * Default: false.
+     */
     adopt?: boolean;
 }
 

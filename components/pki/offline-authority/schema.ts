@@ -3,6 +3,7 @@ import { z } from "zod";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { normaliseListFolder } from "../../../provider/pki/offline/list-address";
 import { parseRevocationList } from "../../../provider/pki/x509/revocation-list";
+import { regionField } from "../../shared/arguments/aws-fields";
 import { parsedText, textField } from "../../shared/arguments/fields";
 import { ifKnown, isGiven, refuseIf, rule, type Refuse } from "../../shared/arguments/rules";
 import { schemaFor } from "../../shared/arguments/schema";
@@ -23,6 +24,7 @@ const revocationSchema = schemaFor<RevocationArgs>()
             z.string(),
             parsedText((content) => parseRevocationList(content, "lists")),
         ),
+        region: regionField,
         bucketName: textField(
             /^(?!.*\.\.)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/,
             "Invalid name. Use 3 to 63 lower-case letters, digits, dots and hyphens.",
@@ -35,6 +37,11 @@ const revocationSchema = schemaFor<RevocationArgs>()
                 (!isGiven(args, "bucketName") || args.vpcEndpointIds?.length === 0),
             "vpcEndpointIds",
             "It needs `bucketName`, and at least one endpoint. Add those, or leave it out.",
+        ),
+        refuseIf(
+            (args) => isGiven(args, "region") && !isGiven(args, "bucketName"),
+            "region",
+            "It needs `bucketName`. Add that, or leave it out.",
         ),
         rule(({ url, bucketName }, refuse) => {
             const { hostname } = new URL(normaliseListFolder(url));

@@ -9,6 +9,7 @@ import { readLastUpdate } from "../vault-pki/last-update";
 import { VaultReader } from "../ownership/reader";
 import { lookUpNamespace } from "../vault-pki/namespace";
 import { loadVault } from "../vault-pki/vault";
+import { tieToCluster } from "../cluster-contents";
 import { SIGN_IN_UNCHECKED, alignPeople, describeGates } from "./access";
 import type { VaultAccessArgs, WorkloadsByLabel } from "./args";
 import type { AccessContext } from "./auth-mount";
@@ -39,7 +40,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
     public readonly namespace: pulumi.Output<string>;
 
     constructor(name: string, args: VaultAccessArgs<Workloads>, opts?: pulumi.ComponentResourceOptions) {
-        super({ type: "portcullis:index:VaultAccess" }, name, opts);
+        super({ type: "portcullis:index:VaultAccess" }, name, tieToCluster(args, opts));
         const parsed = this.parseArgs<VaultAccessArgs, z.output<typeof accessSchema>>(args, accessSchema);
         loadVault("VaultAccess");
         const settings = resolveAccessSettings(parsed);

@@ -367,8 +367,9 @@ export interface VaultBackupArgs {
      */
     deletionProtection?: boolean;
     /**
-     * Imports the existing bucket, its key and the drill's role after the stack's state was lost. Remove this argument
-     * after that deployment. Only what a VaultBackup made is imported. Default: false.
+     * Imports the existing bucket, its key and the drill's role after the stack's state was lost, or the copy that a
+     * `destroy` left. Remove this argument after that deployment.
+     * Only what a VaultBackup made is imported. Default: false.
      */
     adopt?: boolean;
     /** Tags for the resources on AWS. Default: none. */

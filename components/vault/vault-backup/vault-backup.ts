@@ -6,7 +6,7 @@ import { ProtectionAnchor } from "../../shared/anchor";
 import { createInputGate } from "../../shared/guard";
 import { isObject } from "../../shared/arguments/type-guards";
 import { createAwsBackup } from "./aws-backup";
-import { createBackupIdFinder } from "./storage/adoption";
+import { createBackupIdFinder, refuseRetainedCopy } from "./storage/adoption";
 import type { VaultBackupArgs } from "./args";
 import { checkAgainstDeployed } from "./update-checks";
 import { drillRoleName } from "./storage/identity";
@@ -86,9 +86,11 @@ export class VaultBackup extends Component {
         const settings = resolveBackupSettings(name, parsed);
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
         const gate = createInputGate(
-            resolvePlanned(parsed).then(() => checkAgainstDeployed(context, parsed, settings.copy)),
+            resolvePlanned(parsed)
+                .then(() => checkAgainstDeployed(context, parsed, settings.copy))
+                .then(() => context.guard(() => refuseRetainedCopy(context, parsed, settings))),
         );
-        const lookUpId = createBackupIdFinder(this, name, settings);
+        const lookUpId = createBackupIdFinder(context, settings);
         findId = (child) => context.guard(() => lookUpId(child));
         const workloads = new Workloads(context, parsed, settings, gate, loadSnapshotProgram());
         const onAws = isOnAws ? createAwsBackup(context, parsed, settings, gate, workloads) : undefined;

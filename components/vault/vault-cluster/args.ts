@@ -263,7 +263,8 @@ export interface VaultClusterArgs extends LockoutArgs {
      * Whether to refuse a deployment that would delete or replace the KMS key, the Auto Scaling group or its hooks, the
      * load balancer or its listener, or the DNS record. The group's nodes hold the data, and without the key no node
      * can unseal and no backup can be restored. To delete the cluster, set this to false, run `pulumi up`, and then
-     * destroy. KMS still keeps the key for 30 days. Default: true.
+     * destroy. The key and its replicas stay in KMS, except a development cluster's regional key.
+     * Default: true.
      */
     deletionProtection?: boolean;
     /**
@@ -273,7 +274,8 @@ export interface VaultClusterArgs extends LockoutArgs {
     adopt?: boolean;
     /**
      * ARN of the seal key of a former cluster whose Auto Scaling group is gone. The key is imported instead of creating
-     * a new one, so that the new nodes can restore that cluster's snapshots. Default: none.
+     * a new one, so that the new nodes can restore that cluster's snapshots. With the cluster's own key, it takes
+     * back the replica of a region that returns to `seal.replicaRegions`. Default: none.
      */
     adoptKeyArn?: string;
     /**

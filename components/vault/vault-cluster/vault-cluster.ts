@@ -1,6 +1,7 @@
 /** Defines the VaultCluster component: OpenBao or Vault nodes on spot instances, behind an internal load balancer. */
 import * as pulumi from "@pulumi/pulumi";
 import { CLUSTER_UNCHECKED, describeClusterAccess, readDeployedNetwork } from "./access";
+import { registerClusterUrl } from "../cluster-contents";
 import { createIdFinder } from "./adoption";
 import type { VaultClusterArgs } from "./args";
 import { type ClusterPlan, planCluster } from "./plan";
@@ -100,6 +101,7 @@ export class VaultCluster extends GateComponent {
         this.url = pulumi
             .all(dnsRecords.map(({ urn }) => urn))
             .apply(() => `https://${plan.settings.serverName}:${PORTS.api}`);
+        registerClusterUrl(this.url, this);
         this.loadBalancerDnsName = balancer.loadBalancer.dnsName;
         this.autoScalingGroupName = group.name;
         this.kmsKeyArn = sealKey.arn;

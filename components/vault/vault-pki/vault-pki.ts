@@ -5,6 +5,7 @@ import type { IssuerLimits } from "../../kubernetes/api/issuer";
 import { ResourceChain, waitForCheck } from "../../shared/chain";
 import { checkStillSigned } from "../../pki/keep-signed";
 import type { SignIssuer } from "../../pki/offline-authority/development";
+import { tieToCluster } from "../cluster-contents";
 import { declareAppRoleAccess, listSecretIdExpiries } from "./access-check";
 import type { AppRoleAccess } from "./auth/app-role";
 import type { VaultPkiArgs } from "./args";
@@ -76,7 +77,11 @@ export class VaultPki extends GateComponent {
         opts?: pulumi.ComponentResourceOptions,
         signIssuer?: SignIssuer,
     ) {
-        super({ type: "portcullis:index:VaultPki", isProtectedByDefault: false }, name, opts);
+        super(
+            { type: "portcullis:index:VaultPki", isProtectedByDefault: false },
+            name,
+            tieToCluster(args, opts),
+        );
         const parsed = this.parseArgs(args, pkiSchema);
         const { pkisecret } = loadVault();
         const settings = resolvePkiSettings(parsed);

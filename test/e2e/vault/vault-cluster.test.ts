@@ -337,7 +337,7 @@ describe("VaultCluster on the real engine", function () {
             assert.match(message, /example-vault-group.*protect/s);
         });
 
-        it("lets go of them where the program says so: instances first", async () => {
+        it("lets go of them where the program says so: instances first, and never the key", async () => {
             const free = program({ deletionProtection: false });
             await stack.up({ program: free });
             const from = record().length;
@@ -345,7 +345,8 @@ describe("VaultCluster on the real engine", function () {
             const deleted = record()
                 .slice(from)
                 .map(({ urn }) => urn.slice(urn.lastIndexOf("::") + 2));
-            assert.equal(deleted.length, WHOLE - OURS);
+            assert.equal(deleted.length, WHOLE - OURS - 1);
+            assert.ok(!deleted.includes(`${CLUSTER}-key`));
             assert.deepEqual(deleted.slice(0, 2).sort(), [`${CLUSTER}-join`, `${CLUSTER}-leave`]);
             assert.equal(deleted[2], `${CLUSTER}-group`);
         });

@@ -258,8 +258,10 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
         const KeyId = keyArn.split("/").at(-1);
         await stack.up({ program: program({ deletionProtection: false }), outputs: false });
         await stack.destroy();
-        for (const action of ["CancelKeyDeletion", "EnableKey"])
-            await callJson(aws.url, "kms", `TrentService.${action}`, { KeyId });
+        assert.match(
+            JSON.stringify(await callJson(aws.url, "kms", "TrentService.DescribeKey", { KeyId })),
+            /KeyState\W+Enabled/,
+        );
         assert.match(
             await refusalOf({ adoptKeyArn: await createKey(aws.url) }),
             /adoptKeyArn: .* is not a seal key/,

@@ -2,9 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PublishedList } from "../../../../provider/pki/trust-record";
 import { invalidInput } from "../../../../provider/shared/errors";
-import { ignoreNotFound, listStatementIds } from "../../../shared/adoption";
+import { findRetained, ignoreNotFound, listStatementIds } from "../../../shared/adoption";
 import { createAwsLoader } from "../../../shared/aws";
 import { policyDocument } from "../../../shared/iam-policies";
+import type { DeployedContext } from "../../../shared/labels";
 import { warn } from "../../../shared/warn";
 import type { RevocationArgs } from "../args";
 
@@ -14,38 +15,83 @@ const aws = createAwsLoader(
 );
 
 const STATEMENT_ID = "ReadLists";
+const OTHER_BUCKET = "Give another `bucketName`, or leave it out and serve the lists yourself.";
+
+interface BucketPlace {
+    readonly bucket: string;
+    readonly region?: string;
+}
+
+function isOwnPolicy(policy: string): boolean {
+    return listStatementIds(policy).join() === STATEMENT_ID;
+}
 
 /** Refuses to import a bucket that an OfflineAuthority did not set up: its policy would be replaced by a public one. */
-async function assertOwnBucket(bucket: string, parent: pulumi.Resource): Promise<void> {
-    const lookup = aws("s3/getBucketPolicy").getBucketPolicy({ bucket }, { parent });
+async function assertOwnBucket(place: BucketPlace, parent: pulumi.Resource): Promise<void> {
+    const { bucket } = place;
+    const lookup = aws("s3/getBucketPolicy").getBucketPolicy(place, { parent });
     const found: { readonly policy?: string } | undefined = await ignoreNotFound(lookup);
     if (found === undefined) {
         const message = `revocation.adopt: The bucket ${bucket} has no policy, so it may not be this authority's. The update makes its .crl files public, and replaces its block of public access. If others use it, give another \`bucketName\`.`;
         warn(message, parent);
     }
     // The answer is empty in a preview in which the provider's configuration is unknown.
-    if (found?.policy === undefined || listStatementIds(found.policy).join() === STATEMENT_ID) return;
+    if (found?.policy === undefined || isOwnPolicy(found.policy)) return;
     throw invalidInput(
         "revocation.adopt",
         `The policy of the bucket ${bucket} has statements that OfflineAuthority did not write, and would delete.`,
-        "Give another `bucketName`, or leave it out and serve the lists yourself.",
+        OTHER_BUCKET,
+    );
+}
+
+/** Refuses to create a bucket that exists, with the remedy that S3's own error lacks. */
+async function assertBucketIsNew(place: BucketPlace, parent: pulumi.Resource): Promise<void> {
+    const remedy =
+        "If no other stack publishes there, set `revocation.adopt: true` for one update, and `revocation.region` if the bucket is in another region.";
+    const search = { what: `the bucket ${place.bucket}`, permission: "s3:GetBucketPolicy", remedy };
+    const found = await findRetained(parent, search, () =>
+        aws("s3/getBucketPolicy").getBucketPolicy(place, { parent }),
+    );
+    if (found?.policy === undefined) return;
+    throw invalidInput(
+        "revocation.bucketName",
+        `The bucket ${place.bucket} exists already, and is not in this stack's state.`,
+        isOwnPolicy(found.policy)
+            ? `A destroy leaves it, because certificates name it. ${remedy}`
+            : OTHER_BUCKET,
     );
 }
 
 /** Returns the resources that must exist before a client can fetch the lists. */
 export async function declareListBucket(
-    name: string,
-    { url: folder, bucketName, vpcEndpointIds, adopt = false }: RevocationArgs,
+    { name, readChildren }: DeployedContext,
+    { url: folder, bucketName, region: givenRegion, vpcEndpointIds, adopt = false }: RevocationArgs,
     lists: readonly PublishedList[],
     parent: pulumi.Resource,
 ): Promise<pulumi.Resource[]> {
     if (bucketName === undefined) return [];
-    if (adopt) await assertOwnBucket(bucketName, parent);
-    const { arn, bucket, region } = new (aws("s3/bucket").Bucket)(
-        `${name}-lists`,
-        { bucket: bucketName },
-        { parent, ...(adopt && { import: bucketName }) },
+    const inRegion = givenRegion === undefined ? {} : { region: givenRegion };
+    const place = { bucket: bucketName, ...inRegion };
+    const stored = (await readChildren(true)).find(
+        ({ suffix, outputs }) => suffix === "lists" && outputs.bucket === bucketName,
     );
+    const storedRegion = stored?.outputs.region;
+    if (typeof storedRegion === "string" && storedRegion !== (givenRegion ?? storedRegion))
+        throw invalidInput(
+            "revocation.region",
+            `The bucket ${bucketName} is in ${storedRegion}, and S3 cannot move it.`,
+            "Give that region.",
+        );
+    if (adopt) await assertOwnBucket(place, parent);
+    else if (stored === undefined) await assertBucketIsNew(place, parent);
+    // Certificates name the lists' address for as long as they are valid, whatever becomes of the stack.
+    const options = { parent, retainOnDelete: true };
+    const importId = givenRegion === undefined ? bucketName : `${bucketName}@${givenRegion}`;
+    const { arn, bucket, region } = new (aws("s3/bucket").Bucket)(`${name}-lists`, place, {
+        ...options,
+        // The stored id has no region, so Pulumi would take the import id for another bucket.
+        ...(adopt && stored === undefined && { import: importId }),
+    });
     const [, namedRegion] = /\.s3\.(?:dualstack\.)?([a-z0-9-]+)\.amazonaws\./.exec(folder) ?? [];
     region.apply((actual: string | undefined) => {
         if (namedRegion !== undefined && actual !== undefined && actual !== namedRegion)
@@ -59,12 +105,13 @@ export async function declareListBucket(
         `${name}-lists-access`,
         {
             bucket,
+            ...inRegion,
             blockPublicAcls: true,
             ignorePublicAcls: true,
             blockPublicPolicy: false,
             restrictPublicBuckets: false,
         },
-        { parent },
+        options,
     );
     const policy = pulumi.all([arn, pulumi.output(vpcEndpointIds ?? [])]).apply(([bucketArn, endpoints]) =>
         JSON.stringify(
@@ -87,16 +134,21 @@ export async function declareListBucket(
         const key = new URL(url).pathname.slice(1);
         const object = {
             bucket,
+            ...inRegion,
             key,
             contentBase64: der,
             contentType: "application/pkix-crl",
             cacheControl: "max-age=300",
         };
-        return new (aws("s3/bucketObjectv2").BucketObjectv2)(`${name}-list-${key}`, object, { parent });
+        return new (aws("s3/bucketObjectv2").BucketObjectv2)(`${name}-list-${key}`, object, options);
     });
     const { BucketPolicy } = aws("s3/bucketPolicy");
     return [
-        new BucketPolicy(`${name}-lists-policy`, { bucket, policy }, { parent, dependsOn: access }),
+        new BucketPolicy(
+            `${name}-lists-policy`,
+            { bucket, ...inRegion, policy },
+            { ...options, dependsOn: access },
+        ),
         ...objects,
     ];
 }

@@ -31,7 +31,7 @@ export async function publishTrust(
         mode === "development" ? [] : await checkTrust(parent, context, trust, deployed, allowOutage);
     if (revocation === undefined && trust.roots.length === 0) return { lists, history, resources: [] };
     const dependsOn = await guard(() =>
-        revocation ? declareListBucket(name, revocation, lists, parent) : [],
+        revocation ? declareListBucket(context, revocation, lists, parent) : [],
     );
     const inUse = trust.inUse.length === 0 ? undefined : [...trust.inUse];
     const planned = { roots: joinRoots(trust.roots), lists, bucketName: trust.bucketName, inUse };

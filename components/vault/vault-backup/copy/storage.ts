@@ -28,7 +28,11 @@ export function createCopyStorage(
         .all([original, settings.bucketName])
         .apply(([first, bucketName]) => ({ ...first, bucketName, region }));
     if (kmsKeyArn !== undefined) return { settings, location, kmsKeyArn: gate(kmsKeyArn), bucketConfig: [] };
-    const copyContext = { ...context, name: `${context.name}-copy` };
+    const copyContext = {
+        ...context,
+        name: `${context.name}-copy`,
+        retention: { retainOnDelete: true } as const,
+    };
     // The key's policy stays known while the bucket's name is not.
     const keyScope = original.apply((first) => ({ ...first, region }));
     const { key, bucketConfig } = createBackupStorage(copyContext, location, settings, objectLock, keyScope);

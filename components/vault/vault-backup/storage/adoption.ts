@@ -2,10 +2,18 @@
 import * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError } from "../../../../provider/shared/invalid-args";
 import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
-import { parseKmsKeyId, ignoreNotFound, listStatementIds, type FindId } from "../../../shared/adoption";
+import {
+    findRetained,
+    parseKmsKeyId,
+    ignoreNotFound,
+    listStatementIds,
+    type FindId,
+} from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import { readLastOutputs } from "../../../shared/state/read-state";
+import type { Context } from "../../../shared/component";
+import type { ReadChildren } from "../../../shared/state/find-deployment";
 import { warn } from "../../../shared/warn";
+import type { VaultBackupArgs } from "../args";
 import { aws } from "./aws";
 import { drillRoleName, ROLE_DESCRIPTIONS } from "./identity";
 import { buildBucketPolicy } from "./policies";
@@ -26,15 +34,48 @@ function findForeignPolicyProblem(bucketName: string, policy: string): string | 
     return `The policy of the bucket ${bucketName} has statements that VaultBackup did not write, and would delete: ${joinNamesTruncated(foreignIds, 5)}. Remove them from the policy first.`;
 }
 
-/** Creates the lookup of import ids. Snapshots need their KMS key, so a bucket is never imported without it. */
+async function hasBucket(readChildren: ReadChildren, suffix: string, bucketName: string): Promise<boolean> {
+    return (await readChildren(true)).some(
+        (child) => child.suffix === suffix && child.outputs.bucket === bucketName,
+    );
+}
+
+/**
+ * Refuses to create a copy's bucket that exists. S3 would refuse too, but only after the stack has got a new key.
+ * @internal
+ */
+export async function refuseRetainedCopy(
+    { parent, name, readChildren }: Omit<Context, "tags">,
+    { adopt, copyTo }: Pick<VaultBackupArgs, "adopt" | "copyTo">,
+    { copy }: BackupSettings,
+): Promise<void> {
+    if (copy === undefined || adopt === true || copyTo?.kmsKeyArn !== undefined) return;
+    const bucket = await valueIfKnown(pulumi.output(copy.bucketName));
+    if (bucket === undefined || (await hasBucket(readChildren, "copy-bucket", bucket))) return;
+    const remedy =
+        "If no other stack manages it, set adopt: true for one update; its snapshots are then pruned as new ones arrive. Otherwise give another copyTo.bucketName.";
+    const search = { what: "the bucket of copyTo", permission: "s3:GetBucketPolicy", remedy };
+    const found = await findRetained(parent, search, () =>
+        aws("s3/getBucketPolicy").getBucketPolicy({ bucket, region: copy.region }, { parent }),
+    );
+    if (found?.policy === undefined) return;
+    const reason =
+        findForeignPolicyProblem(bucket, found.policy) ??
+        `The bucket ${bucket} exists already, as after a destroy, which leaves it. ${remedy}`;
+    throw invalidArgsError("VaultBackup", name, [{ property: "copyTo", reason }]);
+}
+
+/**
+ * Creates the lookup of import ids. Snapshots need their KMS key, so a bucket is never imported without it.
+ * @internal
+ */
 export function createBackupIdFinder(
-    parent: pulumi.ComponentResource,
-    name: string,
+    { parent, name, readChildren }: Omit<Context, "tags">,
     settings: BackupSettings,
 ): FindId {
     const buckets = [
-        { prefix: name, output: "bucketName", place: settings },
-        { prefix: `${name}-copy`, output: "copyBucketName", place: settings.copy },
+        { prefix: name, suffix: "bucket", place: settings },
+        { prefix: `${name}-copy`, suffix: "copy-bucket", place: settings.copy },
     ];
     const refuse = (reason: string): never => {
         throw invalidArgsError("VaultBackup", name, [{ property: "adopt", reason }]);
@@ -60,7 +101,7 @@ export function createBackupIdFinder(
         if (bucketName === undefined) return undefined;
         // Skip the import if the stack already has the bucket and key. If the import id's format differed from the
         // stored id's, Pulumi would replace the resource, which deletes it.
-        if ((await readLastOutputs(parent))[bucket.output] === bucketName) return undefined;
+        if (await hasBucket(readChildren, bucket.suffix, bucketName)) return undefined;
         const lookup = aws("s3/getBucketPolicy").getBucketPolicy({ bucket: bucketName, region }, { parent });
         const policy = (await ignoreNotFound(lookup))?.policy;
         // A bucket without a policy is not imported, and the AWS provider refuses to create it again.

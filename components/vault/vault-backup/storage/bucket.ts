@@ -13,6 +13,11 @@ import { buildBucketPolicy, buildBackupKeyPolicy, type BackupLocation } from "./
 /** The longest waiting period that KMS allows before it deletes a key. */
 const DELETION_WINDOW_DAYS = 30;
 
+interface StorageContext extends ComponentContext {
+    /** Set for a bucket that outlives the stack, with its key and its configuration. */
+    readonly retention?: { readonly retainOnDelete: true };
+}
+
 export interface Storage {
     readonly bucket: Bucket;
     readonly key: Key;
@@ -25,14 +30,14 @@ export interface Storage {
  * that fails on the bucket would still delete the key and the configuration.
  */
 export function createBackupStorage(
-    context: ComponentContext,
+    context: StorageContext,
     location: pulumi.Output<BackupLocation>,
     settings: Pick<CopySettings, "bucketName" | "region" | "noncurrentDays">,
     objectLock: ObjectLockArgs | undefined,
     keyScope: pulumi.Output<ArnScope> = location,
 ): Storage {
     const { name, tags } = context;
-    const protectedOpts = { parent: context.parent, ...context.protection };
+    const protectedOpts = { parent: context.parent, ...context.protection, ...context.retention };
     const key = createBackupKey(context, keyScope, settings.region);
     const bucket = new (aws("s3/bucket").Bucket)(
         `${name}-bucket`,
@@ -106,8 +111,8 @@ export function createBackupStorage(
         new (aws("s3/bucketObjectLockConfiguration").BucketObjectLockConfiguration)(
             `${name}-object-lock`,
             { ...bucketArgs, rule: { defaultRetention: { mode: objectLock.mode, days: objectLock.days } } },
-            // Not protected, so that users can remove `objectLock`. The protected bucket policy depends on this
-            // resource, which keeps `destroy` from deleting it.
+            // Neither protected nor retained, so that users can remove `objectLock`. The protected bucket policy
+            // depends on this resource, which keeps `destroy` from deleting it.
             { parent: context.parent, deletedWith: bucket, dependsOn: [versioning] },
         );
     const locks = lock ? [lock] : [];
@@ -125,7 +130,7 @@ export function createBackupStorage(
 }
 
 /** Creates the KMS key. It is protected, because no snapshot can be read without it. */
-function createBackupKey(context: ComponentContext, location: pulumi.Output<ArnScope>, region: string): Key {
+function createBackupKey(context: StorageContext, location: pulumi.Output<ArnScope>, region: string): Key {
     return new (aws("kms/key").Key)(
         `${context.name}-key`,
         {
@@ -136,6 +141,6 @@ function createBackupKey(context: ComponentContext, location: pulumi.Output<ArnS
             policy: location.apply((scope) => JSON.stringify(buildBackupKeyPolicy(scope))),
             tags: context.tags,
         },
-        { parent: context.parent, ...context.protection },
+        { parent: context.parent, ...context.protection, ...context.retention },
     );
 }

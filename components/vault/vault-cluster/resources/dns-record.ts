@@ -1,11 +1,14 @@
 /** Creates the alias record that points VaultCluster's `serverName` at its load balancer, in a private hosted zone. */
 import * as pulumi from "@pulumi/pulumi";
 import type { GetZoneResult } from "@pulumi/aws/route53/getZone";
+import { z } from "zod";
+import { replaceOptions } from "../../../../provider/engine/classes/internals";
 import { invalidArgsError } from "../../../../provider/shared/invalid-args";
 import { ignoreNotFound } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
+import { withTransform, type TransformOptions } from "../../vault-pki/transforms";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import { readBalancer, withPermissionHint } from "../aws-lookups";
@@ -16,6 +19,12 @@ import type { Balancer } from "./balancer";
 const RECORD_SUFFIX = "dns";
 const ZONE_PERMISSIONS = "route53:ListHostedZones, route53:GetHostedZone and route53:ListTagsForResource";
 
+const storedRecordSchema = z.object({
+    zoneId: z.string(),
+    name: z.string(),
+    aliases: z.tuple([z.object({ name: z.string() })]),
+});
+
 export interface RecordSources {
     readonly existing: pulumi.Output<ExistingCluster>;
     readonly vpcId: pulumi.Output<string>;
@@ -25,6 +34,11 @@ export interface RecordSources {
 interface RecordName {
     readonly zoneId: string;
     readonly serverName: string;
+}
+
+interface LiveRecord {
+    readonly type: string;
+    readonly aliasTarget?: { readonly dnsName?: string };
 }
 
 /** Returns the record, or nothing without `privateZoneId`, as a list of dependencies. */
@@ -60,7 +74,7 @@ export function createDnsRecords(
             // `assertNameIsFree` only lets an alias of this cluster's own balancer pass.
             allowOverwrite: true,
         },
-        { parent: context.parent, ...context.protection },
+        { parent: context.parent, ...context.protection, ...retainIfTakenOver(context) },
     );
     return [alias];
 }
@@ -130,27 +144,62 @@ async function assertNameIsFree(
     const children = await context.readChildren();
     const deployed = children.find(({ suffix }) => suffix === RECORD_SUFFIX)?.outputs;
     if (deployed?.zoneId === zoneId && deployed.name === serverName) return;
-    const query = { zoneId, nameRegex: `^${serverName.replaceAll(".", "\\.")}\\.?$` };
-    const { resourceRecordSets } = await withPermissionHint(
-        "route53:ListResourceRecordSets",
-        aws("route53/getRecords").getRecords(query, { parent }),
-    );
-    // The provider leaves out an empty list, and the alias target of other records, although its types have them.
-    const records = (resourceRecordSets as typeof resourceRecordSets | undefined) ?? [];
-    const record = records.find(({ type }) => type === "A" || type === "CNAME");
+    const record = await findRecord(parent, { zoneId, serverName });
     if (record === undefined) return;
-    const target = (record.aliasTarget as typeof record.aliasTarget | undefined)?.dnsName;
     const balancer = group && (await readBalancer(parent, group));
-    const isOwnAlias =
-        record.type === "A" &&
-        target !== undefined &&
-        balancer !== undefined &&
-        normalizeDnsName(target).replace(/^dualstack\./, "") === normalizeDnsName(balancer.dnsName);
-    if (isOwnAlias) return;
+    if (isAliasOf(record, balancer?.dnsName)) return;
     refuse(
         context,
         `The zone already has ${record.type === "A" ? "an A" : "a CNAME"} record for ${serverName}. If it leads to this cluster, turn it into an alias of the load balancer, as "From a record of your own" in docs/vault-aws.md shows. Otherwise delete it, or choose another \`serverName\`.`,
     );
+}
+
+async function findRecord(
+    parent: pulumi.Resource,
+    { zoneId, serverName }: RecordName,
+): Promise<LiveRecord | undefined> {
+    const query = { zoneId, nameRegex: `^${serverName.replaceAll(".", "\\.")}\\.?$` };
+    // The provider leaves out an empty list, and the alias target of other records, although its types have them.
+    const found: { readonly resourceRecordSets?: readonly LiveRecord[] } = await withPermissionHint(
+        "route53:ListResourceRecordSets",
+        aws("route53/getRecords").getRecords(query, { parent }),
+    );
+    return found.resourceRecordSets?.find(({ type }) => type === "A" || type === "CNAME");
+}
+
+function isAliasOf({ type, aliasTarget }: LiveRecord, balancerName: string | undefined): boolean {
+    const target = aliasTarget?.dnsName;
+    if (type !== "A" || target === undefined || balancerName === undefined) return false;
+    return normalizeDnsName(target).replace(/^dualstack\./, "") === normalizeDnsName(balancerName);
+}
+
+/**
+ * The provider deletes a record by its name, wherever it leads by then, and `destroy` runs no program. So each update
+ * that leaves the record unprotected looks, and retains one that another cluster has taken over.
+ */
+function retainIfTakenOver(context: ClusterContext): TransformOptions {
+    if (context.protection.protect === true) return {};
+    const decision = context.guard(() => mayBeTakenOver(context));
+    return withTransform(async (child) =>
+        (await decision) ? replaceOptions(child, { ...child.opts, retainOnDelete: true }) : undefined,
+    );
+}
+
+async function mayBeTakenOver({ parent, readChildren }: ClusterContext): Promise<boolean> {
+    const deployed = (await readChildren()).find(({ suffix }) => suffix === RECORD_SUFFIX);
+    const stored = storedRecordSchema.safeParse(deployed?.outputs).data;
+    if (stored === undefined) return false;
+    const { zoneId, name, aliases } = stored;
+    const problem = await ignoreNotFound(findRecord(parent, { zoneId, serverName: name })).then(
+        (record) =>
+            record === undefined || isAliasOf(record, aliases[0].name)
+                ? undefined
+                : "no longer leads to this cluster, so a destroy will leave it. If it should lead here, run `pulumi up --refresh`",
+        () =>
+            "cannot be read, so a destroy will leave it. Allow route53:ListResourceRecordSets, and run `pulumi up` again",
+    );
+    if (problem !== undefined) warn(`VaultCluster: the DNS record of ${name} ${problem}.`, parent);
+    return problem !== undefined;
 }
 
 /** This is only a warning: clients may be in another VPC, or the same deployment may add the association. */

@@ -30,9 +30,8 @@ export interface SealKeyInputs {
 }
 
 /**
- * Creates the seal key and its replicas, unless the user gives a key. It uses `protect` rather than `retainOnDelete`,
- * which would leave the key's policy and rotation unmanaged. With `deletionProtection: false` the key can be deleted,
- * and KMS then allows 30 days to cancel.
+ * Creates the seal key and its replicas, unless the user gives a key. Only a development cluster's regional key is
+ * deleted with the stack: snapshots outlive the cluster, and replicas need their primary for rotation (docs/adr/0066).
  */
 export function createSealKey(
     context: ClusterContext,
@@ -63,6 +62,7 @@ export function createSealKey(
     const multiRegion = deployedArn.apply(
         (arn) => replicaRegions !== undefined || isMultiRegionKey(arn ?? "") || undefined,
     );
+    const isRetained = args.mode === "ha" || replicaRegions !== undefined;
     const key = new (aws("kms/key").Key)(
         `${context.name}-key`,
         {
@@ -73,7 +73,7 @@ export function createSealKey(
             policy,
             tags: context.tags,
         },
-        { parent: context.parent, ...context.protection },
+        { parent: context.parent, ...context.protection, ...(isRetained && { retainOnDelete: true }) },
     );
     return { arn: key.arn, replicaArns: createReplicas(context, args, arnScope, key) };
 }

@@ -9,6 +9,7 @@ import type { VaultClusterArgs } from "../args";
 import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
+import { checkNewReplica } from "./replicas";
 import { checkSealChange, type DeployedSeal } from "./rules";
 
 /** @param otherArn the key of the running nodes, or the one to adopt, for a stack that has none */
@@ -30,11 +31,11 @@ export function findDeployedSeal(
 
 /**
  * Returns the key that the cluster already has, if any.
- * @throws PortcullisError `InvalidInput` if `seal` would replace it, or delete a replica
+ * @throws PortcullisError `InvalidInput` if `seal` would replace it, drop a replica, or create one that exists
  */
 export async function inspectSeal(
     { name, parent, readChildren }: ClusterContext,
-    { seal = {}, adoptKeyArn }: VaultClusterArgs,
+    { seal = {}, adopt, adoptKeyArn }: VaultClusterArgs,
     { group }: ExistingCluster,
 ): Promise<DeployedSeal | undefined> {
     const deployed = findDeployedSeal(await readChildren(), adoptKeyArn ?? group?.settings?.kmsKeyArn);
@@ -43,6 +44,14 @@ export async function inspectSeal(
     const givenKey =
         kmsKeyArn === undefined ? undefined : { arn: await valueIfKnown(pulumi.output(kmsKeyArn)) };
     throwIfFailures("VaultCluster", name, checkSealChange(deployed, { givenKey, replicaRegions }));
+    if (adopt !== true && adoptKeyArn === undefined) {
+        const known = [deployed.arn.split(":")[3], ...deployed.replicas.map(({ region }) => region)];
+        const added = (replicaRegions ?? []).filter((region) => !known.includes(region));
+        const failures = await Promise.all(
+            added.map((region) => checkNewReplica(parent, deployed.arn, region)),
+        );
+        throwIfFailures("VaultCluster", name, failures.flat());
+    }
     if (givenKey !== undefined && givenKey.arn === undefined)
         warn(
             "VaultCluster: seal.kmsKeyArn is not known yet. If it is another key, `pulumi up` will refuse it.",

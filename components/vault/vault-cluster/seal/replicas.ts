@@ -1,7 +1,8 @@
 /** Creates the replicas of a multi-region seal key, and finds those to import. */
 import * as pulumi from "@pulumi/pulumi";
 import type { Key } from "@pulumi/aws/kms/key";
-import { ignoreNotFound, parseKmsKeyId } from "../../../shared/adoption";
+import type { CheckFailure } from "../../../../provider/engine/resource";
+import { findRetained, ignoreNotFound, parseKmsKeyId } from "../../../shared/adoption";
 import type { ArnScope } from "../../../shared/iam-policies";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import type { ClusterSettings } from "../schema";
@@ -43,10 +44,32 @@ export function createReplicas(
                 policy,
                 tags,
             },
-            { parent, ...protection },
+            // Another stack's cluster may be sealed by it.
+            { parent, ...protection, retainOnDelete: true },
         ).arn;
     };
     return pulumi.output(Object.fromEntries(replicaRegions.map((region) => [region, createReplica(region)])));
+}
+
+/** Refuses a new region in which KMS still has a replica of the key: it allows only one. */
+export async function checkNewReplica(
+    parent: pulumi.Resource,
+    primaryArn: string,
+    region: string,
+): Promise<readonly CheckFailure[]> {
+    const keyId = parseKmsKeyId(primaryArn);
+    const remedy = `To take it back, set adoptKeyArn: "${primaryArn}" for one update.`;
+    const search = { what: `a replica of the seal key in ${region}`, permission: "kms:DescribeKey", remedy };
+    const replica = await findRetained(parent, search, () =>
+        aws("kms/getKey").getKey({ keyId, region }, { parent }),
+    );
+    if (replica?.keyState === undefined) return [];
+    const cancel =
+        replica.keyState === "PendingDeletion"
+            ? ` Before that, run \`aws kms cancel-key-deletion --region ${region} --key-id ${keyId}\`.`
+            : "";
+    const reason = `The key already has a replica in ${region}, which is not in this stack's state. ${remedy}${cancel}`;
+    return [{ property: "seal.replicaRegions", reason }];
 }
 
 /** Returns the import id of the key's replica in the region, if KMS has one and the stack does not. */

@@ -81,7 +81,7 @@ export function checkSealChange(deployed: DeployedSeal, planned: PlannedSeal): r
         if (manager === "component")
             return refuse(
                 "seal.kmsKeyArn",
-                "which the component manages and would delete",
+                "which the component manages and would delete from the stack",
                 "Remove seal.kmsKeyArn",
             );
         if ((givenKey.arn ?? arn) === arn) return [];
@@ -99,6 +99,6 @@ export function checkSealChange(deployed: DeployedSeal, planned: PlannedSeal): r
         .filter(({ region }) => replicaRegions?.includes(region) !== true)
         .map(({ region, urn }) => ({
             property: "seal.replicaRegions",
-            reason: `The replica in ${region} would be deleted, and a cluster or a drill there may need it. List "${region}" again. To give the replica up, run \`pulumi state delete --force ${shellQuote(urn)}\`, which leaves it in KMS for you to delete.`,
+            reason: `The replica in ${region} would be deleted from the stack, and a cluster or a drill there may need it. List "${region}" again. To give the replica up, run \`pulumi state delete --force ${shellQuote(urn)}\`, which leaves it in KMS for you to delete.`,
         }));
 }

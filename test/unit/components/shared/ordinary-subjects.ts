@@ -38,7 +38,7 @@ export const UNTRIED: Readonly<Record<string, string>> = {
     "\\.adopt(Arn|KeyArn|Id)?$": "It imports what the simulation does not have.",
     "\\.deletionProtection$": "The rules are about the default protection.",
     "^(OfflineAuthority|VaultPki)\\.signed$": "Certificates must fit a request that only a deployment makes.",
-    "^(OfflineAuthority\\.revocation\\.(lists|vpcEndpointIds)|VaultMonitoring\\.revocationLists)$":
+    "^(OfflineAuthority\\.revocation\\.(lists|region|vpcEndpointIds)|VaultMonitoring\\.revocationLists)$":
         "They need signed lists or a bucket, which offline-authority/trust.test.ts has.",
     "^DevelopmentVault\\.(product|binary|image|instanceTypes|ui|subnetIds|clients|privateZoneId|enableSsm|permissionsBoundary|allowLockout)$":
         "It is only passed on to VaultCluster, where it is tried.",

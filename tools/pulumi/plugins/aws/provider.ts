@@ -159,6 +159,7 @@ export function invoke(token: string, inputs: unknown, region: string) {
         case "aws:kms/getKey:getKey":
         case "aws:lb/getLoadBalancer:getLoadBalancer":
         case "aws:lb/getTargetGroup:getTargetGroup":
+        case "aws:s3/getBucketPolicy:getBucketPolicy":
             return {};
         case "aws:cloudhsmv2/getCluster:getCluster": {
             const { clusterId } = asProperties(args);

@@ -9,6 +9,7 @@ import { OfflineAuthority, type OfflineAuthorityArgs } from "../../../../../sdk/
 import { NOW } from "../../../../support/pki/certificates";
 import { certified, makeTiers, SERVER_NAMES, signerOf, type Tiers } from "../../../../support/pki/tiers";
 import { childrenWith } from "../../../../support/shared/components/children";
+import { scriptProviders } from "../../vault/scripted-providers";
 
 type Change = Partial<OfflineAuthorityArgs>;
 
@@ -66,6 +67,7 @@ test.each<[string, () => Change]>([
         }),
     ],
     ["It needs `bucketName`", () => ({ revocation: { url, vpcEndpointIds: ["vpce-1"] } })],
+    ["region: It needs `bucketName`", () => ({ revocation: { url, region: "eu-west-3" } })],
     ["at least one endpoint", () => ({ revocation: { url, bucketName: "lists", vpcEndpointIds: [] } })],
     ["revocation.bucketName: Invalid name", () => ({ revocation: { url, bucketName: "Lists" } })],
 ])("refuses before it declares a child: %s", async (reason, getChange) => {
@@ -161,11 +163,27 @@ test("publishes the lists, and nothing else, before the certificates that name t
         "pki-lists-policy",
     ]);
     expect(await listDependencies("pki-lists-policy")).toEqual(["pki-lists-access"]);
+    const onAws = declared.filter(({ type }) => type.startsWith("aws:"));
+    expect(onAws.map(({ opts }) => opts.retainOnDelete)).toEqual([true, true, true, true]);
     const getInputs = (child: string) => resources.find(({ name }) => name === child)?.inputs;
     expect(getInputs("pki-lists-access")).toMatchObject({ blockPublicAcls: true, ignorePublicAcls: true });
     expect(JSON.parse(String(getInputs("pki-lists-policy")?.policy))).toMatchObject({
         Statement: [{ Action: ["s3:GetObject"], Resource: ["arn:aws:s3:::lists/*.crl"] }],
     });
+});
+
+test("names the way to take over a retained bucket, and then publishes in its region", async () => {
+    const program = (more: object) => () =>
+        declare({ signed: {}, revocation: { url, bucketName: "lists", ...more } }).stage;
+    const aws = scriptProviders({ getBucketPolicy: { policy: '{"Statement":[{"Sid":"ReadLists"}]}' } });
+    await expect(deploy(program({}), aws)).rejects.toThrow(/exists already.*revocation\.adopt: true/s);
+    expect(aws.changed).not.toContain("pki-lists");
+    const region = "eu-north-1";
+    const stack = await deploy(program({ region, adopt: true }), aws);
+    const onAws = stack.resources.filter(({ type }) => type.startsWith("aws:"));
+    expect(onAws.map(({ inputs }) => inputs.region)).toEqual([region, region, region]);
+    expect((await stack.preview(program({ region }), aws)).changes).toEqual([]);
+    await expect(stack.preview(program({ region: "eu-west-1" }), aws)).rejects.toThrow("cannot move");
 });
 
 test("adopts the lists' bucket unless others have written its policy", async () => {
