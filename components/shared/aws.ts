@@ -21,9 +21,15 @@ export interface AwsModules {
     readonly "ec2/getInstances": typeof import("@pulumi/aws/ec2/getInstances");
     readonly "ec2/getInstanceTypeOfferings": typeof import("@pulumi/aws/ec2/getInstanceTypeOfferings");
     readonly "ec2/getLaunchTemplate": typeof import("@pulumi/aws/ec2/getLaunchTemplate");
+    readonly "ec2/getNatGateways": typeof import("@pulumi/aws/ec2/getNatGateways");
+    readonly "ec2/getNetworkInterfaces": typeof import("@pulumi/aws/ec2/getNetworkInterfaces");
+    readonly "ec2/getRouteTable": typeof import("@pulumi/aws/ec2/getRouteTable");
     readonly "ec2/getSubnet": typeof import("@pulumi/aws/ec2/getSubnet");
+    readonly "ec2/getVpc": typeof import("@pulumi/aws/ec2/getVpc");
+    readonly "ec2/getVpcEndpoint": typeof import("@pulumi/aws/ec2/getVpcEndpoint");
     readonly "ec2/launchTemplate": typeof import("@pulumi/aws/ec2/launchTemplate");
     readonly "ec2/securityGroup": typeof import("@pulumi/aws/ec2/securityGroup");
+    readonly "ec2transitgateway/getVpcAttachments": typeof import("@pulumi/aws/ec2transitgateway/getVpcAttachments");
     readonly "eks/podIdentityAssociation": typeof import("@pulumi/aws/eks/podIdentityAssociation");
     readonly getCallerIdentity: typeof import("@pulumi/aws/getCallerIdentity");
     readonly getDefaultTags: typeof import("@pulumi/aws/getDefaultTags");

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { maskArguments } from "../../provider/shared/text/mask-arguments";
+import { listResolvedSecrets } from "./arguments/secret-values";
 import { getUnwrappedSecrets } from "./arguments/unwrapped-secrets";
 
 let formatWarning = (message: string): string => message;
@@ -14,6 +15,16 @@ export function setWarningFormatter(formatter: (message: string) => string): voi
 /** Logs a warning. A failure to deliver it is ignored. */
 export function warn(message: string, component: pulumi.Resource): void {
     void pulumi.log.warn(formatMessage(message, component), component).catch(() => undefined);
+}
+
+/** Logs warnings that quote the values of outputs, any of which may be secret. */
+export async function warnWithoutSecrets(
+    messages: readonly string[],
+    component: pulumi.Resource,
+): Promise<void> {
+    if (messages.length === 0) return;
+    const secrets = await listResolvedSecrets(component);
+    for (const message of messages) warn(maskArguments(message, secrets), component);
 }
 
 /** Logs a note, such as a table. A failure to deliver it is ignored. */

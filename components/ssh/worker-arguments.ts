@@ -56,6 +56,9 @@ export const createWorkerFields = (defaultTagKey: string, requirement: string) =
         subnetIds: z.array(subnetIdField),
         securityGroupIds: z.array(securityGroupIdField),
     }),
+    assumeReachable: z
+        .array(textField(/^[a-z0-9-]+$/, 'Give a service as the warning names it, for example "ssm".'))
+        .default([]),
     logRetentionDays: logRetentionDaysField.default(365),
     permissionsBoundary: policyArnField,
     tags: tagsField,

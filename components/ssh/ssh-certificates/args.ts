@@ -82,6 +82,11 @@ export interface SshCertificatesArgs extends LockoutArgs {
         subnetIds: pulumi.Input<pulumi.Input<string>[]>;
         securityGroupIds: pulumi.Input<pulumi.Input<string>[]>;
     };
+    /**
+     * AWS services, such as "ssm", that the function reaches in a way that the check of `vpc`'s subnets cannot see. Its
+     * warning names the values. Default: none.
+     */
+    assumeReachable?: string[];
     /** Days to keep the Lambda functions' logs: a number that CloudWatch allows. 0 keeps them forever. Default: 365. */
     logRetentionDays?: number;
     /** Whether the authorities, and the resources that keep them trusted, are protected against `destroy`. Default: true. */

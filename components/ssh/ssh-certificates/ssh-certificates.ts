@@ -17,6 +17,7 @@ import { createKmsSigner } from "./kms-signer";
 import { checkAuthoritiesNotMoved } from "./moved-authorities";
 import { resolveCertificatesConfig } from "./config";
 import { buildCallerPolicy, buildVaultSigningPolicy } from "./policies";
+import { checkFunctionNetwork } from "../function-network";
 import { createCertificatesSchema } from "./schema";
 import { scheduleTrustReconciliation, createTrustResources, type TrustResources } from "./trust";
 import { createVaultAuthorities, createVaultRoles } from "./vault-authorities";
@@ -74,6 +75,7 @@ export class SshCertificates extends GateComponent {
         const context = this.createChildContext(parsed);
         const validated = Promise.all([
             resolvePlanned({ vpc, command }),
+            checkFunctionNetwork(aws, this, parsed, vaultMountsPath === undefined ? ["kms"] : []),
             checkAuthoritiesNotMoved(context, vaultMountsPath, parsed.vault?.mounts === undefined),
         ]);
         const retained = validated.then(() =>

@@ -75,6 +75,11 @@ export interface SshKeyRotationArgs extends LockoutArgs {
     address?: "private" | "public";
     vpc?: RotationVpcArgs;
     /**
+     * AWS services, such as "ssm", that the function reaches in a way that the check of `vpc`'s subnets cannot see. Its
+     * warning names the values. Default: none.
+     */
+    assumeReachable?: string[];
+    /**
      * The names of IAM roles that may read the key and the list of workers, each under a label that you choose:
      * `{ master: role.name }`. Default: none. In that case, attach the output `readPolicy` to the roles that need the
      * key.

@@ -17,6 +17,7 @@ import { resolveRotationConfig } from "./config";
 import { checkKeyOptions } from "./key-options";
 import { buildRotationFunctionPolicy, buildReaderPolicy } from "./policies";
 import { createRotationFunction } from "./rotation-function";
+import { checkFunctionNetwork } from "../function-network";
 import { createRotationSchema } from "./schema";
 import { createRotationStore } from "./store";
 import { createLifecycleInvocation, createWorkerAccess } from "./worker-access";
@@ -54,7 +55,9 @@ export class SshKeyRotation extends GateComponent {
         const { vpc, readers, kmsKeyArn, alarms, keyOptions } = parsed;
         const config = resolveRotationConfig(parsed);
         const context = this.createChildContext(parsed);
-        const validated = resolvePlanned({ vpc, kmsKeyArn, alarms });
+        const validated = resolvePlanned({ vpc, kmsKeyArn, alarms }).then(() =>
+            checkFunctionNetwork(aws, this, parsed, ["secretsmanager"]),
+        );
         const optionsChecked = context.guard(async () => {
             const { all: text, hasSecrets: isSecret } = await resolvePlanned(keyOptions);
             if (text === UNKNOWN) return;

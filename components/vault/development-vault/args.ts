@@ -14,6 +14,7 @@ export const CLUSTER_ARGS = [
     "serverName",
     "subnetIds",
     "clients",
+    "assumeReachable",
     "privateZoneId",
     "enableSsm",
     "permissionsBoundary",

@@ -133,7 +133,7 @@ export const CLUSTER_UNCHECKED: UncheckedArguments = {
     privateZoneId: [readList(), "in which zone clients look the name up"],
     "tls.certificate": [readServerNames, "which of the certificate's names clients use"],
     "tls.authorities": [readAuthorities, "which roots clients trust"],
-    egressCidrs: [readList(), "whether the nodes still reach KMS, and the issuers of those who sign in"],
+    egressCidrs: [readList(), "whether the nodes still reach the issuers of those who sign in"],
     permissionsBoundary: [readText(), "whether the nodes may still use the seal key"],
     telemetry: [readList(), "from where the metrics are read"],
     ui: [readFlag, "who signs in with a browser"],

@@ -153,7 +153,7 @@ export interface VaultClusterArgs extends LockoutArgs {
      */
     subnetIds?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * The subnets with their zones, in place of `subnetIds`. With `vpcId`, they need no lookup. Default: those of
+     * The subnets with their zones, in place of `subnetIds`. Default: those of
      * `subnetIds`.
      *
      * @remedy Give a list of { id, availabilityZone }, one for each zone, or give only the ids in `subnetIds`.
@@ -182,10 +182,17 @@ export interface VaultClusterArgs extends LockoutArgs {
     ui?: boolean;
     /**
      * IPv4 networks to which nodes may send HTTPS. They must include the AWS endpoints (EC2, KMS, Secrets Manager, Auto
-     * Scaling, and with `audit` CloudWatch Logs) and the host of `binary.url`. If the VPC has interface endpoints, give the VPC's range. Queries to the
-     * VPC's DNS are never filtered. Default: every address, because AWS's public endpoints have no fixed addresses.
+     * Scaling, and with `audit` CloudWatch Logs) and the hosts of `binary`'s downloads: a change that cuts one off is
+     * refused. The VPC's range is enough only with an interface endpoint for each service, and no download from the
+     * internet. Queries to the VPC's DNS are never filtered. Default: every address, because AWS's public endpoints have
+     * no fixed addresses.
      */
     egressCidrs?: pulumi.Input<pulumi.Input<string>[]>;
+    /**
+     * What the check of the network takes as reachable, because it cannot see the way: AWS services such as "kms", hosts
+     * of downloads, and ranges of `clients` or `telemetry`. Its messages name the values. It opens nothing. Default: none.
+     */
+    assumeReachable?: string[];
     /**
      * Instance types for the nodes: in mode "ha" at least three, preferably ten, since each type is a separate spot
      * pool in each zone. Default: those that the cluster has. A new cluster gets up to ten small types that all of its

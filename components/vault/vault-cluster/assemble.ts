@@ -24,6 +24,8 @@ import { ClusterRecord } from "./upgrade/record";
 import { digestNodeInputs, shortDigest, createNodeRelease } from "./upgrade/node-release";
 import { verifySubnets } from "./subnet-change";
 import { getSubnetProperty, resolvePlacement } from "./subnets";
+import { checkReachability } from "./reachability";
+import { createInputGate } from "../../shared/guard";
 import { findRegion, lookUpArnScope } from "./region";
 import { awaitRelease, planUpgrade } from "./upgrade/upgrade";
 import { withMockFallback } from "../../shared/mock-fallback";
@@ -47,11 +49,13 @@ export function surveySite(context: ClusterContext, args: ClusterSettings, { set
         );
         return { ...existing, sealKeyArn: (await inspectSeal(context, args, existing))?.arn };
     });
-    // Every AWS resource depends on one of these outputs, so nothing is created or changed if the inspection fails.
-    const existingCluster = pulumi.output(inspection);
+    const placement = resolvePlacement(context, args, pulumi.output(inspection));
+    const afterChecks = createInputGate(checkReachability(context, args, placement));
+    // Every AWS resource depends on one of these outputs, so nothing is created or changed if a check fails.
+    const existingCluster = afterChecks(inspection);
     const region = findRegion(context, args);
     const arnScope = existingCluster.apply(() => lookUpArnScope(region, parent));
-    const { subnets, vpcId } = resolvePlacement(context, args, existingCluster);
+    const [subnets, vpcId] = [afterChecks(placement.subnets), afterChecks(placement.vpcId)];
     const subnetIds = verifySubnets(context, getSubnetProperty(args), existingCluster, subnets);
     const image = resolveImage(context, args, existingCluster, arnScope);
     const instanceTypes = resolveInstanceTypes(context, args, {

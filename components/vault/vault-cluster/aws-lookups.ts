@@ -11,10 +11,21 @@ import { aws } from "./aws";
 /** The node settings that every version of this package writes to the user data. */
 const deployedSettingsSchema = z.object({
     product: z.string(),
-    binary: z.union([
-        z.object({ path: z.string(), version: z.string().exactOptional() }),
-        z.object({ url: z.string(), sha256: z.string(), version: z.string().exactOptional() }),
-    ]),
+    binary: z
+        .union([
+            z.object({ path: z.string(), version: z.string().exactOptional() }),
+            z.object({ url: z.string(), sha256: z.string(), version: z.string().exactOptional() }),
+        ])
+        .and(
+            z.object({
+                sealPlugin: z
+                    .union([
+                        z.object({ path: z.string(), sha256: z.string() }),
+                        z.object({ url: z.string(), sha256: z.string() }),
+                    ])
+                    .exactOptional(),
+            }),
+        ),
     kmsKeyArn: z.string(),
     tlsSecretArn: z.string(),
     audit: z.object({ logGroup: z.string() }).exactOptional(),

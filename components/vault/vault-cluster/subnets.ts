@@ -28,7 +28,7 @@ export function getSubnetProperty({ subnets }: SubnetChoice): SubnetProperty {
     return subnets === undefined ? "subnetIds" : "subnets";
 }
 
-/** Returns the subnets with their zones, and their VPC. A program that states all of these makes no lookup. */
+/** Returns the subnets with their zones, and their VPC. What the program states is not looked up. */
 export function resolvePlacement(
     context: ClusterContext,
     args: VaultClusterArgs,

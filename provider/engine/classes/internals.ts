@@ -34,6 +34,19 @@ export function findOutermost(
     return findOutermost(pulumi.Resource.isInstance(parent) ? parent : undefined) ?? { resource, name };
 }
 
+/** Returns whether this process has so far declared a resource of a type, in the same stack as `resource`. */
+export function isTypeDeclared(resource: pulumi.Resource, type: string): boolean {
+    const hasType = (candidate: unknown): boolean => {
+        if (!pulumi.Resource.isInstance(candidate)) return false;
+        const children: unknown = Reflect.get(candidate, "__childResources");
+        return (
+            Reflect.get(candidate, "__pulumiType") === type ||
+            (children instanceof Set && [...children].some(hasType))
+        );
+    };
+    return hasType(findOutermost(resource)?.resource);
+}
+
 /** Returns whether Pulumi has started this process for a program, and so in the project's folder. */
 export function isProgramProcess(): boolean {
     return /[\\/]cmd[\\/]run([\\/]index\.js)?$/.test(process.argv[1] ?? "");

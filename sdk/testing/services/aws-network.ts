@@ -1,17 +1,21 @@
-/** Answers lookups of subnets and hosted zones: as the program declared them, or else with values that fit. */
+/** Answers lookups of networks and hosted zones: as the program declared them, or else with values that fit. */
 import { asList, asProperties, asText, type Properties } from "../values";
 import { deriveHex } from "./mocked-resource";
 
 const ZONE_LETTERS = "abcdefghijklmnopqrstuvwxyz";
+const BLOCK_TYPE = "aws:ec2/vpcIpv4CidrBlockAssociation:VpcIpv4CidrBlockAssociation";
+const ROUTE_TABLE_ID = "rtb-0a1b2c3d4e5f60718";
 
 export class MockNetwork {
-    /** The inputs of the program's subnets and hosted zones, by id. */
+    /** The inputs of the program's VPCs, subnets and hosted zones, by id. */
     readonly #declared = new Map<string, Properties>();
+    readonly #secondaryBlocks = new Map<string, Properties>();
     /** The subnets that were looked up. Each gets a zone of its own. */
     readonly #subnetIds: string[] = [];
 
     remember(type: string, id: string, inputs: Properties): void {
-        if (type === "aws:ec2/subnet:Subnet" || type === "aws:route53/zone:Zone")
+        if (type === BLOCK_TYPE) this.#secondaryBlocks.set(id, inputs);
+        if (["aws:ec2/vpc:Vpc", "aws:ec2/subnet:Subnet", "aws:route53/zone:Zone"].includes(type))
             this.#declared.set(id, inputs);
     }
 
@@ -20,6 +24,28 @@ export class MockNetwork {
         switch (token) {
             case "aws:ec2/getSubnet:getSubnet":
                 return this.#describeSubnet(inputs, region);
+            case "aws:ec2/getVpc:getVpc":
+                return this.#describeVpc(asText(inputs.id) ?? `vpc-${deriveHex(region, 17)}`);
+            case "aws:ec2/getRouteTable:getRouteTable":
+                return {
+                    id: ROUTE_TABLE_ID,
+                    routes: [{ cidrBlock: "0.0.0.0/0", natGatewayId: `nat-${deriveHex(region, 17)}` }],
+                };
+            case "aws:ec2/getNatGateways:getNatGateways":
+                return { ids: readFilter(inputs, "nat-gateway-id") };
+            case "aws:ec2/getNetworkInterfaces:getNetworkInterfaces":
+                return { ids: readFilter(inputs, "network-interface-id") };
+            case "aws:ec2transitgateway/getVpcAttachments:getVpcAttachments":
+                return { ids: [`tgw-attach-${deriveHex(region, 17)}`] };
+            case "aws:ec2/getVpcEndpoint:getVpcEndpoint":
+                return {
+                    vpcEndpointType: "Interface",
+                    privateDnsEnabled: true,
+                    dnsOptions: [],
+                    subnetIds: [],
+                    routeTableIds: [ROUTE_TABLE_ID],
+                    cidrBlocks: [],
+                };
             case "aws:ec2/getInstanceTypeOfferings:getInstanceTypeOfferings": {
                 const [types, zones] = [readFilter(inputs, "instance-type"), readFilter(inputs, "location")];
                 return {
@@ -34,6 +60,14 @@ export class MockNetwork {
             default:
                 return undefined;
         }
+    }
+
+    /** A VPC that the program does not declare contains every range. */
+    #describeVpc(id: string): Properties {
+        const cidrBlockAssociations = [...this.#secondaryBlocks.values()]
+            .filter(({ vpcId, cidrBlock }) => vpcId === id && cidrBlock !== undefined)
+            .map(({ cidrBlock }) => ({ cidrBlock, state: "associated" }));
+        return { id, cidrBlock: this.#declared.get(id)?.cidrBlock ?? "0.0.0.0/0", cidrBlockAssociations };
     }
 
     #describeSubnet(inputs: Properties, region: string): Properties {

@@ -1,4 +1,8 @@
 /** Builds the CronJob, seal configuration and NetworkPolicy of VaultBackup's drill (test restore). */
+import { coversRange, parseRange } from "../../../../provider/shared/ranges";
+import { findObstacle } from "../../../shared/vpc/egress";
+import { EVERY_ADDRESS } from "../../../shared/vpc/network";
+import { locateDownload } from "../../download-hosts";
 import type * as pulumi from "@pulumi/pulumi";
 import { buildLoginMount, type ResolvedAuth } from "./auth";
 import { buildCronJobSpec, jobLabels, metricsEnvironment, READ_ONLY_MODE, type JobInputs } from "./cron-job";
@@ -148,12 +152,25 @@ export function buildDrillNetworkPolicy(
     };
 }
 
+/** Returns a warning if the drill's NetworkPolicy keeps it from its seal plugin. A proxy may still fetch that. */
+export function getPluginEgressWarning(
+    { egressCidrs }: Pick<ResolvedDrill, "egressCidrs">,
+    url: string | undefined,
+): string | undefined {
+    const [host] = locateDownload("drill.sealPlugin.url", url);
+    const obstacle = host && egressCidrs && findObstacle(egressCidrs.map(parseRange), host);
+    return obstacle?.isCertain === true
+        ? `Within drill.egressCidrs, the drill cannot download drill.sealPlugin.url directly. ${obstacle.text}`
+        : undefined;
+}
+
 /** Returns a warning if the drill's NetworkPolicy may keep the restored server from the issuer's keys. */
 export function getIssuerEgressWarning(
     { egressCidrs }: Pick<ResolvedDrill, "egressCidrs">,
     discoveryUrl: string | undefined,
 ): string | undefined {
     if (discoveryUrl === undefined || egressCidrs === undefined) return undefined;
-    if (egressCidrs.some((cidr) => cidr.endsWith("/0"))) return undefined;
+    if (egressCidrs.includes("::/0") || coversRange(egressCidrs.map(parseRange), EVERY_ADDRESS))
+        return undefined;
     return "drill.egressCidrs must include the addresses of the cluster's token issuer, because the restored server fetches its keys to verify the drill's token. If it cannot, see \"The drill\" in docs/vault-workloads.md.";
 }

@@ -15,6 +15,7 @@ import {
     SEAL_FILE,
     formatKmsSealBlock,
     getIssuerEgressWarning,
+    getPluginEgressWarning,
 } from "./drill";
 import type { RolePurpose, Identity } from "../storage/identity";
 import { buildCopyJobSpec } from "../copy/job";
@@ -139,6 +140,10 @@ export class Workloads {
                 egress.discoveryUrl,
                 egress.s3Endpoint,
             );
+        });
+        gate({ egressCidrs, url: drill.sealPlugin?.url }).apply((egress) => {
+            const warning = getPluginEgressWarning(egress, egress.url);
+            if (warning !== undefined) warn(warning, context.parent);
         });
         const network = new (kubernetes("networking/v1/networkPolicy").NetworkPolicy)(
             `${context.name}-drill-network`,

@@ -4,12 +4,10 @@ import { coversRange, isRange, parseRange, type AddressRange } from "../../../..
 import { checkedText, textField } from "../../../shared/arguments/fields";
 import { refuseIf } from "../../../shared/arguments/rules";
 import { schemaFor } from "../../../shared/arguments/schema";
+import { PRIVATE_RANGES } from "../../../shared/vpc/network";
 import type { SourcesArgs, SubnetArgs } from "../args";
 import { getZoneRegion } from "../placement";
 import { noDuplicates } from "../schema-rules";
-
-/** The private IPv4 ranges (RFC 1918, RFC 6598). */
-const PRIVATE_RANGES = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"].map(parseRange);
 
 export const egressField = z.array(checkedText(findCidrProblem)).check(noDuplicates);
 
@@ -43,6 +41,14 @@ export const networkFields = {
         .array(textField(/./, 'Give the id of a subnet, for example "subnet-0a1b2c3d4e5f60711".'))
         .check(noDuplicates),
     clients: sourcesSchema,
+    assumeReachable: z
+        .array(
+            textField(
+                (text) => /^[a-z0-9.-]+$/.test(text) || isRange(text),
+                'Give a service, a host or a range as the message names it, for example "kms", "mirror.example.org" or "192.168.0.0/16".',
+            ),
+        )
+        .default([]),
     // AWS's API writes the id with this prefix.
     privateZoneId: textField(
         /^(?:\/hostedzone\/)?[\w-]+$/,

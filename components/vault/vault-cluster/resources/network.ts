@@ -14,6 +14,7 @@ import { createLabelAliases } from "../../../shared/labels";
 import { nameOutputRanges, namePlainRanges, type RangeList, type RangeRule } from "./range-rules";
 
 const HTTPS_PORT = 443;
+export const EGRESS_RULE_PREFIX = "node-https-to-";
 
 export interface Network {
     readonly balancer: SecurityGroup;
@@ -58,7 +59,7 @@ const SCRAPERS: Opening = {
 };
 const EGRESS: Opening = {
     property: "egressCidrs",
-    prefix: "node-https-to-",
+    prefix: EGRESS_RULE_PREFIX,
     owner: "node",
     direction: "out",
     port: HTTPS_PORT,

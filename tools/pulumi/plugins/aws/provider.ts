@@ -141,6 +141,13 @@ export function invoke(token: string, inputs: unknown, region: string) {
         }
         case "aws:ec2/getSubnet:getSubnet":
             return describeSubnet(asProperties(args), region);
+        // The VPC contains every range, and has a NAT gateway.
+        case "aws:ec2/getVpc:getVpc":
+            return { cidrBlock: "0.0.0.0/0" };
+        case "aws:ec2/getRouteTable:getRouteTable":
+            return { id: "rtb-1", routes: [{ cidrBlock: "0.0.0.0/0", natGatewayId: "nat-1" }] };
+        case "aws:ec2/getNatGateways:getNatGateways":
+            return { ids: ["nat-1"] };
         case "aws:ec2/getInstanceTypeOfferings:getInstanceTypeOfferings":
             return listOfferings(findFilterValues(args, "instance-type"), findFilterValues(args, "location"));
         case "aws:route53/getZone:getZone":
@@ -156,6 +163,7 @@ export function invoke(token: string, inputs: unknown, region: string) {
         case "aws:autoscaling/getGroup:getGroup":
         case "aws:ec2/getInstances:getInstances":
         case "aws:ec2/getLaunchTemplate:getLaunchTemplate":
+        case "aws:ec2/getVpcEndpoint:getVpcEndpoint":
         case "aws:kms/getKey:getKey":
         case "aws:lb/getLoadBalancer:getLoadBalancer":
         case "aws:lb/getTargetGroup:getTargetGroup":

@@ -25,6 +25,7 @@ export async function createNetwork(url: string): Promise<Handlers> {
         const parameters = { VpcId: vpcId, CidrBlock: cidr, AvailabilityZone: availabilityZone };
         toMoto.set(id, await createEc2Resource(url, "CreateSubnet", "subnetId", parameters));
     }
+    await createWayOut(url, vpcId);
     const fromMoto = new Map([...toMoto].map(([fixedId, motoId]) => [motoId, fixedId]));
     const translate: Handler = async ({ form, body }, next) => {
         const translated = replaceIds(body.toString(), toMoto);
@@ -35,6 +36,24 @@ export async function createNetwork(url: string): Promise<Handlers> {
         return { ...response, body: Buffer.from(replaceIds(response.body.toString(), fromMoto)) };
     };
     return { "ec2:*": translate, "autoscaling:*": translate, "elasticloadbalancing:*": translate };
+}
+
+/** Gives a VPC of `NETWORK.cidr` a NAT gateway, and its main route table a default route to it. */
+export async function createWayOut(url: string, VpcId: string, region = REGION): Promise<void> {
+    const getId = (action: string, idTag: string, form: Form) =>
+        createEc2Resource(url, action, idTag, form, region);
+    const SubnetId = await getId("CreateSubnet", "subnetId", { VpcId, CidrBlock: "10.0.255.0/24" });
+    const NatGatewayId = await getId("CreateNatGateway", "natGatewayId", { SubnetId });
+    const RouteTableId = await getId("DescribeRouteTables", "routeTableId", {
+        "Filter.1.Name": "vpc-id",
+        "Filter.1.Value.1": VpcId,
+    });
+    await callEc2(
+        url,
+        "CreateRoute",
+        { RouteTableId, NatGatewayId, DestinationCidrBlock: "0.0.0.0/0" },
+        region,
+    );
 }
 
 /** Registers an x86 AMI that the account owns, and returns its id. */

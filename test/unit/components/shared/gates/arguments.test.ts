@@ -37,7 +37,7 @@ interface Effects {
 }
 
 const CHECK = "protect allowLockout";
-const SSH = `${CHECK} reconcileEvery logRetentionDays deletionProtection tags`;
+const SSH = `${CHECK} assumeReachable reconcileEvery logRetentionDays deletionProtection tags`;
 /** They decide how a new key is verified. If that fails, the old one stays. */
 const SSH_VERIFICATION = "maxAbsent address vpc.{subnetIds,securityGroupIds}";
 
@@ -57,7 +57,7 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
             image.{owner,name,architecture,id,ubuntu,serial} volumeKeyArn adopt adoptKeyArn`,
         inert: `${CHECK} instanceTypes onDemandBase upgrades.{rolling,snapshotFolder,address,wait,nodeTimeout} volumeSize
             autopilot.{deadServerLastContactThreshold,minQuorum} audit.{retention,kmsKeyArn} alarms.topicArn
-            deletionProtection tags`,
+            deletionProtection tags assumeReachable`,
     },
     VaultInitialization: {
         entries: "administrators node",

@@ -1,0 +1,208 @@
+/** Checks that a VaultCluster's nodes reach what they boot from, and that its clients' ranges fit the VPC (docs/adr/0067). */
+import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { isTypeDeclared } from "../../../provider/engine/classes/internals";
+import type { CheckFailure } from "../../../provider/engine/resource";
+import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import {
+    coversAllRanges,
+    coversRange,
+    isRange,
+    parseRange,
+    type AddressRange,
+} from "../../../provider/shared/ranges";
+import { resolvePlanned } from "../../shared/access/planned-values";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
+import { findDependencies } from "../../shared/output-dependencies";
+import type { DeployedChild } from "../../shared/state/find-deployment";
+import { findObstacle, type Obstacle } from "../../shared/vpc/egress";
+import { NetworkReader } from "../../shared/vpc/lookups";
+import {
+    EVERY_ADDRESS,
+    formatAcceptance,
+    formatDestinations,
+    type Destination,
+    type Network,
+} from "../../shared/vpc/network";
+import { isOutside, listRouteWarnings } from "../../shared/vpc/routes";
+import { warnWithoutSecrets } from "../../shared/warn";
+import { locateDownload } from "../download-hosts";
+import { aws } from "./aws";
+import { parseSettings } from "./aws-lookups";
+import type { ClusterContext } from "./context";
+import { EGRESS_RULE_PREFIX } from "./resources/network";
+import type { ClusterSettings } from "./schema";
+import type { Placement } from "./subnets";
+
+type Download = { readonly path: string } | { readonly url: string };
+
+interface WayOut {
+    readonly egress: readonly AddressRange[];
+    readonly destinations: readonly Destination[];
+}
+
+interface Source {
+    readonly property: string;
+    readonly cidr: string;
+}
+
+const toService = (name: string, property?: string): Destination => ({
+    kind: "service",
+    name,
+    ...(property !== undefined && { property }),
+});
+/** Nodes boot without these. */
+const TUNNEL_SERVICES = ["ssm", "ssmmessages"].map((name) => toService(name, "enableSsm"));
+const UNFINISHED_NOTE =
+    " If this deployment is still creating the network, the next preview checks it again.";
+const UNKNOWN_EGRESS =
+    "`egressCidrs` is not checked yet, because the preview does not know it. `pulumi up` checks it before it changes the cluster.";
+
+/** Resolves once the check has passed. */
+export async function checkReachability(
+    context: ClusterContext,
+    args: ClusterSettings,
+    placement: Placement,
+): Promise<void> {
+    if (!canRunProviders()) return;
+    const { name, parent, guard } = context;
+    const [subnets, vpcId, cidrs, sources, children] = await Promise.all([
+        valueIfKnown(placement.subnets),
+        valueIfKnown(placement.vpcId),
+        valueIfKnown(pulumi.output(args.egressCidrs)),
+        listSources(args),
+        context.readChildren(true),
+    ]);
+    const egress = cidrs?.map(parseRange) ?? [EVERY_ADDRESS];
+    const destinations = [...listBootDestinations(args), ...(args.enableSsm ? TUNNEL_SERVICES : [])].filter(
+        (destination) => !args.assumeReachable.includes(destination.name),
+    );
+    if (destinations.length + sources.length === 0) return;
+    await guard(async () => {
+        const reader = new NetworkReader(aws, { parent });
+        const isEgressLimited = !coversRange(egress, EVERY_ADDRESS);
+        const network = await reader.read({
+            subnetIds: subnets?.map(({ id }) => id),
+            vpcId,
+            destinations,
+            isEgressLimited,
+        });
+        const deployed = readDeployedWayOut(children);
+        const isUnfinished = deployed === undefined && (await isNetworkDeclared(parent, args));
+        const { failures, doubts } = reviewEgress({ egress, destinations }, network, deployed, isUnfinished);
+        const warnings = [
+            ...doubts,
+            ...listRouteWarnings(network, destinations, "nodes"),
+            ...listSourceWarnings(network, sources),
+        ];
+        await warnWithoutSecrets(
+            [
+                ...reader.listWarnings(),
+                ...(cidrs ? [] : [UNKNOWN_EGRESS]),
+                ...warnings.map((text) => (isUnfinished ? text + UNFINISHED_NOTE : text)),
+            ],
+            parent,
+        );
+        throwIfFailures("VaultCluster", name, failures);
+    });
+}
+
+function listBootDestinations({
+    binary,
+    audit,
+}: {
+    readonly binary: Download & { readonly sealPlugin?: Download };
+    readonly audit?: object | undefined;
+}): Destination[] {
+    const getUrl = (file?: Download) => (file && "url" in file ? file.url : undefined);
+    return [
+        ...["kms", "secretsmanager", "ec2", "autoscaling"].map((name) => toService(name)),
+        ...(audit ? [toService("logs", "audit")] : []),
+        ...locateDownload("binary.url", getUrl(binary)),
+        ...locateDownload("binary.sealPlugin.url", getUrl(binary.sealPlugin)),
+    ];
+}
+
+/**
+ * Refuses only what this deployment would break. A cluster that already runs like this may have a way that is not
+ * visible here, such as a rule that the program adds to the nodes' security group.
+ */
+function reviewEgress(
+    { egress, destinations }: WayOut,
+    network: Network,
+    deployed: WayOut | undefined,
+    isUnfinished: boolean,
+) {
+    const unchanged = deployed && coversAllRanges(egress, deployed.egress) ? deployed.destinations : [];
+    const [refused, doubtful] = [new Map<Obstacle, Destination[]>(), new Map<Obstacle, Destination[]>()];
+    for (const destination of destinations) {
+        const obstacle = findObstacle(egress, destination, network);
+        // One warning covers all that an unknown network leaves open.
+        if (obstacle === undefined || (network.isUnknown === true && !obstacle.isCertain)) continue;
+        const isExempt =
+            [...unchanged, ...TUNNEL_SERVICES].some(
+                ({ name, port }) => name === destination.name && port === destination.port,
+            ) ||
+            (isUnfinished && obstacle.lacksEndpoint === true);
+        const group = obstacle.isCertain && !isExempt ? refused : doubtful;
+        group.set(obstacle, [...(group.get(obstacle) ?? []), destination]);
+    }
+    return {
+        failures: [...refused].map(([{ text }, missed]): CheckFailure => ({
+            property: missed.find(({ port }) => port !== undefined)?.property ?? "egressCidrs",
+            reason: `Nodes could not reach ${formatDestinations(missed)}, which every new node needs. ${text} If they have another way, such as a security group rule of your own, ${formatAcceptance(missed)}`,
+        })),
+        doubts: [...doubtful].map(
+            ([{ text }, missed]) =>
+                `Within \`egressCidrs\`, nodes may not reach ${formatDestinations(missed)}. ${text} If you know that they do, ${formatAcceptance(missed)}`,
+        ),
+    };
+}
+
+/** Returns undefined for a new cluster. */
+function readDeployedWayOut(children: readonly DeployedChild[]): WayOut | undefined {
+    const userData = children.find(({ type }) => type.endsWith(":LaunchTemplate"))?.outputs.userData;
+    const settings = typeof userData === "string" ? parseSettings(userData) : undefined;
+    const egress = children
+        .filter(({ suffix }) => suffix.startsWith(EGRESS_RULE_PREFIX))
+        .map(({ outputs: { cidrIpv4 } }) =>
+            typeof cidrIpv4 === "string" && isRange(cidrIpv4) ? parseRange(cidrIpv4) : EVERY_ADDRESS,
+        );
+    return settings && { egress, destinations: listBootDestinations(settings) };
+}
+
+/** Returns whether the program declares the subnets or an endpoint. Lookups may then come before the rest exists. */
+async function isNetworkDeclared(
+    parent: pulumi.Resource,
+    { subnets, subnetIds }: ClusterSettings,
+): Promise<boolean> {
+    const sources = await findDependencies([subnets, subnetIds]);
+    return (
+        sources.some((source) => !(source instanceof pulumi.StackReference)) ||
+        isTypeDeclared(parent, "aws:ec2/vpcEndpoint:VpcEndpoint")
+    );
+}
+
+/** Lists the known ranges of clients and scrapers that `assumeReachable` does not cover. */
+async function listSources({ clients, telemetry, assumeReachable }: ClusterSettings): Promise<Source[]> {
+    const accepted = assumeReachable.filter(isRange).map(parseRange);
+    const lists = Object.entries({ clients, telemetry }).map(async ([argument, sources]) => {
+        const { all } = await resolvePlanned(sources?.cidrs);
+        const cidrs: readonly unknown[] = Array.isArray(all) ? all : [];
+        return cidrs.flatMap((cidr, index) =>
+            typeof cidr === "string" && !coversRange(accepted, parseRange(cidr))
+                ? [{ property: `${argument}.cidrs[${index}]`, cidr }]
+                : [],
+        );
+    });
+    return (await Promise.all(lists)).flat();
+}
+
+function listSourceWarnings(network: Network, sources: readonly Source[]): string[] {
+    return sources
+        .filter(({ cidr }) => isOutside(network, parseRange(cidr)))
+        .map(
+            ({ property, cidr }) =>
+                `\`${property}\`: ${cidr} is outside the VPC (${network.cidrs?.join(", ") ?? ""}), and no route to it was found, so probably nobody can connect from there. Correct the range, or add a route. If it is connected in another way, such as by a prefix list or a route that a VPN propagates, ${formatAcceptance([{ name: cidr }])}`,
+        );
+}
