@@ -51,6 +51,7 @@ describe("what outlives a stack, on the real AWS provider", function () {
     let list: string;
     let privateZoneId: string;
     let stack: EngineStack;
+    let second: EngineStack;
     let outputs: Record<string, string> = {};
 
     /** The stack's outputs are the shell's variables. */
@@ -89,11 +90,11 @@ describe("what outlives a stack, on the real AWS provider", function () {
                 ...more,
             },
         });
-    const declareBackup = (adopt = false) => {
+    const declareBackup = (adopt = false, deletionProtection = false) => {
         const storage = { bucketName: "example-backup", copyTo: { region: SECOND_REGION } };
         return new VaultBackup(
             "backup",
-            backup(tls.authorities, { ...storage, alarms, adopt, deletionProtection: false }),
+            backup(tls.authorities, { ...storage, alarms, adopt, deletionProtection }),
         );
     };
     const declareAll = (adoptKeyArn?: string) => {
@@ -200,9 +201,9 @@ describe("what outlives a stack, on the real AWS provider", function () {
     it("lets a stack in another region adopt the copy, and publish the lists", async () => {
         const program = (adopt: boolean) => () => {
             declareAuthority({ region: "eu-west-3", adopt });
-            return Promise.resolve({ key: declareBackup(adopt).copyKmsKeyArn });
+            return Promise.resolve({ key: declareBackup(adopt, true).copyKmsKeyArn });
         };
-        const second = await open(program(false), {
+        second = await open(program(false), {
             awsMock: aws,
             providers: ["aws", "kubernetes"],
             config: { "aws:region": SECOND_REGION },
@@ -216,6 +217,20 @@ describe("what outlives a stack, on the real AWS provider", function () {
         assert.deepEqual(new Set(toLists.map(({ region }) => region)), new Set(["eu-west-3"]));
         assert.equal(await fetchList(), list);
         assert.deepEqual(changesOf(await second.preview({ exclude })), {});
+    });
+
+    it("is left by a protected stack that is retired with the manual's edit of its state", async () => {
+        const [commands = ""] = shellBlocks("docs/vault-recovery.md", "Retire the first stack");
+        await second.command(["stack", "export", "--file", join(directory, "first-stack.json")]);
+        await run(commands.replaceAll(/^pulumi .*$/gm, ""));
+        await second.command(["stack", "import", "--file", join(directory, "retiring.json")]);
+        const from = aws.calls.length;
+        await second.destroy();
+        const services = new Set(aws.calls.slice(from).map(({ service }) => service));
+        assert.deepEqual(
+            ["iam", "kms", "s3"].filter((service) => services.has(service)),
+            ["iam"],
+        );
     });
 
     it("gets a further replica, and is deleted by hand, as the manual says", async () => {

@@ -32,6 +32,7 @@ import {
 import {
     copySnapshots,
     moveToSecondRegion,
+    retireFirstStack,
     takeOverSecondRegion,
 } from "../../../support/vault/rehearsal/second-region";
 import { deployExample, type Scene } from "../../../support/vault/rehearsal/suite";
@@ -108,4 +109,7 @@ describe("the Vault platform on OpenBao", function () {
 
     it("is taken over by that stack, and issues certificates and saves snapshots there", () =>
         takeOverSecondRegion(second));
+
+    it("unseals a new node, reads the copy and publishes the lists after the first stack is retired", () =>
+        retireFirstStack(second));
 });

@@ -1,16 +1,30 @@
-/** The loss of a region: the preparation in docs/vault-region.md, and the rebuild by a second stack in the runbook. */
+/** The loss of a region: the preparation in docs/vault-region.md, and the runbook's rebuild and retirement. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Context } from "mocha";
 import { z } from "zod";
+import { parseRevocationList } from "../../../../provider/pki/x509/revocation-list";
 import { publishUbuntu } from "../../../../tools/services/aws/mock/images";
 import { NETWORK } from "../../../../tools/services/aws/mock/network";
 import { REGION } from "../../../../tools/services/aws/moto-calls";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { getHealthStatus } from "../../../../tools/services/vault/vault-calls";
-import { issueCertificate, signServer } from "./deploying";
+import { CONSENT, issueCertificate, signServer } from "./deploying";
 import { openOffice, type Ground } from "./ground";
 import { openKubernetesCluster } from "./kubernetes-cluster";
-import { block, findRoute, listNotes, MINUTES, NODES, runJob, signIn, waitForFullCluster } from "./manual";
+import {
+    block,
+    commandsOf,
+    findRoute,
+    listNotes,
+    MINUTES,
+    NODES,
+    runJob,
+    signIn,
+    waitForFullCluster,
+} from "./manual";
+import { interruptLeader } from "./operating";
 import type { Platform } from "./platform";
 import { CONFIRM_REBUILD } from "./recovering";
 import type { Release } from "./release";
@@ -19,6 +33,7 @@ import { createArtifactBucket, setServerProgram } from "./server-program";
 /** The region of the example's replica. */
 const SECOND_REGION = "eu-central-1";
 const SECOND_BUCKET = "example-artifacts-copy";
+const LIST_BUCKET = "example-revocation-lists";
 const SECRET = { path: "notes/before-the-outage", data: { password: "only in the first region" } };
 const UNINITIALISED = 501;
 
@@ -78,6 +93,50 @@ export async function takeOverSecondRegion(second: Platform): Promise<void> {
     await runJob(second, "drill");
 }
 
+/** Follows "Retire the first stack", and then uses all that the second stack needs of it. */
+export async function retireFirstStack(second: Platform): Promise<void> {
+    const { workstation, cloud } = second;
+    const retire = (index: number): string => block("vault-recovery", "Retire the first stack", index);
+    cloud.switchOn(REGION);
+    const publishedList = await fetchList(second);
+    const firstCall = cloud.mock.calls.length;
+    await workstation.run(retire(0));
+    await workstation.run(retire(1));
+    const actions = cloud.mock.calls.slice(firstCall).map(({ action, region }) => `${action} ${region}`);
+    // The mock's S3 serves objects whatever the state of their key, so look at the calls too.
+    assert.deepEqual(
+        actions.filter((action) => /^(DeleteAutoScalingGroup|ScheduleKeyDeletion|DisableKey) /.test(action)),
+        [`DeleteAutoScalingGroup ${REGION}`],
+    );
+    assert.equal(await fetchList(second), publishedList);
+
+    await interruptLeader(second);
+    await workstation.run(
+        "npx portcullis snapshot verify --bucket example-vault-backup-copy --cluster vault-backup",
+    );
+    await issueCertificate(second);
+    await runJob(second, "save");
+
+    const bucket = `revocation: { bucketName: "${LIST_BUCKET}", region: "${REGION}",`;
+    workstation.edit("index.ts", "revocation: {", `${bucket} adopt: true,`);
+    const [sign = "", up = ""] = commandsOf(retire(2));
+    await workstation.answer(sign, [CONSENT]);
+    await workstation.run(up);
+    workstation.edit("index.ts", `${bucket} adopt: true,`, bucket);
+    await workstation.run("pulumi preview --expect-no-changes");
+    const file = readFileSync(join(workstation.project, "intermediate.crl"), "base64");
+    assert.equal(await fetchList(second), parseRevocationList(file, "list").der.toString("base64"));
+}
+
+/** Fetches the list that the server's certificate names, without credentials. Gives it in base64. */
+async function fetchList({ workstation, cloud }: Ground): Promise<string> {
+    const certificate = await workstation.run("openssl x509 -in vault.pem -noout -text");
+    const [path] = /\/\w+\.crl/.exec(certificate) ?? assert.fail(certificate);
+    const response = await fetch(`${cloud.mock.url}/${LIST_BUCKET}${path}`);
+    assert.equal(response.status, 200);
+    return Buffer.from(await response.arrayBuffer()).toString("base64");
+}
+
 /** Gives the account a VPC in the second region, and Canonical an image. The operator moves there. */
 async function openSecondRegion(first: Ground): Promise<{ ground: Ground; subnetIds: readonly string[] }> {
     const { cloud, workstation } = first;
@@ -117,11 +176,12 @@ function adaptProgram(
         [/seal: \{.+\}/, `seal: { kmsKeyArn: "${replica}" }`],
         [/sealUsers: .+/, ""],
         [/bucketName: "example-revocation-lists",/, ""],
+        [`secondRegion = "${SECOND_REGION}"`, 'secondRegion = "eu-north-1"'],
+        [`sns:${REGION}`, `sns:${SECOND_REGION}`],
     ] as const;
     for (const [from, to] of changes) workstation.edit("index.ts", from, to);
     workstation.edit("kubernetes.ts", `oidc.eks.${REGION}`, `oidc.eks.${SECOND_REGION}`);
     workstation.edit("kubernetes.ts", '"example-vault-backup"', '"example-vault-second"');
-    workstation.edit("kubernetes.ts", `secondRegion = "${SECOND_REGION}"`, 'secondRegion = "eu-north-1"');
 }
 
 /** The command refuses to replace nodes that it cannot ask. */

@@ -4,9 +4,15 @@ import { errorResponse, type Handlers } from "../../../../../tools/services/aws/
 export function bucketPolicyHandlers(): Handlers {
     const policies = new Map<string, Buffer>();
     return {
-        "s3:*": (call, next) => {
+        "s3:*": async (call, next) => {
             const [, bucket] = /^\/([^/?]+)\/?\?policy=?$/.exec(call.path) ?? [];
-            if (bucket === undefined) return next();
+            if (bucket === undefined) {
+                const response = await next();
+                // A bucket's policy ends with the bucket.
+                if (call.action === "DELETE" && response.status === 204)
+                    policies.delete(call.path.replace(/^\/|\/$/g, ""));
+                return response;
+            }
             if (call.action === "GET") {
                 const body = policies.get(bucket);
                 if (body === undefined)

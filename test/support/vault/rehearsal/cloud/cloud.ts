@@ -23,6 +23,8 @@ export class Cloud {
     readonly #errors: unknown[] = [];
     readonly #rights: Rights;
     readonly #regions = new Map<string, Region>();
+    /** Ends the outage of each region that is switched off. */
+    readonly #outages = new Map<string, () => void>();
     #stopGuarding: () => void;
 
     private constructor(
@@ -74,7 +76,12 @@ export class Cloud {
         const name = region.account.region;
         this.#regions.delete(name);
         await region.close();
-        this.mock.switchOffRegion(name);
+        this.#outages.set(name, this.mock.switchOffRegion(name));
+    }
+
+    /** Lets the region's APIs answer again. Its machines stay off. */
+    switchOn(name: string): void {
+        this.#outages.get(name)?.();
     }
 
     /** Fails if a node or job was denied a call or sent an invalid log, or if the rehearsal itself has failed. */
