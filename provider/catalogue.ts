@@ -50,6 +50,7 @@ const COMPONENT_TYPES = {
     GatewayTls: { module: "kubernetes" },
     HsmCluster: { module: "cloudhsm", removal: "deletes the HSMs, and closes them to every client" },
     OfflineAuthority: { module: "vault" },
+    ProductionVault: { module: "vault" },
     SshCertificates: { module: "aws", removal: "closes the workers to all of its certificates" },
     SshKeyRotation: {
         module: "aws",

@@ -18,6 +18,20 @@ export type { ClusterInitialization } from "../components/vault/vault-cluster/in
 export type { AutopilotChoice } from "../provider/vault/initialization/autopilot";
 export { DevelopmentVault } from "../components/vault/development-vault/development-vault";
 export type { DevelopmentVaultArgs } from "../components/vault/development-vault/args";
+export { ProductionVault } from "../components/vault/production-vault/production-vault";
+export type { ProductionParts } from "../components/vault/production-vault/assemble";
+export type {
+    ProductionAccessArgs,
+    ProductionAdministratorArgs,
+    ProductionAuthorityArgs,
+    ProductionClusterArgs,
+    ProductionInitializationArgs,
+    ProductionIntermediateArgs,
+    ProductionIssuerArgs,
+    ProductionServerArgs,
+    ProductionVaultArgs,
+    ProductionWorkloadsArgs,
+} from "../components/vault/production-vault/args";
 export { VaultPki, type AppRoles } from "../components/vault/vault-pki/vault-pki";
 export type { AppRoleAccess } from "../components/vault/vault-pki/auth/app-role";
 export type {

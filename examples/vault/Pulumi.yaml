@@ -7,10 +7,6 @@ config:
     type: string
     default: .
     description: The folder with the certificates and keys
-  address:
-    type: string
-    default: ""
-    description: The local address of a tunnel to the cluster, such as https://127.0.0.1:8200
   enableSsm:
     type: boolean
     default: false

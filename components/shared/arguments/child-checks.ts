@@ -35,7 +35,7 @@ export function childRule(child: Checkable | z.ZodObject, changes?: object): z.c
 }
 
 /** Puts `UNKNOWN` where a rule would stop, which is how a provider sees a value in a preview. */
-function toPreviewInputs(value: object): Record<string, unknown> {
+export function toPreviewInputs(value: object): Record<string, unknown> {
     const entries = Object.keys(value).map((key) => {
         // The cast is safe: the key is the value's own.
         const part = ifKnown(value as Record<string, unknown>, key);

@@ -123,6 +123,11 @@ export function findArgFailures(
     ];
 }
 
+/** Lists what a component's schema refuses of the arguments that its parent derives. They may contain `UNKNOWN`. */
+export function findPartFailures(kind: string, args: object, schema: z.ZodType): readonly CheckFailure[] {
+    return findSchemaFailures(schema, args, { path: "", spec: describeArgs(kind), schema }, []);
+}
+
 /** The schema sees an output, and a value that is already refused, as `UNKNOWN`. */
 function findSchemaFailures(
     schema: z.ZodType,

@@ -1,11 +1,10 @@
 /** Creates DevelopmentVault's administrator, and the files with which the Vault provider and the CLI sign in. */
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { changeFile } from "../../../provider/shared/files/store";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 import { loadTls } from "../../pki/offline-authority/development";
 import type { Guard } from "../../shared/guard";
+import { writeProviderFile } from "../initialized-vault";
 
 export const ADMINISTRATOR = "developer";
 /** As long as the root's: there are no recovery shares, so nobody could sign in after it expired. */
@@ -51,25 +50,17 @@ export function writeSignInFiles(
         certFile: join(folder, "administrator.pem"),
         keyFile: join(folder, "administrator-key.pem"),
     };
-    const hasEngine = pulumi.runtime.getEngine() !== undefined;
     const written = pulumi.all([rootPem, certificatePem, privateKeyPem]).apply(([root, certificate, key]) =>
         guard(async () => {
-            if (!hasEngine) return files;
-            await writeText(join(folder, ".gitignore"), "*\n");
-            await writeText(files.caCertFile, root);
-            await writeText(files.certFile, certificate);
-            await writeText(files.keyFile, key);
+            await writeProviderFile(join(folder, ".gitignore"), "*\n");
+            await writeProviderFile(files.caCertFile, root);
+            await writeProviderFile(files.certFile, certificate);
+            await writeProviderFile(files.keyFile, key);
             return files;
         }),
     );
     // The key is secret, but its path is not.
     return pulumi.unsecret(written);
-}
-
-/** Replaces the file atomically. Only its owner can read it. */
-function writeText(path: string, text: string): Promise<void> {
-    const clock = { now: () => new Date(), sleep: (ms: number) => sleep(ms) };
-    return changeFile(path, clock, () => ({ text, write: [], remove: [], result: undefined }));
 }
 
 /** Formats the shell command that points `bao` and `vault` to the server and to the files. */

@@ -1,10 +1,10 @@
 /** Defines the DevelopmentVault component: one deployment, from an empty stack to a Vault that issues certificates. */
 import { resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { VaultInitialization } from "../../../provider/vault/classes/initialization";
 import { createDevelopmentHierarchy } from "../../pki/offline-authority/development";
 import { buildAuthorityFiles, buildAuthorityTls } from "../../pki/offline-authority/files";
 import { warn } from "../../shared/warn";
+import { initializeVault } from "../initialized-vault";
 import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { loadVault } from "../vault-pki/vault";
 import { VaultPki } from "../vault-pki/vault-pki";
@@ -41,7 +41,7 @@ export class DevelopmentVault extends Component {
         super({ type: "portcullis:index:DevelopmentVault" }, name, opts);
         const parsed = this.parseArgs(args, createDevelopmentSchema(name));
         const { serverName, folder } = parsed;
-        const { Provider } = loadVault("DevelopmentVault");
+        loadVault("DevelopmentVault");
 
         const hierarchy = createDevelopmentHierarchy(
             name,
@@ -55,29 +55,23 @@ export class DevelopmentVault extends Component {
         const cluster = new VaultCluster(name, buildClusterArgs(parsed, tls), { parent: this });
         const address = pulumi.output(parsed.address ?? cluster.url);
         const administrator = createAdministrator(name, this);
-        const initialization = new VaultInitialization(
-            `${name}-initialization`,
+        const context = this.createChildContext();
+        const files = writeSignInFiles(
+            resolve(folder, pulumi.getStack(), name),
+            tls.authorities,
+            administrator,
+            context.guard,
+        );
+        const { initialization, provider } = initializeVault(
+            context,
+            cluster,
             {
-                ...cluster.initialization,
                 address,
                 caCertificatePem: tls.authorities,
                 administrators: [{ name: ADMINISTRATOR, certificatePem: administrator.certificatePem }],
                 development: administrator,
             },
-            { parent: this, dependsOn: cluster },
-        );
-        const files = writeSignInFiles(
-            resolve(folder, pulumi.getStack(), name),
-            tls.authorities,
-            administrator,
-            this.createChildContext().guard,
-        );
-        const provider = new Provider(
-            `${name}-provider`,
             {
-                // The address is unknown until Vault is initialised, so the first preview does not connect.
-                address: initialization.id.apply(() => address),
-                tlsServerName: serverName,
                 caCertFile: files.caCertFile,
                 authLoginCert: {
                     name: `administrator-${ADMINISTRATOR}`,
@@ -85,7 +79,6 @@ export class DevelopmentVault extends Component {
                     keyFile: files.keyFile,
                 },
             },
-            { parent: this },
         );
         const pki = new VaultPki(
             `${name}-pki`,

@@ -1,0 +1,106 @@
+/** Checks ProductionVault's arguments with the schemas of all its parts, including those that a later run declares. */
+import type { z } from "zod";
+import { checkInputs } from "../../../provider/engine/inputs";
+import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
+import { initializationSchema, validateInitialization } from "../../../provider/vault/initialization/inputs";
+import { createAuthoritySchema } from "../../pki/offline-authority/schema";
+import { toPreviewInputs } from "../../shared/arguments/child-checks";
+import { findPartFailures } from "../../shared/arguments/parse-args";
+import { rule } from "../../shared/arguments/rules";
+import { describeArgs } from "../../shared/arguments/validate-args";
+import { accessSchema } from "../vault-access/schema";
+import { createClusterSchema } from "../vault-cluster/schema";
+import { pkiSchema } from "../vault-pki/schema";
+import { locate, type Folder } from "./folder";
+import {
+    buildAccessArgs,
+    buildAuthorityArgs,
+    buildClusterArgs,
+    buildInitializationArgs,
+    buildIssuerArgs,
+} from "./parts";
+import type { ProductionSettings } from "./args";
+
+/** Names each failure after the argument or the file that it comes from. The plain values must have valid types. */
+export function createPartsRule(name: string, folder: Folder): z.core.$ZodCheck<object> {
+    const files = mapPropertiesToFiles(folder);
+    const { of: top } = describeArgs("ProductionVault");
+    return rule((values, refuse) => {
+        // The cast is safe: only inputs can be unknown, and the parts' builders pass those on without reading them.
+        const args = toPreviewInputs(values) as unknown as ProductionSettings;
+        for (const [part, failures] of Object.entries(checkParts(name, args, folder)))
+            for (const { property, reason } of failures) {
+                const renamed = rename(property);
+                const [head = ""] = renamed.split(/[.[]/);
+                const isTop = head === "name" || Object.hasOwn(top, head);
+                refuse(files.get(property) ?? (isTop ? renamed : `${part}.${renamed}`), rename(reason));
+            }
+    });
+}
+
+function rename(text: string): string {
+    return text
+        .replaceAll("pgpKeys", "shareHolders")
+        .replaceAll("`secretsManager`", "`initialization.secretsManager`")
+        .replaceAll("`subnets`", "`cluster.subnets`");
+}
+
+function checkParts(
+    name: string,
+    args: ProductionSettings,
+    folder: Folder,
+): Record<string, readonly CheckFailure[]> {
+    const initialization = {
+        address: args.address ?? UNKNOWN,
+        product: args.product,
+        owner: UNKNOWN,
+        auditDevices: UNKNOWN,
+        ...buildInitializationArgs(args, folder, UNKNOWN),
+    };
+    return {
+        authority: findPartFailures(
+            "OfflineAuthority",
+            buildAuthorityArgs(args, folder),
+            createAuthoritySchema(name),
+        ),
+        cluster: findPartFailures(
+            "VaultCluster",
+            { ...buildClusterArgs(args), tls: UNKNOWN },
+            createClusterSchema(name),
+        ),
+        initialization: checkInputs(initializationSchema, initialization, (planned) =>
+            validateInitialization(planned, {}),
+        ).failures,
+        issuer: findPartFailures(
+            "VaultPki",
+            { ...buildIssuerArgs(args, folder), address: UNKNOWN },
+            pkiSchema,
+        ),
+        access: findPartFailures(
+            "VaultAccess",
+            { ...buildAccessArgs(args, {}), address: UNKNOWN },
+            accessSchema,
+        ),
+    };
+}
+
+function mapPropertiesToFiles({
+    path,
+    signed,
+    trustedRoots,
+    lists,
+    administrators,
+    successors,
+    shareHolders = [],
+}: Folder): ReadonlyMap<string, string | undefined> {
+    return new Map([
+        ...Object.entries(signed).map(([tier, file]) => [`signed.${tier}`, file.path] as const),
+        ["signed", signed.issuer.path],
+        ["trustedRoots[0]", trustedRoots.path],
+        ...Object.keys(lists).map((file) => [`revocation.lists["${file}"]`, locate(path, file)] as const),
+        ...[...administrators, ...successors].map(
+            (file, index) => [`administrators[${index}].certificatePem`, file?.path] as const,
+        ),
+        ...shareHolders.map((file, index) => [`pgpKeys[${index}]`, file.path] as const),
+    ]);
+}

@@ -1,0 +1,150 @@
+/** Derives the arguments of ProductionVault's parts, except those that are outputs of another part. */
+import type { OfflineAuthorityArgs } from "../../pki/offline-authority/args";
+import type { VaultAccessArgs, VaultWorkloadRoleArgs } from "../vault-access/args";
+import type { VaultClusterArgs } from "../vault-cluster/args";
+import type { VaultPkiArgs } from "../vault-pki/args";
+import type { PkiWorkloadRoles } from "../vault-pki/auth/workload-roles";
+import { locate, type Folder } from "./folder";
+import type { ProductionSettings } from "./args";
+
+type RoleName = keyof PkiWorkloadRoles;
+
+export function listServerNames({
+    authority,
+    serverName,
+}: Pick<ProductionSettings, "authority" | "serverName">): string[] {
+    return authority?.server?.dnsNames ?? [serverName];
+}
+
+export function listIssuerRoles({ issuer }: Pick<ProductionSettings, "issuer">): readonly RoleName[] {
+    return issuer?.workloads?.backup === undefined ? ["sign"] : ["sign", "snapshot", "drill"];
+}
+
+export function buildAuthorityArgs(
+    args: ProductionSettings,
+    { path, signed, lists, trustedRoots }: Folder,
+): OfflineAuthorityArgs {
+    const { organization, country, domains } = args;
+    const { intermediate = {}, server, revocation, ...others } = args.authority ?? {};
+    const dnsNames = listServerNames(args);
+    const privateKeyFile = {
+        path: locate(path, "intermediate-ca-key.pem"),
+        passphraseVariable: "INTERMEDIATE_PASSPHRASE",
+    };
+    return {
+        keepSigned: true,
+        ...others,
+        organization,
+        country,
+        intermediate: {
+            commonName: `${organization} Intermediate CA`,
+            // Sorted, so that another order of `domains` makes no new request.
+            permittedDnsDomains: [
+                ...new Set([...domains, ...dnsNames].map((name) => name.toLowerCase())),
+            ].sort(),
+            ...(intermediate.request === undefined && { privateKeyFile }),
+            ...intermediate,
+        },
+        server: {
+            ...(intermediate.permittedIpRanges === undefined && { ipAddresses: ["127.0.0.1"] }),
+            ...server,
+            dnsNames,
+        },
+        signed: {
+            root: signed.root.content,
+            intermediate: signed.intermediate.content,
+            server: signed.server.content,
+        },
+        revocation: revocation && { ...revocation, lists },
+        trustedRoots: trustedRoots.content === undefined ? [] : [trustedRoots.content],
+    };
+}
+
+export function buildClusterArgs(args: ProductionSettings): Omit<VaultClusterArgs, "tls"> {
+    const {
+        product,
+        binary,
+        serverName,
+        subnetIds,
+        clients,
+        privateZoneId,
+        deletionProtection,
+        address,
+        cluster,
+    } = args;
+    const upgrades = { ...cluster?.upgrades, address };
+    return {
+        ...cluster,
+        mode: "ha",
+        product,
+        binary,
+        serverName,
+        subnetIds,
+        clients,
+        privateZoneId,
+        deletionProtection,
+        upgrades,
+    };
+}
+
+/** @param missing stands for a missing file. There is none from the second run on. */
+export function buildInitializationArgs<Missing>(args: ProductionSettings, folder: Folder, missing: Missing) {
+    const declared = args.administrators.map(({ certificateFile: _file, ...administrator }, index) => {
+        const file = folder.administrators[index];
+        return { ...administrator, ...(file && { certificatePem: file.content ?? missing }) };
+    });
+    const successors = folder.successors.map(({ name, content }) => ({ name, certificatePem: content }));
+    return {
+        protect: [...declared.slice(0, 1).map(({ name }) => name), "nodes"],
+        adopt: args.rebuild === "adopt",
+        ...args.initialization,
+        administrators: [...declared, ...successors],
+        ...(folder.shareHolders && { pgpKeys: folder.shareHolders.map(({ content }) => content ?? missing) }),
+    };
+}
+
+export function buildIssuerArgs(
+    args: ProductionSettings,
+    { signed, isServerSigned }: Folder,
+): Omit<VaultPkiArgs, "address"> {
+    const { organization, country, domains, allowImpersonationOf, deletionProtection } = args;
+    const [issuer, intermediate, root = ""] = [
+        signed.issuer.content,
+        signed.intermediate.content,
+        signed.root.content,
+    ];
+    return {
+        commonName: `${organization} Vault Issuer`,
+        workloads: {},
+        keepSigned: true,
+        adopt: args.rebuild === "adopt",
+        ...args.issuer,
+        organization,
+        country,
+        domains,
+        allowImpersonationOf,
+        deletionProtection,
+        signed: isServerSigned && issuer !== undefined ? { issuer, intermediate, root } : undefined,
+    };
+}
+
+export function buildAccessArgs(
+    args: ProductionSettings,
+    available: Partial<Record<RoleName, VaultWorkloadRoleArgs>>,
+): Omit<VaultAccessArgs, "address"> {
+    const { access, deletionProtection } = args;
+    const workloads = Object.entries(access?.workloads ?? {}).map(
+        ([label, { issuerRoles, roles, ...cluster }]) => {
+            const chosen = Object.entries(available).filter(
+                ([role]) => issuerRoles?.some((name) => name === role) ?? true,
+            );
+            return [label, { ...cluster, roles: { ...Object.fromEntries(chosen), ...roles } }] as const;
+        },
+    );
+    return {
+        adopt: args.rebuild === "adopt",
+        ...access,
+        deletionProtection,
+        workloads: Object.fromEntries(workloads),
+    };
+}
