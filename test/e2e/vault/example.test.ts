@@ -150,16 +150,16 @@ describe("the Vault example on the real engine", function () {
 
     it("makes the requests in the first run, and says what to sign", async () => {
         const { preview, ...result } = await platform.up();
-        assert.deepEqual(preview.changes, { create: 8 });
+        assert.deepEqual(preview.changes, { create: 9 });
         assertNextStep(preview, /^To be signed, away from the platform: root, intermediate, server\./);
-        assert.deepEqual((await platform.stack.preview()).changes, { same: 8 });
+        assert.deepEqual((await platform.stack.preview()).changes, { same: 9 });
         // As the component declares its output.
         await platform.sign(output(result, "requests") as Record<"intermediate" | "server", string>);
     });
 
     it("names the file that the second run lacks", async () => {
         const { message } = await failureOf(platform.stack.preview());
-        assert.match(message, /administrator\.pem is missing\. .*"3\. Cluster"/);
+        assert.match(message, /administrator\.pem: The file is missing\. .*"3\. Cluster"/);
     });
 
     it("starts and initialises the cluster in the second run, whose preview has no server to ask", async () => {
@@ -321,7 +321,7 @@ describe("the Vault example on the real engine", function () {
             assert.ok(names.includes(name), `${name} is protected`);
         const { message } = await failureOf(platform.stack.destroy());
         // Of what hangs together, the engine names what would have gone first.
-        for (const name of ["example-vault-record", "sign-in-access", "vault-backup-anchor"])
+        for (const name of ["example-vault-record", "example-vault-sign-in-access", "vault-backup-anchor"])
             assert.match(message, new RegExp(`::${name}" cannot be deleted\\s+because it is protected`));
         assert.deepEqual(await guarded(), before);
     });

@@ -86,6 +86,7 @@ describe("the examples in Pulumi's template", function () {
         assert.ok(emulator);
         // No preview needs an answer from here. It stands in for the examples' made-up hosts.
         const { origin } = new URL(emulator.endpoint);
+        const binary = JSON.stringify({ url: `${origin}/bao.tar.gz`, sha256: "a1".repeat(32) });
         switch (example) {
             case "aws":
                 await writeExampleFiles(folder);
@@ -117,13 +118,15 @@ describe("the examples in Pulumi's template", function () {
                     subnetIds: '["subnet-0a1b2c3d"]',
                     securityGroupIds: '["sg-0a1b2c3d"]',
                 };
+            case "vault":
+                return { binary };
             case "vault-development": {
                 const file = join(folder, "index.ts");
                 writeFileSync(
                     file,
                     readFileSync(file, "utf8").replace("domains:", `address: "${origin}", $&`),
                 );
-                return { binary: JSON.stringify({ url: `${origin}/bao.tar.gz`, sha256: "a1".repeat(32) }) };
+                return { binary };
             }
             default:
                 return {};

@@ -88,7 +88,8 @@ export class VaultPlatform {
         this.secrets.push(parseKubeconfig(kubeconfig).token);
         // The test's API server issues the tokens, in place of EKS.
         const issuer = JSON.stringify(await publishIssuer(this.kubernetes));
-        const edit = (source: string): string => source.replace("issuer: oidcIssuer", `...${issuer}`);
+        const edit = (source: string): string =>
+            source.replace("issuer: kubernetes.oidcIssuer", `...${issuer}`);
         const binary = { url: "s3://example-artifacts/bao.tar.gz", sha256: "a1".repeat(32) };
         this.node.route = (server, tls) => this.#openGate(server, tls);
         this.#stack = await openStack({

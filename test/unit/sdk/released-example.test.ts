@@ -1,4 +1,4 @@
-/** examples/vault as each release had it, deployed by today's code under the package's mocks. */
+/** examples/vault as each release had it, deployed by today's code under mocks. That of 0.3.0 wires the parts by hand. */
 import { afterEach, expect, jest, test } from "@jest/globals";
 import { readRecordings, withRecordedDate } from "../../support/shared/releases/releases";
 import { deployVaultExample, vaultExampleSchema } from "../../support/shared/releases/vault-example";

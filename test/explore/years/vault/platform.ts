@@ -135,7 +135,7 @@ export class Platform {
         }
     }
 
-    /** Signs in as the example's Vault provider does. */
+    /** Signs in like a Vault provider that names the pipeline's role. */
     #signInProvider(): void {
         const roots = this.folder.readIfExists("trusted-roots.pem") ?? this.folder.read("root-ca.pem");
         if (!this.cluster.isTrustedBy(roots)) throw new Error("The Vault provider cannot verify the server.");

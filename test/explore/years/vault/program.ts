@@ -1,4 +1,4 @@
-/** Declares the platform as examples/vault does, from the files in its folder and the arguments that people edit. */
+/** Wires the parts of a ProductionVault by hand, from the guide's files and the arguments that people edit. */
 import * as vault from "@pulumi/vault";
 import {
     OfflineAuthority,

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { findVault, VAULT_VERSION } from "../../../../tools/services/vault/programs";
 import { foundOrSkip } from "../../../support/shared/skip";
+import { EDITS } from "../../../support/vault/rehearsal/edits";
 import { runJob } from "../../../support/vault/rehearsal/manual";
 import { scrapeMetrics } from "../../../support/vault/rehearsal/operating";
 import { recoverFromTheft, recoverQuorum } from "../../../support/vault/rehearsal/recovering";
@@ -13,7 +14,7 @@ describe("the Vault platform on Vault 2.0", function () {
         this,
         async (hook) => [foundOrSkip(hook, await findVault())],
         ({ workstation }) => {
-            workstation.edit("index.ts", 'mode: "ha",', 'mode: "ha", product: "vault",');
+            workstation.edit("index.ts", ...EDITS.useHashiCorpVault);
             workstation.edit("kubernetes.ts", "openbao/openbao:2.6.2", `hashicorp/vault:${VAULT_VERSION}`);
         },
     );

@@ -17,7 +17,7 @@ import { writeRecording, type Release } from "./releases";
 
 const EXAMPLE = resolve(__dirname, "../../../../examples/vault");
 const LISTS_URL = "http://example-revocation-lists.s3.eu-west-3.amazonaws.com/";
-const CONFIG = {
+export const EXAMPLE_CONFIG = {
     "aws:region": "eu-west-3",
     binary: { url: "s3://example-artifacts/bao.tar.gz", sha256: "a1".repeat(32) },
     people: {
@@ -60,14 +60,15 @@ export async function deployVaultExample(release: Release, { config, files }: Ex
 export async function recordVaultExample(release: Release): Promise<readonly DeployedResource[]> {
     for (const name of ["index.ts", "kubernetes.ts", "Pulumi.yaml"])
         cpSync(join(EXAMPLE, name), join(release.folder, "programs", "vault", name));
-    const inputs = { config: CONFIG, files: await createFiles() };
+    const inputs = { config: EXAMPLE_CONFIG, files: await createExampleFiles() };
     const { declared, resources } = await deployVaultExample(release, inputs);
     const names = [...declared].filter((name) => !name.startsWith("was ")).sort();
     writeRecording(release, "vault-example.json", { ...inputs, declared: names });
     return resources;
 }
 
-async function createFiles(): Promise<Record<string, string>> {
+/** Creates the public files of the third run, by name. */
+export async function createExampleFiles(): Promise<Record<string, string>> {
     const { root, intermediate, issuer, server } = await makeTiers();
     const issuerRequest = await createCsr(
         { tier: "issuer", subject: { commonName: "Example Vault Issuer" } },

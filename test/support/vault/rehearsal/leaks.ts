@@ -6,6 +6,7 @@ import { pollUntil } from "../../../../tools/services/shared/poll";
 import { sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
 import type { Verifiers } from "../../../oracles/pki/verifiers";
 import { CONSENT, INTERMEDIATE_PASSPHRASE, issueCertificate, NEW_PASSPHRASE, PASSPHRASE } from "./deploying";
+import { EDITS } from "./edits";
 import {
     block,
     commandsOf,
@@ -38,7 +39,7 @@ export async function revokeLeaf(scene: LeakScene): Promise<void> {
 export async function replaceServerKey(scene: LeakScene): Promise<void> {
     const { platform } = scene;
     const stolen = await stealNodeIdentity(platform);
-    platform.workstation.edit("index.ts", "server: { ", "server: { generation: 2, ");
+    platform.workstation.edit("index.ts", ...EDITS.replaceServerKey);
     await follow(platform, block("leaked-key", "The server's key"));
     await reloadNodes(scene);
     await assertVerdict(scene, stolen.cert, "revoked");
@@ -53,11 +54,7 @@ export async function replaceServerKey(scene: LeakScene): Promise<void> {
 export async function replaceIssuer(scene: LeakScene): Promise<void> {
     const { platform } = scene;
     const chain = await issueValidLeaf(scene);
-    platform.workstation.edit(
-        "index.ts",
-        'commonName: "Example Vault Issuer",',
-        'commonName: "Example Vault Issuer", generation: 2,',
-    );
+    platform.workstation.edit("index.ts", ...EDITS.replaceIssuerKey);
     await followAndConfirm(platform, block("leaked-key", "The issuer"), /It revokes "Example Vault Issuer"/);
     await assertVerdict(scene, chain, "revoked");
     await issueValidLeaf(scene);
@@ -68,7 +65,7 @@ export async function replaceIntermediate(scene: LeakScene): Promise<void> {
     const step = (index: number): string => block("leaked-key", "The intermediate", index);
     const before = await client.addLists(await issueValidLeaf(scene));
     const stolen = await stealNodeIdentity(platform);
-    platform.workstation.edit("index.ts", "intermediate: {", "intermediate: { generation: 2,");
+    platform.workstation.edit("index.ts", ...EDITS.replaceIntermediateKey);
     await follow(platform, step(0));
     // A thief has the intermediate's key, and so can always supply a list of the intermediate.
     const [leafList, thiefsList] = before.lists.split(/(?=-----BEGIN)/);
@@ -110,7 +107,11 @@ export async function replaceRoot(scene: LeakScene): Promise<void> {
         assert.equal(await signInAsNode(scene.platform, oldNode, client.roots), 200);
         await reloadNodes(scene);
         gateway.chain = await issueValidLeaf(scene);
-        await followAndConfirm(platform, step(3), /still used by .*the leaves of VaultPki "example" \(until/);
+        await followAndConfirm(
+            platform,
+            step(3),
+            /still used by .*the leaves of VaultPki "example-vault-pki" \(until/,
+        );
         await installRoots();
         await reloadNodes(scene);
     });

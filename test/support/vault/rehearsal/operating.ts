@@ -7,6 +7,7 @@ import { makeGpgHolders } from "../../pki/pgp-holders";
 import { shellBlocks } from "../../shared/pages";
 import { findUnloggedWrites } from "../cluster/audit-entries";
 import { issueCertificate, signIntermediate } from "./deploying";
+import { addToCluster, CLIENT_RANGE, EDITS, setClients } from "./edits";
 import {
     block,
     findRoute,
@@ -42,11 +43,11 @@ export async function scrapeMetrics(platform: Platform): Promise<void> {
 /** For each change of `clients`, the preview refuses exactly if the firewall then stops the protected office. */
 export async function changeClients(platform: Platform): Promise<void> {
     const { workstation } = platform;
-    const original = "clients: { cidrs: [network] },";
     const program = workstation.read("index.ts");
-    const declare = (cidrs: string, more = ""): void => {
+    const declare = (cidrs: readonly string[], clusterArgument?: string): void => {
         workstation.write("index.ts", program);
-        workstation.edit("index.ts", original, `clients: { cidrs: [${cidrs}] }, ${more}`);
+        workstation.edit("index.ts", ...setClients(cidrs));
+        if (clusterArgument !== undefined) workstation.edit("index.ts", ...addToCluster(clusterArgument));
     };
     const { url, connection } = await findRoute(platform);
     const isReachable = () =>
@@ -57,17 +58,17 @@ export async function changeClients(platform: Platform): Promise<void> {
     // Each preview runs the whole program again, and the one that matters is run by itself.
     const update = () => workstation.run("pulumi up --skip-preview");
     for (const cidr of ["10.0.128.0/17", "10.0.0.0/17", "10.1.0.0/16"]) {
-        declare(`"${cidr}"`, `protect: ["${OFFICE_ADDRESS}"],`);
+        declare([cidr], `protect: ["${OFFICE_ADDRESS}"]`);
         const { code, stdout } = await workstation.attempt("pulumi preview");
         if (code !== 0) assert.match(stdout, /would lock out/);
         const [token] = /from-[0-9a-f]{8}/.exec(stdout) ?? [];
-        declare(`"${cidr}"`, token === undefined ? "" : `allowLockout: "${token}",`);
+        declare([cidr], token && `allowLockout: "${token}"`);
         await update();
         const agrees = async () => (await isReachable()) === (code === 0);
         await pollUntil(`the firewall agrees with the preview of ${cidr}`, MINUTES, agrees);
 
         if (code !== 0) {
-            declare(`"${cidr}", network`);
+            declare([cidr, CLIENT_RANGE]);
             await workstation.run(block("vault-recovery", "Nobody can connect"));
             await pollUntil("the office is back in", MINUTES, isReachable);
             await update();
@@ -103,7 +104,7 @@ export async function replaceHolder(platform: Platform): Promise<void> {
     platform.onClose(close);
     assert.ok(successor);
     workstation.write("dave.asc", successor.publicKey);
-    workstation.edit("index.ts", "carol.asc", "dave.asc");
+    workstation.edit("index.ts", ...EDITS.replaceHolder);
     await follow("1. Start the change");
     await followAsHolders("2. Today's holders consent");
     await follow("3. Fetch the new shares");

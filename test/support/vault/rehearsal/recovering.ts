@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { decryptShares, issueCertificate, signServer } from "./deploying";
+import { EDITS, revertEdit } from "./edits";
 import {
     block,
     commandsOf,
@@ -105,14 +106,15 @@ export async function recoverLostState(platform: Platform): Promise<void> {
     const shares = await decryptShares(platform);
     await workstation.run("pulumi stack rm --force --preserve-config\npulumi stack init prod");
 
-    workstation.edit("index.ts", "revocation: {", "revocation: { adopt: true,");
+    workstation.edit("index.ts", ...EDITS.adoptLists);
     await workstation.run(block("vault-aws", "After a lost state"));
-    workstation.edit("index.ts", "revocation: { adopt: true,", "revocation: {");
+    workstation.edit("index.ts", ...revertEdit(EDITS.adoptLists));
     await signServer(platform);
-    workstation.edit("index.ts", 'mode: "ha",', 'adopt: true, mode: "ha",');
+    workstation.edit("index.ts", ...EDITS.adoptCluster);
     workstation.edit("kubernetes.ts", "oidcProviderArn:", "adopt: true, oidcProviderArn:");
     await workstation.run(block("vault-aws", "After a lost state", 1));
-    for (const file of ["index.ts", "kubernetes.ts"]) workstation.edit(file, "adopt: true, ", "");
+    workstation.edit("index.ts", ...revertEdit(EDITS.adoptCluster));
+    workstation.edit("kubernetes.ts", "adopt: true, ", "");
     await workstation.run("pulumi up");
 
     await workstation.run("pulumi preview --expect-no-changes");
