@@ -27,7 +27,8 @@ import { getSubnetProperty, resolvePlacement } from "./subnets";
 import { checkReachability } from "./reachability";
 import { createInputGate } from "../../shared/guard";
 import { findRegion, lookUpArnScope } from "./region";
-import { awaitRelease, planUpgrade } from "./upgrade/upgrade";
+import { awaitNodes } from "./launch/await-nodes";
+import { planUpgrade } from "./upgrade/upgrade";
 import { withMockFallback } from "../../shared/mock-fallback";
 
 /** What exists already, and where the nodes will run. */
@@ -170,8 +171,13 @@ export function createNodes(
         metrics: evidence.groupMetrics,
         dependsOn: [...prerequisites, ...evidence.watchHealth(balancer), ...securityGroups.rules],
     });
-    createLifecycleHooks(context, group, settings);
-    return { balancer, dnsRecords, group, release: awaitRelease(context, plan, region, upgrade, group) };
+    const hooks = createLifecycleHooks(context, group, settings);
+    return {
+        balancer,
+        dnsRecords,
+        group,
+        ...awaitNodes(context, plan, { group, hooks, upgrade, arnScope: parts.arnScope }),
+    };
 }
 
 /** Refuses to rename the component while `clusterName` defaults to its name, which would replace the group. */

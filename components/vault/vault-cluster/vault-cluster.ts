@@ -88,19 +88,26 @@ export class VaultCluster extends GateComponent {
         const support = createNodeSupport(context, parsed, plan, site);
         const { role, sealKey, tlsSecret, tlsSecretArn, evidence } = support;
         findId = createIdFinder(context, parsed, site.inspection, role);
-        const { balancer, dnsRecords, group, release } = createNodes(context, parsed, plan, {
+        const { balancer, dnsRecords, group, launched, release } = createNodes(context, parsed, plan, {
             ...site,
             ...support,
             securityGroups,
         });
+        // The record also waits for the nodes, and so does everything that depends on the cluster.
         this.recordAccess({
-            after: [...securityGroups.rules, balancer.listener, ...dnsRecords, tlsSecret.version],
+            after: [
+                ...securityGroups.rules,
+                balancer.listener,
+                ...dnsRecords,
+                tlsSecret.version,
+                launched.then(() => []),
+            ],
         });
 
         // A URN resolves once its resource is deployed, and unlike other outputs is known in a preview.
         this.url = pulumi
             .all(dnsRecords.map(({ urn }) => urn))
-            .apply(() => `https://${plan.settings.serverName}:${PORTS.api}`);
+            .apply(() => launched.then(() => `https://${plan.settings.serverName}:${PORTS.api}`));
         registerClusterUrl(this.url, this);
         this.loadBalancerDnsName = balancer.loadBalancer.dnsName;
         this.autoScalingGroupName = group.name;

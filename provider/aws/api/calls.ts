@@ -2,6 +2,7 @@
  * Makes signed calls to AWS. A bundled SDK client supplies credentials and signatures, so that the package does not have
  * to ship a client for each service.
  */
+import type { SecretsManagerClientConfig } from "@aws-sdk/client-secrets-manager";
 import { z } from "zod";
 import { getSelectedProfile, readProfiles } from "../../shared/aws-profiles";
 import { PortcullisError } from "../../shared/errors";
@@ -21,6 +22,14 @@ export interface AwsApi {
 }
 
 type Parameters = Readonly<Record<string, string>>;
+
+/** What takes precedence over the environment. */
+export interface Caller {
+    readonly credentials?: SecretsManagerClientConfig["credentials"];
+    readonly profile?: string;
+    /** URLs by service. */
+    readonly endpoints?: Readonly<Partial<Record<Service, string>>>;
+}
 
 interface Call {
     readonly service: Service;
@@ -44,7 +53,7 @@ const NOT_FOUND_CODE = /^NoSuchEntity$|NotFound(Exception)?$/;
 const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
 const MAX_ATTEMPTS = 4;
 /** For the calls with which the SDK gets credentials. */
-const CREDENTIAL_TIMEOUTS = { connectionTimeout: 5_000, requestTimeout: 20_000 };
+export const CREDENTIAL_TIMEOUTS = { connectionTimeout: 5_000, requestTimeout: 20_000 };
 
 const jsonErrorSchema = z.object({ __type: z.string() });
 
@@ -69,11 +78,13 @@ export async function createAwsApi(
     partition: string,
     region: string | undefined,
     limits: { readonly signal?: AbortSignal; readonly timeoutMs: number },
+    caller: Caller = {},
 ): Promise<AwsApi> {
     const { SecretsManagerClient } = await import("@aws-sdk/client-secrets-manager");
-    const profile = readProfiles().get(getSelectedProfile()) ?? {};
+    const profile = readProfiles().get(caller.profile ?? getSelectedProfile()) ?? {};
     const options = {
         ...awsClientSettings(CREDENTIAL_TIMEOUTS),
+        ...(caller.credentials && { credentials: caller.credentials }),
         region: chooseEndpoint("sts", partition, region, profile).region,
     };
     const signer = await new SecretsManagerClient(options).config.signer();
@@ -81,7 +92,7 @@ export async function createAwsApi(
 
     const send = async ({ service, headers, body, path = "/" }: Call): Promise<HttpResponse> => {
         const endpoint = chooseEndpoint(service, partition, region, profile);
-        const url = new URL(path, endpoint.url);
+        const url = new URL(path, caller.endpoints?.[service] ?? endpoint.url);
         const { protocol, hostname, host } = url;
         const method = body === undefined ? "GET" : "POST";
         const signed = await signer.sign(

@@ -12,6 +12,7 @@ import { findMoto } from "../../../tools/services/aws/moto";
 import { callJson, callQuery, createKey } from "../../../tools/services/aws/moto-calls";
 import { awsStacks } from "../../support/aws/aws-stacks";
 import { changesOf, OPENING } from "../../support/shared/deployment";
+import { withEnvironment } from "../../support/shared/environment";
 import { requireProviders } from "../../support/shared/providers";
 import { failureOf, toldBy } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -136,7 +137,9 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
     it("fails if no new node starts, and replaces no node to roll back", async () => {
         const before = await ids();
         refreshes.limit = 0;
-        const { message } = await failureOf(stack.up({ program: program({ volumeSize: 30 }) }));
+        const { message } = await withEnvironment(aws.environment, () =>
+            failureOf(stack.up({ program: program({ volumeSize: 30 }) })),
+        );
         assert.match(
             message,
             /did not finish: no new node started in 3 seconds.*describe-scaling-activities/s,
@@ -151,7 +154,10 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
         change({ binary: { path: "/usr/bin/vault", version: "2.0.1" } });
         const before = await ids();
         refreshes.limit = 1;
-        assert.match((await failureOf(stack.up())).message, /new nodes started, but no old node has left/);
+        assert.match(
+            (await withEnvironment(aws.environment, () => failureOf(stack.up()))).message,
+            /new nodes started, but no old node has left/,
+        );
         refreshes.limit = Infinity;
         const upgraded = (await ids()).filter((id) => !before.includes(id));
         assert.match(

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { JOIN_TAG } from "../../../../provider/vault/nodes/deployed-settings";
+import { explainLaunchFailure } from "../../../../provider/vault/nodes/launch-failure";
 import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { AwsRefusal, type AwsApi } from "../../../../provider/aws/api/calls";
@@ -27,6 +28,8 @@ export async function openGroup(aws: AwsApi, name: string): Promise<Group> {
             return key === undefined ? undefined : keySchema.parse(key).KeyMetadata.KeyState;
         },
         observe: () => observeGroup(aws, name),
+        explainLaunchFailure: (since) =>
+            explainLaunchFailure(() => Promise.resolve(aws), { groupName: name, since }),
         record: (progress) => writeProgress(aws, name, progress),
         async saveVolumes(node, started) {
             const tags = { [JOIN_TAG]: name, [NODE_TAG]: node, [PROGRESS_TAG]: started };

@@ -22,6 +22,8 @@ export interface Group {
     readonly serverVersion: string | undefined;
     readKeyState(): Promise<string | undefined>;
     observe(): Promise<Omit<Situation, "answers">>;
+    /** Says why launches have failed since this time, if they have. Never rejects. */
+    explainLaunchFailure(since: Date): Promise<string | undefined>;
     /** Writes the progress, or removes it, and resolves once `observe` returns it. */
     record(progress: Progress | undefined): Promise<void>;
     saveVolumes(node: string, started: string): Promise<void>;
@@ -79,6 +81,8 @@ const POLL_INTERVAL_MS = 3_000;
 const STEP_TIMEOUT_MS = 40 * 60_000;
 /** A reboot is asynchronous, and EC2 forces it after four minutes. */
 const REBOOT_INTERVAL_MS = 10 * 60_000;
+/** How often a rebuild that lacks instances asks Auto Scaling for the reason. */
+const EXPLAIN_INTERVAL_MS = 60_000;
 const MAX_REASSESSMENTS = 3;
 /** With so many connections per node, the odds of missing a given node are below 1 in 20,000. */
 const CONNECTIONS_PER_NODE = 10;
@@ -134,6 +138,7 @@ async function takeSteps(options: RebuildOptions): Promise<RebuildResult | undef
     const { group, vault, source, report, sleep } = options;
     const readClock = (): number => options.now().getTime();
     let [lastReport, lastProgress, deadline, nextReboot] = ["", "", 0, 0];
+    const explainWait = createWaitExplainer(options);
     for (;;) {
         const situation = await observe(options);
         // A tunnel that was opened again may lead elsewhere.
@@ -156,6 +161,7 @@ async function takeSteps(options: RebuildOptions): Promise<RebuildResult | undef
         }
         const progress = JSON.stringify(situation.progress);
         if (progress !== lastProgress) [lastProgress, deadline] = [progress, readClock() + STEP_TIMEOUT_MS];
+        step = await explainWait(step, situation);
         if (readClock() > deadline) throw timeoutError(step, situation);
         const isRepeated = JSON.stringify(step) === lastReport;
         lastReport = JSON.stringify(step);
@@ -164,6 +170,25 @@ async function takeSteps(options: RebuildOptions): Promise<RebuildResult | undef
         // AWS may take a moment to show the effect of a call.
         if (isRepeated || step.action === "wait") await sleep(POLL_INTERVAL_MS);
     }
+}
+
+/** Returns a function that adds Auto Scaling's reason to a wait, while the group has fewer instances than it should. */
+function createWaitExplainer({ group, now }: RebuildOptions) {
+    const since = now();
+    let askedAt = since.getTime();
+    let failure: string | undefined;
+    return async (step: Step, { nodes, desiredSize }: Situation): Promise<Step> => {
+        const running = nodes.filter(({ state }) => state === "running").length;
+        if (step.action !== "wait" || running >= desiredSize) {
+            [askedAt, failure] = [now().getTime(), undefined];
+            return step;
+        }
+        if (now().getTime() - askedAt >= EXPLAIN_INTERVAL_MS)
+            [askedAt, failure] = [now().getTime(), await group.explainLaunchFailure(since)];
+        return failure === undefined
+            ? step
+            : { ...step, reason: `${step.reason}. ${failure.replace(/\.$/, "")}` };
+    };
 }
 
 async function takeStep({ group, vault, source }: RebuildOptions, step: Step): Promise<void> {

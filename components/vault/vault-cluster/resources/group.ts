@@ -88,12 +88,12 @@ export function createGroup(context: TaggedContext, args: GroupArgs): Group {
 }
 
 /**
- * Returns `waitForCapacityTimeout`. The AWS provider's default of ten minutes is too short, because the join hook holds
- * each new node until it is a Raft voter. Any change of this value also makes the provider start an instance refresh.
- * To trigger one, the component raises the counter `refreshes`, which adds a harmless second.
+ * Returns `waitForCapacityTimeout`. It is always zero, which turns the AWS provider's wait off (docs/adr/0068). Any
+ * change of the text updates the group, and starts its instance refresh if it declares one. So the counter `refreshes`
+ * is written as a fraction of a nanosecond, which the provider rounds down.
  */
 export function getCapacityTimeout({ refreshes }: Pick<Rollout, "refreshes">): string {
-    return `${JOIN_TIMEOUT_SECONDS + GRACE_PERIOD_SECONDS + refreshes}s`;
+    return refreshes === 0 ? "0s" : `0.${refreshes}ns`;
 }
 
 /**
@@ -121,12 +121,12 @@ export function createLifecycleHooks(
     context: TaggedContext,
     group: Group,
     { lifecycleHook, joinHook }: Pick<PlannedSettings, "lifecycleHook" | "joinHook">,
-): void {
+): readonly pulumi.Resource[] {
     const { LifecycleHook } = aws("autoscaling/lifecycleHook");
     const options = { parent: context.parent, ...context.protection };
     const autoscalingGroupName = group.name;
     // If this hook times out, the instance terminates, and autopilot removes its node from Raft later.
-    new LifecycleHook(
+    const leave = new LifecycleHook(
         `${context.name}-leave`,
         {
             name: lifecycleHook,
@@ -138,7 +138,7 @@ export function createLifecycleHooks(
         options,
     );
     // If this hook times out, the new instance is abandoned, and the instance that it was to replace keeps running.
-    new LifecycleHook(
+    const join = new LifecycleHook(
         `${context.name}-join`,
         {
             name: joinHook,
@@ -149,4 +149,5 @@ export function createLifecycleHooks(
         },
         options,
     );
+    return [leave, join];
 }

@@ -10,7 +10,7 @@ const recordSchema = z.object({ clusterName: z.string(), rollout: rolloutSchema 
 /** The outputs of VaultCluster that every version of this package stores at the end of a deployment. */
 const clusterOutputsSchema = z.object({
     autoScalingGroupName: z.string(),
-    initialization: z.object({ product: z.string() }),
+    initialization: z.object({ product: z.string(), nodes: z.number().optional() }),
 });
 
 /** What the stack's state records about the cluster with the declared `clusterName`. */
@@ -19,6 +19,8 @@ export interface ClusterHistory {
     readonly isOwned: boolean;
     /** The deployed server product: OpenBao or Vault. */
     readonly product: string | undefined;
+    /** The number of nodes in the last deployment that finished. */
+    readonly nodes: number | undefined;
     /** The last deployment's decision on how to configure the nodes, and on whether to replace them. */
     readonly rollout: Rollout | undefined;
 }
@@ -42,9 +44,9 @@ export class ClusterRecord extends pulumi.ComponentResource {
         const record = recordSchema.safeParse(recordOutputs).data;
         const outputs = clusterOutputsSchema.safeParse(clusterOutputs).data;
         const rollout = record?.clusterName === clusterName ? record.rollout : undefined;
-        const product =
-            outputs?.autoScalingGroupName === clusterName ? outputs.initialization.product : undefined;
-        return { isOwned: rollout !== undefined || product !== undefined, product, rollout };
+        const { product, nodes } =
+            outputs?.autoScalingGroupName === clusterName ? outputs.initialization : {};
+        return { isOwned: rollout !== undefined || product !== undefined, product, nodes, rollout };
     }
 
     public store(clusterName: string, rollout: pulumi.Output<Rollout>): void {

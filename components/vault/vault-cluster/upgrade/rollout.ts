@@ -24,7 +24,7 @@ export const rolloutSchema = desiredNodesSchema.extend({
     moves: z.number(),
     /** A counter; raising it makes the AWS provider write a new version of the launch template. */
     revision: z.number(),
-    /** A counter; raising it makes the AWS provider start an instance refresh. */
+    /** A counter; raising it makes the AWS provider update the group, and start the instance refresh if one is declared. */
     refreshes: z.number(),
     /** Whether the Auto Scaling group sets `instanceRefresh`. If not, a new template version replaces no node. */
     declaresRefresh: z.boolean(),
@@ -38,6 +38,8 @@ export interface ObservedCluster {
     /** The ids of the instances that have the desired digest and run in a desired subnet. */
     readonly current: readonly string[];
     readonly outdated: readonly string[];
+    /** Whether the deployment has to wait for more nodes. It only does so if it updates the group. Default: false. */
+    readonly lacksNodes?: boolean;
 }
 
 /** Returns the value of `RELEASE_TAG`. It includes `moves`, so that nodes treat a subnet's removal as an upgrade. */
@@ -58,7 +60,7 @@ export function decideRollout(
     const removesItemFrom = (list: "subnetIds" | "instanceTypes"): boolean =>
         previous?.[list].some((item) => !desired[list].includes(item)) ?? false;
     const isReleaseChanged = previous?.digest !== desired.digest || removesItemFrom("subnetIds");
-    const { current = [], outdated = [] } = observed ?? {};
+    const { current = [], outdated = [], lacksNodes = false } = observed ?? {};
     // After a rollback, the inputs have changed but the running nodes already match them, so they are kept.
     const needsNewNodes =
         outdated.length > 0 || (isReleaseChanged && current.length === 0) || removesItemFrom("instanceTypes");
@@ -76,9 +78,9 @@ export function decideRollout(
             ...desired,
             moves,
             revision: (previous?.revision ?? 0) + Number(rewritesTemplate),
-            refreshes: (previous?.refreshes ?? 0) + Number(startsRefresh),
-            // The old value is only safe while the template is unchanged: otherwise it could start a refresh.
-            declaresRefresh: replacesNodes || (!changesTemplate && previous.declaresRefresh),
+            refreshes: (previous?.refreshes ?? 0) + Number(startsRefresh || lacksNodes),
+            // The old value is only safe while template and counter are unchanged: otherwise it could start a refresh.
+            declaresRefresh: replacesNodes || (!changesTemplate && !lacksNodes && previous.declaresRefresh),
         },
     };
 }

@@ -1,25 +1,15 @@
 /** Waits until an instance refresh has replaced every outdated Vault node, or has stopped making progress. */
 import { PortcullisError } from "../../../../provider/shared/errors";
+import { formatWait, pollGroup, START_TIMEOUT_MS, type WaitOptions } from "../launch/poll";
 import type { ObservedCluster } from "./rollout";
-
-/** How long a refresh may take to launch its first instance. */
-const START_TIMEOUT_MS = 600_000;
-const FIRST_PAUSE_MS = 500;
-const MAX_PAUSE_MS = 15_000;
-const MAX_CONSECUTIVE_FAILURES = 3;
 
 /** The ids of the instances that are up to date (`current`), and of those still to be replaced (`outdated`). */
 type Nodes = Pick<ObservedCluster, "current" | "outdated">;
 
-export interface UpgradeWaitOptions {
-    readonly clusterName: string;
-    readonly region: string;
+export interface UpgradeWaitOptions extends WaitOptions {
     /** How long the replacement of one node may take. */
     readonly nodeTimeoutMs: number;
     readonly listNodes: () => Promise<Nodes>;
-    readonly report: (progress: string) => void;
-    readonly now: () => number;
-    readonly sleep: (ms: number) => Promise<void>;
 }
 
 /** @throws PortcullisError `ServiceError` if no node was replaced in time */
@@ -28,24 +18,16 @@ export async function waitForUpgrade(options: UpgradeWaitOptions): Promise<void>
     let remainingCount = Infinity;
     let lastProgressAt = options.now();
     let hasStarted = false;
-    let consecutiveFailures = 0;
-    for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(pauseMs * 2, MAX_PAUSE_MS)) {
-        const nodes = await options.listNodes().catch((error: unknown) => {
-            if (++consecutiveFailures > MAX_CONSECUTIVE_FAILURES) throw error;
-        });
-        if (nodes !== undefined) {
-            consecutiveFailures = 0;
-            if (nodes.outdated.length === 0) return;
-            if (nodes.outdated.length < remainingCount) {
-                [remainingCount, lastProgressAt] = [nodes.outdated.length, options.now()];
-                options.report(`Upgrading ${clusterName}: ${remainingCount} left to replace.`);
-            }
-            hasStarted ||= nodes.current.length > 0;
-            const timeoutMs = hasStarted ? nodeTimeoutMs : Math.min(nodeTimeoutMs, START_TIMEOUT_MS);
-            if (options.now() - lastProgressAt >= timeoutMs)
-                throw upgradeStalledError(options, nodes, hasStarted, timeoutMs);
+    for await (const nodes of pollGroup(options.listNodes, options.sleep)) {
+        if (nodes.outdated.length === 0) return;
+        if (nodes.outdated.length < remainingCount) {
+            [remainingCount, lastProgressAt] = [nodes.outdated.length, options.now()];
+            options.report(`Upgrading ${clusterName}: ${remainingCount} left to replace.`);
         }
-        await options.sleep(pauseMs);
+        hasStarted ||= nodes.current.length > 0;
+        const timeoutMs = hasStarted ? nodeTimeoutMs : Math.min(nodeTimeoutMs, START_TIMEOUT_MS);
+        if (options.now() - lastProgressAt >= timeoutMs)
+            throw upgradeStalledError(options, nodes, hasStarted, timeoutMs, await options.explainFailure());
     }
 }
 
@@ -54,17 +36,22 @@ function upgradeStalledError(
     { outdated }: Nodes,
     hasStarted: boolean,
     timeoutMs: number,
+    reason: string | undefined,
 ): PortcullisError {
-    const duration =
-        timeoutMs < 120_000 ? `${timeoutMs / 1_000} seconds` : `${Math.round(timeoutMs / 60_000)} minutes`;
-    const cause = hasStarted
-        ? `new nodes started, but no old node has left for ${duration}. Possible causes: the new nodes cannot join, the instance refresh was cancelled, or VaultInitialization has no \`node\` argument`
-        : `no new node started in ${duration}. AWS may have no capacity, or Auto Scaling may not be allowed to use the key of the volume or the image`;
+    const duration = formatWait(timeoutMs);
+    const stall = hasStarted
+        ? `new nodes started, but no old node has left for ${duration}`
+        : `no new node started in ${duration}`;
+    const guess = hasStarted
+        ? "the new nodes cannot join, the instance refresh was cancelled, or VaultInitialization has no `node` argument."
+        : "the instance refresh was cancelled, or launches are suspended.";
+    const causes =
+        reason === undefined ? `Possible causes: ${guess}` : `${reason} Other possible causes: ${guess}`;
     const groupFlags = `--region ${region} --auto-scaling-group-name ${clusterName}`;
     return new PortcullisError({
         code: "ServiceError",
         property: "upgrades",
-        problem: `The upgrade of ${clusterName} did not finish: ${cause}. Still to be replaced: ${outdated.join(", ")}. The Auto Scaling group now uses the new launch template, so if another node fails, its replacement may fail too.`,
+        problem: `The upgrade of ${clusterName} did not finish: ${stall}. ${causes} Still to be replaced: ${outdated.join(", ")}. The Auto Scaling group now uses the new launch template, so if another node fails, its replacement may fail too.`,
         remedy: [
             "  Find the cause:",
             `    aws autoscaling describe-instance-refreshes ${groupFlags}`,

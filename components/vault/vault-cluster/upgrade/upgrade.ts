@@ -1,13 +1,10 @@
-/** Plans a Vault cluster's upgrade from the nodes that run on AWS, and then waits for the instance refresh. */
-import { setTimeout as sleep } from "node:timers/promises";
-import * as pulumi from "@pulumi/pulumi";
-import type { Group } from "@pulumi/aws/autoscaling/group";
+/** Plans a Vault cluster's upgrade from the nodes that run on AWS, and how many nodes the deployment waits for. */
+import type * as pulumi from "@pulumi/pulumi";
+import { getMocks } from "../../../../provider/engine/classes/internals";
 import { warn } from "../../../shared/warn";
 import type { ClusterPlan } from "../plan";
 import { partitionInstances } from "../aws-lookups";
 import type { ExistingCluster } from "../existing-cluster";
-import { getCapacityTimeout } from "../resources/group";
-import type { ClusterContext } from "../context";
 import {
     decideRollout,
     describeOutdated,
@@ -16,13 +13,14 @@ import {
     type DesiredNodes,
     type Rollout,
 } from "./rollout";
-import { waitForUpgrade } from "./upgrade-wait";
 
 export interface Upgrade {
     /** The desired nodes, and the counters that trigger their replacement. It is stored in the state. */
     readonly rollout: Rollout;
     /** Whether this deployment starts an instance refresh of an existing group. */
     readonly refreshesGroup: boolean;
+    /** How many running nodes the deployment waits for; 0 if enough run already. */
+    readonly awaitedNodes: number;
 }
 
 /** Decides whether to replace the running nodes, and warns if an earlier deployment left outdated nodes. */
@@ -36,11 +34,16 @@ export async function planUpgrade(
         groupRelease: group.usesNewestVersion ? group.instanceTags[RELEASE_TAG] : undefined,
         ...(await listNodes(parent, clusterName, desired)),
     };
+    const running = observed === undefined ? 0 : observed.current.length + observed.outdated.length;
+    const required = countRequiredNodes(nodeCount, { group, history });
+    const lacksNodes = observed !== undefined && running < required;
+    // There is no node to replace, and no Vault to take a snapshot of.
+    const hasNeverLaunched = lacksNodes && running === 0 && history.product === undefined;
     const { rollout, startsRefresh } = decideRollout(
         desired,
         history.rollout,
-        observed,
-        allowsRollingUpgrades,
+        observed && { ...observed, lacksNodes },
+        allowsRollingUpgrades && !hasNeverLaunched,
     );
     const isSameRelease =
         history.rollout !== undefined && formatRelease(history.rollout) === formatRelease(rollout);
@@ -48,56 +51,40 @@ export async function planUpgrade(
         const warning = describeOutdated(clusterName, observed, allowsRollingUpgrades);
         if (warning !== undefined) warn(warning, parent);
     }
+    if (lacksNodes && isSameRelease)
+        warn(
+            `${clusterName} has ${running} of ${nodeCount} nodes. \`pulumi up\` waits for Auto Scaling to launch more.`,
+            parent,
+        );
     const isChanged = history.rollout !== undefined && !isSameRelease;
-    if (nodeCount === 1 && isChanged && (observed?.current.length ?? 0) === 0) {
+    if (nodeCount === 1 && isChanged && !lacksNodes && (observed?.current.length ?? 0) === 0) {
         warn(
             `The node of ${clusterName} keeps its image, program and settings: replacing the only node would lose the data. To get the new ones, destroy the cluster and deploy it again.`,
             parent,
         );
     }
-    return { rollout, refreshesGroup: startsRefresh && group !== undefined };
+    return {
+        rollout,
+        refreshesGroup: startsRefresh && group !== undefined,
+        awaitedNodes: running < required ? required : 0,
+    };
 }
 
-/** Returns the release id (a digest of the nodes' image and settings), once any upgrade has finished. */
-export function awaitRelease(
-    { parent, guard }: ClusterContext,
-    { settings: { clusterName }, nodeTimeoutMs }: ClusterPlan,
-    clusterRegion: pulumi.Output<string>,
-    upgrade: pulumi.Output<Upgrade>,
-    group: Group,
-): pulumi.Output<string> {
-    if (pulumi.runtime.isDryRun()) return upgrade.apply(({ rollout }) => formatRelease(rollout));
-    return pulumi
-        .all([upgrade, group.waitForCapacityTimeout, clusterRegion])
-        .apply(async ([{ rollout, refreshesGroup }, timeout, region]) => {
-            // Each planned instance refresh changes the capacity timeout. Any other timeout means that Pulumi did not
-            // update the group, as with `--target`, or when `pulumi refresh` or `destroy` runs the program.
-            if (!refreshesGroup || timeout !== getCapacityTimeout(rollout)) return formatRelease(rollout);
-            if (nodeTimeoutMs === undefined) {
-                warn(
-                    `The upgrade of ${clusterName} has started, but this deployment does not wait for it. If new nodes cannot join the cluster, failed nodes are not replaced. Check the result later with \`pulumi preview\`.`,
-                    parent,
-                );
-            } else {
-                await guard(() =>
-                    waitForUpgrade({
-                        clusterName,
-                        region,
-                        nodeTimeoutMs,
-                        listNodes: () => listNodes(parent, clusterName, rollout),
-                        report: (progress) => {
-                            void pulumi.log.info(progress, parent, undefined, true).catch(() => undefined);
-                        },
-                        now: () => performance.now(),
-                        sleep,
-                    }),
-                );
-            }
-            return formatRelease(rollout);
-        });
+/**
+ * A new or growing cluster needs all its nodes, until a deployment has seen them. Any other needs one, so that a missing
+ * spot instance holds up no change.
+ */
+function countRequiredNodes(declared: number, { group, history }: ExistingCluster): number {
+    // A group that mocks create launches nothing.
+    if (group === undefined) return getMocks() === undefined ? declared : 0;
+    return history.isOwned && (history.nodes ?? 0) < declared ? declared : 1;
 }
 
-async function listNodes(parent: pulumi.Resource, clusterName: string, { digest, subnetIds }: DesiredNodes) {
+export async function listNodes(
+    parent: pulumi.Resource,
+    clusterName: string,
+    { digest, subnetIds }: DesiredNodes,
+) {
     const filters = { [`tag:${RELEASE_TAG}`]: [`${digest}*`], "subnet-id": subnetIds };
     const { matching, others } = await partitionInstances(parent, clusterName, filters);
     return { current: matching, outdated: others };

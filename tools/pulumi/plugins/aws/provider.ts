@@ -156,12 +156,14 @@ export function invoke(token: string, inputs: unknown, region: string) {
             return { resourceRecordSets: [] };
         case "aws:index/getDefaultTags:getDefaultTags":
             return { tags: {} };
+        // A new group has launched enough instances for a cluster of any size.
+        case "aws:ec2/getInstances:getInstances":
+            return { ids: Array.from({ length: 7 }, (_, index) => `i-${deriveHex(String(index), 17)}`) };
         // This plugin creates nothing in AWS, so the following lookups find nothing. A test can supply other results
         // from its own HTTP endpoint (see hook.ts).
         case "aws:autoscaling/getAmiIds:getAmiIds":
             return { names: [] };
         case "aws:autoscaling/getGroup:getGroup":
-        case "aws:ec2/getInstances:getInstances":
         case "aws:ec2/getLaunchTemplate:getLaunchTemplate":
         case "aws:ec2/getVpcEndpoint:getVpcEndpoint":
         case "aws:kms/getKey:getKey":

@@ -62,7 +62,7 @@ test("the Auto Scaling group, whole", () => {
         },
         healthCheckType: "EC2",
         healthCheckGracePeriod: 300,
-        waitForCapacityTimeout: "2100s",
+        waitForCapacityTimeout: "0s",
         targetGroupArns: [`arn:${CLUSTER}-api`],
         tags: [tag("Name", CLUSTER), tag(JOIN_TAG, CLUSTER)],
     });

@@ -274,3 +274,12 @@ test("a rebuild stops if somebody else keeps removing its progress", async () =>
     await expect(world.run({ onCall })).rejects.toThrow("nobody else rebuilds this cluster");
     expect(world.terminated).toEqual([]);
 });
+
+test("a rebuild whose node cannot launch gives Auto Scaling's reason, and goes on once it can", async () => {
+    const world = empty();
+    world.launchFailure = "No capacity.";
+    await expect(world.run()).rejects.toThrow("waiting for one new node to be in service. No capacity.");
+    world.launchFailure = undefined;
+    await world.run();
+    expectRebuilt(world);
+});

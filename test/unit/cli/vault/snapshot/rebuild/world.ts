@@ -47,6 +47,8 @@ export class World {
     keyState: string | undefined = "Enabled";
     /** What Vault's address leads to instead of the nodes. */
     elsewhere: Answer | undefined;
+    /** Why no instance can be launched. */
+    launchFailure: string | undefined;
     hasAdministrator = true;
     /** The calls that changed something. */
     readonly changes: string[] = [];
@@ -96,7 +98,7 @@ export class World {
             else if (node.lifecycle === "Pending:Wait") node.lifecycle = "InService";
             else if (node.data !== undefined) node.isVoter = true;
         }
-        if (this.nodes.length < this.desiredSize) this.#launch();
+        if (this.nodes.length < this.desiredSize && this.launchFailure === undefined) this.#launch();
     }
 
     run(run: Run = {}): Promise<RebuildResult> {
@@ -154,6 +156,7 @@ export class World {
             keyArn: KEY,
             serverVersion: "2.6.1",
             readKeyState: () => read("key", () => this.keyState),
+            explainLaunchFailure: () => Promise.resolve(this.launchFailure),
             observe: () =>
                 read("observe", () => ({
                     progress: this.tag === undefined ? undefined : parseProgress(this.tag),

@@ -29,6 +29,12 @@ type Case = readonly [
 
 const CASES: readonly Case[] = [
     ["nothing changed", {}, {}, {}],
+    [
+        "missing nodes: the group is updated, but not refreshed",
+        {},
+        { lacksNodes: true },
+        { refreshes: 3, declaresRefresh: false },
+    ],
     ["a new tag", { tagsDigest: "more" }, {}, { declaresRefresh: false }],
     ["subnets added and reordered", { subnetIds: ["d", "c", "b", "a"] }, {}, {}],
     ["a type added", { instanceTypes: ["m5", "m6", "m7", "m8"] }, {}, {}],
@@ -75,7 +81,7 @@ describe.each(CASES)("%s", (_title, changes, observed, expected) => {
 
     test("is rolled out as it needs to be", () => {
         expect(rollout).toEqual({ ...LAST, ...changes, ...expected });
-        expect(startsRefresh).toBe(expected.refreshes !== undefined);
+        expect(startsRefresh).toBe(expected.refreshes !== undefined && expected.declaresRefresh !== false);
     });
 
     test("leaves nothing for the next deployment, once it is done", () => {

@@ -3,7 +3,10 @@ import { expect, test } from "@jest/globals";
 import { waitForUpgrade } from "../../../../../../components/vault/vault-cluster/upgrade/upgrade-wait";
 
 /** Waits for a group that has these numbers of new and old nodes at each minute. */
-async function wait(countsAt: (minute: number) => readonly [current: number, outdated: number]) {
+async function wait(
+    countsAt: (minute: number) => readonly [current: number, outdated: number],
+    reason?: string,
+) {
     let time = 0;
     const reports: string[] = [];
     const ids = (count: number): string[] => Array.from({ length: count }, (_, index) => `i-${index}`);
@@ -15,6 +18,7 @@ async function wait(countsAt: (minute: number) => readonly [current: number, out
             Promise.resolve(time / 60_000)
                 .then(countsAt)
                 .then(([current, outdated]) => ({ current: ids(current), outdated: ids(outdated) })),
+        explainFailure: () => Promise.resolve(reason),
         report: (progress) => reports.push(progress),
         now: () => time,
         sleep: (ms) => Promise.resolve(void (time += ms)),
@@ -29,9 +33,9 @@ test("gives each node its own time, and ends with the last", async () => {
 });
 
 test("fails after ten minutes if no new node starts", async () => {
-    const { minutes, error } = await wait(() => [0, 3]);
+    const { minutes, error } = await wait(() => [0, 3], "No capacity.");
     expect(minutes).toBe(10);
-    expect(error).toMatch(/no new node started in 10 minutes.*key of the volume.*i-0, i-1, i-2/);
+    expect(error).toMatch(/no new node started in 10 minutes\. No capacity.*i-0, i-1, i-2/);
 });
 
 test("fails if new nodes start and are given up again", async () => {

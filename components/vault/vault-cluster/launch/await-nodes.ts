@@ -1,0 +1,146 @@
+/** Makes a deployment wait for a Vault cluster's nodes: until they run, and until an upgrade has replaced them. */
+import { setTimeout as sleep } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import type { Group } from "@pulumi/aws/autoscaling/group";
+import { connectAsProvider } from "../../../../provider/aws/api/provider-settings";
+import { getMocks } from "../../../../provider/engine/classes/internals";
+import { PortcullisError } from "../../../../provider/shared/errors";
+import { explainLaunchFailure, type LaunchQuery } from "../../../../provider/vault/nodes/launch-failure";
+import { valueIfKnown } from "../../../shared/arguments/plain-values";
+import type { ArnScope } from "../../../shared/iam-policies";
+import { readLastOutputs } from "../../../shared/state/read-state";
+import { warn } from "../../../shared/warn";
+import type { ClusterContext } from "../context";
+import type { ClusterPlan } from "../plan";
+import { getCapacityTimeout } from "../resources/group";
+import { formatRelease } from "../upgrade/rollout";
+import { listNodes, type Upgrade } from "../upgrade/upgrade";
+import { waitForUpgrade } from "../upgrade/upgrade-wait";
+import { waitForLaunch } from "./launch-wait";
+import type { WaitOptions } from "./poll";
+
+interface GroupParts {
+    readonly group: Group;
+    readonly hooks: readonly pulumi.Resource[];
+    readonly arnScope: pulumi.Output<ArnScope>;
+    readonly upgrade: pulumi.Output<Upgrade>;
+}
+
+export interface AwaitedNodes {
+    /** Resolves once enough nodes run. */
+    readonly launched: Promise<unknown>;
+    /** The release id (a digest of the nodes' image and settings), once any upgrade has finished. */
+    readonly release: pulumi.Output<string>;
+}
+
+export function awaitNodes(
+    { parent, guard }: ClusterContext,
+    plan: ClusterPlan,
+    { group, hooks, arnScope, upgrade }: GroupParts,
+): AwaitedNodes {
+    const release = upgrade.apply(({ rollout }) => formatRelease(rollout));
+    if (pulumi.runtime.isDryRun()) return { launched: Promise.resolve(), release };
+    const { clusterName } = plan.settings;
+    const since = new Date();
+    // The waits begin once the hooks exist, so that a failure never leaves the group without them.
+    const launch = pulumi
+        .all([
+            upgrade,
+            group.waitForCapacityTimeout,
+            group.arn,
+            arnScope,
+            pulumi.all(hooks.map(({ urn }) => urn)),
+        ])
+        .apply(async ([planned, timeout, groupArn, scope]) => {
+            // Each planned wait changes the capacity timeout. Any other timeout means that Pulumi did not update the
+            // group, as with `--target`, or when `pulumi refresh` or `destroy` runs the program.
+            if (timeout !== getCapacityTimeout(planned.rollout)) return undefined;
+            const options: WaitOptions = {
+                clusterName,
+                region: scope.region,
+                explainFailure: () =>
+                    explainFailure(group, scope, { groupName: clusterName, groupArn, since }),
+                report: (progress) => {
+                    void pulumi.log.info(progress, parent, undefined, true).catch(() => undefined);
+                },
+                now: () => performance.now(),
+                sleep,
+            };
+            await guard(() => awaitLaunch(parent, plan, planned, options));
+            return options;
+        });
+    const launched = valueIfKnown(launch);
+    // Avoid an unhandled rejection: what waits for the nodes reports the failure.
+    launched.catch(() => undefined);
+    return {
+        launched,
+        release: launch.apply((options) =>
+            upgrade.apply(async (planned) => {
+                if (options !== undefined) await guard(() => awaitUpgrade(parent, plan, planned, options));
+                return formatRelease(planned.rollout);
+            }),
+        ),
+    };
+}
+
+async function awaitLaunch(
+    parent: pulumi.Resource,
+    { nodes: declared, nodeTimeoutMs }: ClusterPlan,
+    { rollout, awaitedNodes: required }: Upgrade,
+    options: WaitOptions,
+): Promise<void> {
+    if (required === 0) return;
+    const countNodes = async (): Promise<number> => {
+        const { current, outdated } = await listNodes(parent, options.clusterName, rollout);
+        return current.length + outdated.length;
+    };
+    await waitForLaunch({ ...options, declared, required, nodeTimeoutMs, countNodes }).catch(
+        (error: unknown) => {
+            // A role that only ever creates clusters may lack the right to list instances.
+            if (!(error instanceof PortcullisError) || error.code !== "InvalidConfiguration") throw error;
+            warn(
+                `It was not checked that the nodes of ${options.clusterName} have started. ${error.remedy}`,
+                parent,
+            );
+        },
+    );
+}
+
+async function awaitUpgrade(
+    parent: pulumi.Resource,
+    { nodeTimeoutMs }: ClusterPlan,
+    { rollout, refreshesGroup }: Upgrade,
+    options: WaitOptions,
+): Promise<void> {
+    const { clusterName } = options;
+    if (!refreshesGroup) return;
+    if (nodeTimeoutMs === undefined) {
+        warn(
+            `The upgrade of ${clusterName} has started, but this deployment does not wait for it. If new nodes cannot join the cluster, failed nodes are not replaced. Check the result later with \`pulumi preview\`.`,
+            parent,
+        );
+        return;
+    }
+    await waitForUpgrade({
+        ...options,
+        nodeTimeoutMs,
+        listNodes: () => listNodes(parent, clusterName, rollout),
+    });
+}
+
+/** Asks AWS directly, with the settings of the group's provider. A test with mocks must reach no account. */
+async function explainFailure(
+    group: Group,
+    scope: ArnScope,
+    query: LaunchQuery,
+): Promise<string | undefined> {
+    if (getMocks() !== undefined) return undefined;
+    const provider = group.getProvider("aws:autoscaling/group:Group");
+    return explainLaunchFailure(async () => {
+        const settings = provider && (await readLastOutputs(provider));
+        return connectAsProvider(
+            (name) => (settings === undefined ? pulumi.runtime.getConfig(`aws:${name}`) : settings[name]),
+            scope,
+        );
+    }, query);
+}

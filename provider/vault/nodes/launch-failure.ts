@@ -1,0 +1,80 @@
+/** Reads why Auto Scaling cannot launch a cluster's nodes, and says what to do about it. */
+import type { AwsApi } from "../../aws/api/calls";
+import { PortcullisError } from "../../shared/errors";
+import { describeAwsError } from "../../shared/https/aws-client";
+import { sanitizeLine } from "../../shared/text/one-line";
+
+export interface LaunchQuery {
+    readonly groupName: string;
+    /** Excludes a group of the same name in another account. */
+    readonly groupArn?: string | undefined;
+    /** Launches that ended before this time do not count. */
+    readonly since: Date;
+}
+
+/** Launches that start within this time are one attempt, of which some may succeed and others fail. */
+const ATTEMPT_MS = 10_000;
+
+/** The first pattern that matches AWS's message applies. */
+const REMEDIES: readonly (readonly [RegExp, string])[] = [
+    [
+        /Max ?spot ?instance ?count/i,
+        "Raise the region's quota of spot vCPUs (L-34B43A08 for standard types).",
+    ],
+    [/vCPU ?limit/i, "Raise the region's quota of on-demand vCPUs (L-1216C47A for standard types)."],
+    [/Free Tier/i, "Move the account to a paid plan, or list only eligible types in `instanceTypes`."],
+    [
+        /KMS|Client\.InternalError/,
+        "Allow Auto Scaling's service-linked role to use the volumes' key: `volumeKeyArn`, the image's key, or the account's default key for EBS (docs/vault-aws.md).",
+    ],
+    [/capacity/i, "List more types in `instanceTypes`, or wait until AWS has capacity."],
+];
+
+/**
+ * Returns Auto Scaling's reason with a remedy, or why it cannot be read; undefined if launches do not fail. Never
+ * rejects, because it only adds to another message.
+ */
+export async function explainLaunchFailure(
+    connect: () => Promise<Pick<AwsApi, "query">>,
+    query: LaunchQuery,
+): Promise<string | undefined> {
+    try {
+        const aws = await connect();
+        const parameters = { AutoScalingGroupName: query.groupName };
+        const xml = await aws.query("autoscaling", "DescribeScalingActivities", parameters);
+        const reason = xml === undefined ? undefined : await findReason(xml, query);
+        if (reason === undefined) return undefined;
+        const remedy = REMEDIES.find(([pattern]) => pattern.test(reason))?.[1] ?? "";
+        return `Auto Scaling reports: "${reason}" ${remedy}`.trim();
+    } catch (error) {
+        const why = error instanceof PortcullisError ? error.problem : `${describeAwsError(error)}.`;
+        return `Auto Scaling's reason could not be read: ${why}`;
+    }
+}
+
+/** Returns the message of the newest failed launch, unless a later attempt has started an instance. */
+async function findReason(xml: string, { groupArn, since }: LaunchQuery): Promise<string | undefined> {
+    // Few deployments get here, so the others do not load the parser.
+    const { listChildren, listElements, readChildText } = await import("../../aws/api/xml");
+    const launches = listChildren(listElements(xml, "Activities")[0], "member")
+        .map((member) => ({
+            description: readChildText(member, "Description"),
+            arn: readChildText(member, "AutoScalingGroupARN"),
+            status: readChildText(member, "StatusCode"),
+            message: readChildText(member, "StatusMessage"),
+            start: Date.parse(readChildText(member, "StartTime")),
+            end: Date.parse(readChildText(member, "EndTime") || readChildText(member, "StartTime")),
+        }))
+        .filter(({ description }) => !description.startsWith("Terminating"))
+        .filter(({ arn }) => arn === "" || arn === (groupArn ?? arn))
+        .toSorted((left, right) => right.start - left.start);
+    // An instance that ends at once, as it does without its volume's key, leaves a cancelled activity.
+    const failure = launches.find(({ status }) => status === "Failed" || status === "Cancelled");
+    if (failure === undefined || failure.end < since.getTime()) return undefined;
+    const isOver = launches.some(
+        ({ status, start }) =>
+            (status === "Successful" || status === "MidLifecycleAction") &&
+            start > failure.start + ATTEMPT_MS,
+    );
+    return isOver ? undefined : sanitizeLine(failure.message || failure.description);
+}
