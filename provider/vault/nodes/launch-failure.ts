@@ -1,5 +1,6 @@
 /** Reads why Auto Scaling cannot launch a cluster's nodes, and says what to do about it. */
 import type { AwsApi } from "../../aws/api/calls";
+import { listChildren, listElements, readChildText } from "../../aws/api/xml";
 import { PortcullisError } from "../../shared/errors";
 import { describeAwsError } from "../../shared/https/aws-client";
 import { sanitizeLine } from "../../shared/text/one-line";
@@ -42,7 +43,7 @@ export async function explainLaunchFailure(
         const aws = await connect();
         const parameters = { AutoScalingGroupName: query.groupName };
         const xml = await aws.query("autoscaling", "DescribeScalingActivities", parameters);
-        const reason = xml === undefined ? undefined : await findReason(xml, query);
+        const reason = xml === undefined ? undefined : findReason(xml, query);
         if (reason === undefined) return undefined;
         const remedy = REMEDIES.find(([pattern]) => pattern.test(reason))?.[1] ?? "";
         return `Auto Scaling reports: "${reason}" ${remedy}`.trim();
@@ -53,9 +54,7 @@ export async function explainLaunchFailure(
 }
 
 /** Returns the message of the newest failed launch, unless a later attempt has started an instance. */
-async function findReason(xml: string, { groupArn, since }: LaunchQuery): Promise<string | undefined> {
-    // Few deployments get here, so the others do not load the parser.
-    const { listChildren, listElements, readChildText } = await import("../../aws/api/xml");
+function findReason(xml: string, { groupArn, since }: LaunchQuery): string | undefined {
     const launches = listChildren(listElements(xml, "Activities")[0], "member")
         .map((member) => ({
             description: readChildText(member, "Description"),

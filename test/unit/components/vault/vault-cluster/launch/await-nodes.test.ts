@@ -51,12 +51,11 @@ test("a running cluster may lack a node, but not all", async () => {
 
 test("a wait that may not list instances warns", async () => {
     const update = await deployCluster();
+    const warnings = jest.spyOn(console, "warn").mockReturnValue();
     const { error } = await update(5, (isUpdated) => {
         if (isUpdated) throw new Error("UnauthorizedOperation");
         return 3;
     });
     expect(error).toBe("");
-    expect(jest.mocked(console.warn).mock.calls.join()).toMatch(
-        /not checked that the nodes.*ec2:DescribeInstances/,
-    );
+    expect(warnings.mock.calls.join()).toMatch(/not checked that the nodes.*ec2:DescribeInstances/);
 }, 60_000);
