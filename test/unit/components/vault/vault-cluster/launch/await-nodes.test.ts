@@ -14,7 +14,9 @@ class Dependent extends pulumi.CustomResource {}
 /** Deploys three nodes. The result updates the stack, and adds two resources that need the cluster. */
 async function deployCluster() {
     const args = { ...clusterArgs(await tlsFiles()), upgrades: { nodeTimeout: "1s" } };
-    const stack = await deploy(() => void new VaultCluster(CLUSTER, { ...args, nodes: 3 }));
+    const stack = await deploy(() => {
+        new VaultCluster(CLUSTER, { ...args, nodes: 3 });
+    });
     return async (nodes: 3 | 5, count: (isGroupUpdated: boolean) => number) => {
         const { mocks, changed } = scriptProviders({
             ...describeRunning(stack),

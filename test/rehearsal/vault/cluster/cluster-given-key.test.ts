@@ -1,17 +1,17 @@
 /** A VaultCluster that is sealed by the user's own key, on the real AWS provider and a mock of AWS. No node boots here. */
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
-import { VaultCluster, type VaultClusterArgs } from "../../../sdk/vault";
-import { startAwsMock, type AwsMock } from "../../../tools/services/aws/mock";
-import { NETWORK } from "../../../tools/services/aws/mock/network";
-import { findMoto } from "../../../tools/services/aws/moto";
-import { createKey } from "../../../tools/services/aws/moto-calls";
-import { awsStacks } from "../../support/aws/aws-stacks";
-import { OPENING } from "../../support/shared/deployment";
-import { requireProviders } from "../../support/shared/providers";
-import { failureOf } from "../../support/shared/secrets";
-import { foundOrSkip } from "../../support/shared/skip";
-import { clusterArgs, tlsFiles } from "../../support/vault/cluster/cluster-arguments";
+import { VaultCluster, type VaultClusterArgs } from "../../../../sdk/vault";
+import { startAwsMock, type AwsMock } from "../../../../tools/services/aws/mock";
+import { NETWORK } from "../../../../tools/services/aws/mock/network";
+import { findMoto } from "../../../../tools/services/aws/moto";
+import { createKey } from "../../../../tools/services/aws/moto-calls";
+import { awsStacks } from "../../../support/aws/aws-stacks";
+import { OPENING } from "../../../support/shared/deployment";
+import { requireProviders } from "../../../support/shared/providers";
+import { failureOf } from "../../../support/shared/secrets";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { clusterArgs, tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 
 describe("a VaultCluster with a given seal key, on the real AWS provider", function () {
     this.timeout(900_000);

@@ -2,20 +2,20 @@
 import assert from "node:assert/strict";
 import { Provider } from "@pulumi/aws/provider";
 import { afterEach, beforeEach, describe, it } from "mocha";
-import { VaultCluster, type VaultClusterArgs } from "../../../sdk/vault";
-import { startAwsMock, type AwsMock } from "../../../tools/services/aws/mock";
-import { queryResponse } from "../../../tools/services/aws/mock/calls";
-import { NETWORK } from "../../../tools/services/aws/mock/network";
-import { findMoto } from "../../../tools/services/aws/moto";
-import { awsStacks } from "../../support/aws/aws-stacks";
-import { changesOf, OPENING } from "../../support/shared/deployment";
-import { withEnvironment } from "../../support/shared/environment";
-import { requireProviders } from "../../support/shared/providers";
-import { failureOf, toldBy } from "../../support/shared/secrets";
-import { foundOrSkip } from "../../support/shared/skip";
-import { clusterArgs, tlsFiles } from "../../support/vault/cluster/cluster-arguments";
-import { carryOutRefreshes } from "../../support/vault/cluster/mock-refreshes";
-import { formatActivities } from "../../support/vault/cluster/scaling-activities";
+import { VaultCluster, type VaultClusterArgs } from "../../../../sdk/vault";
+import { startAwsMock, type AwsMock } from "../../../../tools/services/aws/mock";
+import { queryResponse } from "../../../../tools/services/aws/mock/calls";
+import { NETWORK } from "../../../../tools/services/aws/mock/network";
+import { findMoto } from "../../../../tools/services/aws/moto";
+import { awsStacks } from "../../../support/aws/aws-stacks";
+import { changesOf, OPENING } from "../../../support/shared/deployment";
+import { withEnvironment } from "../../../support/shared/environment";
+import { requireProviders } from "../../../support/shared/providers";
+import { failureOf, toldBy } from "../../../support/shared/secrets";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { clusterArgs, tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
+import { carryOutRefreshes } from "../../../support/vault/cluster/mock-refreshes";
+import { formatActivities } from "../../../support/vault/cluster/scaling-activities";
 
 describe("a VaultCluster whose launches fail, on the real AWS provider", function () {
     this.timeout(900_000);

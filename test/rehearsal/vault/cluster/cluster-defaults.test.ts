@@ -17,29 +17,29 @@ import { Record as DnsRecord } from "@pulumi/aws/route53/record";
 import { Zone } from "@pulumi/aws/route53/zone";
 import * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
-import { packService } from "../../../components/vault/vault-cluster/node/service";
-import { VaultCluster, type VaultClusterArgs } from "../../../sdk/vault";
-import type { EngineStack, UpResult } from "../../../tools/pulumi/engine";
-import { startAwsMock, type AwsMock } from "../../../tools/services/aws/mock";
-import { errorResponse } from "../../../tools/services/aws/mock/calls";
-import { publishUbuntu } from "../../../tools/services/aws/mock/images";
-import { NETWORK } from "../../../tools/services/aws/mock/network";
-import { findMoto } from "../../../tools/services/aws/moto";
-import { callEc2 } from "../../../tools/services/aws/moto-calls";
-import { putAwsCli } from "../../support/aws/aws-cli";
-import { awsStacks } from "../../support/aws/aws-stacks";
-import { changesOf, OPENING } from "../../support/shared/deployment";
-import { shellBlocks } from "../../support/shared/pages";
-import { requireProviders } from "../../support/shared/providers";
-import { failureOf, toldBy } from "../../support/shared/secrets";
-import { foundOrSkip } from "../../support/shared/skip";
-import { CLUSTER, SERVER_NAME, tlsFiles } from "../../support/vault/cluster/cluster-arguments";
+import { packService } from "../../../../components/vault/vault-cluster/node/service";
+import { VaultCluster, type VaultClusterArgs } from "../../../../sdk/vault";
+import type { EngineStack, UpResult } from "../../../../tools/pulumi/engine";
+import { startAwsMock, type AwsMock } from "../../../../tools/services/aws/mock";
+import { errorResponse } from "../../../../tools/services/aws/mock/calls";
+import { publishUbuntu } from "../../../../tools/services/aws/mock/images";
+import { NETWORK } from "../../../../tools/services/aws/mock/network";
+import { findMoto } from "../../../../tools/services/aws/moto";
+import { callEc2 } from "../../../../tools/services/aws/moto-calls";
+import { putAwsCli } from "../../../support/aws/aws-cli";
+import { awsStacks } from "../../../support/aws/aws-stacks";
+import { changesOf, OPENING } from "../../../support/shared/deployment";
+import { shellBlocks } from "../../../support/shared/pages";
+import { requireProviders } from "../../../support/shared/providers";
+import { failureOf, toldBy } from "../../../support/shared/secrets";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { CLUSTER, SERVER_NAME, tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import {
     listLogGroups,
     listReadableFolders,
     readServiceSecret,
-} from "../../support/vault/cluster/mock-account";
-import { carryOutRefreshes, type MockRefreshes } from "../../support/vault/cluster/mock-refreshes";
+} from "../../../support/vault/cluster/mock-account";
+import { carryOutRefreshes, type MockRefreshes } from "../../../support/vault/cluster/mock-refreshes";
 
 const ALLOW_ALL = { Version: "2012-10-17", Statement: [{ Effect: "Allow", Action: "*", Resource: "*" }] };
 const EVIDENCE = {
