@@ -4,6 +4,7 @@ import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-r
 import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, listValidEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
 import { joinNamesTruncated } from "../../provider/shared/text/join-names";
+import { checkImageAges } from "./image-age";
 import { findUnsettledShares } from "./recovery-shares";
 import type { Finding } from "./report";
 import { findUnfinishedComponents } from "./unfinished";
@@ -29,6 +30,7 @@ export function listFindings(
         ...findUnfinishedComponents(details, components),
         ...findUnsettledShares(details),
         ...checkComponentTypes(details),
+        ...checkImageAges(details, now),
         ...components.flatMap((component) => [
             ...checkReadable(component),
             ...component.access.gates.flatMap((gate) => checkGate(component, gate, now)),

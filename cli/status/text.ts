@@ -3,6 +3,7 @@ import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { sanitizeLine } from "../../provider/shared/text/one-line";
 import { wrapText } from "../../provider/shared/text/wrap";
 import { groupBy } from "./group-by";
+import { IMAGE_TOPIC } from "./image-age";
 import type { ExpiryReport, GateReport, StackReport, State } from "./report";
 
 const LINE_WIDTH = 80;
@@ -98,10 +99,7 @@ function formatQuietSections(report: StackReport, limits: Limits): readonly Line
         withHeading(EARLIER_HEADINGS.replaced, formatKind("replaced")),
         withHeading(`Expires in more than ${formatPeriod(report)}:`, formatKind("current")),
         ...(limits.isBrief
-            ? [
-                  report.gates.flatMap((gate) => formatBriefGate(gate, limits)),
-                  formatBriefEnding(report.findings.filter(({ state }) => state === "ok").length),
-              ]
+            ? [report.gates.flatMap((gate) => formatBriefGate(gate, limits)), formatBriefEnding(report)]
             : [
                   ...report.gates.map((gate) => formatGate(gate, limits)),
                   withHeading("In order:", formatFindings(report, "ok")),
@@ -113,9 +111,17 @@ function formatPeriod({ at, until }: StackReport): string {
     return formatDuration(Date.parse(until) - Date.parse(at));
 }
 
-function formatBriefEnding(passedCount: number): Lines {
+function formatBriefEnding({ findings }: StackReport): Lines {
+    const inOrder = findings.filter(({ state }) => state === "ok");
+    const images = inOrder.filter(({ topic }) => topic === IMAGE_TOPIC);
+    const passedCount = inOrder.length - images.length;
     const passed = passedCount === 0 ? "" : `Checks in order: ${passedCount}. `;
-    return [`${passed}--details has all steps, conditions and limits.`];
+    return [
+        ...images.flatMap(({ component, text }) =>
+            wrapText(sanitizeLine(`${component}: ${text}`), LINE_WIDTH),
+        ),
+        `${passed}--details has all steps, conditions and limits.`,
+    ];
 }
 
 function formatExpiries(

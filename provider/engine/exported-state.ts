@@ -49,6 +49,8 @@ export interface StateDetails {
     readonly uninitialized: readonly string[];
     /** The outputs of each AccessAttempt, with `ENCRYPTED_VALUE` for a secret that is not readable. */
     readonly attempts: readonly Pick<ExportedResource, "parent" | "outputs">[];
+    /** The output `imageAge` of each VaultCluster that has it, by URN. */
+    readonly imageAges: ReadonlyMap<string, unknown>;
 }
 
 const resourceSchema = z.object({
@@ -128,6 +130,11 @@ export function parseStateDetails(text: string, file: string, withChildren = fal
                     secretGates: unwrapSecrets(secretGates, revealSecret),
                 },
             })),
+        imageAges: new Map(
+            current
+                .filter(({ outputs }) => "imageAge" in outputs)
+                .map(({ urn, outputs }) => [urn, outputs.imageAge]),
+        ),
         uninitialized: current
             .filter(({ initErrors }) => (initErrors ?? []).length > 0)
             .map(({ urn }) => urn),

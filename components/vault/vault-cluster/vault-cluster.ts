@@ -7,6 +7,7 @@ import type { VaultClusterArgs } from "./args";
 import { type ClusterPlan, planCluster } from "./plan";
 import type { ClusterInitialization } from "./initialization";
 import { createNetwork } from "./resources/network";
+import { recordImages } from "./node/image-record";
 import { PORTS } from "./node/settings";
 import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
@@ -131,6 +132,7 @@ export class VaultCluster extends GateComponent {
             nodeSecurityGroupId: this.nodeSecurityGroupId,
             nodeRelease: this.nodeRelease,
             initialization: this.initialization,
+            ...recordImages(this, parsed, plan.settings, { ...site, release }),
         });
     }
 }

@@ -147,6 +147,8 @@ function describeImage({ filters }: Properties): Properties {
         name: readFilter("name")?.replace(/[*?]/g, "1") ?? "image",
         architecture: readFilter("architecture") ?? "x86_64",
         rootDeviceName: "/dev/sda1",
+        // Today, because an image with a fixed date would grow old.
+        creationDate: `${new Date().toISOString().slice(0, 10)}T00:00:00.000Z`,
     };
 }
 

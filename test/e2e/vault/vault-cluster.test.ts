@@ -118,6 +118,7 @@ describe("VaultCluster on the real engine", function () {
 
     it("has its clients and the dates of its certificates in `portcullis status`", async () => {
         const { screen, expiries } = await readStatus(stack);
+        assert.match(screen, /example-vault The nodes' image is \d days? old/);
         assert.match(
             screen,
             /The network of Vault "example-vault": opens to 10\.0\.0\.0\/16: by address way back in Add/,

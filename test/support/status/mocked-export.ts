@@ -20,8 +20,8 @@ export async function exportMockedStack(program: () => unknown, options?: Deploy
         const token = type.replace("pulumi-nodejs:dynamic/", "portcullis:");
         const { outputs } = resources.find((each) => each.type === token && each.name === name) ?? {};
         const custom = pulumi.CustomResource.isInstance(resource);
-        // The mocks do not record a component's outputs. After a finished deployment, it has some.
-        return { urn, type, parent, outputs: custom ? outputs : { urn }, custom };
+        // After a finished deployment, every component has some outputs.
+        return { urn, type, parent, outputs: custom ? outputs : { ...outputs, urn }, custom };
     });
     // Without its real outputs, an attempt would count as unfinished.
     return JSON.stringify({ deployment: { resources: entries.filter(({ type }) => type !== ATTEMPT_TYPE) } });

@@ -17,6 +17,10 @@ export async function readStatus(stack: EngineStack): Promise<StackStatus> {
     const details = parseStateDetails(await stack.command(["stack", "export"]), "the export");
     const report = assessStack(details, { now, until: new Date(now.getTime() + 30 * 86_400_000) });
     const screen = formatReport(report);
-    assert.deepEqual(report.findings, [], screen);
+    assert.deepEqual(
+        report.findings.filter(({ state }) => state !== "ok"),
+        [],
+        screen,
+    );
     return { ...report, screen: screen.replaceAll(/\s+/g, " ") };
 }

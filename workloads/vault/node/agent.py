@@ -2,7 +2,7 @@
 
 The agent completes the launch lifecycle hook once the node is a voter, renews the TLS files, and leaves Raft before
 termination. It asks the group to replace a node that is lost (removed from Raft, and unable to rejoin). In an upgrade,
-it asks the group to replace the active node (the leader) last.
+it asks the group to replace the active node (the leader) last. It reports on the console whether the node serves.
 
     agent.py [--settings /etc/portcullis/node.json] fetch-tls | run
 
@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import argparse
 import hashlib
-import http.server
 import json
 import os
 import re
@@ -30,14 +29,16 @@ from aws import CALL_ERRORS, SOCKET_TIMEOUT, Aws, Failure
 from cluster import API_PORT, Cluster
 from decisions import View, find_newer, find_reason_to_stay, get_leader_age, get_next_turn, is_lost, is_replacement_due
 from group import Group
-from loops import PACE, log, repeat
-from tls_files import TLS_FOLDER, create_context, fetch_files, install_files
+from loops import PACE, log, repeat, retry_start
+from server_report import OUT_OF_RAFT, describe_server
+from tls_files import TLS_FOLDER, fetch_files, install_files
 
-HEALTH_PORT = 8202
 # All times are in seconds.
 NOTICE_INTERVAL = 2
 MEMBERSHIP_INTERVAL = 20
 RENEWAL_INTERVAL = 600
+# No decision waits for the report, so it keeps its interval at any pace.
+REPORT_INTERVAL = 10 * PACE
 HEARTBEAT_INTERVAL = 15
 # How long a termination may be delayed while it is unsafe to leave Raft.
 MAX_HOLD = 3600
@@ -57,8 +58,8 @@ LOST_AFTER_CHECKS = 3
 class Node:
     """This node's progress in joining and leaving. `absences` counts consecutive checks that found it lost."""
 
-    # Whether the node has been seen in Raft, has left it, or cannot rejoin it.
-    has_joined = has_left = is_lost = False
+    # Whether the node has been seen in Raft, and whether it has left it.
+    has_joined = has_left = False
     tried_step_down = stopped_server = False
     completed_launch_hook = completed_termination_hook = False
     # Whether replacement was requested, by reason.
@@ -76,7 +77,6 @@ class Node:
         self.group = Group(self.aws, settings["clusterName"])
         self.id, self.address = self.group.instance_id, self.aws.read_metadata("local-ipv4")
         self.cluster = Cluster(self.group, self.address, settings["serverName"])
-        self.health_tls = create_context(ssl.PROTOCOL_TLS_SERVER, TLS_FOLDER)
         # Python can read only the leaf of what the server presents, so remember which chain the server has loaded.
         with open(TLS_FOLDER + "/certificate.pem") as chain:
             self.loaded_chain = chain.read()
@@ -211,8 +211,7 @@ class Node:
             raise
         self.has_joined = self.has_joined or (view is not None and self.id in view.members)
         self.absences = self.absences + 1 if is_lost(server, self.has_joined, view, self.id) else 0
-        self.is_lost = self.absences >= LOST_AFTER_CHECKS
-        if self.is_lost and not self.reported_lost:
+        if self.absences >= LOST_AFTER_CHECKS and not self.reported_lost:
             log("members", "Raft has removed this node, which cannot come back: it is to be replaced")
             # Report first: if the agent restarted after stopping the server, it could not tell that the node is lost.
             self.group.request_replacement()
@@ -230,6 +229,7 @@ class Node:
         """Stops the server, once. Outside Raft, it would keep serving reads from stale data."""
         if not self.stopped_server:
             self.stopped_server = True
+            log("server", OUT_OF_RAFT)
             self.systemctl("stop")
 
     def systemctl(self, verb: str) -> None:
@@ -240,7 +240,6 @@ class Node:
         """Installs the TLS files from the secret, and reloads the server if it serves another certificate or chain."""
         texts = fetch_files(self.aws, self.settings["tlsSecretArn"])
         install_files(texts, self.settings["serverName"])
-        self.health_tls.load_cert_chain(TLS_FOLDER + "/certificate.pem", TLS_FOLDER + "/private-key.pem", "")
         pem = re.search("-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", texts["certificate.pem"], re.S)
         leaf = ssl.PEM_cert_to_DER_cert(pem[0]) if pem else b""
         served = self.read_served_certificate()
@@ -265,26 +264,10 @@ class Node:
         except OSError:
             return b""
 
-    def serve_health(self) -> None:
-        """Serves the health endpoint `/replacement` forever: 503 if the node is lost or has left, otherwise 200."""
-        node = self
-
-        class Handler(http.server.BaseHTTPRequestHandler):
-            timeout = SOCKET_TIMEOUT
-
-            def do_GET(self) -> None:
-                status = 404 if self.path != "/replacement" else 503 if node.is_lost or node.has_left else 200
-                self.send_response(status)
-                self.send_header("content-length", "0")
-                self.end_headers()
-
-            def log_message(self, *_: object) -> None:
-                pass
-
-        with http.server.ThreadingHTTPServer((self.address, HEALTH_PORT), Handler) as server:
-            # Each connection's thread does its own handshake, so that a stalled one does not block the others.
-            server.socket = self.health_tls.wrap_socket(server.socket, True, False)
-            server.serve_forever()
+    def report_server(self) -> None:
+        text = describe_server(self.cluster, self.aws, self.settings)
+        # A removed OpenBao still answers like a standby.
+        log("server", OUT_OF_RAFT if self.stopped_server or self.absences else text)
 
 
 def main() -> None:
@@ -294,17 +277,17 @@ def main() -> None:
     arguments = parser.parse_args()
     with open(arguments.settings) as file:
         settings = json.load(file)
-    try:
-        if arguments.command == "fetch-tls":
+    if arguments.command == "fetch-tls":
+        try:
             texts = fetch_files(Aws(settings["region"]), settings["tlsSecretArn"])
             return install_files(texts, settings["serverName"])
-        node = Node(settings)
-    except CALL_ERRORS as error:
-        sys.exit(f"portcullis-agent: {type(error).__name__}: {error}")
+        except CALL_ERRORS as error:
+            sys.exit(f"portcullis-agent: {type(error).__name__}: {error}")
+    node = retry_start("start", lambda: Node(settings))
     loops = [
         ("members", MEMBERSHIP_INTERVAL, node.check_membership),
         ("tls", RENEWAL_INTERVAL, node.renew_tls),
-        ("health", NOTICE_INTERVAL, node.serve_health),
+        ("server", REPORT_INTERVAL, node.report_server),
     ]
     for loop in loops:
         threading.Thread(target=repeat, args=loop, daemon=True).start()

@@ -16,8 +16,8 @@ from typing import Any, Mapping, Sequence
 
 from audit_backlog import CHUNK_BYTES, Backlog, Position
 from audit_events import build_batches, build_messages, format_note
-from aws import CALL_ERRORS, Aws, Failure
-from loops import PACE, log
+from aws import Aws, Failure
+from loops import PACE, log, retry_start
 
 # Seconds between looks at the log, and at most between attempts during an outage.
 PAUSE, MAX_PAUSE = 1, 10
@@ -111,10 +111,13 @@ class Shipper:
                     return self.stream.append([format_note("stop")])
                 failures = 0
                 log("audit", "the log is being sent")
-            except CALL_ERRORS as error:
+            except Exception as error:
                 failures += 1
                 log("audit", f"sending failed, and is tried again: {type(error).__name__}: {error}")
-                self.free_disk()
+                try:
+                    self.free_disk()
+                except OSError as disk_error:
+                    log("disk", f"no space could be freed: {disk_error}")
             time.sleep((PAUSE if self.stop_by else min(PAUSE + failures, MAX_PAUSE)) / PACE)
         sys.exit("portcullis-audit: stopped before the whole audit log was sent")
 
@@ -122,7 +125,7 @@ class Shipper:
 def main() -> None:
     with open(sys.argv[1]) as file:
         settings = json.load(file)
-    shipper = Shipper(settings["audit"], settings["region"])
+    shipper = retry_start("audit", lambda: Shipper(settings["audit"], settings["region"]))
     signal.signal(signal.SIGTERM, shipper.request_stop)
     shipper.run()
 

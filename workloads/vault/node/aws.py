@@ -149,7 +149,11 @@ class Aws:
 
     def post(self, service: str, headers: Strings, body: bytes) -> bytes:
         url = get_endpoint(service, self.region)
-        status, response = send_request("POST", url, self.sign(service, "POST", url, headers, body), body)
+        signed = self.sign(service, "POST", url, headers, body)
+        try:
+            status, response = send_request("POST", url, signed, body)
+        except OSError as error:
+            raise ConnectionError(f"{url} cannot be reached: {error}") from None
         if status != 200:
             raise parse_failure(service, status, response)
         return response

@@ -43,7 +43,7 @@ def fail(text: str) -> NoReturn:
 
 def retry(step: str, work: Callable[[], Result], max_pause: int = MAX_PAUSE) -> Result:
     """Retries `work` with backoff and returns its result, or exits after RETRY_SECONDS."""
-    deadline, pause = time.monotonic() + RETRY_SECONDS, 1
+    deadline, pause, last_error = time.monotonic() + RETRY_SECONDS, 1, ""
     retried_errors = (*CALL_ERRORS, subprocess.SubprocessError)
     while True:
         try:
@@ -51,7 +51,9 @@ def retry(step: str, work: Callable[[], Result], max_pause: int = MAX_PAUSE) -> 
         except retried_errors as error:
             if time.monotonic() + pause > deadline:
                 fail(f"{step} failed for {RETRY_SECONDS} seconds: {error}")
-            log(f"{step} failed, and is tried again: {error}")
+            if str(error) != last_error:
+                log(f"{step} failed, and is tried again: {error}")
+            last_error = str(error)
         time.sleep(pause)
         pause = min(pause * 2, max_pause)
 
@@ -188,10 +190,18 @@ def check_program(program: str, settings: Settings) -> None:
 def fetch_tls_files(paths: Sequence[str]) -> None:
     """Has agent.py fetch the TLS files. If they exist already, tries only once, and keeps them on failure."""
     command = [sys.executable, "-B", LIBRARY + "/agent.py", "fetch-tls"]
+
+    def fetch() -> None:
+        result = subprocess.run(command, stderr=subprocess.PIPE, text=True)
+        if result.returncode != 0:
+            raise Failure(result.stderr.strip().rpartition("\n")[2] or f"exit status {result.returncode}")
+
     if not all(os.path.exists(path) for path in paths):
-        retry("fetching the TLS files", lambda: subprocess.run(command, check=True))
-    elif subprocess.run(command).returncode != 0:
-        log("the TLS files could not be fetched: those that are there serve until they can")
+        return retry("fetching the TLS files", fetch)
+    try:
+        fetch()
+    except Failure as error:
+        log(f"the TLS files could not be fetched, so the node keeps those that it has: {error}")
 
 
 def main() -> None:
@@ -222,9 +232,12 @@ def main() -> None:
     if "audit" in settings:
         units.append("portcullis-audit.service")
     subprocess.run(["systemctl", "enable", "--quiet"] + units, check=True)
+    log("this node is prepared, and starts its server. portcullis-agent reports the result")
     subprocess.run(["systemctl", "start", "--no-block"] + units, check=True)
-    log("this node is ready to serve")
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except Exception as unexpected:
+        fail(f"preparing this node failed: {type(unexpected).__name__}: {unexpected}")

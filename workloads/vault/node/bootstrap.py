@@ -84,4 +84,7 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except Exception as unexpected:
+        sys.exit(f"portcullis-boot: installing the node's service failed: {type(unexpected).__name__}: {unexpected}")

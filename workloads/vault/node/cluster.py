@@ -94,6 +94,12 @@ class Cluster:
                     hosts.append(urlsplit(response.get("leader_address") or "").hostname or "")
         return "", ""
 
+    def reaches_active(self) -> bool:
+        """Returns whether the local server is active, or the one to which it forwards requests is."""
+        leader = self.call(self.address, "GET", "sys/leader")[1]
+        host = urlsplit(leader.get("leader_address") or "").hostname
+        return bool(leader.get("is_self") or host and self.call(host, "GET", "sys/leader")[1].get("is_self"))
+
     def is_new(self) -> bool:
         """Returns whether no running node is initialised yet."""
         return not any(self.call(host, "GET", "sys/health")[1].get("initialized") for host in self.group.list_hosts())

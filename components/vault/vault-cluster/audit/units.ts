@@ -36,6 +36,7 @@ export function renderAuditUnit(
         `User=${user}`,
         `Group=${user}`,
         `ExecStart=${common.python} -B ${LIBRARY_FOLDER}/audit.py ${SETTINGS_FILE}`,
+        "StandardOutput=journal+console",
         "TimeoutStopSec=75",
         "Restart=always",
         "RestartSec=5",

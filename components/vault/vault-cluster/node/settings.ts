@@ -59,8 +59,6 @@ export const PORTS = {
     api: 8200,
     /** Raft and forwarded requests, between nodes. */
     cluster: 8201,
-    /** The health endpoint of this package's node agent (agent.py). */
-    health: 8202,
     /** Prometheus metrics at `/v1/sys/metrics?format=prometheus`, if telemetry is enabled. */
     telemetry: 8203,
 } as const;

@@ -13,7 +13,7 @@ export interface NodeFile {
 /** The unit that fetches and runs boot.py, which prepares the node and starts the server and the agent. */
 export const BOOT_UNIT = "portcullis-boot.service";
 export const PYTHON = "/usr/bin/python3";
-/** systemd sandboxing options for the services that listen on the network. */
+/** systemd sandboxing options for the services that keep running. */
 const SANDBOX_OPTIONS = [
     "NoNewPrivileges=yes",
     "ProtectSystem=strict",
@@ -148,6 +148,8 @@ function renderAgentUnit(settings: NodeSettings): readonly string[] {
         "",
         "[Service]",
         `ExecStart=${PYTHON} ${LIBRARY_FOLDER}/agent.py run`,
+        // The agent speaks for the server, whose own output has the audit log and must stay off the console.
+        "StandardOutput=journal+console",
         "Restart=always",
         "RestartSec=5",
         "UMask=0077",

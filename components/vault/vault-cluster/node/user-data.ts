@@ -2,7 +2,7 @@
 import { stringify } from "yaml";
 import { canonicalJson } from "../../../../provider/shared/canonical-json";
 import { PortcullisError } from "../../../../provider/shared/errors";
-import { buildDistributionFiles } from "./distribution";
+import { DISTRIBUTION_FILES, MASK_UPDATE_TIMERS } from "./distribution";
 import { toServerConfiguration, getRecoverySocketPath, renderServerConfig } from "./server-config";
 import { compressToBase64, readBootstrapSources } from "./service";
 import { assertValidSettings } from "./schema";
@@ -37,6 +37,7 @@ export function renderCloudConfig(settings: NodeSettings): string {
                 ...buildNodeFiles(settings),
             ].map(({ path, mode, text }) => ({ path, permissions: mode, content: text })),
             runcmd: [
+                MASK_UPDATE_TIMERS,
                 ["systemctl", "daemon-reload"],
                 ["systemctl", "enable", BOOT_UNIT],
                 // The boot unit waits for the node's TLS certificate, which must not block cloud-init.
@@ -81,7 +82,7 @@ export function buildNodeFiles(settings: NodeSettings): readonly NodeFile[] {
             text: `#!/bin/sh\nexec ${PYTHON} -B ${LIBRARY_FOLDER}/recover.py "$@"\n`,
         },
         ...buildSystemdFiles(settings),
-        ...buildDistributionFiles(settings),
+        ...DISTRIBUTION_FILES,
     ];
 }
 

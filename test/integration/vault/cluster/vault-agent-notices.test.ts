@@ -80,7 +80,7 @@ describe("the node service, when its instance is to be ended", function () {
             InstanceId: leader.node.id,
         });
         assert.equal((await members()).length, 4);
-        assert.equal(await leader.replacement(), 503);
+        assert.equal(leader.hasGivenUp(), true);
     });
 
     it("hands over the lead on a rebalance recommendation, and stays until its hook is there", async () => {
@@ -99,7 +99,7 @@ describe("the node service, when its instance is to be ended", function () {
                 .toSorted(),
         );
         assert.deepEqual(actions(leader), []);
-        assert.equal(await leader.replacement(), 200);
+        assert.equal(leader.hasGivenUp(), false);
         leader.metadata.announce({ rebalance: new Date(), targetState: "Terminated" });
         await drained(leader);
         assert.deepEqual(actions(leader), ["CompleteLifecycleAction"]);
@@ -139,7 +139,7 @@ describe("the node service, when its instance is to be ended", function () {
         // Each has seen the others by now.
         await sleep(3_000);
         const sealed = await sealActiveNode(agents);
-        assert.equal(await sealed.replacement(), 200);
+        assert.equal(sealed.hasGivenUp(), false);
         sealed.metadata.announce({ targetState: "Terminated" });
         await drained(sealed);
         await refill();

@@ -33,8 +33,8 @@ describe("the node service, about its node's replacement", function () {
             .calls()
             .some((call) => call.action === "SetInstanceHealth" && call.parameters.InstanceId === node.id);
 
-    it("finds nothing wrong with members, whoever asks over TLS, and answers nothing else", async () => {
-        for (const served of agents.served()) assert.equal(await served.replacement(), 200);
+    it("finds nothing wrong with members, and reports that they serve", async () => {
+        for (const served of agents.served()) await served.waitForReport(/ready to serve/);
         await sleep(5_000);
         assert.deepEqual(agents.scaling.calls(), []);
         assert.deepEqual(agents.scaling.rejections(), []);
@@ -43,10 +43,11 @@ describe("the node service, about its node's replacement", function () {
     it("keeps still about a sealed node and one that is down, as long as Raft counts it", async () => {
         const sealed = await sealActiveNode(agents);
         await sleep(5_000);
-        assert.equal(await sealed.replacement(), 200);
+        assert.equal(sealed.hasGivenUp(), false);
+        await sealed.waitForReport(/does not serve: its server is sealed/);
         await sealed.node.kill();
         await sleep(5_000);
-        assert.equal(await sealed.replacement(), 200);
+        assert.equal(sealed.hasGivenUp(), false);
         await sealed.startServer();
         await agents.cluster.waitUntilSettled();
         assert.deepEqual(agents.scaling.calls(), []);
@@ -55,10 +56,12 @@ describe("the node service, about its node's replacement", function () {
     it("keeps still where the cluster has no quorum, whatever it was told before", async () => {
         const [one, other] = await agents.followers();
         assert.ok(one && other);
+        const survivor = await agents.leader();
         await one.node.kill();
         await other.node.kill();
         await sleep(6_000);
-        for (const served of agents.served()) assert.equal(await served.replacement(), 200);
+        await survivor.waitForReport(/does not serve: .* reaches no active node/);
+        for (const served of agents.served()) assert.equal(served.hasGivenUp(), false);
         assert.deepEqual(agents.scaling.calls(), []);
         await one.startServer();
         await other.startServer();
@@ -80,7 +83,7 @@ describe("the node service, about its node's replacement", function () {
         agents.scaling.setOutage(false);
         await pollUntil(`it is reported: ${removed.log()}`, 30_000, () => Promise.resolve(reported(removed)));
         await pollUntil("its server is down", 30_000, () => Promise.resolve(!removed.node.isRunning()));
-        assert.equal(await removed.replacement(), 503);
+        await removed.waitForReport(/does not serve: it is out of Raft/);
         await sleep(3_000);
         assert.deepEqual(
             agents.scaling.calls().map(({ action, parameters }) => [action, parameters]),
@@ -96,7 +99,7 @@ describe("the node service, about its node's replacement", function () {
             ],
         );
         assert.match(removed.log(), /Raft has removed this node/);
-        for (const served of await agents.followers()) assert.equal(await served.replacement(), 200);
+        for (const served of await agents.followers()) assert.equal(served.hasGivenUp(), false);
     });
 
     it("reports a node that was removed while it was down, and leaves a sealed one alone", async () => {
@@ -110,6 +113,6 @@ describe("the node service, about its node's replacement", function () {
         await pollUntil(`it is reported: ${down.log()}`, 30_000, () => Promise.resolve(reported(down)));
         await sleep(5_000);
         assert.equal(reported(sealed), false);
-        assert.equal(await sealed.replacement(), 200);
+        assert.equal(sealed.hasGivenUp(), false);
     });
 });

@@ -98,11 +98,6 @@ describe("the node service and the TLS files", function () {
             20_000,
             async () => (await serialAt(PORTS.api)) === wanted,
         );
-        await pollUntil(
-            "the service serves it too",
-            10_000,
-            async () => (await serialAt(PORTS.health)) === wanted,
-        );
         state.running = false;
         await client;
         assert.notEqual(wanted, first);

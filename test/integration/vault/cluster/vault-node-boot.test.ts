@@ -64,6 +64,12 @@ describe("a node's user data", function () {
             async () => (await node.ask("GET", "sys/health")).status === status,
         );
 
+    const waitForReport = (pattern: RegExp) =>
+        pollUntil("the console has the server's state", 60_000, () => {
+            assert.match(node.readConsole().findLast((line) => line.includes(": server: ")) ?? "", pattern);
+            return true;
+        });
+
     it("is valid for cloud-init's own schema, which knows an invalid one", async () => {
         const judged = async (text: string): Promise<number | null> => {
             const file = join(folder, "user-data.yaml");
@@ -112,6 +118,25 @@ describe("a node's user data", function () {
         await pollUntil("EC2 has answered", 30_000, async () =>
             /discover-aws: Found \d+ reservations/.test(await on("journalctl", "-o", "cat", "-u", server)),
         );
+    });
+
+    it("says on the console what it waited for, that it is not initialised, and that EC2 is away", async () => {
+        await waitForReport(/not initialised: .* waits for VaultInitialization/);
+        node.ec2(false);
+        await waitForReport(/cannot find its peers through EC2: https:\/\/ec2\.\S+ cannot be reached/);
+        node.ec2(true);
+        const text = node.readConsole().join("\n");
+        assert.match(text, /portcullis-boot: .*no version has the SHA-256/);
+        assert.equal(text.match(/fetching the TLS files failed.*ResourceNotFound/g)?.length, 1);
+        assert.doesNotMatch(text, /ready to serve/);
+    });
+
+    it("has switched apt's updates off, and only its server listens", async () => {
+        for (const timer of ["apt-daily.timer", "apt-daily-upgrade.timer"])
+            assert.equal(await show(timer, "LoadState"), "masked");
+        assert.equal(await on("apt-config", "shell", "on", "APT::Periodic::Unattended-Upgrade"), "on='0'");
+        const listeners = await on("ss", "-Hltnp", "src", "10.0.0.5");
+        assert.deepEqual(new Set(listeners.match(/"\w+"/g)), new Set(['"bao"']));
     });
 
     it("has put every file in place, for its owner and nobody else", async () => {
@@ -257,7 +282,17 @@ describe("a node's user data", function () {
             async () => Number(await show(server, "NRestarts")) >= 3,
         );
         assert.notEqual(await show(server, "ActiveState"), "failed");
+        await waitForReport(/does not serve: .* seal key in KMS: https:\/\/kms\.\S+ cannot be reached/);
         node.keys(true);
+        await healthy(200);
+        await waitForReport(/this node is ready to serve$/);
+    });
+
+    it("quotes on the console why its server cannot start", async () => {
+        await on("chmod", "0", "/var/lib/openbao/vault.db");
+        await on("systemctl", "restart", "--no-block", server);
+        await waitForReport(/does not serve: .*vault\.db: permission denied/);
+        await on("chmod", "600", "/var/lib/openbao/vault.db");
         await healthy(200);
     });
 
@@ -284,11 +319,13 @@ describe("a node's user data", function () {
         );
     });
 
-    it("leaves no key and no token in the journal, and carries none", async () => {
+    it("leaves no key and no token in the journal or on the console, and carries none", async () => {
         const key = readFileSync(node.tls.paths.privateKey, "utf8").split("\n")[1] ?? "";
         assert(key.length > 40);
         const journal = await on("journalctl", "--no-pager", "-o", "cat");
-        for (const text of [journal, node.told]) {
+        const consoleText = node.readConsole().join("\n");
+        assert.doesNotMatch(consoleText, /hmac-sha256|"request"/);
+        for (const text of [journal, consoleText, node.told]) {
             assert.equal(text.includes(key), false);
             assert.equal(text.includes(token), false);
             assert.doesNotMatch(text, /PRIVATE KEY/);

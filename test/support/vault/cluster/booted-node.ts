@@ -36,6 +36,12 @@ const DOMAINS = {
     "cn-north-1": "amazonaws.com.cn",
 };
 
+/** The journal forwards only to a terminal. This opens the machine's first one, and copies it to a file. */
+const CONSOLE_UNIT = `[Service]
+ExecStart=/usr/bin/python3 -c "import os; a, b = os.openpty(); os.dup2(a, 0); os.set_inheritable(b, True); os.execlp('cat', 'cat')"
+StandardOutput=append:/var/log/console
+`;
+
 export interface BootedNode {
     readonly settings: NodeSettings;
     readonly id: string;
@@ -51,6 +57,10 @@ export interface BootedNode {
     readonly putService: (value: string) => Promise<void>;
     /** Whether the key service answers. */
     readonly keys: (there: boolean) => void;
+    /** Whether EC2 answers. */
+    readonly ec2: (there: boolean) => void;
+    /** Returns the lines that the journal has forwarded to the console. */
+    readonly readConsole: () => readonly string[];
     /** Announces that Auto Scaling terminates the instance. */
     readonly terminate: () => void;
     readonly ask: NodeRequester;
@@ -108,6 +118,9 @@ export async function startNodeMachine(
             writeFileSync(join(root, path), content);
         };
         seedCloudInit(root, id, packed);
+        put("etc/systemd/journald.conf.d/console.conf", "[Journal]\nTTYPath=/dev/pts/0\n");
+        put("usr/lib/systemd/system/test-console.service", CONSOLE_UNIT);
+        put("usr/lib/systemd/system/basic.target.d/console.conf", "[Unit]\nWants=test-console.service\n");
         const names = ["kms", "secretsmanager", "ec2", "autoscaling", "logs", "programs"];
         put(
             "etc/hosts",
@@ -133,6 +146,7 @@ export async function startNodeMachine(
         services: SERVICES,
         tls: services.paths,
         noKeys,
+        noEc2: join(directory, "no-ec2"),
         terminating: join(directory, "terminating"),
         program: program.command,
         moto: socket("moto"),
@@ -199,6 +213,14 @@ export async function startNodeMachine(
             if (there) rmSync(noKeys, { force: true });
             else writeFileSync(noKeys, "");
         },
+        ec2: (there) => {
+            if (there) rmSync(world.noEc2, { force: true });
+            else writeFileSync(world.noEc2, "");
+        },
+        readConsole: () =>
+            readFileSync(join(present().root, "var/log/console"), "utf8")
+                .trim()
+                .split(/[\r\n]+/),
         terminate: () => {
             writeFileSync(world.terminating, "");
         },

@@ -26,6 +26,8 @@ export interface WorldOptions {
     readonly program: string;
     /** While this file is there, nothing answers for the key service. */
     readonly noKeys: string;
+    /** The same for EC2. */
+    readonly noEc2: string;
     /** Once this file is there, the metadata announces the instance's termination. */
     readonly terminating: string;
     /** A socket file to make, which leads to the node's API. */
@@ -44,7 +46,10 @@ async function main(options: WorldOptions): Promise<void> {
         (incoming, response) => {
             const { method, url, headers } = incoming;
             const host = headers.host ?? "";
-            if (host.startsWith("kms.") && existsSync(noKeys)) {
+            if (
+                (host.startsWith("kms.") && existsSync(noKeys)) ||
+                (host.startsWith("ec2.") && existsSync(options.noEc2))
+            ) {
                 incoming.socket.destroy();
                 return;
             }

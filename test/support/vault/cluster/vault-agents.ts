@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Context } from "mocha";
-import { PORTS, type NodeSettings } from "../../../../components/vault/vault-cluster/node/settings";
+import type { NodeSettings } from "../../../../components/vault/vault-cluster/node/settings";
 import { NODE_ROLE, buildNodeRole } from "../../../../provider/vault/initialization/configure";
 import { NODE_POLICY, POLICIES } from "../../../../provider/vault/initialization/policies";
 import { startAutoScaling, type RunningScaling } from "../../../../tools/services/vault/auto-scaling";
@@ -23,7 +23,6 @@ import {
     type NodeRelease,
     type VaultCluster,
 } from "../../../../tools/services/vault/vault-cluster";
-import { sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
 import type { ClusterNode } from "../../../../tools/services/vault/vault-node";
 import { foundOrSkip } from "../../shared/skip";
 import { createTlsSecret } from "./tls-secret";
@@ -51,8 +50,10 @@ export interface ServedNode {
     ) => Promise<{ readonly code: number; readonly output: string }>;
     /** What its services have logged, all of them. */
     readonly log: () => string;
-    /** The status of its answer about replacement; 0 where there is none. */
-    readonly replacement: () => Promise<number>;
+    /** Whether its service has left Raft, or has found the node lost. */
+    readonly hasGivenUp: () => boolean;
+    /** Waits until the service's last line about the server matches. */
+    readonly waitForReport: (pattern: RegExp) => Promise<unknown>;
 }
 
 export interface AgentsOptions {
@@ -125,6 +126,7 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
             AWS_ENDPOINT_URL_SECRETS_MANAGER: moto.url,
             AWS_ENDPOINT_URL_AUTO_SCALING: scaling.url,
             AWS_ENDPOINT_URL_EC2: moto.url,
+            AWS_ENDPOINT_URL_KMS: moto.url,
             PORTCULLIS_TLS: join(directory, "tls"),
             PORTCULLIS_SYSTEMCTL: systemctl,
             PORTCULLIS_PACE: pace.toString(),
@@ -168,7 +170,15 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
             startServer: startServerAgain,
             environment,
             run: (command, more) => runAgent(command, settingsFile, { ...environment, ...more }),
-            replacement: () => replacementOf(cluster, node),
+            hasGivenUp: () => /leaving: this node is out of Raft|Raft has removed this node/.test(log()),
+            waitForReport: (pattern) =>
+                pollUntil(`it reports ${pattern.source}`, 60_000, () =>
+                    pattern.test(
+                        log()
+                            .match(/: server: .*/g)
+                            ?.at(-1) ?? "",
+                    ),
+                ),
         };
         served = [...served, made];
         return made;
@@ -282,17 +292,6 @@ esac
 `,
     );
     chmodSync(path, 0o755);
-}
-
-function replacementOf({ tls }: VaultCluster, { address }: ClusterNode): Promise<number> {
-    return sendVaultRequest(`https://${address}:${PORTS.health}/replacement`, "GET", {
-        ca: tls.authorities,
-        servername: tls.serverName,
-        timeoutMs: 5_000,
-    }).then(
-        ({ status }) => status,
-        () => 0,
-    );
 }
 
 /** Prints what the services logged, after a test that failed. */

@@ -175,6 +175,7 @@ describe("what cannot be read", () => {
         expect(report.findings.map(({ component, remedy }) => [component, remedy])).toEqual([
             ["vault", "Run `pulumi up`, which writes the record."],
             ["gateway", expect.stringContaining("--allow-unknown gateway")],
+            ["vault", expect.stringContaining("records the image's date")],
         ]);
         expect(chooseExitCode([report], ["gateway"])).toBe(21);
         expect(chooseExitCode([report], ["gateway", "vault"])).toBe(0);

@@ -95,6 +95,7 @@ describe("the Vault example with SSH and federation", () => {
             ).toBeLessThanOrEqual(40);
             expect(lines.filter((line) => line.length > 80)).toEqual([]);
             expect(screen).toMatch(/in 89 days +\S+ the certificate of the administrator "platform"/);
+            expect(screen).toMatch(/: The nodes' image is \d days? old/);
             expect(screen.includes('as "platform-next"')).toBe(days > 90);
             expect(screen.match(/ opens to\s\S[^]*?\n {2}way back in {3}\S.*\.$/gm)).toHaveLength(7);
             expect(screen).toContain('The administration of Vault "example-vault" opens to platform.');

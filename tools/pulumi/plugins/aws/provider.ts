@@ -137,7 +137,8 @@ export function invoke(token: string, inputs: unknown, region: string) {
             const id = `ami-${deriveHex(JSON.stringify(args), 17)}`;
             const name = findFilterValue(args, "name")?.replaceAll("*", "20261101") ?? "an-image";
             const architecture = findFilterValue(args, "architecture") ?? "x86_64";
-            return { id, name, rootDeviceName: "/dev/sda1", architecture };
+            const creationDate = `${new Date().toISOString().slice(0, 10)}T00:00:00.000Z`;
+            return { id, name, rootDeviceName: "/dev/sda1", architecture, creationDate };
         }
         case "aws:ec2/getSubnet:getSubnet":
             return describeSubnet(asProperties(args), region);

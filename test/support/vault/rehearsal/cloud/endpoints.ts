@@ -14,6 +14,7 @@ const ENDPOINTS = {
 export const NODE_SETTINGS = {
     ...ENDPOINTS,
     AWS_ENDPOINT_URL_CLOUDWATCH_LOGS: AWS_URL,
+    AWS_ENDPOINT_URL_KMS: AWS_URL,
     AWS_ENDPOINT_URL_S3: AWS_URL,
     AWS_EC2_METADATA_SERVICE_ENDPOINT: `http://${METADATA_ADDRESS}`,
     // The SDK of the servers' built-in seal ignores the setting above. This one gives it the same session of the role.

@@ -3,7 +3,11 @@ import type { TestStack } from "../../../../../sdk/testing";
 import { CLUSTER } from "../../../../support/vault/cluster/cluster-arguments";
 import type { Lookups } from "../scripted-providers";
 
-export function describeRunning({ resources }: TestStack): Lookups {
+export function describeRunning({
+    resources,
+}: {
+    readonly resources: readonly Pick<TestStack["resources"][number], "name" | "outputs">[];
+}): Lookups {
     const template = resources.find(({ name }) => name === `${CLUSTER}-template`)?.outputs;
     const launchTemplateSpecifications = [{ launchTemplateId: "lt-1", version: "1" }];
     return {

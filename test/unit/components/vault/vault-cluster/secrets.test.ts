@@ -69,6 +69,7 @@ test("the nodes' rights are one policy on one key, two secrets and one group", a
             "autoscaling:CompleteLifecycleAction autoscaling:RecordLifecycleActionHeartbeat autoscaling:SetInstanceHealth autoscaling:SetInstanceProtection",
             `arn:aws:autoscaling:eu-west-3:${ACCOUNT}:autoScalingGroup:*:autoScalingGroupName/${CLUSTER}`,
         ],
+        ["ssm:UpdateInstanceInformation", "*"],
     ]);
     expect(declared.inputs("profile")).toEqual({ role: "example-vault-role", tags: {} });
     expect(JSON.parse(String(declared.inputs("role").assumeRolePolicy))).toMatchObject({
@@ -79,7 +80,12 @@ test("the nodes' rights are one policy on one key, two secrets and one group", a
 });
 
 test("Session Manager opens nodes only where that is said", async () => {
-    expect(declared.found.map(({ inputs }) => JSON.stringify(inputs)).join()).not.toMatch(/ssm\w*:/);
+    expect(
+        declared.found
+            .map(({ inputs }) => JSON.stringify(inputs))
+            .join()
+            .match(/(ssm\w*|ec2messages):[\w*]+/g),
+    ).toEqual(["ssm:UpdateInstanceInformation"]);
     const { policy, role } = (await declare(tls, { enableSsm: true })).inputs("role-session");
     expect(role).toBe("example-vault-role");
     expect(JSON.parse(String(policy))).toMatchObject({ Statement: [{ Sid: "SessionManager" }] });

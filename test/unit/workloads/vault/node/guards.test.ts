@@ -1,10 +1,13 @@
-/** Runs the tests in guards.py, which call the node service's Python code directly. */
+/** Runs the tests in guards.py and console.py, which call the node service's Python code directly. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 
-test("a node leaves, is replaced, takes the lead and changes files only when that is safe", () => {
-    const { stderr } = spawnSync("python3", ["-B", join(__dirname, "guards.py")], {
+test.each([
+    ["a node leaves, is replaced, takes the lead and changes files only when that is safe", "guards.py"],
+    ["a node's console is true, brief and without secrets", "console.py"],
+])("%s", (_title, file) => {
+    const { stderr } = spawnSync("python3", ["-B", join(__dirname, file)], {
         env: { PATH: process.env.PATH, PYTHONPATH: join(__dirname, "../../../../../workloads/vault/node") },
         encoding: "utf8",
         timeout: 60_000,

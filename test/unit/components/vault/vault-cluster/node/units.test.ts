@@ -46,6 +46,13 @@ test.each(["openbao", "vault"] as const)(
     },
 );
 
+test("all write to the console but the server, whose output has the audit log", () => {
+    const audit = { logGroup: "audit", file: "/var/log/openbao/audit.log" };
+    for (const name of ["boot", "agent", "audit"])
+        expect(unit(`portcullis-${name}.service`, { audit })).toContain("StandardOutput=journal+console");
+    expect(unit("openbao.service", { audit }).join()).not.toContain("console");
+});
+
 test("Vault goes by its own names", () => {
     const lines = unit("vault.service", { product: "vault", binary: { path: "/usr/bin/vault" } });
     expect(lines).toContain("ExecStart=/usr/bin/vault server -config=/etc/vault/server.hcl");

@@ -1,5 +1,4 @@
 /** A node's user data: small enough, the same wherever it is made, and whole when it is unpacked by others. */
-import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -38,6 +37,7 @@ test("is a cloud-config with every file as it is", () => {
         buildNodeFiles(settings()),
     );
     expect(config.runcmd).toEqual([
+        ["systemctl", "mask", "--now", "apt-daily.timer", "apt-daily-upgrade.timer"],
         ["systemctl", "daemon-reload"],
         ["systemctl", "enable", "portcullis-boot.service"],
         ["systemctl", "start", "--no-block", "portcullis-boot.service"],
@@ -94,11 +94,4 @@ test("the service has every other module as it is, and fits a secret with room t
     );
     // Secrets Manager allows 65,536 bytes. Beyond them, the service needs a second secret (docs/adr/0044).
     expect(value.length).toBeLessThan(60_000);
-});
-
-test("keeps needrestart from restarting the server, in Perl that it can read", () => {
-    const file = buildNodeFiles(settings()).find(({ path }) => path.startsWith("/etc/needrestart/conf.d/"));
-    const program = `${file?.text ?? ""} while (($re, $restart) = each %{$nrconf{override_rc}}) { print "$_=$restart" for grep /$re/, @ARGV }`;
-    const units = ["openbao.service", "portcullis-agent.service"];
-    expect(execFileSync("perl", ["-e", program, ...units], { encoding: "utf8" })).toBe("openbao.service=0");
 });

@@ -54,6 +54,12 @@ test("the nodes' role: what the server needs, and what the service beside it nee
                     "arn:aws:autoscaling:eu-west-3:123456789012:autoScalingGroup:*:autoScalingGroupName/example-vault",
                 ],
             },
+            {
+                Sid: "NoDefaultHostManagement",
+                Effect: "Allow",
+                Action: ["ssm:UpdateInstanceInformation"],
+                Resource: ["*"],
+            },
         ],
     });
 });
