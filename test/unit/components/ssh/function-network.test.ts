@@ -18,8 +18,8 @@ afterEach(() => {
 });
 
 test.each<[string, () => unknown]>([
-    ["secretsmanager", () => new SshKeyRotation("ssh", { ...network, user: "ops" })],
-    ["kms", () => new SshCertificates("ssh", { ...network, authorities: ["a"], principals: ["ops"] })],
+    ["secretsmanager", () => new SshKeyRotation("ssh", { ...network, user: "ops" }).urn],
+    ["kms", () => new SshCertificates("ssh", { ...network, authorities: ["a"], principals: ["ops"] }).urn],
 ])("a function that needs %s gets a warning only in a public subnet", async (service, program) => {
     for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();
     expect((await preview(program)).warnings).toEqual([]);

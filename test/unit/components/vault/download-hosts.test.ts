@@ -1,5 +1,5 @@
 /** Which downloads are within egress ranges, for nodes and for drills. */
-import { expect, test } from "@jest/globals";
+import { expect, jest, test } from "@jest/globals";
 import { findObstacle } from "../../../../components/shared/vpc/egress";
 import { locateDownload } from "../../../../components/vault/download-hosts";
 import {
@@ -7,6 +7,12 @@ import {
     getPluginEgressWarning,
 } from "../../../../components/vault/vault-backup/jobs/drill";
 import { parseRange } from "../../../../provider/shared/ranges";
+import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
+import { backup, DRILL } from "../../../support/vault/snapshot/backup-arguments";
+import { useQuietConsole } from "./scripted-providers";
+import { declare } from "./vault-backup/declare";
+
+useQuietConsole();
 
 const VPC = "10.0.0.0/16";
 
@@ -38,3 +44,11 @@ test.each([getPluginEgressWarning, getIssuerEgressWarning])(
         expect(getWarning({ egressCidrs: ["0.0.0.0/1", "128.0.0.0/1"] }, url)).toBeUndefined();
     },
 );
+
+test("VaultBackup warns of a seal plugin outside the drill's ranges", async () => {
+    const sealPlugin = { url: "https://github.com/plugin", sha256: "a1".repeat(32) };
+    await declare(
+        backup((await tlsFiles()).authorities, { drill: { ...DRILL, egressCidrs: [VPC], sealPlugin } }),
+    );
+    expect(jest.spyOn(console, "warn").mock.calls.join()).toContain("cannot download drill.sealPlugin.url");
+});
