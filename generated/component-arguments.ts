@@ -1175,6 +1175,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     plain: true,
                     kind: "object",
                     of: {
+                        region: { plain: true, kind: "text" },
                         adopt: { plain: true, kind: "boolean" },
                         url: {
                             required: true,
@@ -1228,6 +1229,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 },
                 ui: { plain: true, kind: "boolean" },
                 clusterName: { plain: true, kind: "text" },
+                assumeReachable: { plain: true, kind: "list", each: { kind: "text", plain: true } },
                 enableSsm: { plain: true, kind: "boolean" },
                 permissionsBoundary: { kind: "text" },
                 allowLockout: { plain: true, kind: "text" },
@@ -2519,7 +2521,6 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         nodes: {
             required: true,
-            plain: true,
             remedy: "Give the number of nodes, for example `cluster.initialization.nodes`.",
         },
         certificates: { plain: true, kind: "table", each: { kind: "text" } },

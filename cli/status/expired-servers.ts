@@ -2,7 +2,9 @@
 import type { ComponentAccess } from "../../provider/read-access";
 import { listValidEntries, type Expiry, type Gate } from "../../provider/shared/access/gate";
 
-const SIGN_IN_TYPES = ["VaultInitialization", "VaultPki", "VaultAccess"];
+/** A ProductionVault has the gates of its VaultInitialization. */
+const INITIALIZATION_TYPES = ["VaultInitialization", "ProductionVault"];
+const SIGN_IN_TYPES = [...INITIALIZATION_TYPES, "VaultPki", "VaultAccess"];
 const RECOVERY = 'Renew the certificates of Vault\'s server: see "Expired".';
 
 export function closeExpiredServers(
@@ -30,10 +32,13 @@ function listPossibleServers(
     const clusters = listOfType("VaultCluster");
     if (clusters.length === 0)
         return listOfType("OfflineAuthority").filter((authority) => certifiesNodes(authority, component));
-    const namesake = clusters.find(({ name }) => name === component.name);
+    const parent = listOfType("ProductionVault").find(({ name }) =>
+        [`${name}-pki`, `${name}-sign-in`].includes(component.name),
+    );
+    const namesake = clusters.find(({ name }) => name === (parent ?? component).name);
     if (namesake !== undefined) return [namesake];
     const hasOtherVault =
-        listOfType("VaultInitialization").length > clusters.length ||
+        INITIALIZATION_TYPES.flatMap(listOfType).length > clusters.length ||
         listOfType("DevelopmentVault").length > 0;
     return hasOtherVault ? [] : clusters;
 }
@@ -49,7 +54,7 @@ function listChain({ type, access }: ComponentAccess): readonly Expiry[] {
 /** Checks whether the authority has a server's certificate, below a root that the VaultInitialization trusts. */
 function certifiesNodes(authority: ComponentAccess, { type, access }: ComponentAccess): boolean {
     const chain = listChain(authority);
-    if (type !== "VaultInitialization" || !chain.some(({ what }) => what.startsWith("the server")))
+    if (!INITIALIZATION_TYPES.includes(type) || !chain.some(({ what }) => what.startsWith("the server")))
         return false;
     return chain.some(
         ({ fingerprint }) =>

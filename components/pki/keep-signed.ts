@@ -6,6 +6,16 @@ import type { DeployedContext } from "../shared/labels";
 interface SignedArgs {
     readonly keepSigned?: boolean;
     readonly signed?: object;
+    readonly files?: SignedFiles;
+}
+
+/** How messages name things if a parent component reads `signed` from files. */
+export interface SignedFiles {
+    readonly byTier: Readonly<Record<string, { readonly path: string }>>;
+    readonly keepArgument: string;
+    readonly requestOutput: string;
+    /** What to do with the certificates once they are signed. */
+    readonly handIn: string;
 }
 
 /**
@@ -16,7 +26,7 @@ interface SignedArgs {
 export function checkStillSigned(
     { kind, name, guard, readChildren }: DeployedContext,
     suffix: string,
-    { keepSigned = false, signed }: SignedArgs,
+    { keepSigned = false, signed, files }: SignedArgs,
     onPass: () => void,
 ): Promise<void> {
     if (!keepSigned) {
@@ -26,13 +36,13 @@ export function checkStillSigned(
     return guard(async () => {
         const deployed = (await readChildren()).find((child) => child.suffix === suffix)?.outputs.signed;
         const declared = listTiers(signed);
-        const reason =
-            "It is missing, but the last deployment had it. Without it, everything that needs it would be deleted. Restore the certificate or its file. To remove it on purpose, set `keepSigned: false` for one deployment.";
+        const reason = `It is missing, but the last deployment had it. Without it, everything that needs it would be deleted. Restore the certificate or its file. To remove it on purpose, set \`${files?.keepArgument ?? "keepSigned"}: false\` for one deployment.`;
         const failures = listTiers(deployed)
             .filter((tier) => !declared.includes(tier))
             // An issuer needs no intermediate of its own: the root may have signed it, or its file may have the chain.
             .filter((tier) => tier !== "intermediate" || !declared.includes("issuer"))
-            .map((tier) => ({ property: `signed.${tier}`, reason }));
+            .filter((tier) => files === undefined || tier in files.byTier)
+            .map((tier) => ({ property: files?.byTier[tier]?.path ?? `signed.${tier}`, reason }));
         throwIfFailures(kind, name, failures);
         onPass();
     });

@@ -8,6 +8,8 @@ export interface TypedProperty extends Argument {
     readonly types: readonly ts.Type[];
     /** Whether its doc comment has the tag `@secret`. */
     readonly isSecret: boolean;
+    /** Whether its doc comment has the tag `@plainInSchema`. */
+    readonly isPlainInSchema?: boolean;
 }
 
 /** Describes an output by the type of its resolved value. */

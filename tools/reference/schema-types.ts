@@ -70,7 +70,8 @@ export class SchemaTypeConverter {
                 const propertyTypes = symbols.map((symbol) => this.#checker.getTypeOfSymbol(symbol));
                 const tags = symbols.flatMap((symbol) => symbol.getJsDocTags());
                 const isSecret = tags.some((tag) => tag.name === "secret");
-                return [name, { ...argument, types: propertyTypes, isSecret }];
+                const isPlainInSchema = tags.some((tag) => tag.name === "plainInSchema");
+                return [name, { ...argument, types: propertyTypes, isSecret, isPlainInSchema }];
             }),
         );
     }
@@ -102,7 +103,7 @@ export class SchemaTypeConverter {
 
     #convertProperty(
         name: string,
-        { shape, types, comment, isSecret }: TypedProperty,
+        { shape, types, comment, isSecret, isPlainInSchema }: TypedProperty,
         site: UseSite,
     ): PropertySpec {
         const description = [comment, describeAllowedValues(shape, comment)]
@@ -111,6 +112,7 @@ export class SchemaTypeConverter {
         const propertySite = { ...site, name: `${site.name}${name.charAt(0).toUpperCase()}${name.slice(1)}` };
         return {
             ...this.#convertType(shape, types, propertySite),
+            ...(isPlainInSchema === true && { plain: true }),
             ...(description === "" ? {} : { description }),
             ...(isSecret ? { secret: true } : {}),
         };

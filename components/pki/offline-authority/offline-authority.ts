@@ -19,7 +19,7 @@ import { publishTrust } from "./trust/publish-trust";
 import type { PublishedList } from "../../../provider/pki/trust-record";
 import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
 import { registerTrust } from "../stack-trust";
-import { checkStillSigned } from "../keep-signed";
+import { checkStillSigned, type SignedFiles } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
 import { warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
@@ -55,15 +55,21 @@ export class OfflineAuthority extends Component {
     /** Every certificate that was deployed and has not expired, including replaced and revoked ones. Not secret. */
     public readonly validCertificates: pulumi.Output<AuthorityCertificate[]>;
 
-    constructor(name: string, args: OfflineAuthorityArgs, opts?: pulumi.ComponentResourceOptions) {
+    /** @param files only for ProductionVault, which reads `signed` from files */
+    constructor(
+        name: string,
+        args: OfflineAuthorityArgs,
+        opts?: pulumi.ComponentResourceOptions,
+        files?: SignedFiles,
+    ) {
         super({ type: "portcullis:index:OfflineAuthority" }, name, opts);
         args = this.parseArgs(withoutUnsignedLists(args), createAuthoritySchema(name));
         const isDevelopment = args.mode === "development";
         const certificates = isDevelopment ? {} : this.normaliseSigned(args.signed ?? {});
         this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";
         const deployed = this.createChildContext();
-        const stillSigned = checkStillSigned(deployed, "signed", args, () => {
-            if (this.stage === "requests") warn(formatSigningSteps(args, certificates), this);
+        const stillSigned = checkStillSigned(deployed, "signed", { ...args, files }, () => {
+            if (this.stage === "requests") warn(formatSigningSteps(args, certificates, files?.handIn), this);
         });
         const trust = parseDeclaredTrust(args, certificates);
         registerTrust({ name, roots: trust.roots, lists: trust.lists, allowOutage: args.allowOutage ?? [] });

@@ -6,7 +6,7 @@ import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 export const SIGNED_TIERS = ["root", "intermediate", "server"] as const;
 export type SignedTier = (typeof SIGNED_TIERS)[number];
 
-const LIST_STEPS = [
+const buildListSteps = (isFromFiles: boolean) => [
     {
         command: "portcullis sign crl --ca root-ca.pem --key root-key.pem --out root.crl",
         note: "in the same visit to the offline machine",
@@ -14,7 +14,7 @@ const LIST_STEPS = [
     {
         command:
             "portcullis sign crl --ca intermediate-ca.pem --key intermediate-ca-key.pem --out intermediate.crl",
-        note: "add both lists to revocation.lists",
+        note: isFromFiles ? "keep both lists with the certificates" : "add both lists to revocation.lists",
     },
 ];
 
@@ -23,17 +23,22 @@ export function findUnsignedTiers(signed: SignedArgs): readonly SignedTier[] {
     return SIGNED_TIERS.filter((tier) => signed[tier] === undefined);
 }
 
-export function formatSigningSteps(args: OfflineAuthorityArgs, signed: SignedArgs): string {
+/** @param handIn what to do with the signed files. Default: add them to the arguments. */
+export function formatSigningSteps(args: OfflineAuthorityArgs, signed: SignedArgs, handIn?: string): string {
     const unsignedTiers = findUnsignedTiers(signed);
     const stepsByTier = buildSteps(args);
-    const listSteps = args.revocation !== undefined && signed.intermediate === undefined ? LIST_STEPS : [];
+    const listSteps =
+        args.revocation !== undefined && signed.intermediate === undefined
+            ? buildListSteps(handIn !== undefined)
+            : [];
     const steps = [...unsignedTiers.map((tier) => stepsByTier[tier]), ...listSteps].map(
         ({ command, note }) => `  ${command}   (${note})`,
     );
     return [
         `To be signed, away from the platform: ${unsignedTiers.join(", ")}. Resources that need these certificates wait; all others are deployed.`,
         ...steps,
-        `Then add the text of the certificates to the program: signed: { ${SIGNED_TIERS.join(", ")} }. Do not add any key: the root's key stays where it is.`,
+        handIn ??
+            `Then add the text of the certificates to the program: signed: { ${SIGNED_TIERS.join(", ")} }. Do not add any key: the root's key stays where it is.`,
     ].join("\n");
 }
 

@@ -42,7 +42,7 @@ export interface ProductionIntermediateArgs extends IntermediateArgs {
     privateKeyFile?: IntermediateArgs["privateKeyFile"];
     /**
      * The DNS domains that the intermediate may issue for. A change needs the root's signature, so include those that
-     * you may add to `domains` later. Default: `domains` and the server's names.
+     * you may add to `domains` later; [] for no constraint. Default: `domains` and the server's names.
      */
     permittedDnsDomains?: string[];
 }

@@ -3,11 +3,15 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { VaultInitialization } from "../../../provider/vault/classes/initialization";
 import { OfflineAuthority } from "../../pki/offline-authority/offline-authority";
 import type { Context } from "../../shared/component";
+import { waitForCheck } from "../../shared/chain";
+import { inform, warn } from "../../shared/warn";
 import { initializeVault } from "../initialized-vault";
 import { VaultAccess } from "../vault-access/vault-access";
 import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { VaultPki } from "../vault-pki/vault-pki";
+import type { ProductionSettings } from "./args";
 import type { Folder } from "./folder";
+import { describeAuthorityFiles, describeIssuerFiles, REBUILD_STEP } from "./next-steps";
 import {
     buildAccessArgs,
     buildAuthorityArgs,
@@ -16,7 +20,8 @@ import {
     buildIssuerArgs,
     listServerNames,
 } from "./parts";
-import type { ProductionSettings } from "./args";
+import { assertCanSignIn, buildSignIn } from "./sign-in";
+import { checkDeployed, claimFolder } from "./stack-checks";
 
 /** The parts of a ProductionVault that is initialised, with all their outputs. */
 export interface ProductionParts {
@@ -38,12 +43,29 @@ interface DeclaredParts {
 
 /** @internal */
 export function declareParts(context: Context, args: ProductionSettings, folder: Folder): DeclaredParts {
-    const { name, parent } = context;
-    const authority = new OfflineAuthority(`${name}-authority`, buildAuthorityArgs(args, folder), { parent });
+    const { name, parent, guard } = context;
+    claimFolder(context, folder);
+    if (folder.isServerSigned && args.rebuild !== "nodes") assertCanSignIn();
+    if (args.authority?.revocation === undefined && Object.keys(folder.lists).length > 0)
+        warn(
+            "The *.crl files in `folder` are not published. Set `authority.revocation`, or move them away.",
+            parent,
+        );
+    const checked = guard(() => checkDeployed(context, args, folder));
+    const opts = { parent, dependsOn: waitForCheck(checked, undefined) };
+    const authority = new OfflineAuthority(
+        `${name}-authority`,
+        buildAuthorityArgs(args, folder),
+        opts,
+        describeAuthorityFiles(folder),
+    );
     const { tls, roots } = authority;
     if (tls === undefined) return { authority };
-    const cluster = new VaultCluster(name, { ...buildClusterArgs(args), tls }, { parent });
-    if (args.rebuild === "nodes") return { authority, cluster };
+    const cluster = new VaultCluster(name, { ...buildClusterArgs(args), tls }, opts);
+    if (args.rebuild === "nodes") {
+        inform(REBUILD_STEP, cluster);
+        return { authority, cluster };
+    }
 
     const { initialization, provider, providerAddress } = initializeVault(
         context,
@@ -54,22 +76,22 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
             caCertificatePem: roots,
             node: { authorityPem: roots, dnsNames: listServerNames(args) },
         },
-        {
-            authLogin: { path: "auth/cert/login" },
-            caCertFile: (folder.trustedRoots.content === undefined ? folder.signed.root : folder.trustedRoots)
-                .path,
-        },
+        buildSignIn(folder, roots, guard),
     );
+    // What is inside Vault goes with its nodes. After a rebuild, the address leads to a cluster that must keep it.
+    const inVault = { parent, provider, deletedWith: parent };
     const issuer = new VaultPki(
         `${name}-pki`,
         { ...buildIssuerArgs(args, folder), address: cluster.url },
-        { parent, provider, dependsOn: initialization },
+        { ...inVault, dependsOn: initialization },
+        undefined,
+        describeIssuerFiles(folder),
     );
     // It is declared even if it admits nobody, so that removing `access` is checked like any other lock-out.
     const access = new VaultAccess(
         `${name}-sign-in`,
         { ...buildAccessArgs(args, issuer.workloadRoles), address: cluster.url },
-        { parent, provider, dependsOn: issuer },
+        { ...inVault, dependsOn: issuer },
     );
     return {
         authority,

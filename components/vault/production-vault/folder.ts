@@ -11,6 +11,8 @@ import { invalidArgsError, throwIfFailures } from "../../../provider/shared/inva
 import { NEXT_SUFFIX } from "../../../provider/vault/initialization/administrators";
 import type { ProductionAdministratorArgs, ProductionSettings } from "./args";
 
+export const INTERMEDIATE_KEY_FILE = "intermediate-ca-key.pem";
+
 export interface PublicFile {
     readonly path: string;
     /** The text, or the base64 of a binary file. Undefined if the file does not exist. */
@@ -86,12 +88,16 @@ export function locate(folder: string, file: string): string {
     return isAbsolute(file) ? file : posix.join(folder, file);
 }
 
-/** Makes a path within the project relative. An inline program's providers run elsewhere, so its paths stay. */
+/** Checks whether the program runs in its project's folder, as its providers do. An inline program may run anywhere. */
+export function isInProject(): boolean {
+    return ["yaml", "yml", "json"].some((extension) => existsSync(`Pulumi.${extension}`));
+}
+
+/** Makes a path within the project relative, so that it is the same in every clone. */
 export function toPortablePath(given: string): string {
     const path = expandHome(given);
     const fromProgram = relative(".", path) || ".";
-    const isInProject = !fromProgram.startsWith("..") && existsSync("Pulumi.yaml");
-    return (isInProject ? fromProgram : path).replaceAll(sep, "/");
+    return (isInProject() && !fromProgram.startsWith("..") ? fromProgram : path).replaceAll(sep, "/");
 }
 
 function exists({ content }: PublicFile): boolean {

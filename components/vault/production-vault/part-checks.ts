@@ -2,8 +2,10 @@
 import type { z } from "zod";
 import { checkInputs } from "../../../provider/engine/inputs";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
+import { readNameConstraints } from "../../../provider/pki/offline/name-constraints";
+import { parseBundle } from "../../../provider/pki/x509/issuance";
 import { initializationSchema, validateInitialization } from "../../../provider/vault/initialization/inputs";
-import { createAuthoritySchema } from "../../pki/offline-authority/schema";
+import { checkSignedArgs, createAuthoritySchema } from "../../pki/offline-authority/schema";
 import { toPreviewInputs } from "../../shared/arguments/child-checks";
 import { findPartFailures } from "../../shared/arguments/parse-args";
 import { rule } from "../../shared/arguments/rules";
@@ -18,6 +20,7 @@ import {
     buildClusterArgs,
     buildInitializationArgs,
     buildIssuerArgs,
+    reduceDomains,
 } from "./parts";
 import type { ProductionSettings } from "./args";
 
@@ -28,14 +31,35 @@ export function createPartsRule(name: string, folder: Folder): z.core.$ZodCheck<
     return rule((values, refuse) => {
         // The cast is safe: only inputs can be unknown, and the parts' builders pass those on without reading them.
         const args = toPreviewInputs(values) as unknown as ProductionSettings;
+        const mismatch = explainOtherConstraints(args, folder);
+        if (mismatch !== undefined) refuse("authority.intermediate.permittedDnsDomains", mismatch);
         for (const [part, failures] of Object.entries(checkParts(name, args, folder)))
             for (const { property, reason } of failures) {
                 const renamed = rename(property);
                 const [head = ""] = renamed.split(/[.[]/);
                 const isTop = head === "name" || Object.hasOwn(top, head);
-                refuse(files.get(property) ?? (isTop ? renamed : `${part}.${renamed}`), rename(reason));
+                // A resource adds an item's name to its index.
+                const file = files.get(property.replace(/\] ".*"/, "]"));
+                refuse(file ?? (isTop ? renamed : `${part}.${renamed}`), rename(reason));
             }
     });
+}
+
+/** The default constraints follow `domains`, but a signed intermediate does not. Says how to keep or to change it. */
+function explainOtherConstraints(args: ProductionSettings, folder: Folder): string | undefined {
+    if (args.authority?.intermediate?.permittedDnsDomains !== undefined) return undefined;
+    const { signed = {}, intermediate } = buildAuthorityArgs(args, folder);
+    const { certificates, problems } = checkSignedArgs(signed);
+    const [certificate] = parseBundle(certificates.intermediate ?? "");
+    if (certificate === undefined || problems.length > 0) return undefined;
+    const wanted = intermediate.permittedDnsDomains ?? [];
+    const actual = reduceDomains(readNameConstraints(certificate)?.permittedDns ?? []);
+    if (actual.join() === wanted.join()) return undefined;
+    const both = reduceDomains([...actual, ...wanted]);
+    const problem = `Its default is ${wanted.join(", ")}, but ${folder.signed.intermediate.path} permits ${actual.join(", ") || "every name"}.`;
+    return actual.length === 0 || both.join() === actual.join()
+        ? `${problem} To accept that certificate, set it to ${JSON.stringify(actual)}.`
+        : `${problem} Set it to ${JSON.stringify(both)}, deploy with your former names, and have the root sign requests.intermediate again. Then add the new names.`;
 }
 
 function rename(text: string): string {

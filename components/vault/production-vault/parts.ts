@@ -4,7 +4,7 @@ import type { VaultAccessArgs, VaultWorkloadRoleArgs } from "../vault-access/arg
 import type { VaultClusterArgs } from "../vault-cluster/args";
 import type { VaultPkiArgs } from "../vault-pki/args";
 import type { PkiWorkloadRoles } from "../vault-pki/auth/workload-roles";
-import { locate, type Folder } from "./folder";
+import { INTERMEDIATE_KEY_FILE, locate, type Folder } from "./folder";
 import type { ProductionSettings } from "./args";
 
 type RoleName = keyof PkiWorkloadRoles;
@@ -20,6 +20,12 @@ export function listIssuerRoles({ issuer }: Pick<ProductionSettings, "issuer">):
     return issuer?.workloads?.backup === undefined ? ["sign"] : ["sign", "snapshot", "drill"];
 }
 
+/** Sorts the names and drops those below another, so that neither a new order nor a subdomain makes a new request. */
+export function reduceDomains(names: readonly string[]): string[] {
+    const distinct = [...new Set(names.map((name) => name.toLowerCase().replace(/^\./, "")))];
+    return distinct.filter((name) => !distinct.some((other) => name.endsWith(`.${other}`))).sort();
+}
+
 export function buildAuthorityArgs(
     args: ProductionSettings,
     { path, signed, lists, trustedRoots }: Folder,
@@ -27,8 +33,9 @@ export function buildAuthorityArgs(
     const { organization, country, domains } = args;
     const { intermediate = {}, server, revocation, ...others } = args.authority ?? {};
     const dnsNames = listServerNames(args);
+    const permitted = intermediate.permittedDnsDomains ?? reduceDomains([...domains, ...dnsNames]);
     const privateKeyFile = {
-        path: locate(path, "intermediate-ca-key.pem"),
+        path: locate(path, INTERMEDIATE_KEY_FILE),
         passphraseVariable: "INTERMEDIATE_PASSPHRASE",
     };
     return {
@@ -38,12 +45,9 @@ export function buildAuthorityArgs(
         country,
         intermediate: {
             commonName: `${organization} Intermediate CA`,
-            // Sorted, so that another order of `domains` makes no new request.
-            permittedDnsDomains: [
-                ...new Set([...domains, ...dnsNames].map((name) => name.toLowerCase())),
-            ].sort(),
             ...(intermediate.request === undefined && { privateKeyFile }),
             ...intermediate,
+            permittedDnsDomains: permitted.length === 0 ? undefined : permitted,
         },
         server: {
             ...(intermediate.permittedIpRanges === undefined && { ipAddresses: ["127.0.0.1"] }),

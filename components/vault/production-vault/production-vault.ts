@@ -16,6 +16,7 @@ import { loadVault } from "../vault-pki/vault";
 import type { AppRoles } from "../vault-pki/vault-pki";
 import type { ProductionAdministratorArgs, ProductionSettings, ProductionVaultArgs } from "./args";
 import { declareParts, type ProductionParts } from "./assemble";
+import { buildEmptyAppRoles, buildEmptyWorkloads, orEmpty } from "./empty-outputs";
 import { readFolder, type Folder } from "./folder";
 import { findMisplaced } from "./misplaced";
 import { createPartsRule } from "./part-checks";
@@ -109,8 +110,8 @@ export class ProductionVault extends Component {
         this.kmsReplicaArns = orEmpty(cluster?.kmsReplicaArns, {});
         this.signPath = orEmpty(issuer?.signPath, "");
         this.limits = issuer?.limits ?? {};
-        this.workloads = access?.workloads ?? {};
-        this.approles = { ...issuer?.approles };
+        this.workloads = access?.workloads ?? buildEmptyWorkloads(parsed);
+        this.approles = { ...(issuer?.approles ?? buildEmptyAppRoles(parsed)) };
         this.nodes = Number(cluster?.initialization.nodes ?? 0);
         this.certificates = running === undefined ? {} : listCertificates(parsed, folder);
         this.revocationLists = parsed.authority?.revocation === undefined ? {} : folder.lists;
@@ -166,7 +167,7 @@ export class ProductionVault extends Component {
      * @throws PortcullisError `InvalidInput` if there is no such role
      */
     public getRole(cluster: string, name: string): WorkloadRoleAccess {
-        const role = this.workloads[cluster]?.roles[name];
+        const role = this.__parts?.access.workloads[cluster]?.roles[name];
         if (role !== undefined) return role;
         throw invalidInput(
             `workloads["${cluster}"].roles["${name}"]`,
@@ -176,11 +177,6 @@ export class ProductionVault extends Component {
                 : 'Declare the cluster in `access.workloads`. The roles "snapshot" and "drill" also need `issuer.workloads.backup`.',
         );
     }
-}
-
-/** Pulumi warns about each stack output that is undefined. */
-function orEmpty<T>(output: pulumi.Output<T | undefined> | undefined, empty: T): pulumi.Output<T> {
-    return output?.apply((value) => value ?? empty) ?? pulumi.output(undefined).apply(() => empty);
 }
 
 function listCertificates(args: ProductionSettings, folder: Folder): Record<string, pulumi.Output<string>> {

@@ -1,12 +1,15 @@
 /** Defines the defaults and limits of ProductionVault's own arguments. `part-checks.ts` applies those of its parts. */
 import { z } from "zod";
+import { administratorSchema as declaredAdministrator } from "../../../provider/vault/initialization/administrators";
+import { initializationSchema } from "../../../provider/vault/initialization/inputs";
+import { countryField } from "../../pki/country";
 import { isWithinDomain } from "../../kubernetes/api/names";
 import { textField } from "../../shared/arguments/fields";
 import { isGiven, knownEntries, refuseDuplicates, refuseIf, rule } from "../../shared/arguments/rules";
 import { allowNoValue, schemaFor } from "../../shared/arguments/schema";
 import { sharedFields } from "../vault-cluster/schema";
 import { assertNotIssuable } from "../vault-pki/authority/reserved-names";
-import { domainsField, listDomains, reservedNameField } from "../vault-pki/schema";
+import { domainsField, listDomains, reservedNameField, subjectField } from "../vault-pki/schema";
 import type {
     ProductionAdministratorArgs,
     ProductionClusterArgs,
@@ -21,7 +24,7 @@ const fileField = textField(
 );
 
 const administratorSchema = schemaFor<ProductionAdministratorArgs>()
-    .fields({ certificateFile: fileField })
+    .fields({ name: declaredAdministrator.shape.name, certificateFile: fileField })
     .check(
         refuseIf(
             (administrator) =>
@@ -36,6 +39,12 @@ const administratorSchema = schemaFor<ProductionAdministratorArgs>()
 const fieldsSchema = schemaFor<ProductionVaultArgs>().fields({
     product: sharedFields.product,
     serverName: sharedFields.serverName,
+    binary: sharedFields.binary,
+    clients: sharedFields.clients,
+    privateZoneId: sharedFields.privateZoneId,
+    organization: subjectField,
+    country: countryField,
+    address: initializationSchema.shape.address,
     domains: domainsField,
     allowImpersonationOf: z.array(reservedNameField).default([]),
     administrators: z.array(administratorSchema),
@@ -46,6 +55,12 @@ const fieldsSchema = schemaFor<ProductionVaultArgs>().fields({
 });
 
 export const productionSchema: z.ZodType<Pick<ProductionSettings, "product" | "folder">> = fieldsSchema.check(
+    rule(({ administrators }, refuse) => {
+        const names = knownEntries(administrators).map(
+            ([index, { name }]) => [`administrators[${index}].name`, name] as const,
+        );
+        refuseDuplicates(refuse, names, "Give each administrator another name.");
+    }),
     rule(({ shareHolders }, refuse) => {
         const files = knownEntries(shareHolders).map(
             ([index, file]) => [`shareHolders[${index}]`, file] as const,

@@ -21,8 +21,9 @@ export interface VaultMonitoringArgs {
      * How many nodes the cluster has, at least 1.
      *
      * @remedy Give the number of nodes, for example `cluster.initialization.nodes`.
+     * @plainInSchema
      */
-    nodes: number;
+    nodes: pulumi.Input<number>;
     /**
      * PEM certificates, by display name. An alert fires before each one expires. Examples: the root, intermediate,
      * server, issuer and administrator certificates. Only the first certificate of a chain is checked. Default: none.

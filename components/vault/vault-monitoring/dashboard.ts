@@ -1,6 +1,8 @@
 /** Builds a Grafana dashboard from the Prometheus metrics of a Vault cluster's nodes. */
 import { selectActiveSeries, selectNodeSeries, type MonitoredCluster } from "./alerts";
 
+type ShownCluster = Omit<MonitoredCluster, "nodes"> & { readonly nodes?: number };
+
 interface Panel {
     readonly title: string;
     readonly kind: "stat" | "timeseries";
@@ -12,7 +14,7 @@ interface Panel {
 const DATASOURCE = { type: "prometheus", uid: "${datasource}" };
 const [GRID_COLUMNS, STAT_HEIGHT, GRAPH_HEIGHT] = [24, 4, 8];
 
-function listPanels({ selector, nodes }: MonitoredCluster): readonly Panel[] {
+function listPanels({ selector, nodes }: ShownCluster): readonly Panel[] {
     const series = (metric: string): string => selectNodeSeries(metric, selector);
     const activeNodeSeries = (metric: string): string => selectActiveSeries(metric, selector);
     const rate = (metric: string): string => `sum(rate(${series(metric)}[5m]))`;
@@ -31,7 +33,10 @@ function listPanels({ selector, nodes }: MonitoredCluster): readonly Panel[] {
     });
     return [
         stat("Active nodes", `sum(${series("vault_core_active")})`),
-        stat(`Unsealed nodes of ${nodes}`, `sum(${series("vault_core_unsealed")})`),
+        stat(
+            nodes === undefined ? "Unsealed nodes" : `Unsealed nodes of ${nodes}`,
+            `sum(${series("vault_core_unsealed")})`,
+        ),
         stat("Nodes that may be lost", activeNodeSeries("vault_autopilot_failure_tolerance")),
         stat("Leases", activeNodeSeries("vault_expire_num_leases")),
         graph("Requests", "reqps", {
@@ -55,7 +60,7 @@ function listPanels({ selector, nodes }: MonitoredCluster): readonly Panel[] {
 }
 
 /** Returns the dashboard in Grafana's import format. The viewer selects the data source at the top of the page. */
-export function buildDashboard(cluster: MonitoredCluster): object {
+export function buildDashboard(cluster: ShownCluster): object {
     const panels = listPanels(cluster);
     const stats = panels.filter(({ kind }) => kind === "stat");
     const graphs = panels.filter(({ kind }) => kind === "timeseries");

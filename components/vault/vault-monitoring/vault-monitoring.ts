@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { addRoutingLabels, buildRuleMetadata, NO_SUBSTITUTION } from "../../kubernetes/alerts";
 import { createKubernetesLoader } from "../../shared/kubernetes";
-import { buildClusterAlerts, type MonitoredCluster } from "./alerts";
+import { buildClusterAlerts } from "./alerts";
 import type { VaultMonitoringArgs } from "./args";
 import { buildDashboard } from "./dashboard";
 import { listExpiries, parseTime, readNextUpdate, readNotAfter } from "./expiries";
@@ -21,7 +21,7 @@ const kubernetes = createKubernetesLoader("VaultMonitoring");
 export class VaultMonitoring extends Component {
     /** The alerts as a rule file in JSON (which is valid YAML), for a Prometheus that runs without the operator. */
     public readonly rules: pulumi.Output<string>;
-    /** The dashboard's JSON, to import by hand. */
+    /** The dashboard's JSON, to import by hand. If `nodes` is an output, one title here lacks that number. */
     public readonly dashboard: string;
 
     /** @throws PortcullisError `InvalidInput` that lists every invalid argument with its remedy */
@@ -30,15 +30,21 @@ export class VaultMonitoring extends Component {
         const parsed = this.parseArgs(args, createMonitoringSchema(name));
         const { namespace, clusterName, selector, nodes, alerts, dashboardLabels } = parsed;
         const { certificates, revocationLists, secretIds } = parsed;
-        const cluster: MonitoredCluster = { name: clusterName, nodes, selector };
-        const ruleGroups = pulumi.output({ certificates, revocationLists, secretIds }).apply((resolved) => {
-            const expiries = {
-                certificates: listExpiries(resolved.certificates, readNotAfter),
-                revocationLists: listExpiries(resolved.revocationLists, readNextUpdate),
-                secretIds: listExpiries(resolved.secretIds, parseTime),
-            };
-            return addRoutingLabels(buildClusterAlerts(cluster, expiries, alerts), namespace, alerts);
-        });
+        const cluster = { name: clusterName, selector };
+        const ruleGroups = pulumi
+            .output({ nodes, certificates, revocationLists, secretIds })
+            .apply((resolved) => {
+                const expiries = {
+                    certificates: listExpiries(resolved.certificates, readNotAfter),
+                    revocationLists: listExpiries(resolved.revocationLists, readNextUpdate),
+                    secretIds: listExpiries(resolved.secretIds, parseTime),
+                };
+                return addRoutingLabels(
+                    buildClusterAlerts({ ...cluster, nodes: resolved.nodes }, expiries, alerts),
+                    namespace,
+                    alerts,
+                );
+            });
         const names = Object.keys({ ...certificates, ...revocationLists, ...secretIds });
         const fluxScanInput = { ...alerts, selector, names };
         const options = { parent: this };
@@ -52,7 +58,9 @@ export class VaultMonitoring extends Component {
             },
             options,
         );
-        this.dashboard = JSON.stringify(buildDashboard(cluster), undefined, 2);
+        const formatDashboard = (count?: number): string =>
+            JSON.stringify(buildDashboard({ ...cluster, nodes: count }), undefined, 2);
+        this.dashboard = formatDashboard(typeof nodes === "number" ? nodes : undefined);
         new (kubernetes("core/v1/configMap").ConfigMap)(
             `${name}-dashboard`,
             {
@@ -63,7 +71,12 @@ export class VaultMonitoring extends Component {
                     // Keeps Flux from substituting the `${datasource}` variable in the panels.
                     annotations: NO_SUBSTITUTION,
                 },
-                data: { [`vault-${clusterName}.json`]: this.dashboard },
+                data: {
+                    [`vault-${clusterName}.json`]:
+                        typeof nodes === "number"
+                            ? this.dashboard
+                            : pulumi.output(nodes).apply(formatDashboard),
+                },
             },
             options,
         );

@@ -52,7 +52,7 @@ const appRoleNameField = nameField.refine(
     (name) => name.toLowerCase() !== "admin",
     "Its policy would have the same name as `adminPolicy`. Use another name.",
 );
-const subjectField = textField(
+export const subjectField = textField(
     (text) => text.trim() === text && /^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]{1,64}$/u.test(text),
     "Invalid text for a certificate's subject. Use 1 to 64 characters, without control characters and without spaces at either end.",
 );

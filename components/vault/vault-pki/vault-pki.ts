@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import type { IssuerLimits } from "../../kubernetes/api/issuer";
 import { ResourceChain, waitForCheck } from "../../shared/chain";
-import { checkStillSigned } from "../../pki/keep-signed";
+import { checkStillSigned, type SignedFiles } from "../../pki/keep-signed";
 import type { SignIssuer } from "../../pki/offline-authority/development";
 import { tieToCluster } from "../cluster-contents";
 import { declareAppRoleAccess, listSecretIdExpiries } from "./access-check";
@@ -70,12 +70,16 @@ export class VaultPki extends GateComponent {
     /** The role's limits on certificates. Pass them to CertIssuers, so that GatewayTls's certificates follow the role. */
     public readonly limits: IssuerLimits;
 
-    /** @param signIssuer only for DevelopmentVault, which signs the issuer in the same deployment */
+    /**
+     * @param signIssuer only for DevelopmentVault, which signs the issuer in the same deployment
+     * @param files only for ProductionVault, which reads `signed` from files
+     */
     constructor(
         name: string,
         args: VaultPkiArgs,
         opts?: pulumi.ComponentResourceOptions,
         signIssuer?: SignIssuer,
+        files?: SignedFiles,
     ) {
         super(
             { type: "portcullis:index:VaultPki", isProtectedByDefault: false },
@@ -100,8 +104,8 @@ export class VaultPki extends GateComponent {
             declareAppRoleAccess(checkContext, parsed, settings, issuer),
         );
         this.stage = parsed.signed === undefined && signIssuer === undefined ? "requests" : "signed";
-        const stillSigned = checkStillSigned(deployed, "certificates", parsed, () => {
-            if (this.stage === "requests") warn(`${name}: ${formatUnsignedWarning()}`, this);
+        const stillSigned = checkStillSigned(deployed, "certificates", { ...parsed, files }, () => {
+            if (this.stage === "requests") warn(`${name}: ${formatUnsignedWarning(files)}`, this);
         });
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
         const checks = Promise.all([passed, stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);

@@ -1,5 +1,7 @@
 /** Runs programs in YAML by plain `pulumi` commands, with Pulumi's own language host. */
 import assert from "node:assert/strict";
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
 import { after, afterEach, before, describe, it } from "mocha";
 import { stringify } from "yaml";
 import { z } from "zod";
@@ -146,7 +148,11 @@ describe("in YAML", function () {
             const entries = recordedExamples(project.folder).map(
                 (resource) => [resource.type.replace("portcullis:", ""), resource] as const,
             );
-            return { project, resources: Object.fromEntries(entries) };
+            const resources = Object.fromEntries(entries);
+            // The certificates next to the program are those of the other examples.
+            mkdirSync(join(project.folder, "unsigned"));
+            Object.assign(resources.ProductionVault?.properties ?? {}, { folder: "unsigned" });
+            return { project, resources };
         }
 
         it("passes for each component, with the arguments of its reference page", async function () {

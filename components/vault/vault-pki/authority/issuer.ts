@@ -140,7 +140,10 @@ function listExpiryWarnings(expiry: Date, leafLifetimeSeconds: number, now: Date
 }
 
 /** Returns the instructions that are shown until the issuer is signed. */
-export function formatUnsignedWarning(): string {
+export function formatUnsignedWarning({
+    requestOutput = "request",
+    handIn = "Then set signed: { issuer, intermediate, root } to the certificates in PEM format.",
+} = {}): string {
     const command = formatSignCommand("issuer", {
         csr: "issuer.csr",
         ca: "intermediate-ca.pem",
@@ -148,8 +151,7 @@ export function formatUnsignedWarning(): string {
         out: "issuer.pem",
     });
     return (
-        `It cannot issue certificates yet: its issuer is not signed. Write the output \`request\` to issuer.csr, and sign it ` +
-        `where the intermediate's key is: ${command}. ` +
-        `Then set signed: { issuer, intermediate, root } to the certificates in PEM format.`
+        `It cannot issue certificates yet: its issuer is not signed. Write the output \`${requestOutput}\` to issuer.csr, and sign it ` +
+        `where the intermediate's key is: ${command}. ${handIn}`
     );
 }

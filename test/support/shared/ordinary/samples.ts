@@ -50,6 +50,7 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
     ...each("SshCertificates.protect.* SshKeyRotation.protect.*", "master"),
     "FederatedCredentials.protect.*": "reader",
     ...each("revocation.url revocationUrl", "http://pki.example.org"),
+    "ProductionVault.address": "https://127.0.0.1:8200",
     "trustedRoots.*": PEM,
     "replicaRegions.*": "eu-central-1",
     "recoveryAccounts.*": "210987654321",

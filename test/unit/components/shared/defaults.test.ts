@@ -10,7 +10,7 @@ import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { DRILL, EXISTING_BUCKET } from "../../../support/vault/snapshot/backup-arguments";
 import { LEAST, removeMaterial } from "../vault/vault-pki/fixture";
 import { classOf, declareChildren } from "./declare";
-import { programs, type Bag } from "./programs";
+import { isPassedThrough, programs, type Bag } from "./programs";
 
 afterAll(removeMaterial);
 
@@ -101,7 +101,7 @@ function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof progr
 const pages = readdirSync(PAGES).filter((file) => file.endsWith(".md") && file !== "README.md");
 test.each(pages)("the defaults on %s are those of the component", async (page) => {
     const name = /^# (\w+)/.exec(readFileSync(join(PAGES, page), "utf8"))?.[1] ?? "";
-    const all = defaultsOn(page);
+    const all = defaultsOn(page).filter(({ path }) => !isPassedThrough(name, path));
     const untried = new Set(all.map(({ path }) => path));
     const wrong: string[] = [];
     const common = programs(await tlsFiles());

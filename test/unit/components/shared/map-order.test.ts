@@ -7,7 +7,7 @@ import { schemaPositions, stepsIn, valueAt } from "../../../support/shared/langu
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { removeMaterial } from "../vault/vault-pki/fixture";
 import { classOf, declareChildren } from "./declare";
-import { programsWithMaps, type Bag } from "./programs";
+import { isPassedThrough, programsWithMaps, type Bag } from "./programs";
 
 afterAll(removeMaterial);
 
@@ -92,7 +92,9 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         );
         const untried = schemaPositions(readGeneratedSchema(), `portcullis:index:${kind}`)
             .filter(({ spec }) => spec.additionalProperties !== undefined)
-            .filter(({ path }) => !TESTED_ELSEWHERE.includes(`${kind} ${path}`))
+            .filter(
+                ({ path }) => !isPassedThrough(kind, path) && !TESTED_ELSEWHERE.includes(`${kind} ${path}`),
+            )
             .filter(
                 ({ steps }) =>
                     !filled.some(

@@ -346,6 +346,8 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
                 if (top === "protect") continue;
                 // So is a subnet that AWS does not find.
                 if (kind === "DevelopmentVault" && top === "subnetIds") continue;
+                // The parts check their arguments once the component's own are valid, and its files are read.
+                if (kind === "ProductionVault" && isUntried(top)) continue;
                 const alone = withValue(program, path, value);
                 if (!topsOf((await run(EMPTY, alone)).refusal).includes(top)) continue;
                 wrong.add(top);

@@ -42,6 +42,9 @@ export const UNTRIED: Readonly<Record<string, string>> = {
         "They need signed lists or a bucket, which offline-authority/trust.test.ts has.",
     "^DevelopmentVault\\.(product|binary|image|instanceTypes|ui|subnetIds|clients|privateZoneId|enableSsm|permissionsBoundary|allowLockout)$":
         "It is only passed on to VaultCluster, where it is tried.",
+    "^ProductionVault\\.(authority|cluster|initialization|issuer|access|product|binary|subnetIds|clients|privateZoneId|administrators\\.\\*\\.(\\w+Pem|commonNames))$":
+        "It is only passed on to a part, where it is tried.",
+    "^ProductionVault\\.folder$": "It needs files, which production-vault.test.ts has.",
     "^OfflineAuthority\\.(mode|intermediate\\.request)$": "It is another PKI, with other keys.",
     "^AccountMfa\\.(authority\\.(certificates|issuer|privateKeyPem|privateKeyFile)|clients\\.\\*\\.\\w+Pem|protect|operator|defaultRule|knownRules|trustedSession\\.remove)$":
         "It names keys or rules of the account, which test/e2e/outscale changes on the real engine.",
@@ -241,6 +244,7 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
             ],
             options: { isMocked: true, outputs: () => ({ previous: [] }) },
         },
+        ProductionVault: { options: { outputs: () => ({ previous: [] }) } },
         TrustBundle: { others: [{ roots: otherTls.authorities }] },
         VaultAccess: {
             options: {

@@ -126,6 +126,20 @@ export const programs = (tls: TlsFixture): Readonly<Record<string, readonly Bag[
             clientSecurityGroupIds: {},
         },
     ],
+    // The first run. What the later ones declare is swept with the parts.
+    ProductionVault: [
+        {
+            organization: "Example",
+            country: "FR",
+            serverName: "vault.example.net",
+            domains: ["apps.example.org"],
+            subnetIds: ["subnet-0a1b2c3d4e5f60711", "subnet-0a1b2c3d4e5f60712", "subnet-0a1b2c3d4e5f60713"],
+            clients: { cidrs: ["10.0.0.0/16"] },
+            binary: { url: "https://example.org/bao.tar.gz", sha256: "a1".repeat(32) },
+            administrators: [{ name: "platform", certificateFile: "administrator.pem" }],
+            shareHolders: ["alice.asc", "bob.asc", "carol.asc"],
+        },
+    ],
     OfflineAuthority: [
         {
             organization: "Example",
@@ -223,6 +237,7 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
                 auth: { kubernetes: { role: `${key}-role`, serviceAccount: `${key}-account` } },
             })),
         },
+        ProductionVault: { clients: { securityGroups: groups } },
         DevelopmentVault: { clients: { securityGroups: groups } },
         FederatedCredentials: {
             roles: three(() => ({
@@ -298,4 +313,9 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
     return Object.fromEntries(
         Object.entries(programs(tls)).map(([kind, [first]]) => [kind, { ...first, ...maps[kind] }]),
     );
+}
+
+/** Checks whether an argument only passes through to a part, with which it is swept. */
+export function isPassedThrough(kind: string, path: string): boolean {
+    return kind === "ProductionVault" && /^(authority|cluster|initialization|issuer|access)\b/.test(path);
 }

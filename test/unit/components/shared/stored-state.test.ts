@@ -35,6 +35,7 @@ const WITH_SECRETS = [
     "AccountMfa",
     "DevelopmentVault",
     "OfflineAuthority",
+    "ProductionVault",
     "VaultAccess",
     "VaultCluster",
     "VaultPki",

@@ -1,0 +1,28 @@
+/** Words the next step of a ProductionVault in terms of its files. Its parts print the commands that sign. */
+import type { SignedFiles } from "../../pki/keep-signed";
+import { listAwaitedFiles, type Folder } from "./folder";
+
+export const REBUILD_STEP =
+    'The nodes are not initialised. Restore a snapshot with `portcullis snapshot rebuild`, then set `rebuild` to "adopt": see "In another region" in docs/vault-recovery.md.';
+
+export function describeAuthorityFiles(folder: Folder): SignedFiles {
+    const handIn = [
+        `Put the signed files ${formatPlace(folder)}, but not the root's key.`,
+        ...listAwaitedFiles(folder).map(([path, what]) => `The next run also needs ${path}: ${what}.`),
+        "Then set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY to an administrator's certificate and key, and run `pulumi up`.",
+    ].join("\n");
+    return { byTier: folder.signed, keepArgument: "authority.keepSigned", requestOutput: "requests", handIn };
+}
+
+export function describeIssuerFiles(folder: Folder): SignedFiles {
+    return {
+        byTier: { issuer: folder.signed.issuer },
+        keepArgument: "issuer.keepSigned",
+        requestOutput: "issuerRequest",
+        handIn: `Then put issuer.pem ${formatPlace(folder)}, and run \`pulumi up\`.`,
+    };
+}
+
+function formatPlace({ path }: Folder): string {
+    return path === "." ? "next to the program" : `into ${path}`;
+}

@@ -1,0 +1,73 @@
+/** Refuses a ProductionVault that would delete a deployed Vault, or use the files of another. */
+import { realpathSync } from "node:fs";
+import { resolve } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
+import { PortcullisError } from "../../../provider/shared/errors";
+import { invalidArgsError } from "../../../provider/shared/invalid-args";
+import { isObject } from "../../shared/arguments/type-guards";
+import type { DeployedContext } from "../../shared/labels";
+import type { ProductionSettings } from "./args";
+import { INTERMEDIATE_KEY_FILE, type Folder } from "./folder";
+
+/** The key is the run's root resource. The plugin has none, and its process serves one run. */
+const foldersByRun = new WeakMap<object, Map<string, string>>();
+
+export function claimFolder({ kind, name }: DeployedContext, { path }: Folder): void {
+    if (!canRunProviders()) return;
+    const run = pulumi.runtime.getStackResource() ?? process;
+    const owners = foldersByRun.get(run) ?? new Map<string, string>();
+    const owner = owners.get(realpathSync(path)) ?? name;
+    const reason = `It is also the folder of "${owner}", whose files have the same names. Give each its own folder.`;
+    if (owner !== name) throw invalidArgsError(kind, name, [{ property: "folder", reason }]);
+    foldersByRun.set(run, owners.set(realpathSync(path), name));
+}
+
+export async function checkDeployed(
+    context: DeployedContext,
+    args: ProductionSettings,
+    folder: Folder,
+): Promise<void> {
+    const { kind, name, readChildren } = context;
+    const suffixes = (await readChildren(true)).map(({ suffix }) => suffix);
+    if (args.rebuild === "nodes" && suffixes.includes("initialization")) {
+        const reason =
+            '"nodes" is for a new stack. This one has initialised its Vault, and would lose the issuer, the sign-in and the recovery shares. Leave it out, or select the new stack.';
+        throw invalidArgsError(kind, name, [{ property: "rebuild", reason }]);
+    }
+    const predecessor = suffixes.includes("authority")
+        ? undefined
+        : await findPredecessor(context, args, folder);
+    if (predecessor !== undefined)
+        throw new PortcullisError({
+            code: "InvalidInput",
+            problem: `${kind} "${name}" is new, but the stack already has this Vault: ${predecessor}. It would be replaced, and its keys lost.`,
+            remedy: `If your program wired the parts itself, restore that program: it keeps working. If you renamed a ${kind}, give it \`aliases: [{ name: "<its former name>" }]\`. For a second Vault, use another name and \`folder\`.`,
+        });
+}
+
+async function findPredecessor(
+    { name, readResources }: DeployedContext,
+    args: ProductionSettings,
+    folder: Folder,
+): Promise<string | undefined> {
+    const cluster = (await readResources("portcullis:index:VaultCluster")).find(
+        ({ outputs: { autoScalingGroupName, initialization } }) =>
+            autoScalingGroupName === (args.cluster?.clusterName ?? name) &&
+            isObject(initialization) &&
+            initialization.serverName === args.serverName,
+    );
+    if (cluster !== undefined) return `the VaultCluster "${cluster.name}" has the same names`;
+    const server = tryReadBundle(folder.signed.server.content);
+    const signed = (await readResources("pki:SignedCertificates")).find(
+        ({ outputs: { certificates } }) =>
+            isObject(certificates) && server.includes(String(certificates.server)),
+    );
+    if (signed !== undefined) return `"${signed.name}" has the certificate in ${folder.signed.server.path}`;
+    const request = (await readResources("pki:CertificateRequest")).find(
+        ({ outputs: { privateKeyFile: file } }) =>
+            isObject(file) && resolve(String(file.path)) === resolve(folder.path, INTERMEDIATE_KEY_FILE),
+    );
+    return request && `"${request.name}" has its key in the same folder`;
+}
