@@ -239,7 +239,8 @@ describe("what outlives a stack, on the real AWS provider", function () {
             /kms:eu-north-1:/,
         );
         const [empty = "", remove = ""] = shellBlocks("docs/vault-operations.md", "Delete what stays");
-        const settings = `BUCKET=${COPY} KEY_ARN=$COPY_KEY_ARN AWS_DEFAULT_REGION=${SECOND_REGION} AWS_REGION=${SECOND_REGION}\n`;
+        // moto schedules a deletion only by the key's id.
+        const settings = `BUCKET=${COPY} KEY_ARN=\${COPY_KEY_ARN##*/} AWS_DEFAULT_REGION=${SECOND_REGION} AWS_REGION=${SECOND_REGION}\n`;
         assert.match(await run(settings + empty), /one\.snap/);
         assert.equal(await run(settings + empty), "");
         assert.match(await run(settings + remove), /DeletionDate/);

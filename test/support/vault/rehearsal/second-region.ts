@@ -6,7 +6,7 @@ import type { Context } from "mocha";
 import { z } from "zod";
 import { parseRevocationList } from "../../../../provider/pki/x509/revocation-list";
 import { publishUbuntu } from "../../../../tools/services/aws/mock/images";
-import { NETWORK } from "../../../../tools/services/aws/mock/network";
+import { createWayOut, NETWORK } from "../../../../tools/services/aws/mock/network";
 import { REGION } from "../../../../tools/services/aws/moto-calls";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { getHealthStatus } from "../../../../tools/services/vault/vault-calls";
@@ -148,6 +148,7 @@ async function openSecondRegion(first: Ground): Promise<{ ground: Ground; subnet
         "Vpc",
         z.object({ VpcId: z.string() }),
     );
+    await createWayOut(cloud.mock.url, VpcId, SECOND_REGION);
     const subnetIds = await Promise.all(
         NETWORK.subnets.map(async ({ cidr, availabilityZone }) => {
             const subnet = {

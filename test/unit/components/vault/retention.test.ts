@@ -16,8 +16,9 @@ beforeAll(async () => {
 });
 
 const seal = { replicaRegions: ["eu-central-1"] };
-const declareCluster = (changes: Partial<VaultClusterArgs>, opts?: pulumi.ComponentResourceOptions) => () =>
-    void new VaultCluster("vault", { ...clusterArgs(tls), deletionProtection: false, ...changes }, opts);
+const declareCluster = (changes: Partial<VaultClusterArgs>, opts?: pulumi.ComponentResourceOptions) => () => {
+    new VaultCluster("vault", { ...clusterArgs(tls), deletionProtection: false, ...changes }, opts);
+};
 const declareBackup = (changes: Partial<VaultBackupArgs>, opts?: pulumi.ComponentResourceOptions) => () => {
     const copyTo = { region: "eu-central-1" };
     new VaultBackup(
