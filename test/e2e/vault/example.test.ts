@@ -266,17 +266,14 @@ describe("the Vault example on the real engine", function () {
         assert.deepEqual(changesOf(await platform.stack.up({ outputs: false })), {});
     });
 
-    for (const [file, tier] of [
-        ["vault.pem", "server"],
-        ["issuer.pem", "issuer"],
-    ] as const) {
+    for (const file of ["vault.pem", "issuer.pem"]) {
         it(`deletes nothing if ${file} goes missing, however often it is run`, async () => {
             const [path, away] = [join(platform.folder, file), join(platform.directory, file)];
             const before = (await resources()).map(({ urn }) => urn).sort();
             renameSync(path, away);
             for (const run of ["up", "preview"] as const) {
                 const { message } = await failureOf(platform.stack[run]());
-                assert.match(message, new RegExp(`signed\\.${tier}: It is missing, but the last deployment`));
+                assert.match(message, new RegExp(`/${file}: It is missing, but the last deployment`));
                 assert.doesNotMatch(message, /portcullis sign|cannot be deleted/);
             }
             renameSync(away, path);

@@ -94,11 +94,15 @@ describe("the Vault example with SSH and federation", () => {
                     .split("\n").length,
             ).toBeLessThanOrEqual(40);
             expect(lines.filter((line) => line.length > 80)).toEqual([]);
-            expect(screen).toMatch(/in 89 days +\S+ the certificate of the administrator "platform"/);
+            expect(unwrapped).toMatch(
+                /in 89 days \S+ example-vault: the certificate of the administrator "platform"/,
+            );
             expect(screen).toMatch(/: The nodes' image is \d days? old/);
             expect(screen.includes('as "platform-next"')).toBe(days > 90);
             expect(screen.match(/ opens to\s\S[^]*?\n {2}way back in {3}\S.*\.$/gm)).toHaveLength(7);
-            expect(screen).toContain('The administration of Vault "example-vault" opens to platform.');
+            expect(screen).toContain(
+                'The administration of Vault "example-vault-initialization" opens to platform.',
+            );
         },
     );
 
@@ -135,12 +139,12 @@ describe("the Vault example with SSH and federation", () => {
             [expect.stringMatching(/`signed\.server`.* must also reach VaultCluster "example-vault"\.$/)],
             [
                 expect.stringMatching(
-                    /`signed\.intermediate`.* VaultPki "example" and VaultCluster "example-vault"\.$/,
+                    /`signed\.intermediate`.* VaultCluster "example-vault" and VaultPki "example-vault-pki"\.$/,
                 ),
             ],
             [
                 expect.stringMatching(
-                    /new root.* VaultPki "example", VaultCluster "example-vault" and VaultInitialization "example-vault"\.$/,
+                    /new root.* VaultCluster "example-vault", ProductionVault "example-vault" and VaultPki "example-vault-pki"\.$/,
                 ),
             ],
         ]);
