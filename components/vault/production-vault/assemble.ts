@@ -1,5 +1,5 @@
 /** Declares the parts of a ProductionVault, as far as its signed files allow. */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { VaultInitialization } from "../../../provider/vault/classes/initialization";
 import { OfflineAuthority } from "../../pki/offline-authority/offline-authority";
 import type { Context } from "../../shared/component";
@@ -10,7 +10,7 @@ import { VaultAccess } from "../vault-access/vault-access";
 import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { VaultPki } from "../vault-pki/vault-pki";
 import type { ProductionSettings } from "./args";
-import type { Folder } from "./folder";
+import { isInProject, type Folder } from "./folder";
 import { describeAuthorityFiles, describeIssuerFiles, REBUILD_STEP } from "./next-steps";
 import {
     buildAccessArgs,
@@ -45,7 +45,9 @@ interface DeclaredParts {
 export function declareParts(context: Context, args: ProductionSettings, folder: Folder): DeclaredParts {
     const { name, parent, guard } = context;
     claimFolder(context, folder);
-    if (folder.isServerSigned && args.rebuild !== "nodes") assertCanSignIn();
+    // An inline program does not see its providers' environment, and mocks need none.
+    const seesEnvironment = pulumi.runtime.getEngine() !== undefined && isInProject();
+    if (seesEnvironment && folder.isServerSigned && args.rebuild !== "nodes") assertCanSignIn(process.env);
     if (args.authority?.revocation === undefined && Object.keys(folder.lists).length > 0)
         warn(
             "The *.crl files in `folder` are not published. Set `authority.revocation`, or move them away.",

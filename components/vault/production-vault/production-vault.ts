@@ -8,6 +8,7 @@ import type { VaultFormerShares, VaultShareChange } from "../../../provider/vaul
 import { getRoleName } from "../../../provider/vault/initialization/administrators";
 import type { IssuerLimits } from "../../kubernetes/api/issuer";
 import type { AuthorityCertificate } from "../../pki/offline-authority/valid-certificates";
+import { resolvePlanned } from "../../shared/access/planned-values";
 import { parseArgs } from "../../shared/arguments/parse-args";
 import { Component } from "../../shared/component";
 import type { WorkloadRoleAccess, WorkloadsAccess } from "../vault-access/workloads";
@@ -117,7 +118,8 @@ export class ProductionVault extends Component {
         this.revocationLists = parsed.authority?.revocation === undefined ? {} : folder.lists;
         this.providerAddress = orEmpty(providerAddress, "");
         this.registerOutputs({
-            stage: this.stage,
+            // Waiting here keeps the program running until the arguments of later runs are checked too.
+            stage: resolvePlanned(parsed).then(() => this.stage),
             clusterStage: this.clusterStage,
             requests: this.requests,
             issuerRequest: this.issuerRequest,

@@ -10,7 +10,7 @@ import { loadVaultAccess } from "../../../provider/vault/client/connect";
 import { parseRoots } from "../../pki/offline-authority/trust/declared-trust";
 import type { Guard } from "../../shared/guard";
 import { writeProviderFile, type ProviderSignIn } from "../initialized-vault";
-import { isInProject, locate, toPortablePath, type Folder } from "./folder";
+import { locate, toPortablePath, type Folder } from "./folder";
 
 export function buildSignIn(folder: Folder, roots: pulumi.Output<string>, guard: Guard): ProviderSignIn {
     const caCertFile = findRootsFile(folder) ?? writeRootsFile(folder, roots, guard);
@@ -19,13 +19,9 @@ export function buildSignIn(folder: Folder, roots: pulumi.Output<string>, guard:
     return { caCertFile, ...(files ? { authLoginCert: files } : { authLogin: { path: "auth/cert/login" } }) };
 }
 
-/**
- * Refuses a run that cannot sign in, before it starts any node. An inline program does not see its providers'
- * environment, and mocks need none.
- */
-export function assertCanSignIn(): void {
-    if (pulumi.runtime.getEngine() === undefined || !isInProject()) return;
-    const { VAULT_CLIENT_CERT = "", VAULT_CLIENT_KEY = "" } = process.env;
+/** Refuses a run that cannot sign in, before it starts any node. */
+export function assertCanSignIn(environment: Readonly<Record<string, string | undefined>>): void {
+    const { VAULT_CLIENT_CERT = "", VAULT_CLIENT_KEY = "" } = environment;
     const { certFile, keyFile } = readConfiguredFiles() ?? {
         certFile: VAULT_CLIENT_CERT,
         keyFile: VAULT_CLIENT_KEY,
@@ -37,7 +33,7 @@ export function assertCanSignIn(): void {
             "Set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY to the files with your certificate and its key. The Vault provider reads neither BAO_CLIENT_CERT nor a `~` in a path.",
         );
     // This refuses files that are missing, or do not belong together.
-    loadVaultAccess((key) => pulumi.runtime.getConfig(key));
+    loadVaultAccess((key) => pulumi.runtime.getConfig(key), environment);
     for (const path of [certFile, keyFile])
         if (!/^-----BEGIN /m.test(readFileBytes(path).toString()))
             rejectSetting(

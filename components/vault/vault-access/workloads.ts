@@ -91,8 +91,10 @@ function createRole(
         tokenPolicies: whenValid(settings.policies).apply((policies) => normalizePolicies(policies)),
         tokenNoDefaultPolicy: true,
     };
-    return chain.add(
+    const { urn } = chain.add(
         (opts) => new jwt.AuthBackendRole(`${name}-role-${mount}.${settings.role}`, args, opts),
         applyTakeover(takeover, `role-${mount}.${settings.role}`),
-    ).roleName;
+    );
+    // Unlike `roleName`, a URN is known before Vault exists. In YAML, one unknown field would hide the whole role.
+    return urn.apply(() => settings.role);
 }

@@ -3,6 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import * as aws from "@pulumi/aws";
 import * as pulumi from "@pulumi/pulumi";
@@ -119,7 +120,6 @@ describe("the first run", () => {
 
     test.each<[string, object]>([
         ["cluster.nodes: ", { cluster: { nodes: 4 } }],
-        ["cluster.volumeKeyArn: ", { cluster: { volumeKeyArn: pulumi.output("key") } }],
         ["cluster.volumeSise: Unknown", { cluster: { volumeSise: 30 } }],
         ["subnetIds: ", { subnetIds: ["subnet-0a1b2c3d4e5f60711"] }],
         ["initialization.recoveryThreshold: ", { initialization: { recoveryThreshold: 3 } }],
@@ -176,6 +176,11 @@ describe("the first run", () => {
             ]);
     });
 
+    test("waits for a late output that only the second run would use", async () => {
+        const late = () => declare({ cluster: { volumeKeyArn: pulumi.output(sleep(300, "key")) } });
+        await expect(preview(late)).rejects.toThrow("- cluster.volumeKeyArn: ");
+    });
+
     test("refuses two in one folder", async () => {
         await expect(preview(() => [declare(), declare({}, "other")])).rejects.toThrow(
             'also the folder of "main"',
@@ -221,7 +226,11 @@ describe("with signed files", () => {
 
     test("the second run does not connect in its preview, and names the third", () => {
         expect(findInputs(second, "provider")?.address).toEqual(pulumi.unknown);
-        expect(second.outputs).toMatchObject({ clusterStage: "signed", stage: "requests" });
+        expect(second.outputs).toMatchObject({
+            clusterStage: "signed",
+            stage: "requests",
+            workloads: { eks: { roles: { sign: { role: "sign" } } } },
+        });
         expect(second.warnings).toEqual([expect.stringMatching(/`issuerRequest`.*put issuer\.pem into/)]);
     });
 
