@@ -1,7 +1,8 @@
 /** Holds each new Kubernetes child of a component back until the cluster shows that its names are free (docs/adr/0061). */
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { getMocks, isProgramProcess } from "../../../provider/engine/classes/internals";
+import { isInlineProgram } from "../../../provider/engine/classes/engine";
+import { getMocks } from "../../../provider/engine/classes/internals";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { memoize } from "../../../provider/shared/memo";
 import { formatTruncatedList } from "../../../provider/shared/text/shorten";
@@ -93,7 +94,7 @@ export async function openCluster(provider: pulumi.Resource | undefined): Promis
     const settings = settingsSchema.safeParse(given).data;
     if (settings?.renderYamlToDirectory !== "") return undefined;
     // An inline program does not have the engine's environment, so its own KUBECONFIG may be for another cluster.
-    const isInline = pulumi.runtime.getStackResource() !== undefined && !isProgramProcess();
+    const isInline = isInlineProgram();
     const list = memoize((query): Promise<Listing> =>
         isInline && settings.kubeconfig === ""
             ? Promise.resolve({ problem: "the provider of this inline program has no `kubeconfig`" })

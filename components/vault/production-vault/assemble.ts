@@ -1,5 +1,6 @@
 /** Declares the parts of a ProductionVault, as far as its signed files allow. */
 import * as pulumi from "@pulumi/pulumi";
+import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import type { VaultInitialization } from "../../../provider/vault/classes/initialization";
 import { OfflineAuthority } from "../../pki/offline-authority/offline-authority";
 import type { Context } from "../../shared/component";
@@ -10,7 +11,7 @@ import { VaultAccess } from "../vault-access/vault-access";
 import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { VaultPki } from "../vault-pki/vault-pki";
 import type { ProductionSettings } from "./args";
-import { isInProject, type Folder } from "./folder";
+import type { Folder } from "./folder";
 import { describeAuthorityFiles, describeIssuerFiles, REBUILD_STEP } from "./next-steps";
 import {
     buildAccessArgs,
@@ -46,7 +47,7 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
     const { name, parent, guard } = context;
     claimFolder(context, folder);
     // An inline program does not see its providers' environment, and mocks need none.
-    const seesEnvironment = pulumi.runtime.getEngine() !== undefined && isInProject();
+    const seesEnvironment = pulumi.runtime.getEngine() !== undefined && !isInlineProgram();
     if (seesEnvironment && folder.isServerSigned && args.rebuild !== "nodes") assertCanSignIn(process.env);
     if (args.authority?.revocation === undefined && Object.keys(folder.lists).length > 0)
         warn(

@@ -1,6 +1,7 @@
 /** Reads the public files of a ProductionVault: certificates, revocation lists and PGP keys. */
-import { existsSync, lstatSync, readdirSync } from "node:fs";
+import { lstatSync, readdirSync } from "node:fs";
 import { extname, isAbsolute, posix, relative, sep } from "node:path";
+import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { getSystemCode } from "../../../provider/shared/error-code";
 import { expandHome } from "../../../provider/shared/files/location";
@@ -88,16 +89,11 @@ export function locate(folder: string, file: string): string {
     return isAbsolute(file) ? file : posix.join(folder, file);
 }
 
-/** Checks whether the program runs in its project's folder, as its providers do. An inline program may run anywhere. */
-export function isInProject(): boolean {
-    return ["yaml", "yml", "json"].some((extension) => existsSync(`Pulumi.${extension}`));
-}
-
 /** Makes a path within the project relative, so that it is the same in every clone. */
 export function toPortablePath(given: string): string {
     const path = expandHome(given);
     const fromProgram = relative(".", path) || ".";
-    return (isInProject() && !fromProgram.startsWith("..") ? fromProgram : path).replaceAll(sep, "/");
+    return (!isInlineProgram() && !fromProgram.startsWith("..") ? fromProgram : path).replaceAll(sep, "/");
 }
 
 function exists({ content }: PublicFile): boolean {

@@ -1,6 +1,6 @@
 /** Gives a program information about the Pulumi engine that runs it. */
 import * as pulumi from "@pulumi/pulumi";
-import { getMocks } from "./internals";
+import { getMocks, isProgramProcess } from "./internals";
 
 /** Marks the mocks of `pulumi-portcullis/testing`. */
 export const TESTING_MOCKS = Symbol.for("pulumi-portcullis.testingMocks");
@@ -17,6 +17,11 @@ export function canRunProviders(): boolean {
 export function hasTestingMocks(): boolean {
     const mocks = getMocks();
     return typeof mocks === "object" && mocks !== null && TESTING_MOCKS in mocks;
+}
+
+/** Returns whether the program runs in its caller's process, and so without its providers' environment and folder. */
+export function isInlineProgram(): boolean {
+    return pulumi.runtime.getStackResource() !== undefined && !isProgramProcess();
 }
 
 /** Returns the running stack's full name, as the Pulumi CLI accepts it. */

@@ -2,9 +2,10 @@
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "@jest/globals";
+import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import { toPortablePath } from "../../../../../components/vault/production-vault/folder";
 import { assertCanSignIn } from "../../../../../components/vault/production-vault/sign-in";
+import { deploy } from "../../../../../sdk/testing";
 import { createAdministrator, writeFiles } from "../../../../support/vault/production-files";
 
 const start = process.cwd();
@@ -14,10 +15,11 @@ let project: string;
 beforeEach(async () => {
     project = realpathSync(mkdtempSync(join(tmpdir(), "portcullis-sign-in-")));
     const { certificatePem, privateKeyPem } = await createAdministrator("ada");
-    writeFiles(project, { "Pulumi.yaml": "", "ada.pem": certificatePem, "ada-key.pem": privateKeyPem });
+    writeFiles(project, { "ada.pem": certificatePem, "ada-key.pem": privateKeyPem });
     process.chdir(project);
 });
 afterEach(() => {
+    jest.restoreAllMocks();
     process.chdir(start);
     rmSync(project, { recursive: true });
 });
@@ -34,13 +36,14 @@ test("needs a certificate and a key that the Vault provider can read", () => {
     expect(check(ADA)).toThrow("without a byte order mark");
 });
 
-test("stores a path within the project as a relative one, unless the program is inline", () => {
+test("stores a path within the project as a relative one, unless the program is inline", async () => {
+    const { outputs } = await deploy(() => ({ path: toPortablePath(project) }));
+    expect(outputs.path).toBe(project);
+    jest.replaceProperty(process, "argv", ["node", "@pulumi/pulumi/cmd/run"]);
     expect([project, join(project, "pki"), "./pki/", "/etc/pki"].map(toPortablePath)).toEqual([
         ".",
         "pki",
         "pki",
         "/etc/pki",
     ]);
-    rmSync("Pulumi.yaml");
-    expect(toPortablePath(project)).toBe(project);
 });
