@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
+import { ComponentResource } from "@pulumi/pulumi";
 import { toPortablePath } from "../../../../../components/vault/production-vault/folder";
 import { assertCanSignIn } from "../../../../../components/vault/production-vault/sign-in";
 import { deploy } from "../../../../../sdk/testing";
@@ -37,7 +38,10 @@ test("needs a certificate and a key that the Vault provider can read", () => {
 });
 
 test("stores a path within the project as a relative one, unless the program is inline", async () => {
-    const { outputs } = await deploy(() => ({ path: toPortablePath(project) }));
+    const { outputs } = await deploy(() => {
+        new ComponentResource("test:index:Any", "any");
+        return { path: toPortablePath(project) };
+    });
     expect(outputs.path).toBe(project);
     jest.replaceProperty(process, "argv", ["node", "@pulumi/pulumi/cmd/run"]);
     expect([project, join(project, "pki"), "./pki/", "/etc/pki"].map(toPortablePath)).toEqual([
