@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
+import { afterEach, beforeEach, expect, test } from "@jest/globals";
 import { ComponentResource } from "@pulumi/pulumi";
 import { toPortablePath } from "../../../../../components/vault/production-vault/folder";
 import { assertCanSignIn } from "../../../../../components/vault/production-vault/sign-in";
@@ -10,6 +10,7 @@ import { deploy } from "../../../../../sdk/testing";
 import { createAdministrator, writeFiles } from "../../../../support/vault/production-files";
 
 const start = process.cwd();
+const { argv } = process;
 const ADA = { VAULT_CLIENT_CERT: "ada.pem", VAULT_CLIENT_KEY: "ada-key.pem" };
 let project: string;
 
@@ -20,7 +21,7 @@ beforeEach(async () => {
     process.chdir(project);
 });
 afterEach(() => {
-    jest.restoreAllMocks();
+    process.argv = argv;
     process.chdir(start);
     rmSync(project, { recursive: true });
 });
@@ -43,7 +44,7 @@ test("stores a path within the project as a relative one, unless the program is 
         return { path: toPortablePath(project) };
     });
     expect(outputs.path).toBe(project);
-    jest.replaceProperty(process, "argv", ["node", "@pulumi/pulumi/cmd/run"]);
+    process.argv = ["node", "@pulumi/pulumi/cmd/run"];
     expect([project, join(project, "pki"), "./pki/", "/etc/pki"].map(toPortablePath)).toEqual([
         ".",
         "pki",
