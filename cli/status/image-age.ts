@@ -36,7 +36,14 @@ export function checkImageAges(
         const assessment = age
             ? assessRecord(age, now)
             : assessName(releases.find(({ parent }) => parent === urn)?.outputs.image, now);
-        return [{ component: component.name, topic: IMAGE_TOPIC, ...assessment }];
+        const finding = { component: component.name, topic: IMAGE_TOPIC, ...assessment };
+        if (finding.state !== "attention" || !urn.includes(":index:ProductionVault$")) return [finding];
+        return [
+            {
+                ...finding,
+                remedy: `${finding.remedy ?? ""} ProductionVault has these arguments in \`cluster\`.`,
+            },
+        ];
     });
 }
 
