@@ -19,6 +19,7 @@ export interface RunOptions {
     readonly timeoutMs: number;
     /** Text for the program's stdin. Use it to pass secrets. */
     readonly input?: string;
+    readonly onStart?: (pid: number) => void;
     readonly onStdout?: (text: string) => void;
     readonly onStderr?: (text: string) => void;
 }
@@ -35,6 +36,7 @@ export function runProgram(
             env: { ...process.env, ...options.environment },
             stdio: "pipe",
         });
+        if (child.pid !== undefined) options.onStart?.(child.pid);
         // Ignore the error that occurs if the program exits without reading its input.
         child.stdin.on("error", () => undefined).end(options.input ?? "");
         let stdout = "";
@@ -110,7 +112,7 @@ export function isOwnChild(pid: number): boolean {
     );
 }
 
-function trySignal(pid: number, signal: NodeJS.Signals): boolean {
+export function trySignal(pid: number, signal: NodeJS.Signals): boolean {
     try {
         return process.kill(pid, signal);
     } catch {

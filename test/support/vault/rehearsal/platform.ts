@@ -19,7 +19,7 @@ import type { Place } from "./workstation";
 const HOME_ADDRESS = "192.0.2.10";
 
 const one = z.tuple([z.string()]).transform(([value]) => value);
-const sessionSchema = z.object({
+export const sessionSchema = z.object({
     Target: z.string(),
     Parameters: z.object({ host: one, portNumber: one, localPortNumber: one }),
 });
@@ -76,7 +76,7 @@ export async function openPlatform(
 }
 
 /** Session Manager's port forwarding: connections to a local port go on from the node, under the node's rules. */
-async function forwardPort(
+export async function forwardPort(
     region: Region,
     local: Namespace,
     { Target, Parameters }: z.infer<typeof sessionSchema>,

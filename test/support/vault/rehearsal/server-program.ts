@@ -28,7 +28,7 @@ export async function setServerProgram(
 }
 
 /** Commands that stand in for the download: they pack the program under its makers' file name and format. */
-function packArchive({ product, version, command }: Release): string {
+export function packArchive({ product, version, command }: Release): string {
     const [format, pack] =
         product === "vault"
             ? ["zip", `python3 -m zipfile -c "$ARCHIVE" ${quoteForShell(command)}`]

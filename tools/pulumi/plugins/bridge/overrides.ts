@@ -47,5 +47,6 @@ export const OVERRIDES: Readonly<Record<string, Override>> = {
     "aws:lb/targetGroup:TargetGroup": { autoName: { maxLength: 32 } },
     "aws:s3/bucket:Bucket": { autoName: { field: "bucket", maxLength: 63, isLowerCase: true } },
     "aws:s3/bucketObjectv2:BucketObjectv2": { type: "aws_s3_object" },
+    "aws:sns/topicSubscription:TopicSubscription": { renames: { topic_arn: "topic" } },
     "aws:sqs/queue:Queue": { autoName: { maxLength: 80 } },
 };
