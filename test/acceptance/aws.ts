@@ -145,6 +145,7 @@ export async function createAwsScenario(target: Target, signal: AbortSignal): Pr
             await withTunnel(project, name + suffix, work);
             mock?.assertNoFaults?.();
         };
+    // AWS's default keys are known by their aliases: moto calls every key the customer's.
     const survey = async () => {
         const items = await project.run(`aws ec2 describe-vpcs --query 'Vpcs[].[VpcId]'
         aws ec2 describe-addresses --query 'Addresses[].[AllocationId]'
@@ -152,8 +153,10 @@ export async function createAwsScenario(target: Target, signal: AbortSignal): Pr
         aws logs describe-log-groups --query 'logGroups[].[logGroupName]' | sed 's/^/log group /'
         for region in ${region} ${secondRegion}; do
             keys=$(aws kms list-keys --region $region --query 'Keys[].KeyArn')
+            defaults=$(aws kms list-aliases --region $region --query "Aliases[?starts_with(AliasName, 'alias/aws/')].TargetKeyId")
             for key in $keys; do
-                aws kms describe-key --region $region --key-id $key --query "[KeyMetadata][?KeyManager == 'CUSTOMER' && !ends_with(KeyState, 'Deletion')].Arn" || echo $key
+                [[ $defaults != *$(basename $key)* ]] || continue
+                aws kms describe-key --region $region --key-id $key --query "[KeyMetadata][?!ends_with(KeyState, 'Deletion')].Arn" || echo $key
             done
         done`);
         return items.split("\n").filter((item) => item !== "");
