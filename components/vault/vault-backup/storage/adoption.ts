@@ -60,8 +60,9 @@ export async function refuseRetainedCopy(
     );
     if (found?.policy === undefined) return;
     const reason =
-        findForeignPolicyProblem(bucket, found.policy) ??
-        `The bucket ${bucket} exists already, as after a destroy, which leaves it. ${remedy}`;
+        findForeignPolicyProblem(bucket, found.policy) === undefined
+            ? `The bucket ${bucket} exists already, as after a destroy, which leaves it. ${remedy}`
+            : `The bucket ${bucket} exists already, and its policy has statements that VaultBackup did not write. Give another copyTo.bucketName. To copy into this bucket without managing it, give its key in copyTo.kmsKeyArn.`;
     throw invalidArgsError("VaultBackup", name, [{ property: "copyTo", reason }]);
 }
 

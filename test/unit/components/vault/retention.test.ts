@@ -110,3 +110,14 @@ test("the copy stays whole, and a new stack must adopt it before it gets a key",
     await deploy(declareBackup({ adopt: true }), aws);
     expect((await stack.preview(declareBackup({}), aws)).changes).toEqual([]);
 });
+
+test("a bucket with a policy of its own is refused as the copy, until its key is given", async () => {
+    const policy = JSON.stringify({ Statement: [{ Sid: "Theirs" }] });
+    const aws = scriptProviders({ getBucketPolicy: { policy } });
+    const copyTo = { region: "eu-central-1", bucketName: "company-archive" };
+    await expect(deploy(declareBackup({ copyTo }), aws)).rejects.toThrow(
+        /another copyTo.bucketName.*copyTo.kmsKeyArn/,
+    );
+    const kmsKeyArn = "arn:aws:kms:eu-central-1:123456789012:key/11111111-2222-3333-4444-555555555555";
+    await deploy(declareBackup({ copyTo: { ...copyTo, kmsKeyArn } }), aws);
+});
