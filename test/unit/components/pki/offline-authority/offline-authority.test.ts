@@ -9,7 +9,6 @@ import { OfflineAuthority, type OfflineAuthorityArgs } from "../../../../../sdk/
 import { NOW } from "../../../../support/pki/certificates";
 import { certified, makeTiers, SERVER_NAMES, signerOf, type Tiers } from "../../../../support/pki/tiers";
 import { childrenWith } from "../../../../support/shared/components/children";
-import { scriptProviders } from "../../vault/scripted-providers";
 
 type Change = Partial<OfflineAuthorityArgs>;
 
@@ -175,9 +174,17 @@ test("publishes the lists, and nothing else, before the certificates that name t
 test("names the way to take over a retained bucket, and then publishes in its region", async () => {
     const program = (more: object) => () =>
         declare({ signed: {}, revocation: { url, bucketName: "lists", ...more } }).stage;
-    const aws = scriptProviders({ getBucketPolicy: { policy: '{"Statement":[{"Sid":"ReadLists"}]}' } });
+    const changed: string[] = [];
+    const policy = '{"Statement":[{"Sid":"ReadLists"}]}';
+    const aws = {
+        mocks: {
+            newResource: ({ name }: { name: string }) => void changed.push(name),
+            call: ({ token }: { token: string }) =>
+                token.endsWith(":getBucketPolicy") ? { policy } : undefined,
+        },
+    };
     await expect(deploy(program({}), aws)).rejects.toThrow(/exists already.*revocation\.adopt: true/s);
-    expect(aws.changed).not.toContain("pki-lists");
+    expect(changed).not.toContain("pki-lists");
     const region = "eu-north-1";
     const stack = await deploy(program({ region, adopt: true }), aws);
     const onAws = stack.resources.filter(({ type }) => type.startsWith("aws:"));

@@ -32,6 +32,7 @@ test("comes to settings that the function takes, with secure defaults", () => {
         keyType: "ed25519",
         keyOptions: "restrict,pty",
         address: "private",
+        assumeReachable: [],
         reconcileSeconds: 900,
         logRetentionDays: 365,
         nameSuffix: "ec2-user-9199c4",

@@ -16,6 +16,7 @@ import { declare } from "../declare";
 type Ranges = pulumi.Input<pulumi.Input<string>[]>;
 
 const [A, B, C] = ["10.71.0.0/16", "10.72.0.0/16", "10.73.0.0/16"] as const;
+const assumeReachable = ["kms", "secretsmanager", "ec2", "autoscaling"];
 // The cast is safe: the SDK's marker stands for a value of any type.
 const unknown = () => pulumi.output(pulumi.unknown as string);
 
@@ -42,7 +43,7 @@ async function run(
             lateMs === 0 ? cidrs : pulumi.output(sleep(lateMs, 0)).apply(() => pulumi.output(cidrs));
         new VaultCluster(
             CLUSTER,
-            { ...clusterArgs(tls), clients: { cidrs }, telemetry: { cidrs }, egressCidrs },
+            { ...clusterArgs(tls), clients: { cidrs }, telemetry: { cidrs }, egressCidrs, assumeReachable },
             { protect },
         );
     };
