@@ -3,6 +3,7 @@ import type { ComponentAccess } from "../../provider/read-access";
 import type { Expiry } from "../../provider/shared/access/gate";
 import { joinNames } from "../../provider/shared/text/join-names";
 import { groupBy } from "./group-by";
+import { isProductionPart, rewordStep } from "./production-steps";
 import type { ExpiryReport, Period } from "./report";
 
 interface OwnedExpiry extends Expiry {
@@ -23,7 +24,7 @@ export function listExpiries(
             const isExpired = time <= period.now.getTime();
             if (Number.isNaN(time) || (isExpired && expiry.kind === "replaced")) return [];
             const renewal = isExpired ? (expiry.afterExpiry ?? expiry.renewal) : expiry.renewal;
-            return [{ ...expiry, owner, time, isExpired, renewal }];
+            return [{ ...expiry, owner, time, isExpired, renewal: rewordStep(renewal, owner.id) }];
         }),
     );
     // What one component has replaced, another may still depend on, so only copies of the same kind are merged.
@@ -55,6 +56,7 @@ function mergeCopies(copies: readonly OwnedExpiry[]): readonly OwnedExpiry[] {
     if (source === undefined || others.length === 0) return copies;
     const receivers = others
         .filter(({ owner, hasOwnStep }) => hasOwnStep !== true && owner !== source.owner)
+        .filter(({ owner }) => !sharesFolder(source.owner, owner))
         .map(formatOwner);
     const ownSteps = others
         .filter(({ hasOwnStep }) => hasOwnStep === true)
@@ -67,6 +69,12 @@ function mergeCopies(copies: readonly OwnedExpiry[]): readonly OwnedExpiry[] {
         ...new Set(ownSteps),
     ];
     return [{ ...source, renewal: sentences.join(" ") }];
+}
+
+/** A ProductionVault passes the files of its authority on to its other parts. */
+function sharesFolder(source: ComponentAccess, other: ComponentAccess): boolean {
+    const vault = other.type === "VaultPki" ? other.name.replace(/-pki$/, "") : other.name;
+    return source.name === `${vault}-authority` && [source.id, other.id].every(isProductionPart);
 }
 
 /** Only the component that made a certificate knows how to renew it. The others are merely given it. */

@@ -2,6 +2,7 @@
 import type { StateDetails } from "../../provider/engine/exported-state";
 import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
 import { imageAgeSchema, type ImageAge } from "../../provider/vault/nodes/image-age";
+import { isProductionPart } from "./production-steps";
 import type { Finding } from "./report";
 
 export const IMAGE_TOPIC = "image";
@@ -37,7 +38,7 @@ export function checkImageAges(
             ? assessRecord(age, now)
             : assessName(releases.find(({ parent }) => parent === urn)?.outputs.image, now);
         const finding = { component: component.name, topic: IMAGE_TOPIC, ...assessment };
-        if (finding.state !== "attention" || !urn.includes(":index:ProductionVault$")) return [finding];
+        if (finding.state !== "attention" || !isProductionPart(urn)) return [finding];
         return [
             {
                 ...finding,

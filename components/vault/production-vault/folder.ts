@@ -86,7 +86,8 @@ export function listAwaitedFiles({
 
 /** Returns a file's path, with the same separator on every system, because some paths are stored in the state. */
 export function locate(folder: string, file: string): string {
-    return isAbsolute(file) ? file : posix.join(folder, file);
+    const path = expandHome(file);
+    return isAbsolute(path) ? path : posix.join(folder, path);
 }
 
 /** Makes a path within the project relative, so that it is the same in every clone. */

@@ -60,7 +60,7 @@ function readConfiguredFiles(): Record<"certFile" | "keyFile", string> | undefin
 /** Returns the user's file that has all roots in a form that the provider reads, if there is one. */
 function findRootsFile({ signed, trustedRoots }: Folder): string | undefined {
     const files = [signed.root, trustedRoots].filter(({ content }) => content !== undefined);
-    const roots = files.flatMap(({ content = "" }) => parseRoots(content));
+    const roots = files.flatMap(({ path, content = "" }) => parseRoots(content, path));
     return files.find(({ path }) => {
         const text = readFileBytes(path).toString();
         return toReadablePem(text) === text && roots.every((root) => tryReadBundle(text).includes(root));

@@ -10,13 +10,15 @@ export async function exportMockedStack(program: () => unknown, options?: Deploy
     const { resources } = await deploy(() => {
         pulumi.runtime.registerStackTransformation(({ resource, type, name, opts }) => {
             const parent = opts.parent && declared.get(opts.parent)?.urn;
-            declared.set(resource, { urn: `urn:pulumi:prod::platform::${type}::${name}`, parent });
+            const types = parent === undefined ? type : `${parent.split("::")[2] ?? ""}$${type}`;
+            declared.set(resource, { urn: `urn:pulumi:prod::platform::${types}::${name}`, parent });
             return undefined;
         });
         return program();
     }, options);
     const entries = [...declared].map(([resource, { urn, parent }]) => {
-        const [, , type = "", name] = urn.split("::");
+        const [, , types = "", name] = urn.split("::");
+        const type = types.slice(types.lastIndexOf("$") + 1);
         const token = type.replace("pulumi-nodejs:dynamic/", "portcullis:");
         const { outputs } = resources.find((each) => each.type === token && each.name === name) ?? {};
         const custom = pulumi.CustomResource.isInstance(resource);

@@ -45,7 +45,9 @@ export function parseDeclaredTrust(
     certificates: SignedArgs,
 ): DeclaredTrust {
     const { root = "" } = certificates;
-    const otherRoots = [...new Set(trustedRoots.flatMap(parseRoots))].filter((pem) => pem !== root).join("");
+    const otherRoots = [...new Set(trustedRoots.flatMap((content) => parseRoots(content)))]
+        .filter((pem) => pem !== root)
+        .join("");
     return {
         certificates,
         inUse,
@@ -70,8 +72,7 @@ function parseList([label, content = ""]: readonly [string, string | undefined])
     return { label, ...parseRevocationList(content, formatListProperty({ label })) };
 }
 
-export function parseRoots(content: string): readonly string[] {
-    const property = "trustedRoots";
+export function parseRoots(content: string, property = "trustedRoots"): readonly string[] {
     const roots = readBundle(content, property).filter((pem) => isSelfSigned(parseCertificate(pem)));
     if (roots.length === 0)
         throw invalidInput(

@@ -131,8 +131,29 @@ describe("the Vault example with SSH and federation", () => {
         expect(omitted.filter((part) => !text.includes(part))).toEqual([]);
     });
 
-    test("has the root, the intermediate and the server's certificate once, with all that must get them", () => {
+    test("has the root, the intermediate and the server's certificate once, with their files", () => {
         const { expiries } = assess(state);
+        const listSteps = (tier: RegExp) =>
+            expiries.filter(({ what }) => tier.test(what)).map(({ renewal }) => renewal);
+        expect([/^the server/, /intermediate/, /root|authority/].map(listSteps)).toEqual([
+            [expect.stringMatching(/replace vault\.pem, and run `pulumi up`\.$/)],
+            [expect.stringMatching(/replace intermediate-ca\.pem, and run `pulumi up`\.$/)],
+            [expect.stringMatching(/new root.* docs\/authority\.md\)?\.$/)],
+        ]);
+    });
+
+    test.each([0, 40 * 365])(
+        "names only ProductionVault's files, arguments and outputs after %i days",
+        (days) => {
+            const { expiries } = assess(state, 30, inDays(days).notAfter);
+            const steps = expiries.map(({ renewal }) => renewal).join("\n");
+            expect(steps).toMatch(/`issuerRequest`.* replace issuer\.pem/);
+            expect(steps).not.toMatch(/`(signed|trustedRoots|revocation|generation)|VaultPki/);
+        },
+    );
+
+    test("names the arguments, and all that must get a certificate, if a program wires the parts", () => {
+        const { expiries } = assess(state.replaceAll("portcullis:index:ProductionVault", "own:index:Vault"));
         const listSteps = (tier: RegExp) =>
             expiries.filter(({ what }) => tier.test(what)).map(({ renewal }) => renewal);
         expect([/^the server/, /intermediate/, /root|authority/].map(listSteps)).toEqual([
@@ -144,7 +165,7 @@ describe("the Vault example with SSH and federation", () => {
             ],
             [
                 expect.stringMatching(
-                    /new root.* VaultCluster "example-vault", ProductionVault "example-vault" and VaultPki "example-vault-pki"\.$/,
+                    /new root.* VaultCluster "example-vault", VaultInitialization "example-vault-initialization" and VaultPki "example-vault-pki"\.$/,
                 ),
             ],
         ]);

@@ -303,6 +303,21 @@ describe("with signed files", () => {
         LIMIT,
     );
 
+    test.each([
+        ["issuer.pem", "intermediate-ca.pem", `It was not issued by ${folder}/intermediate-ca.pem`],
+        ["root-ca.pem", "intermediate-ca.pem", "It has no self-signed root"],
+        ["ben.pem", "vault.pem", "It is the server's certificate"],
+        ["ada-next.pem", "vault.pem", "It is the server's certificate"],
+    ])(
+        "refuses %s if it is a copy of %s",
+        async (name, other, text) => {
+            rmSync(join(folder, "issuer.pem"));
+            writeFiles(folder, { [name]: new X509Certificate(files[other] ?? "").raw });
+            await expect(preview(program())).rejects.toThrow(`${name}: ${text}`);
+        },
+        LIMIT,
+    );
+
     test.each<[string, () => unknown]>([
         ["the last deployment had it", program({ folder: directory })],
         ['"nodes" is for a new stack', program({ rebuild: "nodes" })],

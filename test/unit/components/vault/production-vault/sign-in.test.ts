@@ -1,10 +1,10 @@
 /** What ProductionVault asks of the machine that runs it, in a project's folder and with an engine. */
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "@jest/globals";
 import { ComponentResource } from "@pulumi/pulumi";
-import { toPortablePath } from "../../../../../components/vault/production-vault/folder";
+import { locate, toPortablePath } from "../../../../../components/vault/production-vault/folder";
 import { assertCanSignIn } from "../../../../../components/vault/production-vault/sign-in";
 import { deploy } from "../../../../../sdk/testing";
 import { createAdministrator, writeFiles } from "../../../../support/vault/production-files";
@@ -36,6 +36,10 @@ test("needs a certificate and a key that the Vault provider can read", () => {
     expect(check({ ...ADA, VAULT_CLIENT_KEY: "ben-key.pem" })).toThrow("does not exist");
     writeFiles(project, { "ada.pem": `\uFEFF${readFileSync("ada.pem", "utf8")}` });
     expect(check(ADA)).toThrow("without a byte order mark");
+});
+
+test("finds a file in the home folder", () => {
+    expect(locate("pki", "~/alice.asc")).toBe(join(homedir(), "alice.asc"));
 });
 
 test("stores a path within the project as a relative one, unless the program is inline", async () => {
