@@ -101,9 +101,12 @@ describe("the reference", function () {
                 },
             );
             assert.equal(status, 0, stderr);
-            const [development, authority, issuer, ...others] = stderr.split(/^warning: /m).slice(1);
+            const [development, authority, production, issuer, ...others] = stderr
+                .split(/^warning: /m)
+                .slice(1);
             assert.match(development ?? "", /For development only: the keys of the root CA/);
             assert.match(authority ?? "", /To be signed, away from the platform/);
+            assert.match(production ?? "", /To be signed, away from the platform.*The next run also needs/s);
             assert.match(issuer ?? "", /its issuer is not signed/);
             assert.deepEqual(others, []);
             assert.deepEqual(stdout.trim().split("\n"), examples);

@@ -7,13 +7,22 @@ sys.path.insert(0, sys.argv[1])
 from aws import Aws, Failure
 from bootstrap import fetch_service, list_versions
 from group import Group
+from server_report import find_key_problem
 from tls_files import fetch_files
+
+
+def describe_key():
+    problem = find_key_problem(aws, settings["kmsKeyArn"])
+    if problem:
+        raise Failure(problem)
+
 
 settings = json.loads(sys.argv[2])
 aws = Aws(settings["region"])
 group = Group(aws, settings["clusterName"])
 calls = {
     "ec2:DescribeInstances": group.list_instances,
+    "kms:DescribeKey": describe_key,
     "secretsmanager:GetSecretValue": lambda: fetch_files(aws, settings["tlsSecretArn"]),
     "secretsmanager:ListSecretVersionIds": lambda: list(list_versions(aws, settings["serviceSecret"])),
     "autoscaling:RecordLifecycleActionHeartbeat": lambda: group.extend_hook(settings["lifecycleHook"]),

@@ -32,6 +32,7 @@ const NODE_CALLS = join(__dirname, "../../../oracles/aws/node_calls.py");
 /** The calls of the node's service, each by its action. */
 const ALL_OK: Readonly<Record<string, string>> = {
     "ec2:DescribeInstances": "ok",
+    "kms:DescribeKey": "ok",
     "secretsmanager:GetSecretValue": "ok",
     "secretsmanager:ListSecretVersionIds": "ok",
     "autoscaling:RecordLifecycleActionHeartbeat": "ok",
@@ -42,6 +43,9 @@ const ALL_OK: Readonly<Record<string, string>> = {
 
 /** Those of the real server's seal. */
 const SEAL = ["kms:Decrypt", "kms:DescribeKey", "kms:Encrypt"];
+
+/** The image's SSM agent calls this. Without it, that agent would take the account's default role. */
+const SSM_AGENT = "ssm:UpdateInstanceInformation";
 
 /** Milliseconds until a server has told what is waited for. */
 const LIMIT = 30_000;
@@ -97,6 +101,7 @@ describe("the nodes' policy, enforced", function () {
             clusterName: of.group,
             lifecycleHook: "leave-raft",
             joinHook: "join-raft",
+            kmsKeyArn: of.key,
             tlsSecretArn: of.secret,
             serviceSecret: locateServiceSecret(of.secret).name,
             serviceSha256,
@@ -109,6 +114,7 @@ describe("the nodes' policy, enforced", function () {
                 AWS_ENDPOINT_URL_SECRETS_MANAGER: account.moto.url,
                 AWS_ENDPOINT_URL_AUTO_SCALING: account.moto.url,
                 AWS_ENDPOINT_URL_EC2: account.moto.url,
+                AWS_ENDPOINT_URL_KMS: account.moto.url,
             },
         );
         assert.notEqual(stdout, "", stderr);
@@ -126,7 +132,7 @@ describe("the nodes' policy, enforced", function () {
         );
         assert.deepEqual(
             [...new Set(account.policy.Statement.flatMap(({ Action }) => Action))].sort(),
-            [...Object.keys(ALL_OK), ...SEAL].sort(),
+            [...new Set([...Object.keys(ALL_OK), ...SEAL, SSM_AGENT])].sort(),
         );
     });
 
@@ -151,9 +157,13 @@ describe("the nodes' policy, enforced", function () {
         });
     }
 
-    it("refuses the same calls for another cluster's secret and group", async () => {
+    it("refuses the same calls for another cluster's key, secret and group", async () => {
         const refused = await nodeCalls(account.other);
-        for (const action of ["secretsmanager:GetSecretValue", "autoscaling:CompleteLifecycleAction"])
+        for (const action of [
+            "kms:DescribeKey",
+            "secretsmanager:GetSecretValue",
+            "autoscaling:CompleteLifecycleAction",
+        ])
             assert.match(refused[action] ?? "", /HTTP 403/, action);
         const [health] = await account.call(account.role, {
             service: "autoscaling",

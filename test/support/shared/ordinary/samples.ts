@@ -55,6 +55,8 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
     "replicaRegions.*": "eu-central-1",
     "recoveryAccounts.*": "210987654321",
     "copyTo.kmsKeyArn": KEY_ARN.replace("eu-west-3", "eu-west-1"),
+    // Private ranges alone are refused, because the VPC has no endpoints.
+    "VaultCluster.egressCidrs.*": "192.0.2.0/24",
     "VaultCluster.protect.*": "10.0.4.7",
     "VaultAccess.protect.*": "west",
     "VaultAccess.workloads.*.publicKeys.*": PEM,
