@@ -26,7 +26,7 @@ export interface VaultFormerShares {
 export interface VaultAdministratorArgs {
     /**
      * The administrator's name: letters, digits, - and _. It appears in the audit log, and in the name of the
-     * administrator's role in the `cert` auth method, `administrator-<name>`.
+     * administrator's role in the `cert` auth method, `administrator-<name>` in lower case.
      */
     name: pulumi.Input<string>;
     /** The administrator's client certificate, PEM. Only this certificate can sign in. */

@@ -11,7 +11,14 @@ import { markWarnings } from "../../shared/access/text";
 import { PortcullisError } from "../../shared/errors";
 import { RECOVERY_TOKEN_VARIABLE, type VaultAccess } from "../client/connect";
 import { ADMINISTRATORS_GATE, describeInitializationAccess } from "./access";
-import { formatHandover, matchAdministrator, parseCredential, type Administrator } from "./administrators";
+import {
+    findRemoved,
+    formatHandover,
+    getRoleName,
+    matchAdministrator,
+    parseCredential,
+    type Administrator,
+} from "./administrators";
 import type { VaultInitializationInputs } from "./inputs";
 import type { VaultInitializationState } from "./state";
 import { advancePrevious } from "../../shared/access/confirmation";
@@ -214,12 +221,10 @@ function warnAboutOwnAccess(
 function warnAboutRenames(state: VaultInitializationState, inputs: Planned): readonly string[] {
     const { administrators } = inputs;
     if (!isKnown<readonly Administrator[]>(administrators)) return [];
-    const listOnlyIn = (own: readonly Administrator[], others: readonly Administrator[]) =>
-        own.filter(({ name }) => !others.some((other) => other.name === name));
     const hide = (name: string): string =>
         isSecretInput("administrators", inputs, state) ? "[secret]" : name;
-    const added = listOnlyIn(administrators, state.administrators);
-    return listOnlyIn(state.administrators, administrators).flatMap(
+    const added = findRemoved(administrators, state.administrators);
+    return findRemoved(state.administrators, administrators).flatMap(
         ({ name, certificatePem, authorityPem }) =>
             added
                 .filter(
@@ -227,7 +232,7 @@ function warnAboutRenames(state: VaultInitializationState, inputs: Planned): rea
                 )
                 .map(
                     (next) =>
-                        `The administrator "${hide(name)}" is renamed to "${hide(next.name)}". No check can know whether a client, such as a Vault provider, still names the role administrator-${hide(name)}.`,
+                        `The administrator "${hide(name)}" is renamed to "${hide(next.name)}". No check can know whether a client, such as a Vault provider, still names the role ${getRoleName({ name: hide(name) })}.`,
                 ),
     );
 }

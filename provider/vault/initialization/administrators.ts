@@ -79,9 +79,9 @@ export const administratorSchema = z
         if (message !== undefined) context.addIssue({ code: "custom", message });
     });
 
-/** Returns the name of the administrator's role in the `cert` auth method. */
+/** Returns the name of the administrator's role in the `cert` auth method, which stores names in lower case. */
 export function getRoleName({ name }: Pick<Administrator, "name">): string {
-    return `${ROLE_PREFIX}${name}`;
+    return `${ROLE_PREFIX}${name.toLowerCase()}`;
 }
 
 /** Builds the administrator's role for the `cert` auth method, in the form in which Vault also returns the role. */
@@ -204,12 +204,13 @@ export function findAdministratorsToRemove(
     return findRemoved(previous, declared);
 }
 
-/** Returns the administrators of the previous deployment whose names are no longer declared. */
+/** Returns the administrators of the previous deployment whose roles are no longer declared. */
 export function findRemoved(
     previous: readonly Administrator[],
     declared: readonly Administrator[],
 ): readonly Administrator[] {
-    return previous.filter(({ name }) => !declared.some((admin) => admin.name === name));
+    const roles = declared.map(getRoleName);
+    return previous.filter((admin) => !roles.includes(getRoleName(admin)));
 }
 
 /** Returns the administrators of the previous deployment that are now removed or changed. */

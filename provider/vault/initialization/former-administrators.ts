@@ -1,5 +1,5 @@
 /** Revokes former administrators' access when a Vault cluster is recovered or adopted. */
-import { getRoleName, buildAdministratorRole, findChangedOrRemoved } from "./administrators";
+import { getRoleName, buildAdministratorRole, findChangedOrRemoved, findRemoved } from "./administrators";
 import {
     hasProperties,
     NODE_ROLE,
@@ -42,11 +42,10 @@ export async function revokeFormerAccess(
     driftedRoles: RolesByName,
     lastInputs: VaultInitializationInputs | undefined,
 ): Promise<void> {
-    const changedOrRemoved = findChangedOrRemoved(lastInputs?.administrators ?? [], inputs.administrators);
-    const removed = changedOrRemoved.filter(
-        ({ name }) => !inputs.administrators.some((admin) => admin.name === name),
-    );
-    for (const admin of removed) await removeAdministrator(session, admin);
+    const previous = lastInputs?.administrators ?? [];
+    const changedOrRemoved = findChangedOrRemoved(previous, inputs.administrators);
+    for (const admin of findRemoved(previous, inputs.administrators))
+        await removeAdministrator(session, admin);
     await revokeRoleTokens(session, [...changedOrRemoved.map(getRoleName), ...driftedRoles.keys()]);
     // Remove undeclared administrators, unless the cluster is adopted (it existed before this program managed it).
     if (!inputs.adopt) await removeUndeclaredAdministrators(session, inputs);

@@ -6,7 +6,13 @@ import { PortcullisError } from "../../shared/errors";
 import { pemSchema } from "../../pki/fields";
 import { isRegion } from "../../shared/region";
 import { UNKNOWN, type CheckFailure, type PlannedInputs } from "../../engine/resource";
-import { administratorSchema, caCertificatesSchema, canWriteRole, findSignInProblem } from "./administrators";
+import {
+    administratorSchema,
+    caCertificatesSchema,
+    canWriteRole,
+    findSignInProblem,
+    getRoleName,
+} from "./administrators";
 import { CLUSTER_SIZES, resolveAutopilot, type AutopilotChoice, type ClusterSize } from "./autopilot";
 import { developmentSchema, validateDevelopment } from "./development";
 import { normalisePgpKey } from "./pgp";
@@ -80,13 +86,9 @@ export const initializationSchema = z.object({
     administrators: z
         .array(administratorSchema)
         .min(1, { error: "Give at least one administrator: the root token is revoked at the end." })
-        .refine(
-            (administrators) =>
-                new Set(administrators.map(({ name }) => name)).size === administrators.length,
-            {
-                error: "Two administrators have the same name. Use a different name for each, because each name becomes the name of a role.",
-            },
-        ),
+        .refine((administrators) => new Set(administrators.map(getRoleName)).size === administrators.length, {
+            error: "Two administrators have the same name. Use a different name for each, because each name becomes the name of a role, in lower case.",
+        }),
     autopilot: z
         .strictObject({
             deadServerLastContactThreshold: z.string().optional(),

@@ -53,6 +53,31 @@ describe("administrators of a cluster that VaultInitialization made", function (
         );
     });
 
+    it("may have capitals in their names, which the server stores in lower case", async () => {
+        const address = (await scene.emptyNode()).server.url;
+        const [alice, carol] = [scene.alice, scene.authority.client("carol")];
+        const named = (name: string, { certificatePem }: IssuedKeyPair) => ({ name, certificatePem });
+        const update = (before: State, ...administrators: object[]) =>
+            vaultInitialization.update(
+                address,
+                before,
+                checkedInputs(scene.given(address, { administrators })),
+                contextOf(alice),
+            );
+        const first = await scene.initialised(address, {
+            administrators: [named("Alice", alice), named("Carol", carol)],
+        });
+        const refreshed = await vaultInitialization.read?.(address, first, contextOf(alice));
+        assert.deepEqual(refreshed?.state.drifted, []);
+
+        const renamed = await update(first, named("ALICE", alice), named("Carol", carol));
+        await signedIn(address, scene.authority, alice, "administrator-alice");
+        const token = await signedIn(address, scene.authority, carol, "administrator-carol");
+
+        await update(renamed, named("ALICE", alice));
+        await assert.rejects(callVaultApi(address, "GET", "auth/token/lookup-self", { token }), /HTTP 403/);
+    });
+
     it("get their roles back where the change shuts out whoever makes it", async () => {
         const address = (await scene.emptyNode()).server.url;
         const state = await scene.initialised(address, {

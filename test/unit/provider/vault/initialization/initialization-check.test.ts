@@ -159,6 +159,12 @@ describe("refusals", () => {
             /same name/,
         ],
         [
+            "two names that differ only in case",
+            () => admin({ name: "a", certificatePem: alice() }, { name: "A", certificatePem: alice() }),
+            "administrators",
+            /same name/,
+        ],
+        [
             "a name with a slash",
             () => admin({ name: "a/b", certificatePem: alice() }),
             'administrators[0] "a/b".name',
