@@ -3,7 +3,6 @@ import type { z } from "zod";
 import { checkInputs } from "../../../provider/engine/inputs";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { readNameConstraints } from "../../../provider/pki/offline/name-constraints";
-import { toReadablePem, tryReadBundle } from "../../../provider/pki/x509/file-formats";
 import { parseBundle } from "../../../provider/pki/x509/issuance";
 import { initializationSchema, validateInitialization } from "../../../provider/vault/initialization/inputs";
 import { checkSignedArgs, createAuthoritySchema } from "../../pki/offline-authority/schema";
@@ -14,7 +13,8 @@ import { describeArgs } from "../../shared/arguments/validate-args";
 import { accessSchema } from "../vault-access/schema";
 import { createClusterSchema } from "../vault-cluster/schema";
 import { pkiSchema } from "../vault-pki/schema";
-import { locate, type Folder, type PublicFile } from "./folder";
+import { findServerAdministrators } from "./file-checks";
+import { locate, type Folder } from "./folder";
 import {
     buildAccessArgs,
     buildAuthorityArgs,
@@ -34,11 +34,6 @@ export function createPartsRule(name: string, folder: Folder): z.core.$ZodCheck<
         const args = toPreviewInputs(values) as unknown as ProductionSettings;
         const mismatch = explainOtherConstraints(args, folder);
         if (mismatch !== undefined) refuse("authority.intermediate.permittedDnsDomains", mismatch);
-        for (const { path } of findServerCopies(folder))
-            refuse(
-                path,
-                "It is the server's certificate, so every node would be an administrator. Give the administrator's own.",
-            );
         for (const [part, failures] of Object.entries(checkParts(name, args, folder)))
             for (const { property, reason } of failures) {
                 const renamed = rename(property);
@@ -50,14 +45,6 @@ export function createPartsRule(name: string, folder: Folder): z.core.$ZodCheck<
                 refuse(file ?? (isTop ? renamed : `${part}.${renamed}`), text);
             }
     });
-}
-
-function findServerCopies({ signed, administrators, successors }: Folder): readonly PublicFile[] {
-    const readFirst = ({ content = "" }: PublicFile) => tryReadBundle(toReadablePem(content))[0];
-    const server = readFirst(signed.server);
-    return [...administrators, ...successors]
-        .filter((file) => file !== undefined)
-        .filter((file) => server !== undefined && readFirst(file) === server);
 }
 
 /** The default constraints follow `domains`, but a signed intermediate does not. Says how to keep or to change it. */
@@ -107,9 +94,12 @@ function checkParts(
             { ...buildClusterArgs(args), tls: UNKNOWN },
             createClusterSchema(name),
         ),
-        initialization: checkInputs(initializationSchema, initialization, (planned) =>
-            validateInitialization(planned, {}),
-        ).failures,
+        initialization: [
+            ...checkInputs(initializationSchema, initialization, (planned) =>
+                validateInitialization(planned, {}),
+            ).failures,
+            ...findServerAdministrators(initialization.administrators, folder, new Date()),
+        ],
         issuer: findPartFailures(
             "VaultPki",
             { ...buildIssuerArgs(args, folder), address: UNKNOWN },

@@ -18,6 +18,7 @@ import type { AppRoles } from "../vault-pki/vault-pki";
 import type { ProductionAdministratorArgs, ProductionSettings, ProductionVaultArgs } from "./args";
 import { declareParts, type ProductionParts } from "./assemble";
 import { buildEmptyAppRoles, buildEmptyWorkloads, orEmpty } from "./empty-outputs";
+import { findSwappedFiles } from "./file-checks";
 import { readFolder, type Folder } from "./folder";
 import { findMisplaced } from "./misplaced";
 import { createPartsRule } from "./part-checks";
@@ -89,6 +90,7 @@ export class ProductionVault extends Component {
         throwIfFailures(context.kind, name, findMisplaced(args));
         const typed: ProductionSettings = this.parseArgs(args, productionSchema);
         const folder = readFolder(name, typed);
+        throwIfFailures(context.kind, name, findSwappedFiles(folder, new Date()));
         const parsed = parseArgs(context, typed, productionSchema.check(createPartsRule(name, folder)));
         loadVault(context.kind);
 

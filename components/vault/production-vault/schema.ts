@@ -57,7 +57,7 @@ const fieldsSchema = schemaFor<ProductionVaultArgs>().fields({
 export const productionSchema: z.ZodType<Pick<ProductionSettings, "product" | "folder">> = fieldsSchema.check(
     rule(({ administrators }, refuse) => {
         const names = knownEntries(administrators).map(
-            ([index, { name }]) => [`administrators[${index}].name`, name] as const,
+            ([index, { name }]) => [`administrators[${index}].name`, name.toLowerCase()] as const,
         );
         refuseDuplicates(refuse, names, "Give each administrator another name.");
     }),

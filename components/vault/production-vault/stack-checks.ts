@@ -1,14 +1,15 @@
-/** Refuses a ProductionVault that would delete a deployed Vault, or use the files of another. */
+/** Refuses a ProductionVault that would delete a deployed Vault, use the files of another, or start one that cannot be initialised. */
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
 import { PortcullisError } from "../../../provider/shared/errors";
-import { invalidArgsError } from "../../../provider/shared/invalid-args";
+import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedContext } from "../../shared/labels";
 import type { ProductionSettings } from "./args";
+import { findUnusableKeys } from "./file-checks";
 import { INTERMEDIATE_KEY_FILE, type Folder } from "./folder";
 
 /** The key is the run's root resource. The plugin has none, and its process serves one run. */
@@ -30,7 +31,8 @@ export async function checkDeployed(
     folder: Folder,
 ): Promise<void> {
     const { kind, name, readChildren } = context;
-    const suffixes = (await readChildren(true)).map(({ suffix }) => suffix);
+    const children = await readChildren(true);
+    const suffixes = children.map(({ suffix }) => suffix);
     if (args.rebuild === "nodes" && suffixes.includes("initialization")) {
         const reason =
             '"nodes" is for a new stack. This one has initialised its Vault, and would lose the issuer, the sign-in and the recovery shares. Leave it out, or select the new stack.';
@@ -45,6 +47,13 @@ export async function checkDeployed(
             problem: `${kind} "${name}" is new, but the stack already has this Vault: ${predecessor}. It would be replaced, and its keys lost.`,
             remedy: `If your program wired the parts itself, restore that program: it keeps working. If you renamed a ${kind}, give it \`aliases: [{ name: "<its former name>" }]\`. For a second Vault, use another name and \`folder\`.`,
         });
+    // A cluster that has its shares must not wait for a holder whose key has expired since.
+    const mayHaveShares =
+        children.some(({ type }) => type.endsWith(":VaultCluster")) ||
+        args.rebuild !== undefined ||
+        args.cluster?.adopt === true;
+    if (folder.isServerSigned && !mayHaveShares)
+        throwIfFailures(kind, name, await findUnusableKeys(args, folder, new Date()));
 }
 
 async function findPredecessor(

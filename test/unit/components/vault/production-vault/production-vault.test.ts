@@ -11,11 +11,13 @@ import { assessStack } from "../../../../../cli/status/assess";
 import { findMisplaced } from "../../../../../components/vault/production-vault/misplaced";
 import { ARGUMENTS } from "../../../../../generated/component-arguments";
 import { parseStateDetails } from "../../../../../provider/engine/exported-state";
+import { parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
 import { initializationSchema } from "../../../../../provider/vault/initialization/inputs";
 import { CertIssuers, VaultMonitoring } from "../../../../../sdk/kubernetes";
 import { deploy, preview, type TestStack } from "../../../../../sdk/testing";
 import { OfflineAuthority, ProductionVault } from "../../../../../sdk/vault";
 import { DAY } from "../../../../support/pki/certificates";
+import { EXPIRED } from "../../../../support/pki/pgp-keys";
 import { certified, makeTiers, SERVER_NAMES, type Tiers } from "../../../../support/pki/tiers";
 import { exportMockedStack } from "../../../../support/status/mocked-export";
 import {
@@ -314,6 +316,44 @@ describe("with signed files", () => {
             rmSync(join(folder, "issuer.pem"));
             writeFiles(folder, { [name]: new X509Certificate(files[other] ?? "").raw });
             await expect(preview(program())).rejects.toThrow(`${name}: ${text}`);
+        },
+        LIMIT,
+    );
+
+    test.each([
+        ["root-ca.pem", "intermediate-ca.pem"],
+        ["root-ca.pem", "vault.pem"],
+        ["intermediate-ca.pem", "issuer.pem"],
+        ["issuer.pem", "vault.pem"],
+    ])("says that %s and %s are swapped", async (one, other) => {
+        writeFiles(folder, { [one]: files[other] ?? "", [other]: files[one] ?? "" });
+        await expect(preview(program())).rejects.toThrow(
+            `${one}: It is swapped with ${join(folder, other)}.`,
+        );
+    });
+
+    test("refuses an administrator as whom the nodes could sign in", async () => {
+        const withSecond = (second: object) =>
+            preview(
+                program({ administrators: [PRODUCTION_ARGS.administrators[0], { name: "ben", ...second }] }),
+            );
+        await expect(withSecond({ certificatePem: tiers.server.pem })).rejects.toThrow(
+            "- administrators[1].certificatePem: It is the server's certificate",
+        );
+        const { commonNames } = parseCertificate(tiers.server.pem);
+        await expect(withSecond({ authorityPem: tiers.root.pem, commonNames })).rejects.toThrow(
+            "- administrators[1].commonNames: The server's certificate has one of them",
+        );
+    });
+
+    test(
+        "refuses a holder's expired key before nodes start, but not for a cluster that has its shares",
+        async () => {
+            writeFiles(folder, { "bob.asc": EXPIRED.armored });
+            await expect(preview(program())).rejects.toThrow("bob.asc: Cannot encrypt to the PGP key");
+            await preview(program({ rebuild: "nodes" }));
+            // The mocks do not start a change of the shares, which would check the new key.
+            await stack.preview(program());
         },
         LIMIT,
     );
