@@ -67,7 +67,7 @@ describe("administrators of a cluster that VaultInitialization made", function (
         const first = await scene.initialised(address, {
             administrators: [named("Alice", alice), named("Carol", carol)],
         });
-        const refreshed = await vaultInitialization.read?.(address, first, contextOf(alice));
+        const refreshed = await vaultInitialization.read(address, first, contextOf(alice));
         assert.deepEqual(refreshed?.state.drifted, []);
 
         const renamed = await update(first, named("ALICE", alice), named("Carol", carol));
