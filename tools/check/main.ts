@@ -2,7 +2,7 @@
 import { randomInt } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { availableParallelism, constants, totalmem } from "node:os";
-import { delimiter, dirname, join } from "node:path";
+import { delimiter, dirname, join, resolve } from "node:path";
 import { formatElapsed } from "../progress";
 import { killAllDescendants, TERMINATION_SIGNALS } from "../pulumi/processes";
 import { fetchNodeRelease, NODE_24 } from "../services/shared/node-release";
@@ -53,12 +53,16 @@ async function runPlan(plan: Plan): Promise<Counts> {
         ? candidates.filter((path) => isUnitTest(path) && (isInNpmTest(path) || tests.has(path)))
         : [];
     const onThisNode = unitTests.filter((path) => isInNpmTest(path) || !onNode24.includes(path));
-    counts.push(await runJest(describeRun("unit", onThisNode)), await runOnNode24(onNode24));
+    const environment = steps.includes("node24") ? await prepareNode24() : {};
+    counts.push(await runJest(describeRun("unit", onThisNode)));
+    counts.push(await runJest({ ...describeRun("node24", onNode24), environment }));
 
     const others = [...tests].filter((path) => !isUnitTest(path));
     const working = describeRun("working", sortLongestFirst(others.filter((path) => !isMostlyWaiting(path))));
     const waiting = describeRun("waiting", sortLongestFirst(others.filter(isMostlyWaiting)), 2 * CORES);
-    return sumCounts([...counts, ...(await Promise.all([working, waiting].map(runMocha)))]);
+    // The waiting files stay on this Node, so that the real engine runs the package on both.
+    counts.push(...(await Promise.all([runMocha({ ...working, environment }), runMocha(waiting)])));
+    return sumCounts(counts);
 }
 
 async function buildPackage({ steps, tests }: Plan): Promise<Counts> {
@@ -81,12 +85,14 @@ function isRandom(path: string): boolean {
     return isInSuite(path, "explore") || /from "(fast-check|.*\/seed)"/.test(readFileSync(path, "utf8"));
 }
 
-async function runOnNode24(files: readonly string[]): Promise<Counts> {
-    if (files.length === 0) return countFailures();
+/** Returns the variables that run tests on Node 24. Its compile cache shortens each of the providers' many starts. */
+async function prepareNode24(): Promise<NodeJS.ProcessEnv> {
     const release = await fetchNodeRelease(NODE_24);
-    if ("missing" in release) return countFailures(release.missing);
-    const PATH = [dirname(release.node), process.env.PATH].join(delimiter);
-    return runJest({ ...describeRun("node24", files), environment: { PATH } });
+    if ("missing" in release) throw new Error(release.missing);
+    return {
+        PATH: [dirname(release.node), process.env.PATH].join(delimiter),
+        NODE_COMPILE_CACHE: resolve("node_modules/.cache/node"),
+    };
 }
 
 function printSummary(counts: Counts): void {
