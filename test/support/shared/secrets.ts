@@ -38,12 +38,12 @@ export async function failureOf(run: Promise<unknown>): Promise<EngineError> {
 /** Every file below a folder by its path; links are not followed. */
 export function filesBelow(folder: string): ReadonlyMap<string, string> {
     return new Map(
-        readdirSync(folder, { recursive: true, withFileTypes: true })
-            .filter((entry) => entry.isFile())
-            .map((entry) => {
-                const path = join(entry.parentPath, entry.name);
-                return [path, readFileSync(path, "utf8")];
-            }),
+        // Node 24's `recursive` follows links, such as a project's to node_modules.
+        readdirSync(folder, { withFileTypes: true }).flatMap((entry): [string, string][] => {
+            const path = join(folder, entry.name);
+            if (entry.isDirectory()) return [...filesBelow(path)];
+            return entry.isFile() ? [[path, readFileSync(path, "utf8")]] : [];
+        }),
     );
 }
 
