@@ -13,6 +13,8 @@ export interface TestRun {
     /** Where the runner writes its JSON report. */
     readonly reportFile: string;
     readonly environment?: NodeJS.ProcessEnv;
+    /** Mocha leaves out the tests that have this in their title, or in a suite's. */
+    readonly excludedTag?: string;
 }
 
 /** Runs a command with node_modules/.bin on PATH. Any exit code but 0 counts as one failure. */
@@ -40,7 +42,8 @@ export function runJest(run: TestRun): Promise<Counts> {
 export function runMocha(run: TestRun): Promise<Counts> {
     const report = ["--reporter=tools/mocha/reporter.cjs", `--reporter-option=output=${run.reportFile}`];
     const workers = run.files.length > 1 ? ["--parallel", `--jobs=${run.workers}`] : [];
-    return runTests(run, ["mocha", "--forbid-only", ...workers, ...report], parseMochaCounts);
+    const filter = run.excludedTag === undefined ? [] : [`--fgrep=${run.excludedTag}`, "--invert"];
+    return runTests(run, ["mocha", "--forbid-only", ...workers, ...filter, ...report], parseMochaCounts);
 }
 
 async function runTests(

@@ -14,6 +14,8 @@ import {
     isInNpmTest,
     isInSuite,
     isMostlyWaiting,
+    isRepeatedInRehearsal,
+    REHEARSAL_TAG,
     sortLongestFirst,
     UsageError,
     type Plan,
@@ -44,7 +46,8 @@ async function runPlan(plan: Plan): Promise<Counts> {
     const tests = new Set(plan.tests);
     if (steps.includes("rehearsal")) {
         process.env.PORTCULLIS_SEED ??= String(randomInt(2 ** 31));
-        for (const path of candidates.filter(isRandom)) tests.add(path);
+        for (const path of candidates)
+            if (isRepeatedInRehearsal(path, readFileSync(path, "utf8"))) tests.add(path);
     }
     mkdirSync(REPORTS, { recursive: true });
     const unitTests = [...tests].filter(isUnitTest);
@@ -61,8 +64,9 @@ async function runPlan(plan: Plan): Promise<Counts> {
     const working = describeRun("working", sortLongestFirst(others.filter((path) => !isMostlyWaiting(path))));
     const waiting = describeRun("waiting", sortLongestFirst(others.filter(isMostlyWaiting)), 2 * CORES);
     // The waiting files stay on this Node, so that the real engine runs the package on both.
-    counts.push(...(await Promise.all([runMocha({ ...working, environment }), runMocha(waiting)])));
-    return sumCounts(counts);
+    const runs = [{ ...working, environment }, waiting];
+    const filter = steps.includes("rehearsal") ? {} : { excludedTag: REHEARSAL_TAG };
+    return sumCounts([...counts, ...(await Promise.all(runs.map((run) => runMocha({ ...run, ...filter }))))]);
 }
 
 async function buildPackage({ steps, tests }: Plan): Promise<Counts> {
@@ -78,11 +82,6 @@ function describeRun(name: string, files: readonly string[], workers = CORES): T
 
 function isUnitTest(path: string): boolean {
     return isInSuite(path, "unit");
-}
-
-/** Whether a test draws its cases from PORTCULLIS_SEED. */
-function isRandom(path: string): boolean {
-    return isInSuite(path, "explore") || /from "(fast-check|.*\/seed)"/.test(readFileSync(path, "utf8"));
 }
 
 /** Returns the variables that run tests on Node 24. Its compile cache shortens each of the providers' many starts. */

@@ -23,6 +23,9 @@ export type Step = (typeof STEPS)[number];
 const AFTER_TEST = "--after-test";
 export const MAIN_JOB = "test/e2e/outscale/main-job.test.ts";
 
+/** In a mocha test's title, marks a variation that shares its file with tests of CI. Only the rehearsal runs it. */
+export const REHEARSAL_TAG = "@rehearsal";
+
 /** The unit tests that declare every component many times. `npm test` leaves them to the check, which runs them once. */
 const SWEEPS = [
     "test/unit/components/shared/ordinary-changes.test.ts",
@@ -110,6 +113,15 @@ export function sortLongestFirst(paths: readonly string[]): readonly string[] {
 
 export function isInNpmTest(path: string): boolean {
     return (isInSuite(path, "unit") && !SWEEPS.includes(path)) || path === MAIN_JOB;
+}
+
+/** Whether the rehearsal runs a file of CI again: it has tagged variations, or draws its cases from PORTCULLIS_SEED. */
+export function isRepeatedInRehearsal(path: string, source: string): boolean {
+    return (
+        isInSuite(path, "explore") ||
+        source.includes(REHEARSAL_TAG) ||
+        /from "(fast-check|.*\/seed)"/.test(source)
+    );
 }
 
 /** Returns the first capability among the path's folders. */

@@ -131,7 +131,7 @@ describe("the fleet command", function () {
         }
     });
 
-    it("shows who would get in, and the warnings, once for the accounts that are alike", async () => {
+    it("shows who would get in, and the warnings, once for the accounts that are alike @rehearsal", async () => {
         const config = { gates: "true", backup: "192.0.2.7/24" };
         const run = start("preview", write(config, config));
         assert.equal(await run.ended(), 0, run.printed.out);

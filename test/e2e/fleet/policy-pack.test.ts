@@ -64,7 +64,7 @@ describe("the policy pack on the real engine", function () {
         return preview.report.violations;
     }
 
-    it("lets an account with certificates pass, and again when it stands", async () => {
+    it("lets an account with certificates pass, and again when it stands @rehearsal", async () => {
         const { stack } = deployment;
         const program = accountProgram();
         assert.deepEqual((await stack.preview({ program, policyPacks })).violations, []);
@@ -106,7 +106,7 @@ describe("the policy pack on the real engine", function () {
         assert.deepEqual(account.snapshot(), found, "no call was made");
     });
 
-    it("refuses an account that keeps the rule for everybody", async () => {
+    it("refuses an account that keeps the rule for everybody @rehearsal", async () => {
         const violations = await refused(accountProgram({ keepDefaultRule: true }));
         assert.match(
             violations.map(({ message }) => message).join(),
@@ -116,7 +116,7 @@ describe("the policy pack on the real engine", function () {
 
     const declaresWorld = declares(() => new outscale.ApiAccessRule("world", { ipRanges: ["0.0.0.0/0"] }));
 
-    it("refuses rules that are open together, as its configuration says", async () => {
+    it("refuses rules that are open together, as its configuration says @rehearsal", async () => {
         const config = join(deployment.directory, "policies.json");
         const halves = { broadestIpv4Prefix: 1 };
         writeFileSync(
@@ -140,7 +140,7 @@ describe("the policy pack on the real engine", function () {
         assert.deepEqual((await stack.preview(run)).violations, []);
     });
 
-    it("refuses access keys that never expire, live too long, or are in state in plain text", async () => {
+    it("refuses access keys that never expire, live too long, or are in state in plain text @rehearsal", async () => {
         const inDays = (days: number) => new Date(Date.now() + days * DAY).toISOString();
         const secret = { additionalSecretOutputs: ["secretKey"] };
         const program = declares(() => {
@@ -187,7 +187,7 @@ describe("the policy pack on the real engine", function () {
     });
 
     for (const plugin of [false, true])
-        it(`requires \`protect\` if it is told to, ${plugin ? "with" : "without"} the plugin`, async () => {
+        it(`requires \`protect\` if it is told to, ${plugin ? "with the plugin @rehearsal" : "without the plugin"}`, async () => {
             const { metadata } = await makeSamlProvider("https://sso.example.org/realms/main");
             const federation = (role: string) => ({ saml: { metadata }, roles: { [role]: {} } });
             const approvers = ["ada", "bob", "eve"].map((username) => ({
@@ -222,7 +222,7 @@ describe("the policy pack on the real engine", function () {
             }
         });
 
-    it("refuses a secret setting in plain configuration, and does not show it", async () => {
+    it("refuses a secret setting in plain configuration, and does not show it @rehearsal", async () => {
         let secretKey = "";
         const other = await openDeployment({
             program: accountProgram(),

@@ -115,7 +115,9 @@ describe("crash safety of AccountMfa on the real engine", function () {
     after(() => Promise.all(lanes.map(({ deployment }) => deployment.close())));
 
     for (const scenario of SCENARIOS) {
-        it(`keeps everyone admitted, and converges, where it interrupts ${scenario.name}`, async () => {
+        // In CI, the explorer interrupts the other changes in process.
+        const tag = scenario.target === second ? "" : " @rehearsal";
+        it(`keeps everyone admitted, and converges, where it interrupts ${scenario.name}${tag}`, async () => {
             const [lane] = lanes;
             assert.ok(lane);
             const { calls, end } = await undisturbed(lane, scenario);
@@ -136,7 +138,7 @@ describe("crash safety of AccountMfa on the real engine", function () {
         });
     }
 
-    it("lost answers in every scenario that changes the account", () => {
+    it("lost answers in every scenario that changes the account @rehearsal", () => {
         console.log(`        ${kills} kills of the real engine, ${lost} answers lost`);
         assert.ok(lost >= SCENARIOS.length - 1, `${lost} answers lost`);
     });

@@ -263,7 +263,7 @@ describe("an account that was set up by hand", function () {
         });
     });
 
-    describe("of which a rule has been adopted", () => {
+    describe("of which a rule has been adopted @rehearsal", () => {
         let adopted: Checkpoint;
 
         before(async () => {

@@ -51,7 +51,7 @@ describe("the plugin", function () {
         await findPulumi();
     });
 
-    it("takes over a stack of dynamic resources without a change, and names what changes from then on", async () => {
+    it("takes over a stack of dynamic resources without a change, and names what changes from then on @rehearsal", async () => {
         await within({ program: program({}, false) }, async ({ stack, account }) => {
             await stack.up();
             const before = account.snapshot();
@@ -79,7 +79,7 @@ describe("the plugin", function () {
         });
     });
 
-    it("names exactly what changes", async () => {
+    it("names exactly what changes @rehearsal", async () => {
         const certificate = (name: string) =>
             new pki.CertificateAuthority(name, { commonName: name }).certificatePem;
         const plain = {
@@ -164,7 +164,7 @@ describe("the plugin", function () {
         });
     });
 
-    it("constructs a component for a program in another language", async () => {
+    it("constructs a component for a program in another language @rehearsal", async () => {
         const remote: pulumi.automation.PulumiFn = () => {
             const { certificates } = new RemoteComponent("portcullis:AccountMfa", "account", {
                 clients: { operator: {}, pipeline: {} },

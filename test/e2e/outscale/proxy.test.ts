@@ -42,7 +42,7 @@ describe("an OUTSCALE account behind a proxy", function () {
         return deployment;
     }
 
-    it("is closed by the plugin", () => closeAccount(true));
+    it("is closed by the plugin @rehearsal", () => closeAccount(true));
 
     it("is closed by dynamic resources, and a refusal then says whose address the rules saw", async () => {
         const deployment = await closeAccount(false);

@@ -110,14 +110,14 @@ describe("the quickstart, kept", function () {
         assert.match(stdout, /pipeline +admitted/);
     });
 
-    it("gets back in from the backup address, even after an `up` that the line made fail", async () => {
+    it("gets back in from the backup address, even after an `up` that the line made fail @rehearsal", async () => {
         assert.notEqual((await run("npm run quickstart up")).code, 0);
         const { code, stdout, stderr } = await run(command("recover"));
         assert.equal(code, 0, stdout + stderr);
         assert.match(stdout, /refused[^]*accepted[^]*accepted/);
     });
 
-    it("leaves nothing running when it is interrupted, and goes on afterwards", async () => {
+    it("leaves nothing running when it is interrupted, and goes on afterwards @rehearsal", async () => {
         const child = spawn("sh", ["-c", "npm run quickstart up"], {
             cwd: clone,
             detached: true,

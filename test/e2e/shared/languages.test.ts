@@ -125,7 +125,7 @@ describe("in YAML", function () {
             opened = undefined;
         });
 
-        it("passes for the example of a gateway", async () => {
+        it("passes for the example of a gateway @rehearsal", async () => {
             const project = await open();
             assert.match(await project.run("pulumi", "preview"), /\+ 5 to create/);
         });
@@ -155,7 +155,7 @@ describe("in YAML", function () {
             return { project, resources };
         }
 
-        it("passes for each component, with the arguments of its reference page", async function () {
+        it("passes for each component, with the arguments of its reference page @rehearsal", async function () {
             const { project, resources } = await openWithReferenceExamples(this);
             assert.deepEqual(listChildless(await previewResources(project, resources)), []);
         });
@@ -179,7 +179,7 @@ describe("in YAML", function () {
             assert.deepEqual(listChildless(await previewResources(project, resources)), []);
         });
 
-        it("is refused if another stack lacks the output that limits a rule", async () => {
+        it("is refused if another stack lacks the output that limits a rule @rehearsal", async () => {
             const project = await open();
             await project.run("pulumi", "stack", "init", "network", "--no-select");
             const rules = { office: { ipRanges: '${network.outputs["typo"]}' } };

@@ -130,7 +130,8 @@ describe("a stack of a release", function () {
 
     // A quorum has nothing on the account.
     for (const recorded of STACKS.filter(({ name, isOnPlugin }) => name !== "quorum" && !isOnPlugin)) {
-        it(`moves to the plugin, which changes nothing on the account: ${recorded.title}`, async () => {
+        const tag = recorded.title === "readme of 38d4f59" ? "" : " @rehearsal";
+        it(`moves to the plugin, which changes nothing on the account: ${recorded.title}${tag}`, async () => {
             await within(recorded, async (deployment) => {
                 const { stack, account, home } = deployment;
                 await stack.up();
@@ -165,7 +166,7 @@ describe("a stack of a release", function () {
         });
     }
 
-    it("can be recorded, with its account and its files", async () => {
+    it("can be recorded, with its account and its files @rehearsal", async () => {
         const known = STACKS.find(({ name }) => name === "single");
         assert.ok(known);
         const recorded = { ...known, folder: mkdtempSync(join(tmpdir(), "portcullis-recorded-")) };

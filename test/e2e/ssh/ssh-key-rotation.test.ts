@@ -270,7 +270,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
     });
 });
 
-describe("rotated SSH keys that are protected, on the real engine", function () {
+describe("rotated SSH keys that are protected, on the real engine @rehearsal", function () {
     this.timeout(120_000);
     const directory = mkdtempSync(join(tmpdir(), "portcullis-ssh-protected-"));
     after(() => {

@@ -281,7 +281,7 @@ describe("the Vault example on the real engine", function () {
         });
     }
 
-    it("renews the administrator's certificate in two steps", async () => {
+    it("renews the administrator's certificate in two steps @rehearsal", async () => {
         await platform.renewAdministrator();
     });
 
@@ -303,22 +303,29 @@ describe("the Vault example on the real engine", function () {
         );
     });
 
-    it("is not destroyed whole: what unseals the nodes and what was saved stay, and it says so", async () => {
-        const guarded = async (): Promise<readonly string[]> =>
-            (await resources()).filter(({ protect }) => protect).map(({ urn }) => urn);
-        const before = await guarded();
-        const names = before.map((urn) => urn.split("::").at(-1) ?? "");
+    const guarded = async (): Promise<readonly string[]> =>
+        (await resources()).filter(({ protect }) => protect).map(({ urn }) => urn);
+    // Of what hangs together, the engine names what would have gone first.
+    const refusedFirst = ["example-vault-record", "example-vault-sign-in-access", "vault-backup-anchor"];
+
+    it("protects what unseals the nodes, what was saved, and the ways in", async () => {
+        const names = (await guarded()).map((urn) => urn.split("::").at(-1) ?? "");
         for (const name of [
             "example-vault-key",
             "example-vault-group",
             "example-vault-listener",
             "vault-backup-key",
             "vault-backup-bucket",
+            ...refusedFirst,
         ])
             assert.ok(names.includes(name), `${name} is protected`);
+    });
+
+    // This takes minutes: after a refusal, the engine walks every path through the resource's dependencies.
+    it("is not destroyed whole: what is protected stays, and it says so @rehearsal", async () => {
+        const before = await guarded();
         const { message } = await failureOf(platform.stack.destroy());
-        // Of what hangs together, the engine names what would have gone first.
-        for (const name of ["example-vault-record", "example-vault-sign-in-access", "vault-backup-anchor"])
+        for (const name of refusedFirst)
             assert.match(message, new RegExp(`::${name}" cannot be deleted\\s+because it is protected`));
         assert.deepEqual(await guarded(), before);
     });

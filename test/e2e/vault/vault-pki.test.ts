@@ -69,7 +69,7 @@ describe("VaultPki on the real engine", function () {
     /** Another secret id, and one that ends. */
     const again = { boundCidrs: ["127.0.0.1"], secretIdGeneration: 2, secretIdTtl: "90d" };
 
-    it("refuses bad arguments before anything is there", async () => {
+    it("refuses bad arguments before anything is there @rehearsal", async () => {
         const world = { boundCidrs: ["0.0.0.0/0"] };
         assert.match(
             await refused({ country: "France" }),
@@ -156,7 +156,7 @@ describe("VaultPki on the real engine", function () {
         assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 29 });
     });
 
-    it("finds what somebody changed by hand, and puts it back", async () => {
+    it("finds what somebody changed by hand, and puts it back @rehearsal", async () => {
         await api.ok("POST", "pki_private_issuer/roles/server", { allow_any_name: true, max_ttl: "26280h" });
         await api.ok("POST", "auth/approle/role/cert-manager", { token_bound_cidrs: "0.0.0.0/0" });
         const drift = await stack.preview({ ...signed(issuer), refresh: true });

@@ -23,7 +23,7 @@ describe("crash safety of AccountMfa, explored in process", function () {
         console.log(`        ${stops} stops over ${deployments.length} deployments`);
     });
 
-    it(`keeps everyone admitted over ${ORDERS} shuffled orders with crashes`, async () => {
+    it(`keeps everyone admitted over ${ORDERS} shuffled orders with crashes @rehearsal`, async () => {
         await runSeeds(ORDERS, (seed) => exploreOrder(deployments, seed));
     });
 });

@@ -26,7 +26,7 @@ describe("the rotation of SSH keys, explored in process", function () {
         console.log(`        ${calls} calls, each struck in 6 ways: ${runs} runs of the function`);
     });
 
-    it(`does so over ${STORIES} stories of random trouble`, async () => {
+    it(`does so over ${STORIES} stories of random trouble @rehearsal`, async () => {
         let runs = 0;
         await runSeeds(STORIES, async (seed) => {
             runs += (await tellRandom(seed)).runs;

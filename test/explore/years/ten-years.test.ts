@@ -15,7 +15,7 @@ describe("an OUTSCALE account over the years", function () {
         calendar.close();
     });
 
-    it("refuses nobody for ten years, lists all who get in, and is mostly quiet", async () => {
+    it("refuses nobody for ten years, lists all who get in, and is mostly quiet @rehearsal", async () => {
         const { quietShare, stateGrowth } = await liveTenYears(calendar);
         console.log(`    status was quiet on ${(100 * quietShare).toFixed(1)}% of the days`);
         console.log(`    the state is ${stateGrowth.toFixed(3)} times that of a second year`);
@@ -52,7 +52,7 @@ describe("three tiers and Vault's administrators", function () {
         life.platform.folder.close();
     });
 
-    it("refuse nobody for ten years, and list everybody who gets in", async () => {
+    it("refuse nobody for ten years, and list everybody who gets in @rehearsal", async () => {
         await life.start("outside");
         life.planEvents();
         await life.live(TEN_YEARS);
@@ -75,7 +75,7 @@ describe("three tiers and Vault's administrators", function () {
         { age: "a new root", rootAgeDays: 0, refused: [] },
         { age: "a root that ends meanwhile", rootAgeDays: 3_300, refused: ["new leaves"] },
     ])
-        it(`come back by the printed steps after 400 days of neglect, under ${age}`, async () => {
+        it(`come back by the printed steps after 400 days of neglect, under ${age} @rehearsal`, async () => {
             await life.start("VaultCluster", rootAgeDays);
             await life.neglect(400);
             const everybody = ["platform", "alice", "nodes", "server", "leaf", ...refused];

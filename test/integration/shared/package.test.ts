@@ -449,7 +449,7 @@ describe("the package", function () {
                 writeFileSync(join(project, name), text);
         });
 
-        it("in jest's default sandbox", () => {
+        it("in jest's default sandbox @rehearsal", () => {
             assert.match(run("jest", "-i", "access.test.js", "ssh.test.js"), /^Tests: +5 passed, 5 total$/m);
         });
 

@@ -33,7 +33,7 @@ for (const [product, find, nodes] of [
     ["openbao", findOpenBao, 5],
     ["vault", findVault, 3],
 ] as const) {
-    describe(`recovering a cluster of ${product}`, function () {
+    describe(`recovering a cluster of ${product}${product === "vault" ? " @rehearsal" : ""}`, function () {
         this.timeout(240_000);
         const directory = mkdtempSync(join(tmpdir(), "portcullis-recover-"));
         let agents: AgentCluster;

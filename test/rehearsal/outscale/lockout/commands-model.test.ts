@@ -13,6 +13,8 @@ import { listSeeds, SEED } from "../../../support/shared/seed";
 
 /** One for each way of serving the resources. */
 const SEQUENCES = 3;
+/** A sequence on the dynamic provider that every run repeats. */
+const FIXED_SEED = 300;
 
 const STEPS = Number(process.env.PORTCULLIS_MODEL_STEPS ?? "") || undefined;
 
@@ -26,7 +28,7 @@ describe("AccountMfa under random Pulumi commands", function () {
     });
 
     if (STEPS === undefined) {
-        for (const seed of listSeeds(SEQUENCES)) {
+        for (const seed of new Set([FIXED_SEED, ...listSeeds(SEQUENCES)])) {
             it(`keeps its promises with ${describeSequence(seed)}`, async () => {
                 const failure = await runSequence(seed, new Tally());
                 if (failure !== undefined) assert.fail(failure);

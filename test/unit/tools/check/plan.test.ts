@@ -4,6 +4,8 @@ import { expect, test } from "@jest/globals";
 import {
     createPlan,
     isMostlyWaiting,
+    isRepeatedInRehearsal,
+    REHEARSAL_TAG,
     MAIN_JOB,
     sortLongestFirst,
     UsageError,
@@ -18,6 +20,11 @@ const listPrograms = (...args: Parameters<typeof plan>) =>
 test("the check and the rehearsal together run every test file once", () => {
     const both = [...plan("check").tests, ...plan("check", "rehearsal").tests];
     expect(both.sort()).toEqual(PATHS.filter((path) => path.endsWith(".test.ts")).sort());
+});
+
+test("the rehearsal repeats a file of CI if it has a tagged variation", () => {
+    expect(isRepeatedInRehearsal(MAIN_JOB, `it("also renames ${REHEARSAL_TAG}")`)).toBe(true);
+    expect(isRepeatedInRehearsal(MAIN_JOB, 'it("deploys")')).toBe(false);
 });
 
 test("CI's two commands together are the check", () => {
