@@ -110,12 +110,11 @@ export class VaultReader {
         return dataJson === undefined ? undefined : tryParseJson(dataJson);
     }
 
-    /** Reads a path that no folder lists. Returns undefined if it is absent, but also if the token may not read it. */
-    async readIfVisible(path: string): Promise<unknown> {
-        const read = () => loadVault().generic.getSecret({ path }, this.options);
-        return (await this.callOnce(`read ${path}`, read)) === undefined
-            ? undefined
-            : this.readExisting(path);
+    /** Reads a path that no folder lists, or returns undefined. Unlike the generic function, KV's rejects a denied read. */
+    async readOptional(path: string): Promise<unknown> {
+        const read = () => loadVault().kv.getSecret({ path }, this.options);
+        const { dataJson } = resultSchema.parse((await this.callOnce(`optional ${path}`, read)) ?? {});
+        return dataJson === undefined ? undefined : tryParseJson(dataJson);
     }
 
     /** Reads the provider's namespace, however it was configured: "" for the root, undefined without an answer. */

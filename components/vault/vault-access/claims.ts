@@ -104,7 +104,7 @@ function claimMount(existing: Existing, method: Method): AccessClaim {
     const { reader } = existing;
     const { mount, type, argument } = method;
     const readTrust = async () =>
-        trustSchema.optional().parse(await reader.readIfVisible(`auth/${mount}/config`));
+        trustSchema.optional().parse(await reader.readOptional(`auth/${mount}/config`));
     return {
         what: `The auth method "${mount}"`,
         property: `${argument}.mount`,

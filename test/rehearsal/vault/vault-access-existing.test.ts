@@ -1,5 +1,6 @@
 /** VaultAccess beside a team's own auth methods and groups, on the real engine, provider, OpenBao and API server. */
 import assert from "node:assert/strict";
+import { generateKeyPairSync } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execFileSync } from "node:child_process";
@@ -104,6 +105,33 @@ describe("VaultAccess on a Vault and a cluster that a team set up", function () 
         const { token } = await api.call("POST", "auth/token/create", { policies: ["blind"] });
         assert.match(await readRefusal(stack.up(declare({}, {}, token))), /could not be looked up/);
         assert.ok(!("cluster/" in (await api.ok("GET", "sys/auth"))));
+    });
+
+    it("adopts no auth method whose configuration the token may write, but not read", async () => {
+        const createKey = () =>
+            generateKeyPairSync("ec", { namedCurve: "P-256" })
+                .publicKey.export({ type: "spki", format: "pem" })
+                .toString();
+        await api.ok("POST", "sys/auth/hidden", { type: "jwt" });
+        await api.ok("POST", "auth/hidden/config", { jwt_validation_pubkeys: [createKey()] });
+        const config = await api.ok("GET", "auth/hidden/config");
+        const policy = `path "*" { capabilities = ["create", "read", "update", "list", "sudo"] }
+            path "auth/hidden/config" { capabilities = ["create", "update"] }`;
+        await api.ok("POST", "sys/policies/acl/write-only", { policy });
+        const { token } = await api.call("POST", "auth/token/create", { policies: ["write-only"] });
+        const main = { mount: "hidden", caBundle: undefined, publicKeys: [createKey()] };
+        assert.match(
+            await readRefusal(stack.up(declare(main, { adopt: true }, token))),
+            /could not be looked up.*auth\/hidden\/config.*permission denied/,
+        );
+        assert.deepEqual(await api.ok("GET", "auth/hidden/config"), config);
+        const adopting = declare(main, { adopt: true });
+        assert.match(await readRefusal(stack.preview(adopting)), /holds a configuration/);
+
+        await api.ok("DELETE", "sys/auth/hidden");
+        await api.ok("POST", "sys/auth/hidden", { type: "jwt" });
+        assert.doesNotMatch((await stack.preview(adopting)).stdout, /could not be looked up/);
+        await api.ok("DELETE", "sys/auth/hidden");
     });
 
     it("says why discovery fails, and works after either remedy", async () => {

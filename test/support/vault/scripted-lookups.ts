@@ -27,12 +27,13 @@ export function scriptVault(given: VaultContents): { mocks: OwnMocks; asked: str
             >;
             asked.push(path);
             const data = Object.entries(contents).find(([at]) => at.toLowerCase() === path)?.[1];
+            if (data === "denied" && token.startsWith("vault:kv/"))
+                throw new Error("Code: 403. permission denied");
             if (lookup === "getSecretsList") {
-                if (data === "denied") throw new Error("Code: 403. permission denied");
                 const below = Object.keys(contents).filter((at) => at.startsWith(`${path}/`));
                 return { names: below.map((at) => at.slice(path.length + 1)) };
             }
-            // The provider reports a denied read like a missing object.
+            // The provider's other functions report a denied read like a missing object.
             if (typeof data !== "object")
                 throw new Error(`no ${lookup === "getGroup" ? "Identity Group" : "secret"} found`);
             return lookup === "getGroup" ? data : { dataJson: JSON.stringify(data) };

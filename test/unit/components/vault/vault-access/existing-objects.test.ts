@@ -92,6 +92,15 @@ test.each(["sys/auth", "identity/group/name"])("does not take a denied %s for em
     expect(vault.changed).toEqual([]);
 });
 
+test.each<[string, VaultContents]>([
+    ["an unmarked auth method", mounted("jwt-main", "jwt")],
+    ["a marked one with others' roles", { ...mounted("jwt-main", "jwt", toUrn("other")), ...THEIR_ROLE }],
+])("does not adopt %s if it may not read the configuration", async (_what, contents) => {
+    const vault = scriptVault({ ...contents, "auth/jwt-main/config": "denied" });
+    await expect(deploy(program({ adopt: true }), vault)).rejects.toThrow("could not be looked up");
+    expect(vault.changed).toEqual([]);
+});
+
 test.each([{ id: "1" }, "denied" as const])("does not reveal a secret group's name (%j)", async (group) => {
     const vault = scriptVault({ [`identity/group/name/${deriveGroupName("oidc", "Blue Team")}`]: group });
     const declare = () => {
