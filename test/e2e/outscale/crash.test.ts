@@ -134,6 +134,7 @@ describe("crash safety of AccountMfa on the real engine", function () {
             await inLanes(lanes, [losing, ...jobs]);
             kills += points.length;
             lost += answers;
+            if (scenario.target === second) assert.ok(answers > 0, "no answer was lost");
             console.log(`        ${calls.length} calls: ${points.length} kills, ${answers} answers lost`);
         });
     }
