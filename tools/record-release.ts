@@ -7,6 +7,7 @@ import { readGeneratedSchema } from "../sdk/plugin/schema";
 import { listPropertyTypes } from "../test/support/shared/releases/property-types";
 import { contract, declared, textOf } from "../test/support/shared/releases/contract";
 import { runPortcullis, startPortcullis } from "../test/support/shared/portcullis";
+import { listGateStacks, recordGateStack } from "../test/support/shared/releases/gate-stacks";
 import { recordStack } from "../test/support/shared/releases/recorded-stack";
 import { programsOf, releaseOf, releasesWith, type Release } from "../test/support/shared/releases/releases";
 import { recordStoredFormats } from "../test/support/shared/releases/stored-formats";
@@ -16,7 +17,7 @@ function copyPrograms({ folder, name: releaseName }: Release): void {
     const previous = releasesWith("programs.ts").at(-1);
     if (previous === undefined || existsSync(join(folder, "programs.ts"))) return;
     mkdirSync(folder, { recursive: true });
-    for (const fileName of ["programs.ts", "components.ts", "root.pem"]) {
+    for (const fileName of ["programs.ts", "gates.ts", "components.ts", "root.pem"]) {
         const text = readFileSync(join(previous.folder, fileName), "utf8");
         // Update the release name in the file's header comment: "written for <release> and never changed".
         writeFileSync(join(folder, fileName), text.replace(/(?<=written for ).*(?= and never)/, releaseName));
@@ -82,6 +83,10 @@ async function main(): Promise<void> {
             prepare: name === "quorum" ? prepareQuorum : undefined,
         });
         console.log(`Recorded the stack ${name}.`);
+    }
+    for (const stack of listGateStacks(release)) {
+        await recordGateStack(stack);
+        console.log(`Recorded the stack ${stack.name}.`);
     }
     await recordStoredFormats(release);
     console.log(`Everything is in ${folder}.`);

@@ -15,10 +15,11 @@ import { releasesWith } from "../../support/shared/releases/releases";
 const read = (...path: readonly string[]): unknown =>
     JSON.parse(readFileSync(join(...path), "utf8").replaceAll("TEST KEY-----", "PRIVATE KEY-----"));
 
-const filesForm = z.object({
-    session: z.object({ flags: z.array(z.string()), name: z.string(), text: z.string() }),
-    snapshot: z.object({ id: z.string(), cluster: z.string(), text: z.string() }),
-    secret: z.string(),
+/** A later release has only the entries whose format it changed. */
+const filesForm = z.strictObject({
+    session: z.object({ flags: z.array(z.string()), name: z.string(), text: z.string() }).optional(),
+    snapshot: z.object({ id: z.string(), cluster: z.string(), text: z.string() }).optional(),
+    secret: z.string().optional(),
 });
 
 describe("what a release wrote", () => {
@@ -30,30 +31,35 @@ describe("what a release wrote", () => {
     for (const { name: release, folder } of releasesWith("files.json")) {
         const { session, snapshot, secret } = filesForm.parse(read(folder, "files.json"));
 
-        it(`is a session that \`portcullis credentials\` prints without signing in: ${release}`, async () => {
-            const kept = join(directory, ".aws", "portcullis");
-            mkdirSync(kept, { recursive: true, mode: 0o700 });
-            writeFileSync(join(kept, session.name), session.text, { mode: 0o600 });
-            const { code, out, err } = await runPortcullis(["credentials", ...session.flags], { directory });
-            assert.equal(code, 0, err);
-            assert.deepEqual(JSON.parse(out), {
-                Version: 1,
-                AccessKeyId: "ACCESSKEYOFAFIXTURE0",
-                SecretAccessKey: "opens-nothing",
-                SessionToken: "opens-nothing-either",
-                Expiration: "2126-01-01T00:00:00Z",
+        if (session !== undefined)
+            it(`is a session that \`portcullis credentials\` prints without signing in: ${release}`, async () => {
+                const kept = join(directory, ".aws", "portcullis");
+                mkdirSync(kept, { recursive: true, mode: 0o700 });
+                writeFileSync(join(kept, session.name), session.text, { mode: 0o600 });
+                const { code, out, err } = await runPortcullis(["credentials", ...session.flags], {
+                    directory,
+                });
+                assert.equal(code, 0, err);
+                assert.deepEqual(JSON.parse(out), {
+                    Version: 1,
+                    AccessKeyId: "ACCESSKEYOFAFIXTURE0",
+                    SecretAccessKey: "opens-nothing",
+                    SessionToken: "opens-nothing-either",
+                    Expiration: "2126-01-01T00:00:00Z",
+                });
             });
-        });
 
-        it(`is the manifest of a snapshot, whole: ${release}`, () => {
-            const manifest = parseManifest(snapshot.text, snapshot.id, snapshot.cluster);
-            assert.deepEqual(manifest, JSON.parse(snapshot.text));
-            assert.equal(getInventorySpan(manifest)?.length, 2);
-        });
+        if (snapshot !== undefined)
+            it(`is the manifest of a snapshot, whole: ${release}`, () => {
+                const manifest = parseManifest(snapshot.text, snapshot.id, snapshot.cluster);
+                assert.deepEqual(manifest, JSON.parse(snapshot.text));
+                assert.equal(getInventorySpan(manifest)?.length, 2);
+            });
 
-        it(`is the SSH key in a rotated secret: ${release}`, () => {
-            assert.deepEqual(parseRotatedKey(secret), JSON.parse(secret));
-        });
+        if (secret !== undefined)
+            it(`is the SSH key in a rotated secret: ${release}`, () => {
+                assert.deepEqual(parseRotatedKey(secret), JSON.parse(secret));
+            });
     }
 
     for (const { name: release, folder } of releasesWith("programs/fleet.yaml")) {

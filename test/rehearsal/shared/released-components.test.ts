@@ -57,12 +57,17 @@ describe("the components of a release", function () {
             });
             assert.deepEqual([refusal, errors], [undefined, []]);
             // Each release has its own program for VaultBackup's jobs, in a ConfigMap that is named after its digest.
-            // Its service for the nodes is a new version of a secret, and Secrets Manager keeps the earlier ones.
+            // Before 0.4.0, its service for the nodes is another version of a secret, which Secrets Manager keeps.
+            const hasOtherService = ["38d4f59", "35dc2186", "0.3.0"].includes(name);
             const removed = steps.filter(
                 ({ operation, resource }) =>
                     /replace|delete/.test(operation) &&
-                    !["backup-program", "copied-program"].includes(resource.name) &&
-                    !(operation === "replace" && resource.name.endsWith("-service-version")),
+                    !["backup-program", "copied-program", "elsewhere-program"].includes(resource.name) &&
+                    !(
+                        hasOtherService &&
+                        operation === "replace" &&
+                        resource.name.endsWith("-service-version")
+                    ),
             );
             assert.deepEqual(describeSteps(removed), []);
         });

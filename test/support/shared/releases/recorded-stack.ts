@@ -1,36 +1,17 @@
 /** A stack, its account and the files that it wrote, as a release left them: recorded, and opened again on that day. */
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative } from "node:path";
-import type { Deployment as StackState, PulumiFn } from "@pulumi/pulumi/automation";
-import { z } from "zod";
+import { join } from "node:path";
+import type { PulumiFn } from "@pulumi/pulumi/automation";
 import type { OutscaleAccountOptions } from "../../../../emulators/outscale";
 import { openDeployment, pluginConfigFor, type Deployment } from "../deployment";
-import { filesBelow } from "../secrets";
+import { readRecordedClock, restoreStackRecord, writeStackRecord, type Placeholders } from "./stack-record";
 
-/** What differs from one deployment to the next, and stands in a record as: the state names the account's place, too. */
-const placesOf = ({
-    home,
-    emulator,
-}: Deployment): readonly (readonly [place: string, recorded: string])[] => [
-    [home, "/home/recorded"],
+/** The state names the account's place, too. */
+const listPlaceholders = ({ emulator }: Deployment): Placeholders => [
     [emulator.caFile, "/recorded/outscale-ca.pem"],
     [emulator.endpoint, "https://recorded.invalid/api/v1"],
 ];
-const PRELOAD = join(__dirname, "../other-time.cjs");
-/** Of a CloudHSM cluster, only the state is kept: the rest names programs of this machine, or is a lock or a key. */
-const LEFT_OUT = /\/hsm\/(cloudhsm-cli|lock|\.gitignore|[a-z]+\.key|sessions\/.*|rendezvous\/.*)$|\.lock$/;
-/** Where in the sources a resource was declared. */
-const POSITIONS = ["sourcePosition", "stackTrace"];
-
-const recordForm = z.object({
-    /** When it was made, ISO 8601. */
-    at: z.string(),
-    /** As `pulumi stack export` prints it. */
-    stack: z.custom<StackState>((value) => typeof value === "object" && value !== null),
-    /** What was below the home directory, by path there. */
-    files: z.record(z.string(), z.string()),
-});
 
 export interface RecordedStack {
     /** Given the home directory, the program's outputs. */
@@ -65,22 +46,7 @@ export async function recordStack({ accessKey, prepare, ...recorded }: Recording
         }
         // What nothing could know before its own update, the next one sees.
         await stack.up({ refresh: true });
-        const files = [...filesBelow(home)].filter(([path]) => !LEFT_OUT.test(path));
-        const record: z.infer<typeof recordForm> = {
-            at: new Date().toISOString(),
-            stack: await stack.exportState(),
-            files: Object.fromEntries(files.map(([path, text]) => [relative(home, path), text])),
-        };
-        const text = JSON.stringify(
-            record,
-            (key, value: unknown) => (POSITIONS.includes(key) ? undefined : value),
-            1,
-        );
-        const anywhere = placesOf(deployment).reduce(
-            (all, [place, name]) => all.replaceAll(place, name),
-            text,
-        );
-        writeFileSync(join(folder, "stack.json"), `${anywhere}\n`);
+        await writeStackRecord(folder, deployment, listPlaceholders(deployment));
     });
 }
 
@@ -89,32 +55,15 @@ export async function withRecordedStack(
     recorded: RecordedStack,
     work: (deployment: Deployment) => Promise<void>,
 ): Promise<void> {
-    const text = readFileSync(join(recorded.folder, "stack.json"), "utf8");
-    const offset = Date.parse(recordForm.parse(JSON.parse(text)).at) + 60_000 - Date.now();
-    const clock = (): Date => new Date(Date.now() + offset);
-    const environment = {
-        ...recorded.environment,
-        NODE_OPTIONS: `--require ${JSON.stringify(PRELOAD)}`,
-        PORTCULLIS_TEST_OFFSET: offset.toString(),
-    };
+    const { clock, environment: clockVariables } = readRecordedClock(recorded.folder);
+    const environment = { ...recorded.environment, ...clockVariables };
     // The record stays as it is.
     const scratch = mkdtempSync(join(tmpdir(), "portcullis-record-"));
     const stateFile = join(scratch, "account.json");
     copyFileSync(join(recorded.folder, "account.json"), stateFile);
     try {
         await within({ clock, stateFile }, { ...recorded, environment }, async (deployment) => {
-            const { home, stack: engine } = deployment;
-            const here = placesOf(deployment).reduce(
-                (all, [place, recorded]) => all.replaceAll(recorded, place),
-                text,
-            );
-            const { stack, files } = recordForm.parse(JSON.parse(here));
-            for (const [name, content] of Object.entries(files)) {
-                const path = join(home, name);
-                mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-                writeFileSync(path, content, { mode: 0o600 });
-            }
-            await engine.importState(stack);
+            await restoreStackRecord(recorded.folder, deployment, listPlaceholders(deployment));
             await work(deployment);
         });
     } finally {
