@@ -1,4 +1,4 @@
-/** Stacks that commit 35dc2186 deployed on the real providers, upgraded to today's package. */
+/** Stacks that releases deployed on the real providers, upgraded to today's package. */
 import assert from "node:assert/strict";
 import { mkdtempSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -20,7 +20,7 @@ import { certified, makeTiers } from "../../support/pki/tiers";
 import { changesOf, OPENING } from "../../support/shared/deployment";
 import { requireProviders } from "../../support/shared/providers";
 import { installRelease, type ReleasedPackage } from "../../support/shared/releases/released-package";
-import { foundOrSkip } from "../../support/shared/skip";
+import { foundOrSkip, type Skippable } from "../../support/shared/skip";
 import { CLUSTER, clusterArgs, tlsFiles } from "../../support/vault/cluster/cluster-arguments";
 import { carryOutRefreshes } from "../../support/vault/cluster/mock-refreshes";
 import { VaultApi } from "../../support/vault/vault-api";
@@ -30,11 +30,13 @@ import { openVault } from "../../support/vault/vault-stack";
 const listRemoved = ({ resources }: RunResult): string[] =>
     resources.filter(({ operation }) => /delete|replace/.test(operation)).map(({ urn }) => urn);
 
-describe("a Vault stack of commit 35dc2186", function () {
+describe("a Vault stack of a release", function () {
     this.timeout(900_000);
 
     const closers: (() => unknown)[] = [];
     const open = awsStacks();
+    let directory: string;
+    /** Commit 35dc2186, unless a test names another release. */
     let release: ReleasedPackage;
     let released: typeof current;
 
@@ -52,9 +54,9 @@ describe("a Vault stack of commit 35dc2186", function () {
 
     before(async function () {
         this.timeout(OPENING);
-        const directory = mkdtempSync(join(tmpdir(), "portcullis-released-"));
+        directory = mkdtempSync(join(tmpdir(), "portcullis-released-"));
         closers.push(() => rm(directory, { recursive: true, force: true }));
-        release = foundOrSkip(this, await installRelease("35dc2186", join(directory, "release")));
+        release = foundOrSkip(this, await installRelease("35dc2186", join(directory, "35dc2186")));
         // Today's classes take all arguments of the released ones.
         released = release.load("vault") as typeof current;
     });
@@ -63,9 +65,10 @@ describe("a Vault stack of commit 35dc2186", function () {
         for (const close of closers.reverse()) await close();
     });
 
-    it("keeps the resources of its VaultCluster, and replaces the nodes once", async function () {
-        const moto = foundOrSkip(this, await findMoto());
-        await requireProviders(this, "aws");
+    /** Upgrades a VaultCluster, which must keep its resources. Returns the numbers of refreshes and of new nodes. */
+    async function upgradeCluster(test: Skippable, { load, workDir }: ReleasedPackage): Promise<number[]> {
+        const moto = foundOrSkip(test, await findMoto());
+        await requireProviders(test, "aws");
         const aws = await startAwsMock(moto);
         closers.push(() => aws.end());
         const refreshes = carryOutRefreshes(aws);
@@ -80,15 +83,25 @@ describe("a Vault stack of commit 35dc2186", function () {
                 });
                 return Promise.resolve({ kmsKeyArn, tlsSecretArn, loadBalancerDnsName });
             };
-        const old = await open(program(released), { awsMock: aws, workDir: release.workDir });
+        const old = await open(program(load("vault") as typeof current), { awsMock: aws, workDir });
         const { outputs } = await old.up();
         const oldNodes = (await refreshes.instances()).map(({ id }) => id);
 
         const stack = await upgrade(old, program(current), { awsMock: aws });
         assert.deepEqual((await stack.up()).outputs, outputs);
         const newNodes = (await refreshes.instances()).filter(({ id }) => !oldNodes.includes(id));
-        assert.deepEqual([refreshes.count(), newNodes.length], [1, 5]);
         assert.deepEqual(changesOf(await stack.preview()), {});
+        return [refreshes.count(), newNodes.length];
+    }
+
+    it("keeps the resources of its VaultCluster, and replaces the nodes once", async function () {
+        assert.deepEqual(await upgradeCluster(this, release), [1, 5]);
+    });
+
+    it("keeps the nodes of a VaultCluster of 0.4.0", async function () {
+        this.timeout(OPENING);
+        const installed = foundOrSkip(this, await installRelease("0.4.0", join(directory, "0.4.0")));
+        assert.deepEqual(await upgradeCluster(this, installed), [0, 0]);
     });
 
     it("keeps its OfflineAuthority, which then gets lists, and takes them over after a lost state", async function () {
