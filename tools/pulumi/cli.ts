@@ -8,7 +8,7 @@ import { buildPulumi, BuildError } from "./install/build";
 import { installPulumi } from "./install/install";
 import { withLock } from "./lock";
 import { runProgram } from "./processes";
-import { PINNED_VERSION } from "./install/version";
+import { NEWEST_PULUMI, OLDER_PULUMI, type PulumiRelease } from "./install/version";
 
 export interface PulumiCli {
     /** The absolute path of the executable. */
@@ -31,18 +31,21 @@ interface FindOptions {
 
 /** The two ways to get a CLI. Each atomically creates `<root>/bin/pulumi`, or throws an error with the reason. */
 export interface Installers {
-    install(root: string, progress: Progress): Promise<void>;
-    build(root: string, progress: Progress): Promise<void>;
+    install(root: string, progress: Progress, release: PulumiRelease): Promise<void>;
+    build(root: string, progress: Progress, release: PulumiRelease): Promise<void>;
 }
 
 /** Thrown if there is no Pulumi CLI and none can be installed or built. */
 export class PulumiMissingError extends Error {
-    constructor(public readonly failures: readonly string[]) {
+    constructor(
+        version: string,
+        public readonly failures: readonly string[],
+    ) {
         super(
             "The Pulumi CLI is needed, but could not be obtained: " +
                 failures.join("; ") +
-                `. Install Pulumi ${PINNED_VERSION} or later (https://www.pulumi.com/docs/install), ` +
-                "or install Go 1.25 or later so that it can be built here, then run this again.",
+                `. Install Pulumi ${version} (https://www.pulumi.com/docs/install), ` +
+                "or install Go 1.26.6 or later so that it can be built here, then run this again.",
         );
         this.name = "PulumiMissingError";
     }
@@ -54,37 +57,44 @@ export function getDefaultCacheFolder(): string {
 
 /**
  * Returns the Pulumi CLI on PATH or in the cache. If there is none, installs or builds one into the cache, under a
- * lock, so that concurrent processes do the work once.
+ * lock, so that concurrent processes do the work once. PORTCULLIS_OLDER_PULUMI=1 chooses the older release, whatever is on PATH.
  * @throws PulumiMissingError if both the installation and the build fail
  */
 export async function findPulumi(options: FindOptions = {}): Promise<PulumiCli> {
     const progress = options.progress ?? silentProgress;
-    const searchPath = (options.environment ?? process.env).PATH ?? "";
+    const { PATH, PORTCULLIS_OLDER_PULUMI } = options.environment ?? process.env;
+    const release = PORTCULLIS_OLDER_PULUMI === "1" ? OLDER_PULUMI : NEWEST_PULUMI;
+    const searchPath = release === OLDER_PULUMI ? "" : (PATH ?? "");
     const commandOnPath = await findProgram("pulumi", searchPath);
     if (commandOnPath !== undefined) return inspectCli(commandOnPath, "path", searchPath);
 
-    const root = join(options.cache ?? getDefaultCacheFolder(), `v${PINNED_VERSION}`);
+    const root = join(options.cache ?? getDefaultCacheFolder(), `v${release.version}`);
     const command = join(root, "bin", "pulumi");
     if (!existsSync(command)) {
         const installers = options.installers ?? { install: installPulumi, build: buildPulumi };
         const onWait = (): void => {
             progress.step("Waiting for another process that is getting the Pulumi CLI");
         };
-        await withLock(`${root}.lock`, () => installOrBuild(root, installers, progress), onWait);
+        await withLock(`${root}.lock`, () => installOrBuild(root, release, installers, progress), onWait);
     }
     // Only the official distribution includes the language host; the Go build produces just the CLI.
     const origin = existsSync(join(dirname(command), "pulumi-language-nodejs")) ? "installed" : "built";
     return inspectCli(command, origin, searchPath);
 }
 
-async function installOrBuild(root: string, installers: Installers, progress: Progress): Promise<void> {
+async function installOrBuild(
+    root: string,
+    release: PulumiRelease,
+    installers: Installers,
+    progress: Progress,
+): Promise<void> {
     const command = join(root, "bin", "pulumi");
     // Another process may have installed the CLI while this one waited for the lock.
     if (existsSync(command)) return;
     const failures = ["no `pulumi` on PATH"];
     for (const method of ["install", "build"] as const) {
         try {
-            await installers[method](root, progress);
+            await installers[method](root, progress, release);
             return;
         } catch (error) {
             const reason = error instanceof Error ? error.message : String(error);
@@ -92,7 +102,7 @@ async function installOrBuild(root: string, installers: Installers, progress: Pr
             if (error instanceof BuildError) progress.fail(reason);
         }
     }
-    throw new PulumiMissingError(failures);
+    throw new PulumiMissingError(release.version, failures);
 }
 
 async function inspectCli(

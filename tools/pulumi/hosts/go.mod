@@ -1,4 +1,4 @@
-// Pulumi's language hosts. They do not compile with the version of Pulumi that ../cli pins. Other
+// Pulumi's language hosts. They do not compile with the version of Pulumi that ../older-cli pins. Other
 // modules have the same versions as there, so that both builds share the compiled packages.
 module pulumi-portcullis.invalid/tools/pulumi/hosts
 

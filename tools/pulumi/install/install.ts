@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import type { Progress } from "../../progress";
 import { runProgram } from "../processes";
-import { PINNED_VERSION } from "./version";
+import type { PulumiRelease } from "./version";
 
 const CONNECT_TIMEOUT_MS = 5_000;
 const INSTALL_TIMEOUT_MS = 4 * 60_000;
@@ -13,13 +13,17 @@ const INSTALL_TIMEOUT_MS = 4 * 60_000;
  * Installs Pulumi into `root` with the Automation API's `PulumiCommand.install`. The installer has no timeout, so it
  * runs in a child process that can be killed together with its descendants.
  */
-export async function installPulumi(root: string, progress: Progress): Promise<void> {
+export async function installPulumi(
+    root: string,
+    progress: Progress,
+    { version }: PulumiRelease,
+): Promise<void> {
     await checkInstallerReachable();
-    progress.step(`Installing Pulumi ${PINNED_VERSION}`);
+    progress.step(`Installing Pulumi ${version}`);
     const tempFolder = `${root}.installing`;
     rmSync(tempFolder, { recursive: true, force: true });
     mkdirSync(dirname(tempFolder), { recursive: true });
-    const args = ["-e", buildInstallScript(tempFolder)];
+    const args = ["-e", buildInstallScript(tempFolder, version)];
     const result = await runProgram(process.execPath, args, { timeoutMs: INSTALL_TIMEOUT_MS });
     if (result.code !== 0) {
         rmSync(tempFolder, { recursive: true, force: true });
@@ -30,7 +34,7 @@ export async function installPulumi(root: string, progress: Progress): Promise<v
     // An interrupted build of Pulumi from source may have left folders in `root`, which would make the rename fail.
     rmSync(root, { recursive: true, force: true });
     renameSync(tempFolder, root);
-    progress.done(`Installed Pulumi ${PINNED_VERSION}.`);
+    progress.done(`Installed Pulumi ${version}.`);
 }
 
 /** Throws within seconds if the installer cannot be downloaded. Pulumi itself would retry for minutes. */
@@ -46,13 +50,13 @@ async function checkInstallerReachable(): Promise<void> {
     }
 }
 
-function buildInstallScript(root: string): string {
+function buildInstallScript(root: string, version: string): string {
     const automation = require.resolve("@pulumi/pulumi/automation");
     // Use the same copy of semver as Pulumi's SDK.
     const semver = createRequire(automation).resolve("semver");
     return `
         const { PulumiCommand } = require(${JSON.stringify(automation)});
         const { SemVer } = require(${JSON.stringify(semver)});
-        PulumiCommand.install({ root: ${JSON.stringify(root)}, version: new SemVer("${PINNED_VERSION}") })
+        PulumiCommand.install({ root: ${JSON.stringify(root)}, version: new SemVer("${version}") })
             .catch((error) => { console.error(error.message); process.exit(1); });`;
 }

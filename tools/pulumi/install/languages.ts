@@ -6,12 +6,12 @@ import { buildGo } from "../../services/shared/go-build";
 import { ensureCached, hashFolder, type CacheResult } from "../../services/shared/program-cache";
 import { installPythonPackage, type PythonEnvironment } from "../../services/shared/python";
 import { runProgram } from "../processes";
-import { PINNED_VERSION } from "./version";
+import { OLDER_PULUMI } from "./version";
 
 type Found = { readonly path: string } | { readonly missing: string };
 
-/** The Go module that pins the CLI, and with it the generators and the SDK for Go. */
-export const CLI_MODULE = join(__dirname, "../cli");
+/** The Go module that pins the generators and the SDK for Go, at the version that the examples name. */
+export const CLI_MODULE = OLDER_PULUMI.module;
 const TIMEOUT_MS = 30 * 60_000;
 
 const HOSTS = {
@@ -31,7 +31,7 @@ export function findPackageGenerator(): Promise<Found> {
 
 export function findPythonSdk(): Promise<PythonEnvironment> {
     // Generated packages need parver.
-    return installPythonPackage("pulumi", PINNED_VERSION, { companions: ["parver==0.5"] });
+    return installPythonPackage("pulumi", OLDER_PULUMI.version, { companions: ["parver==0.5"] });
 }
 
 /** Returns a Maven repository with which the Java example compiles and runs offline. */

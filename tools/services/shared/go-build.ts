@@ -1,6 +1,10 @@
 /** Builds Go programs at the versions that a `go.mod` in this repository pins. */
 import { runProgram } from "../../pulumi/processes";
 
+/** Omits inlining and debug information, which shortens a build. Builds share compiled packages only if their flags match. */
+export const GO_COMPILER_FLAGS = "-gcflags=all=-l -dwarf=false";
+export const GO_BUILD_ENVIRONMENT = { GOFLAGS: "-mod=readonly -buildvcs=false", GOWORK: "off" };
+
 interface GoBuildOptions {
     /** The folder that contains the `go.mod`. */
     readonly folder: string;
@@ -21,8 +25,9 @@ export async function buildGo(options: GoBuildOptions): Promise<void> {
     const { folder, path, output, name, variables = [], tags = [], timeoutMs } = options;
     // -s and -w omit the symbol table and debug information.
     const linkerFlags = ["-s", "-w", ...variables.map((variable) => `-X ${variable}`)].join(" ");
-    const args = ["build", `-tags=${tags.join(",")}`, "-ldflags", linkerFlags, "-o", output, path];
-    const environment = { GOFLAGS: "-mod=readonly -buildvcs=false", GOWORK: "off" };
+    const flags = [GO_COMPILER_FLAGS, `-tags=${tags.join(",")}`, "-ldflags", linkerFlags];
+    const args = ["build", ...flags, "-o", output, path];
+    const environment = GO_BUILD_ENVIRONMENT;
     const result = await runProgram("go", args, { cwd: folder, environment, timeoutMs }).catch(() => {
         throw new Error(`building ${name} needs Go, which is not installed`);
     });

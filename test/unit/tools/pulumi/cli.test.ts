@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "@jest/globals";
 import { BuildError } from "../../../../tools/pulumi/install/build";
 import { findPulumi, PulumiMissingError, type Installers } from "../../../../tools/pulumi/cli";
-import { PINNED_VERSION } from "../../../../tools/pulumi/install/version";
+import { NEWEST_PULUMI, OLDER_PULUMI } from "../../../../tools/pulumi/install/version";
 
 let root: string;
 beforeEach(() => {
@@ -15,7 +15,7 @@ afterEach(() => {
 });
 
 /** A program that answers any command with a version. */
-function fake(folder: string, name: string, version = "v3.256.0"): string {
+function fake(folder: string, name: string, version = `v${NEWEST_PULUMI.version}`): string {
     mkdirSync(folder, { recursive: true });
     const path = join(folder, name);
     writeFileSync(path, `#!/bin/sh\necho ${version}\n`);
@@ -28,13 +28,13 @@ const unreachable = (): Promise<void> => Promise.reject(new Error("the installer
 /** Ways to a CLI that note in `calls` when they are tried. */
 function getters(calls: string[], ways: Partial<Installers> = {}): Installers {
     return {
-        async install(folder, progress) {
+        async install(folder, progress, release) {
             calls.push("install");
-            await (ways.install ?? unreachable)(folder, progress);
+            await (ways.install ?? unreachable)(folder, progress, release);
         },
-        async build(folder, progress) {
+        async build(folder, progress, release) {
             calls.push("build");
-            await ways.build?.(folder, progress);
+            await ways.build?.(folder, progress, release);
             if (ways.build) return;
             await new Promise((done) => setTimeout(done, 50));
             fake(join(folder, "bin"), "pulumi");
@@ -72,8 +72,8 @@ test("the installer comes before the build, and what it installs is complete", a
         fake(join(folder, "bin"), "pulumi-language-nodejs");
         return Promise.resolve();
     };
-    const command = join(root, "cache", "v3.256.0", "bin", "pulumi");
-    const found = { command, version: "3.256.0", origin: "installed", hasLanguageHost: true };
+    const command = join(root, "cache", `v${NEWEST_PULUMI.version}`, "bin", "pulumi");
+    const found = { command, version: NEWEST_PULUMI.version, origin: "installed", hasLanguageHost: true };
     expect(await find(calls, { install })).toEqual(found);
     expect(await find(calls)).toEqual(found);
     expect(calls).toEqual(["install"]);
@@ -85,7 +85,7 @@ test("where the installer cannot be reached the CLI is built, once, even when as
     expect(new Set(found.map(({ origin }) => origin))).toEqual(new Set(["built"]));
     expect((await find(calls)).origin).toBe("built");
     expect(calls).toEqual(["install", "build"]);
-    expect(existsSync(join(root, "cache", "v3.256.0.lock"))).toBe(false);
+    expect(existsSync(join(root, "cache", `v${NEWEST_PULUMI.version}.lock`))).toBe(false);
 });
 
 test("where every way fails, the error says what was tried and what to install", async () => {
@@ -94,7 +94,7 @@ test("where every way fails, the error says what was tried and what to install",
     await expect(failure).rejects.toBeInstanceOf(PulumiMissingError);
     await expect(failure).rejects.toThrow(
         "could not be obtained: no `pulumi` on PATH; the installer could not be reached; " +
-            "there is no `go` to build it with. Install Pulumi 3.256.0 or later",
+            `there is no \`go\` to build it with. Install Pulumi ${NEWEST_PULUMI.version}`,
     );
 });
 
@@ -106,9 +106,19 @@ test("a failed build can be tried again", async () => {
     expect((await find(calls)).origin).toBe("built");
 });
 
-test("the go.mod that the CLI is built from pins the same version", () => {
-    const goMod = readFileSync(join(__dirname, "../../../../tools/pulumi/cli/go.mod"), "utf8");
-    expect(goMod).toContain(`\tgithub.com/pulumi/pulumi/pkg/v3 v${PINNED_VERSION}\n`);
+test("the older release is installed on request, although a CLI is on PATH", async () => {
+    fake(join(root, "bin"), "pulumi");
+    const install: Installers["install"] = async (folder, _progress, { version }) => {
+        await Promise.resolve(fake(join(folder, "bin"), "pulumi", version));
+    };
+    const environment = { PATH: join(root, "bin"), PORTCULLIS_OLDER_PULUMI: "1" };
+    const found = await findPulumi({ cache: root, environment, installers: getters([], { install }) });
+    expect(found.version).toBe(OLDER_PULUMI.version);
+});
+
+test.each([NEWEST_PULUMI, OLDER_PULUMI])("a go.mod pins Pulumi $version", ({ module, version }) => {
+    const goMod = readFileSync(join(module, "go.mod"), "utf8");
+    expect(goMod).toContain(`\tgithub.com/pulumi/pulumi/pkg/v3 v${version}`);
 });
 
 test("a CLI that does not run is named", async () => {
