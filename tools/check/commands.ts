@@ -1,63 +1,93 @@
-/** Runs a tool, jest or mocha in a child process, and returns its counts. */
+/** Runs a tool, jest or mocha in a child process, and returns its counts. Its whole output goes to a log. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync, rmSync } from "node:fs";
-import { delimiter, resolve } from "node:path";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { delimiter, join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 import { formatElapsed } from "../progress";
 import { countFailures, parseJestCounts, parseMochaCounts, sumCounts, type Counts } from "./counts";
+
+export const REPORTS = join(".portcullis", "reports");
+
+/** The lines of a log that are also printed: what a file cost, the title of a failure, and the reason for a skip. */
+const PRINTED_LINE = /^== |^ *skipped: /;
+const LINES_OF_FAILED_COMMAND = 60;
+/** A server that a test left running can hold the command's output open for ever. */
+const LAST_OUTPUT_MS = 2_000;
 
 export interface TestRun {
     readonly name: string;
     readonly files: readonly string[];
     readonly workers: number;
-    /** Where the runner writes its JSON report. */
-    readonly reportFile: string;
     readonly environment?: NodeJS.ProcessEnv;
-    /** Mocha leaves out the tests that have this in their title, or in a suite's. */
-    readonly excludedTag?: string;
 }
 
-/** Runs a command with node_modules/.bin on PATH. Any exit code but 0 counts as one failure. */
+/** Runs a command with node_modules/.bin on PATH. Any exit code but 0 is one failure, with the end of the log. */
 export async function runCommand(
     name: string,
     [command = "", ...args]: readonly string[],
     environment: NodeJS.ProcessEnv = {},
 ): Promise<Counts> {
     const started = performance.now();
+    const log = getReportPath(name, "log");
+    mkdirSync(REPORTS, { recursive: true });
+    writeFileSync(log, "");
     const env = { ...process.env, ...environment };
     env.PATH = [resolve("node_modules/.bin"), env.PATH].join(delimiter);
-    const child = spawn(command, args, { stdio: ["ignore", "inherit", "inherit"], env });
+    const child = spawn(command, args, { stdio: ["ignore", "pipe", "pipe"], env });
+    const outputs = [child.stdout, child.stderr];
+    const ends = outputs.map((input) => {
+        const lines = createInterface({ input }).on("line", (line) => {
+            appendFileSync(log, `${line}\n`);
+            if (PRINTED_LINE.test(line)) console.log(line);
+        });
+        return once(lines, "close");
+    });
     await once(child, "exit");
+    await Promise.race([Promise.all(ends), sleep(LAST_OUTPUT_MS, undefined, { ref: false })]);
+    for (const output of outputs) output.destroy();
     console.log(`== ${name}: ${formatElapsed(performance.now() - started)}`);
     if (child.exitCode === 0) return countFailures();
-    return countFailures(`${name}: ${command} exited with ${String(child.exitCode ?? child.signalCode)}`);
+    const status = String(child.exitCode ?? child.signalCode);
+    const lastLines = readFileSync(log, "utf8").trimEnd().split("\n").slice(-LINES_OF_FAILED_COMMAND);
+    return countFailures(
+        [`${name}: ${command} exited with ${status}. The end of ${log}:`, ...lastLines].join("\n    "),
+    );
 }
 
 export function runJest(run: TestRun): Promise<Counts> {
-    const report = ["--json", `--outputFile=${run.reportFile}`];
+    const report = ["--json", `--outputFile=${getReportPath(run.name, "json")}`];
     const command = ["jest", `--maxWorkers=${run.workers}`, "--forceExit", ...report, "--runTestsByPath"];
     return runTests(run, command, parseJestCounts);
 }
 
 export function runMocha(run: TestRun): Promise<Counts> {
-    const report = ["--reporter=tools/mocha/reporter.cjs", `--reporter-option=output=${run.reportFile}`];
+    const output = getReportPath(run.name, "json");
+    const report = ["--reporter=tools/mocha/reporter.cjs", `--reporter-option=output=${output}`];
     const workers = run.files.length > 1 ? ["--parallel", `--jobs=${run.workers}`] : [];
-    const filter = run.excludedTag === undefined ? [] : [`--fgrep=${run.excludedTag}`, "--invert"];
-    return runTests(run, ["mocha", "--forbid-only", ...workers, ...filter, ...report], parseMochaCounts);
+    return runTests(run, ["mocha", "--forbid-only", ...workers, ...report], parseMochaCounts);
 }
 
 async function runTests(
-    { name, files, reportFile, environment }: TestRun,
+    { name, files, environment }: TestRun,
     command: readonly string[],
     parseReport: (report: unknown) => Counts,
 ): Promise<Counts> {
     if (files.length === 0) return countFailures();
+    const reportFile = getReportPath(name, "json");
     rmSync(reportFile, { force: true });
+    console.log(`== ${name}: running ${files.length} ${files.length === 1 ? "file" : "files"}`);
     const exit = await runCommand(name, [...command, ...files], environment);
-    if (!existsSync(reportFile)) return countFailures(`${name}: the runner ended without a report`);
+    if (!existsSync(reportFile))
+        return exit.failed.length > 0 ? exit : countFailures(`${name}: the runner ended without a report`);
     const counts = parseReport(JSON.parse(readFileSync(reportFile, "utf8")));
     if (counts.failed.length > 0) return counts;
     if (counts.passed + counts.skipped.length === 0) return countFailures(`${name}: no test ran`);
     // The runner can crash although no test failed.
     return sumCounts([counts, exit]);
+}
+
+function getReportPath(name: string, extension: "json" | "log"): string {
+    return join(REPORTS, `${name.replaceAll(/\W+/g, "-")}.${extension}`);
 }

@@ -1,4 +1,5 @@
 /** Counts passed, failed and skipped tests in jest's and mocha's JSON reports. */
+import { relative } from "node:path";
 import { z } from "zod";
 
 export interface Counts {
@@ -21,16 +22,17 @@ export function sumCounts(all: readonly Counts[]): Counts {
     };
 }
 
-const mochaTests = z.array(
-    z.object({ fullTitle: z.string(), err: z.object({ message: z.string().catch("") }) }),
-);
+const mochaError = z.object({ message: z.string().catch(""), stack: z.string().catch("") });
+const mochaTests = z.array(z.object({ fullTitle: z.string(), file: z.string().catch(""), err: mochaError }));
 const mochaReport = z.object({ passes: mochaTests, failures: mochaTests, pending: mochaTests });
 
 export function parseMochaCounts(report: unknown): Counts {
     const { passes, failures, pending } = mochaReport.parse(report);
     return {
         passed: passes.length,
-        failed: failures.map(({ fullTitle, err }) => formatFailure(fullTitle, err.message)),
+        failed: failures.map(({ file, fullTitle, err: { message, stack } }) =>
+            formatFailure(file, fullTitle, stack.includes(message) ? stack : `${message}\n${stack}`),
+        ),
         skipped: pending.map(({ fullTitle }) => fullTitle),
     };
 }
@@ -44,10 +46,10 @@ export function parseJestCounts(report: unknown): Counts {
     const files = jestReport.parse(report).testResults.map(({ name, message, assertionResults: tests }) => {
         const failed = tests
             .filter(({ status }) => status === "failed")
-            .map((test) => formatFailure(`${name}: ${test.fullName}`, test.failureMessages.join("\n")));
+            .map((test) => formatFailure(name, test.fullName, test.failureMessages.join("\n")));
         return {
             passed: tests.filter(({ status }) => status === "passed").length,
-            failed: failed.length === 0 && message !== "" ? [formatFailure(name, message)] : failed,
+            failed: failed.length === 0 && message !== "" ? [formatFailure(name, "", message)] : failed,
             skipped: tests
                 .filter(({ status }) => !["passed", "failed"].includes(status))
                 .map((test) => test.fullName),
@@ -56,7 +58,19 @@ export function parseJestCounts(report: unknown): Counts {
     return sumCounts(files);
 }
 
-function formatFailure(name: string, message: string): string {
-    const lines = message.split("\n").filter((line) => line.trim() !== "");
-    return [name, ...lines.slice(0, 12).map((line) => `    ${line.slice(0, 300)}`)].join("\n");
+/** Shortens the message and each of its causes, and keeps the first frames in our own files. */
+function formatFailure(file: string, title: string, stack: string): string {
+    const isFrame = (line: string): boolean => /^\s+at .*(:\d+\)?|<anonymous>\)?|index \d+\))$/.test(line);
+    const messages = stack.split(/^(?= *Caused by: )/m).flatMap((text) => {
+        const lines = text.split("\n").filter((line) => line.trim() !== "" && !isFrame(line));
+        // A program's output, such as Pulumi's, ends with its error.
+        return lines.length > 41 ? [...lines.slice(0, 15), "…", ...lines.slice(-25)] : lines;
+    });
+    const frames = stack
+        .split("\n")
+        .filter((line) => isFrame(line) && !/node_modules|node:|<anonymous>\)?$/.test(line));
+    const heading = [relative(".", file), title].filter((part) => part !== "").join(": ");
+    return [heading, ...[...messages, ...frames.slice(0, 3)].map((line) => line.slice(0, 300))].join(
+        "\n    ",
+    );
 }

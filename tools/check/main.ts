@@ -1,12 +1,12 @@
 /** Implements `npm test` and `npm run check`: sets up, runs the tools, jest and mocha, and sums their counts. */
-import { randomInt } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { availableParallelism, constants, totalmem } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { formatElapsed } from "../progress";
+import { OLDER_PULUMI } from "../pulumi/install/version";
 import { killAllDescendants, TERMINATION_SIGNALS } from "../pulumi/processes";
 import { fetchNodeRelease, NODE_24 } from "../services/shared/node-release";
-import { runCommand, runJest, runMocha, type TestRun } from "./commands";
+import { REPORTS, runCommand, runJest, runMocha, type TestRun } from "./commands";
 import { countFailures, sumCounts, type Counts } from "./counts";
 import {
     createPlan,
@@ -14,19 +14,17 @@ import {
     isInNpmTest,
     isInSuite,
     isMostlyWaiting,
-    isRepeatedInRehearsal,
-    REHEARSAL_TAG,
     sortLongestFirst,
     UsageError,
     type Plan,
 } from "./plan";
 import { selectPrograms } from "./programs";
+import { deriveSeedFromCommit, selectRepeats } from "./rehearsal";
 import { installPrograms } from "./setup";
 import { failUnlistedSkips, findSkipReason } from "./skips";
 
 /** Each core runs up to three test files with their servers, which need about 4 GiB together. */
 const CORES = Math.max(1, Math.min(availableParallelism(), Math.round(totalmem() / 4 / 1024 ** 3)));
-const REPORTS = join(".portcullis", "reports");
 const CODE_FOLDERS =
     "provider workloads components policy sdk cli emulators generated test tools bench examples";
 const TOOLS = [
@@ -36,48 +34,93 @@ const TOOLS = [
     ["imports", ["depcruise", "--config", ".dependency-cruiser.cjs", ...CODE_FOLDERS.split(" ")]],
 ] as const;
 
-async function runPlan(plan: Plan): Promise<Counts> {
-    const { steps, candidates } = plan;
+/** The unit tests start at once. Only README's program waits for the Pulumi CLI, whose first build takes minutes. */
+async function runNpmTest(plan: Plan): Promise<Counts> {
+    const installed = installPrograms(selectPrograms(plan));
+    const build = await buildPackage(plan);
+    if (build.failed.length > 0) return build;
+    const unitTests = runJest(describeRun("unit tests", plan.tests.filter(isUnitTest)));
+    const others = plan.tests.filter((path) => !isUnitTest(path));
+    const mainJob = installed.then((setup) =>
+        setup.failed.length > 0 ? setup : runMocha(describeRun("the program of README", others)),
+    );
+    return sumCounts(await Promise.all([unitTests, mainJob]));
+}
+
+async function runCheck(plan: Plan): Promise<Counts> {
+    const { steps, tests } = plan;
     const setup = sumCounts(await Promise.all([installPrograms(selectPrograms(plan)), buildPackage(plan)]));
     if (setup.failed.length > 0) return setup;
 
     const tools = TOOLS.filter(([step]) => steps.includes(step));
     const counts = await Promise.all(tools.map(([step, command]) => runCommand(step, command)));
-    const tests = new Set(plan.tests);
-    if (steps.includes("rehearsal")) {
-        process.env.PORTCULLIS_SEED ??= String(randomInt(2 ** 31));
-        for (const path of candidates)
-            if (isRepeatedInRehearsal(path, readFileSync(path, "utf8"))) tests.add(path);
-    }
-    mkdirSync(REPORTS, { recursive: true });
-    const unitTests = [...tests].filter(isUnitTest);
-    // The sweeps run only once, and Node 24 is the faster at them.
-    const onNode24 = steps.includes("node24")
-        ? candidates.filter((path) => isUnitTest(path) && (isInNpmTest(path) || tests.has(path)))
-        : [];
-    const onThisNode = unitTests.filter((path) => isInNpmTest(path) || !onNode24.includes(path));
     const environment = steps.includes("node24") ? await prepareNode24() : {};
-    counts.push(await runJest(describeRun("unit", onThisNode)));
-    counts.push(await runJest({ ...describeRun("node24", onNode24), environment }));
+    const unitTests = tests.filter(isUnitTest);
+    const sweeps = unitTests.filter((path) => !isInNpmTest(path));
+    counts.push(await runJest(describeRun("unit tests", unitTests.filter(isInNpmTest))));
+    counts.push(await runJest({ ...describeRun("sweeps", sweeps), environment }));
 
-    const others = [...tests].filter((path) => !isUnitTest(path));
-    const working = describeRun("working", sortLongestFirst(others.filter((path) => !isMostlyWaiting(path))));
-    const waiting = describeRun("waiting", sortLongestFirst(others.filter(isMostlyWaiting)), 2 * CORES);
+    const others = sortLongestFirst(tests.filter((path) => !isUnitTest(path)));
+    const working = describeRun(
+        "working tests",
+        others.filter((path) => !isMostlyWaiting(path)),
+    );
     // The waiting files stay on this Node, so that the real engine runs the package on both.
+    const waiting = describeRun("waiting tests", others.filter(isMostlyWaiting), 2 * CORES);
     const runs = [{ ...working, environment }, waiting];
-    const filter = steps.includes("rehearsal") ? {} : { excludedTag: REHEARSAL_TAG };
-    return sumCounts([...counts, ...(await Promise.all(runs.map((run) => runMocha({ ...run, ...filter }))))]);
+    return sumCounts([...counts, ...(await Promise.all(runs.map(runMocha)))]);
 }
 
-async function buildPackage({ steps, tests }: Plan): Promise<Counts> {
-    if (tests.length === 0 && !steps.includes("node24")) return countFailures();
+/** Runs one part for each capability. Each has its own setup and verdict, and a failed one does not stop the others. */
+async function runRehearsal(plan: Plan): Promise<Counts> {
+    process.env.PORTCULLIS_SEED ||= deriveSeedFromCommit();
+    const build = await buildPackage(plan);
+    if (build.failed.length > 0) return build;
+    const parts: Counts[] = [];
+    const verdicts: string[] = [];
+    for (const capability of plan.capabilities) {
+        const started = performance.now();
+        const counts = await runRehearsalPart(
+            createPlan("check", ["rehearsal", capability], plan.candidates),
+        );
+        const elapsed = formatElapsed(performance.now() - started);
+        const again =
+            counts.failed.length > 0 ? `. Run it alone: npm run check -- rehearsal ${capability}` : "";
+        parts.push(counts);
+        verdicts.push(`== rehearsal ${capability}: ${formatCounts(counts)}, in ${elapsed}${again}`);
+        if (capability !== plan.capabilities.at(-1)) console.log(verdicts.at(-1));
+    }
+    console.log(`\n${verdicts.join("\n")}`);
+    return sumCounts(parts);
+}
+
+async function runRehearsalPart(part: Plan): Promise<Counts> {
+    const setup = await installPrograms(selectPrograms(part));
+    if (setup.failed.length > 0) return setup;
+    const name = `rehearsal ${part.capabilities.join(" ")}`;
+    const { onNode24, withSeed, onOlderPulumi } = selectRepeats(part.candidates);
+    const unitTests = describeRun(`${name}, unit tests on Node 24`, onNode24);
+    const older = describeRun(
+        `${name}, Pulumi ${OLDER_PULUMI.version}`,
+        sortLongestFirst(onOlderPulumi),
+        2 * CORES,
+    );
+    return sumCounts([
+        await runJest({ ...unitTests, environment: await prepareNode24() }),
+        await runMocha(describeRun(name, sortLongestFirst([...part.tests, ...withSeed]), 2 * CORES)),
+        await runMocha({ ...older, environment: { PORTCULLIS_OLDER_PULUMI: "1" } }),
+    ]);
+}
+
+async function buildPackage({ tests }: Plan): Promise<Counts> {
+    if (tests.length === 0) return countFailures();
     // The type declarations take longer than the rest, and only the tests of packaging and pages read them.
     const needsTypes = tests.some((path) => /^test\/(integration|rehearsal)\/shared\//.test(path));
     return runCommand("build", ["node", "tools/build.mjs", ...(needsTypes ? [] : ["--quiet"])]);
 }
 
 function describeRun(name: string, files: readonly string[], workers = CORES): TestRun {
-    return { name: `${name} tests`, files, workers, reportFile: join(REPORTS, `${name}.json`) };
+    return { name, files, workers };
 }
 
 function isUnitTest(path: string): boolean {
@@ -94,15 +137,21 @@ async function prepareNode24(): Promise<NodeJS.ProcessEnv> {
     };
 }
 
+function formatCounts({ passed, failed, skipped }: Counts): string {
+    return `${passed} passed, ${failed.length} failed, ${skipped.length} skipped`;
+}
+
 function printSummary(counts: Counts): void {
     const { PORTCULLIS_NO_SKIPS: noSkips, PORTCULLIS_SEED: seed } = process.env;
-    const { passed, failed, skipped } = noSkips === "1" ? failUnlistedSkips(counts) : counts;
+    const verdict = noSkips === "1" ? failUnlistedSkips(counts) : counts;
+    const { failed, skipped } = verdict;
     for (const title of skipped)
         console.log(`skipped: ${title} (${findSkipReason(title) ?? "the reason is in its title, or above"})`);
     for (const failure of failed) console.log(`\nfailed: ${failure}`);
+    if (failed.length > 0) console.log(`\nThe whole output is in ${REPORTS}.`);
     if (seed !== undefined) console.log(`\nPORTCULLIS_SEED=${seed} repeats this run's random cases.`);
     console.log(`\nIt took ${formatElapsed(performance.now())}.`);
-    console.log(`${passed} passed, ${failed.length} failed, ${skipped.length} skipped`);
+    console.log(formatCounts(verdict));
     if (failed.length > 0) process.exitCode = 1;
 }
 
@@ -117,7 +166,9 @@ async function main([command = "", ...words]: readonly string[]): Promise<void> 
     const paths = readdirSync("test", { recursive: true, encoding: "utf8" }).map((path) =>
         join("test", path),
     );
-    printSummary(await runPlan(createPlan(command, words, paths)));
+    const plan = createPlan(command, words, paths);
+    if (command === "test") printSummary(await runNpmTest(plan));
+    else printSummary(await (plan.steps.includes("rehearsal") ? runRehearsal(plan) : runCheck(plan)));
 }
 
 main(process.argv.slice(2)).catch((error: unknown) => {

@@ -1,7 +1,7 @@
 /** Turns the words after `npm test --` and `npm run check --` into steps and test files, which are chosen by folder. */
 
 /** A test that is in no capability's folder belongs to "shared". */
-const CAPABILITIES = [
+export const CAPABILITIES = [
     "outscale",
     "pki",
     "vault",
@@ -23,9 +23,6 @@ export type Step = (typeof STEPS)[number];
 const AFTER_TEST = "--after-test";
 export const MAIN_JOB = "test/e2e/outscale/main-job.test.ts";
 
-/** In a mocha test's title, marks a variation that shares its file with tests of CI. Only the rehearsal runs it. */
-export const REHEARSAL_TAG = "@rehearsal";
-
 /** The unit tests that declare every component many times. `npm test` leaves them to the check, which runs them once. */
 const SWEEPS = [
     "test/unit/components/shared/ordinary-changes.test.ts",
@@ -38,11 +35,12 @@ const SWEEPS = [
 
 export const HELP = `npm test                     the unit tests, and README's program on the real engine
 npm run check                what CI runs: every step but the rehearsal
-npm run check -- rehearsal   the other tests, and the random ones with a new seed
+npm run check -- rehearsal   the other tests, with a verdict for each capability
 
 npm test -- vault                    that part of npm test
 npm run check -- vault               its tests with real servers too, but no lint
 npm run check -- integration vault   one step of those
+npm run check -- rehearsal vault     one part of the rehearsal
 
 Steps:         ${STEPS.join(" ")}
 Capabilities:  ${CAPABILITIES.join(" ")}
@@ -53,7 +51,7 @@ ${AFTER_TEST}   leaves out what \`npm test\` runs
 export interface Plan {
     readonly steps: readonly Step[];
     readonly capabilities: readonly Capability[];
-    /** The files to run on this process's Node. */
+    /** The files of the steps. */
     readonly tests: readonly string[];
     /** All test files of the capabilities. */
     readonly candidates: readonly string[];
@@ -83,6 +81,8 @@ export function createPlan(command: string, words: readonly string[], paths: rea
     const namedSteps = STEPS.filter((step) => words.includes(step));
     const defaultSteps = named.length > 0 ? SUITES : CI_STEPS;
     const steps = new Set<Step>(namedSteps.length > 0 ? namedSteps : defaultSteps);
+    if (steps.has("rehearsal") && namedSteps.some((step) => step !== "rehearsal" && step !== "setup"))
+        throw new UsageError("The rehearsal takes no other step. Run them one after the other.");
     const tests = candidates.filter(
         (path) => isInSuite(path, ...steps) && !(words.includes(AFTER_TEST) && isInNpmTest(path)),
     );
@@ -104,10 +104,10 @@ export function isMostlyWaiting(path: string): boolean {
     return /^test\/(integration|rehearsal)\/|-life\.test\.ts$/.test(path);
 }
 
-/** Starts the longest files first: the Vault platform, the explorers, the lives, then Vault's rehearsal. */
+/** Starts the longest files first: the Vault platforms, the explorers, the lives, then Vault's rehearsal. */
 export function sortLongestFirst(paths: readonly string[]): readonly string[] {
     const getRank = (path: string): number =>
-        ["/platform/", "/explore/", "-life.", "/rehearsal/vault/", ""].findIndex((part) =>
+        ["/platform", "/explore/", "-life.", "/rehearsal/vault/", ""].findIndex((part) =>
             path.includes(part),
         );
     return paths.toSorted((one, other) => getRank(one) - getRank(other));
@@ -115,15 +115,6 @@ export function sortLongestFirst(paths: readonly string[]): readonly string[] {
 
 export function isInNpmTest(path: string): boolean {
     return (isInSuite(path, "unit") && !SWEEPS.includes(path)) || path === MAIN_JOB;
-}
-
-/** Whether the rehearsal runs a file of CI again: it has tagged variations, or draws its cases from PORTCULLIS_SEED. */
-export function isRepeatedInRehearsal(path: string, source: string): boolean {
-    return (
-        isInSuite(path, "explore") ||
-        source.includes(REHEARSAL_TAG) ||
-        /from "(fast-check|.*\/seed)"/.test(source)
-    );
 }
 
 /** Returns the first capability among the path's folders. */

@@ -25,7 +25,7 @@ export async function installPrograms(programs: readonly Program[]): Promise<Cou
             clearTimeout(notice);
             const elapsed = performance.now() - started;
             if (reason !== undefined)
-                failures.push(`setup: ${name} is not available, so no test ran\n    ${reason}`);
+                failures.push(`setup: ${name} is not available, so its tests did not run\n    ${reason}`);
             else if (elapsed > QUIET_MS) console.log(`== setup: ${name}: ${formatElapsed(elapsed)}`);
         }
     };

@@ -1,5 +1,6 @@
 // Implements "@jest/globals" for jest-light-runner, which provides jest's API only as globals and has no timeouts.
 // This module gives every test and hook a timeout, so that a hanging test fails instead of blocking the run.
+const { includeCauses } = require("../error-causes.cjs");
 
 // Captured now, because tests may install fake timers.
 const { setTimeout, clearTimeout } = globalThis;
@@ -18,6 +19,8 @@ function withTimeout(body, timeoutMs = DEFAULT_TIMEOUT_MS) {
         });
         try {
             await Promise.race([body(...args), timeout]);
+        } catch (error) {
+            throw includeCauses(error);
         } finally {
             clearTimeout(timer);
         }

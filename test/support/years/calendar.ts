@@ -67,8 +67,7 @@ export class Calendar {
             } catch (error) {
                 const events = this.#diary.slice(-12).join("\n");
                 const context = `PORTCULLIS_SEED=${this.seed} fails on ${this.date}, after:\n${events}`;
-                // Mocha's workers do not report an error's cause.
-                throw new Error(`${context}\n${String(error)}`, { cause: error });
+                throw new Error(context, { cause: error });
             }
         }
     }

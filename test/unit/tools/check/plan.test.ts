@@ -1,16 +1,17 @@
 /** Which tests and programs each command selects. */
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "@jest/globals";
+import { parse } from "yaml";
 import {
+    CAPABILITIES,
     createPlan,
     isMostlyWaiting,
-    isRepeatedInRehearsal,
-    REHEARSAL_TAG,
     MAIN_JOB,
     sortLongestFirst,
     UsageError,
 } from "../../../../tools/check/plan";
 import { selectPrograms } from "../../../../tools/check/programs";
+import { GATE_TESTS, selectRepeats } from "../../../../tools/check/rehearsal";
 
 const PATHS = readdirSync("test", { recursive: true, encoding: "utf8" }).map((path) => `test/${path}`);
 const plan = (command: string, ...words: string[]) => createPlan(command, words, PATHS);
@@ -22,9 +23,25 @@ test("the check and the rehearsal together run every test file once", () => {
     expect(both.sort()).toEqual(PATHS.filter((path) => path.endsWith(".test.ts")).sort());
 });
 
-test("the rehearsal repeats a file of CI if it has a tagged variation", () => {
-    expect(isRepeatedInRehearsal(MAIN_JOB, `it("also renames ${REHEARSAL_TAG}")`)).toBe(true);
-    expect(isRepeatedInRehearsal(MAIN_JOB, 'it("deploys")')).toBe(false);
+test("the rehearsal's parts together are the whole, and the workflow has a job for each", () => {
+    const parts = CAPABILITIES.flatMap((capability) => plan("check", "rehearsal", capability).tests);
+    expect(parts.sort()).toEqual(plan("check", "rehearsal").tests);
+    const { jobs } = parse(readFileSync(".github/workflows/rehearsal.yml", "utf8"));
+    expect(jobs.rehearsal.strategy.matrix.capability).toEqual(CAPABILITIES);
+});
+
+test("the rehearsal repeats a file of CI only for another version, or with another seed", () => {
+    const [unit, sweep] = ["test/unit/tools/seed.test.ts", "test/unit/components/shared/defaults.test.ts"];
+    const [random, fixed] = ["test/explore/ssh/ssh-rotation.test.ts", "test/e2e/outscale/secrets.test.ts"];
+    expect(selectRepeats([unit, sweep, random, fixed, MAIN_JOB])).toEqual({
+        onNode24: [unit],
+        withSeed: [random],
+        onOlderPulumi: [MAIN_JOB],
+    });
+});
+
+test("each test that the rehearsal repeats on the older Pulumi is a file of CI", () => {
+    expect(plan("check").tests).toEqual(expect.arrayContaining([...GATE_TESTS]));
 });
 
 test("CI's two commands together are the check", () => {
@@ -43,9 +60,12 @@ test("a capability selects the files whose first capability folder it is", () =>
     expect(createPlan("check", ["rehearsal", "ssh"], paths).tests).toEqual([paths[3]]);
 });
 
-test.each([["slow"], ["explore fleet"]])("`%s` is refused, instead of passing with no test", (words) => {
-    expect(() => plan("check", ...words.split(" "))).toThrow(UsageError);
-});
+test.each([["slow"], ["explore fleet"], ["rehearsal e2e"]])(
+    "`%s` is refused, instead of passing with no test",
+    (words) => {
+        expect(() => plan("check", ...words.split(" "))).toThrow(UsageError);
+    },
+);
 
 test.each(["e2e", "--after-test"])("`npm test -- %s` names the command that takes it", (word) => {
     expect(() => plan("test", word)).toThrow(`npm run check -- ${word}`);

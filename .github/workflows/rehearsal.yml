@@ -1,0 +1,55 @@
+# Runs each part of the rehearsal, and README's two commands on each supported Node. See "CI" in CONTRIBUTING.md.
+name: Rehearsal
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  rehearsal:
+    strategy:
+      fail-fast: false
+      matrix:
+        capability: [outscale, pki, vault, kubernetes, aws, ssh, cloudhsm, fleet, shared]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          # Tests build past releases from their commits.
+          fetch-depth: 0
+      - uses: ./.github/actions/run-check
+        with:
+          command: npm ci && npm run check -- rehearsal ${{ matrix.capability }}
+          cache: ${{ matrix.capability }}
+
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-24.04, node: 20 }
+          - { os: ubuntu-24.04, node: 22 }
+          - { os: ubuntu-24.04, node: 24 }
+          - { os: macos-15, node: 24 }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci && npm run quickstart
+      - run: npm test
