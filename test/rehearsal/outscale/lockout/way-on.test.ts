@@ -19,6 +19,22 @@ import { failureOf } from "../../../support/shared/secrets";
 
 const SECOND = { authority: { ...EC, generation: 2 } };
 
+/** Decides a race between two children: the second registers after the first, without depending on it. */
+function registerInOrder(first: string, second: string): pulumi.ResourceTransformation {
+    let release = (): void => undefined;
+    const registered = new Promise<pulumi.Resource[]>((resolve) => {
+        release = () => {
+            resolve([]);
+        };
+    });
+    return ({ name, resource, props, opts }) => {
+        // The resource has no `urn` until its constructor returns.
+        if (name === first) queueMicrotask(() => void resource.urn.apply(release));
+        if (name !== second) return undefined;
+        return { props, opts: pulumi.mergeOptions(opts, { dependsOn: registered }) };
+    };
+}
+
 describeOnBothProviders("a way on", (scene) => {
     const assertClosedToAllButHolders = async (): Promise<void> => {
         const {
@@ -138,16 +154,32 @@ describeOnBothProviders("a way on", (scene) => {
         await assertClosedToAllButHolders();
     });
 
+    const targetFirstAuthority = async (order: pulumi.ResourceTransformation): Promise<string> => {
+        const target = [(await childrenOf(scene.deployment))["account-authority-1"] ?? ""];
+        const program = mfa(SECOND, { transformations: [order] });
+        const run = scene.deployment.stack.up({ program, target, targetDependents: true });
+        return (await failureOf(run)).message;
+    };
+
     it("after `--target` has left out a new generation is a whole run, on a state that is in order", async () => {
         const { stack } = scene.deployment;
-        const target = [(await childrenOf(scene.deployment))["account-authority-1"] ?? ""];
-        const run = stack.up({ program: mfa(SECOND), target, targetDependents: true });
-        // Pulumi stops first if an untargeted resource registers before the CA on which it used to depend.
-        const reason = /leaves out the new generation|Duplicate resource URN '\S+::account-authority-1'/;
-        assert.match((await failureOf(run)).message, reason);
+        const order = registerInOrder("account-authority-1", "account-authority-2");
+        assert.match(await targetFirstAuthority(order), /leaves out the new generation/);
         await repairState(stack);
         await stack.up({ program: mfa(SECOND) });
         await assertClosedToAllButHolders();
+    });
+
+    // Pulumi copies the old dependencies of an untargeted resource into the new state, and takes them for registered.
+    it('after Pulumi\'s "Duplicate resource URN" is a run without `--target`', async () => {
+        const { stack, account } = scene.deployment;
+        const before = account.snapshot();
+        const order = registerInOrder("account-client-operator", "account-authority-1");
+        assert.match(await targetFirstAuthority(order), /Duplicate resource URN '\S+::account-authority-1'/);
+        assert.deepEqual(account.snapshot(), before);
+        await stack.up({ program: mfa(SECOND) });
+        await assertClosedToAllButHolders();
+        assert.deepEqual(changesOf(await stack.preview({ program: mfa(SECOND) })), {});
     });
 
     it("after a move to another parent is the alias that the error shows", async () => {
