@@ -1,0 +1,110 @@
+/** Compares what a program declares today with its record, and says what each difference means for users. */
+import { stringify } from "yaml";
+import type { Declarations } from "./declarations";
+
+interface Difference {
+    /** The resource's type and name, then the way to the property. */
+    readonly path: readonly string[];
+    readonly released: unknown;
+    readonly today: unknown;
+}
+
+const NEW_NODES = "This replaces every user's Vault nodes.";
+/** The inputs that a node only gets when it starts. */
+const NODE_INPUTS =
+    /:LaunchTemplate \S+ inputs|:NodeRelease \S+ inputs (content|image|program)|:SecretVersion \S+-service-version inputs secretString/;
+const MAX_DIFFERENCES = 6;
+const MAX_LINES = 5;
+const MAX_WIDTH = 150;
+
+/** Returns undefined if nothing differs. */
+export function explainDifferences(released: Declarations, today: Declarations): string | undefined {
+    const differences = listDifferences({ path: [], released, today }).filter((each) => !addsSecrets(each));
+    if (differences.length === 0) return undefined;
+    const effects = [...new Set(differences.map(describeEffect))].sort(
+        (a, b) => Number(b === NEW_NODES) - Number(a === NEW_NODES),
+    );
+    const sections = effects.map((effect) => {
+        // The digests follow from the other differences, which say more.
+        const causes = differences
+            .filter((each) => describeEffect(each) === effect)
+            .sort((a, b) => Number(isDigest(a)) - Number(isDigest(b)));
+        const more = causes.length - MAX_DIFFERENCES;
+        const shown = causes.slice(0, MAX_DIFFERENCES).map(formatDifference);
+        return [effect, ...shown, ...(more > 0 ? [`  and ${more} more`] : [])].join("\n");
+    });
+    const advice =
+        "Mend the code, not the record: users have deployed it. See docs/adr/0073-an-upgrade-is-no-event.md.";
+    return [...sections, advice].join("\n\n");
+}
+
+function listDifferences(whole: Difference): readonly Difference[] {
+    const { path, released, today } = whole;
+    if (JSON.stringify(released) === JSON.stringify(today)) return [];
+    if (!hasParts(released) || !hasParts(today)) return [whole];
+    if (Array.isArray(released) && released.length !== today.length) return [whole];
+    const parts = Object.keys({ ...released, ...today }).flatMap((key) =>
+        listDifferences({ path: [...path, key], released: released[key], today: today[key] }),
+    );
+    // If no part differs, their order does.
+    return parts.length > 0 ? parts : [whole];
+}
+
+function hasParts(value: unknown): value is Readonly<Record<string, unknown>> {
+    return typeof value === "object" && value !== null;
+}
+
+/** A newer SDK of another provider may declare more of its outputs secret, whichever release of this package runs. */
+function addsSecrets({ path, released = "", today = "" }: Difference): boolean {
+    if (path[1] !== "additionalSecretOutputs") return false;
+    const split = (names: unknown): readonly string[] => String(names).match(/\w+/g) ?? [];
+    return split(released).every((name) => split(today).includes(name));
+}
+
+function isDigest({ released }: Difference): boolean {
+    return typeof released === "string" && /^[0-9a-f]{16,64}$/.test(released);
+}
+
+function describeEffect({ path, released, today }: Difference): string {
+    const [resource = "", part] = path;
+    if (NODE_INPUTS.test(path.join(" "))) return NEW_NODES;
+    if (part === undefined && released === undefined) return "This creates a resource in every user's stack.";
+    if (part === undefined && today === undefined) return "This deletes a resource from every user's stack.";
+    if (part === "parents") return "This deletes a resource of every user, and creates it under another URN.";
+    if (part === "additionalSecretOutputs") return "This puts a secret into every user's state in plaintext.";
+    if (part !== "inputs")
+        return "This changes what Pulumi may delete, replace or overwrite in every user's stack.";
+    if (resource.startsWith("aws:"))
+        return "This updates or replaces a resource in every user's AWS account.";
+    if (resource.startsWith("kubernetes:"))
+        return "This updates or replaces an object in every user's Kubernetes cluster.";
+    if (/^vault:|:VaultInitialization /.test(resource))
+        return "This changes the configuration of every user's Vault.";
+    return "This shows as a change in every user's preview.";
+}
+
+/** Shows the lines from the first to the last that differ. */
+function formatDifference({ path: [resource = "", ...property], released, today }: Difference): string {
+    const [before, after] = [toLines(released), toLines(today)];
+    while (before.length > 0 && before[0] === after[0]) for (const lines of [before, after]) lines.shift();
+    while (before.length > 0 && before.at(-1) === after.at(-1))
+        for (const lines of [before, after]) lines.pop();
+    const column = Array.from(before[0] ?? "").findIndex(
+        (character, index) => character !== after[0]?.[index],
+    );
+    const shorten = (line: string): string => {
+        const start = line.length > MAX_WIDTH && column > MAX_WIDTH / 2 ? column - MAX_WIDTH / 2 : 0;
+        const end = start + MAX_WIDTH;
+        return `${start > 0 ? "…" : ""}${line.slice(start, end)}${line.length > end ? "…" : ""}`;
+    };
+    const show = (sign: string, lines: readonly string[]): readonly string[] => [
+        ...lines.slice(0, MAX_LINES).map((line) => `    ${sign} ${shorten(line)}`),
+        ...(lines.length > MAX_LINES ? [`    ${sign} …`] : []),
+    ];
+    const heading = property.length === 0 ? resource : `${resource}: ${property.join(" > ")}`;
+    return [`  ${heading}`, ...show("-", before), ...show("+", after)].join("\n");
+}
+
+function toLines(value: unknown): string[] {
+    return value === undefined ? [] : stringify(value, { lineWidth: 0 }).trimEnd().split("\n");
+}
