@@ -5,6 +5,7 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
 import { parse, stringify } from "yaml";
+import { parseResourceName } from "../../../provider/engine/exported-state";
 import {
     openDeployment,
     OPENING,
@@ -40,11 +41,11 @@ describe("a program in another language", function () {
     after(() => deployment?.close());
 
     /** An inline program needs no language host, whatever the project says. */
-    function stackIn(runtime: string, program: () => unknown): Deployment["stack"] {
+    function stackIn(runtime: string, program: () => unknown, resources?: object): Deployment["stack"] {
         assert.ok(deployment);
         const file = join(deployment.directory, "project", "Pulumi.yaml");
         const project: unknown = parse(readFileSync(file, "utf8"));
-        writeFileSync(file, stringify(Object.assign({}, project, { runtime })));
+        writeFileSync(file, stringify(Object.assign({}, project, { runtime, resources })));
         declare = program;
         return deployment.stack;
     }
@@ -81,6 +82,21 @@ describe("a program in another language", function () {
         );
         assert.match(message, /subnet_ids\[0\]: Invalid subnet ID/);
         assert.doesNotMatch(message, /subnetIds[[:]|dist\/components/);
+    });
+
+    it("is refused for an empty entry in Pulumi.yaml, which the host for YAML drops", async () => {
+        const properties = { clients: { operator: {}, pipeline: null } };
+        const message = await refusalIn("yaml", () => account({ clients: { operator: ec } }), {
+            account: { type: "portcullis:AccountMfa", properties },
+        });
+        assert.match(message, /clients\["pipeline"\]: This entry has no value/);
+    });
+
+    it("declares nothing of a component until the certificates are signed", async () => {
+        const stack = stackIn("python", () => account({ clients: { operator: ec }, whenSigned: "requests" }));
+        const { resources } = await stack.preview();
+        const names = resources.map(({ urn }) => parseResourceName(urn));
+        assert.deepEqual([...new Set(names.filter((name) => name.startsWith("account")))], ["account"]);
     });
 
     it("deploys with outputs within arguments, keeps their secrecy and sources, and is warned in its spelling", async () => {

@@ -45,6 +45,25 @@ function addComponent(
     state.deployment.resources.push({ urn, type: `portcullis:index:${type}`, outputs });
 }
 
+test("a change of roots needs attention until the record from before it is deleted", () => {
+    const state = readReleasedState("readme");
+    addComponent(state, "OfflineAuthority", "pki");
+    const parent = findEntry(state, "pki").urn;
+    const type = "portcullis:pki:TrustRecord";
+    const addRecord = (name: string): number => {
+        const record = {
+            urn: `urn:pulumi:test::gatehouse::${type}::${name}`,
+            type,
+            parent,
+            custom: true,
+            outputs: {},
+        };
+        state.deployment.resources.push(record);
+        return assess(state).findings.filter(({ text }) => text.includes("change of roots")).length;
+    };
+    expect([addRecord("before"), addRecord("after")]).toEqual([0, 1]);
+});
+
 describe("a first deployment that failed", () => {
     const keepOnly = (keeps: (entry: { type: string; urn: string }) => boolean): StackExport => {
         const state = readReleasedState("readme");

@@ -77,6 +77,20 @@ test("with --cache keyring, uses a plain session only after encrypting it", asyn
     expect(readAllFiles()).not.toContain(SECRET);
 });
 
+test("reads and forgets a session that released versions put into the keyring itself", async () => {
+    const { session } = open("file");
+    await session.save(CREDENTIALS);
+    const [name = ""] = readdirSync(folder);
+    const whole = readAllFiles();
+    keyring.set(`aws session ${name.replace(".json", "")}`, whole);
+    const { for: key, expiration } = JSON.parse(whole) as Record<string, string>;
+    writeFileSync(join(folder, name), JSON.stringify({ for: key, expiration, place: "keyring" }));
+
+    expect(await session.read()).toEqual(CREDENTIALS);
+    await runForget(parseFlags([]));
+    expect([keyring.size, readAllFiles()]).toEqual([0, ""]);
+});
+
 test("forget removes one provider's secrets, or all, and no file of anybody else", async () => {
     for (const host of ["one.example.org", "two.example.org"]) {
         await open(undefined, `https://${host}`).session.save(CREDENTIALS);
