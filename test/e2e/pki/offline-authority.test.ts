@@ -237,7 +237,7 @@ describe("OfflineAuthority on the real engine", function () {
         assert.deepEqual(changesOf(await stack.preview({ program: program(signed) })), {});
     });
 
-    it("keeps the certificate in use and its key while a new request waits for its signature @rehearsal", async () => {
+    it("keeps the certificate in use and its key while a new request waits for its signature", async () => {
         const renewed: Partial<OfflineAuthorityArgs> = {
             server: { dnsNames: ["vault.example.org", "vault-2.example.org"], generation: 2 },
         };

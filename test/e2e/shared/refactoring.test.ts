@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
-import * as pulumi from "@pulumi/pulumi";
 import { before, describe, it } from "mocha";
 import { formatPreviewComment } from "../../../cli/fleet/preview-comment";
 import { assessStack } from "../../../cli/status/assess";
@@ -12,74 +11,16 @@ import { parseStateDetails } from "../../../provider/engine/exported-state";
 import { FederatedCredentials } from "../../../sdk/aws";
 import type { EngineStack } from "../../../tools/pulumi/engine";
 import { awsStacks } from "../../support/aws/aws-stacks";
-import { createPlace, enterPlace, refactor, type AliasStyle } from "../../support/shared/components/places";
-import { changesOf, skipWherePlain } from "../../support/shared/deployment";
-import { RemoteComponent } from "../../support/shared/languages/examples";
+import {
+    oidc,
+    testRefactoredWrapper,
+    toRole,
+    toRun,
+} from "../../support/shared/components/refactored-wrapper";
+import { skipWherePlain } from "../../support/shared/deployment";
 import { failureOf } from "../../support/shared/secrets";
 
-const oidc = { issuer: "https://sso.example.org", clientIds: ["aws"] };
-const toRole = <Subject>(subject: Subject, label = "read") => ({
-    subjects: [subject],
-    managedPolicies: { [label]: "arn:aws:iam::aws:policy/ReadOnlyAccess" },
-});
-const toRun = (declare: () => unknown) => ({
-    outputs: false,
-    program: () => Promise.resolve(void declare()),
-});
-
-for (const isPlugin of [false, true]) {
-    describe(`a refactored wrapper, ${isPlugin ? "through the plugin" : "with the dynamic provider"}`, function () {
-        this.timeout(240_000);
-        const open = awsStacks();
-        let stack: EngineStack;
-        let deployed = createPlace(1, "-sso");
-        const run = (subject: string, place = deployed, style?: AliasStyle, label?: string) =>
-            toRun(() => {
-                const [name, opts] = enterPlace(place, deployed, style);
-                if (!isPlugin)
-                    return new FederatedCredentials(
-                        name,
-                        { oidc, roles: { admin: toRole(subject, label) } },
-                        opts,
-                    );
-                const roles = { admin: toRole(pulumi.secret(subject), label) };
-                return new RemoteComponent("portcullis:FederatedCredentials", name, { oidc, roles }, opts);
-            });
-
-        before(async function () {
-            skipWherePlain(this);
-            stack = await open(run("lovelace").program);
-            await stack.up({ outputs: false });
-        });
-
-        // Only the new wrapper is created, and only the record has the component's name.
-        for (const [kind, style, changes] of [
-            ["new type", "transform", {}],
-            ["new parent", "option", { create: 1 }],
-        ] as const) {
-            it(`hides no lock-out, and changes nothing even with a renamed label: ${kind} by ${style}`, async () => {
-                const place = refactor(deployed, kind, 0);
-                const { message } = await failureOf(stack.preview(run("typo", place, style)));
-                assert.match(message, /lock out everybody/);
-                assert.equal(/lovelace|typo/.test(message), !isPlugin, message);
-                assert.deepEqual(changesOf(await stack.up(run("lovelace", place, style, style))), changes);
-                deployed = place;
-            });
-        }
-
-        it("hides no lock-out by a rename, also once a refused update has renamed only the parents", async () => {
-            const place = refactor(deployed, "rename", deployed.wrappers.length - 1);
-            for (const attempt of ["first", "second"])
-                assert.match(
-                    (await failureOf(stack.up(run("typo", place)))).message,
-                    /lock out everybody/,
-                    attempt,
-                );
-            assert.deepEqual(changesOf(await stack.up(run("lovelace", place))), { update: 1 });
-            assert.equal(JSON.stringify(await stack.exportState()).includes("lovelace"), !isPlugin);
-        });
-    });
-}
+testRefactoredWrapper({ isPlugin: false });
 
 describe("a stack on a backend with the old layout", function () {
     this.timeout(240_000);

@@ -1,4 +1,5 @@
 /** What the explorer goes through: every call stopped in each way, and shuffled orders, each named by its seed. */
+import assert from "node:assert/strict";
 import { seeded } from "../../support/shared/random";
 import { nameFailure } from "../shared/runs";
 import { countCalls, explore, prepare, type Prepared } from "./run";
@@ -14,7 +15,7 @@ export async function preparedAll(): Promise<readonly Prepared[]> {
 }
 
 /** Stops the deployment at every call, and returns the number of runs. */
-export async function exploreStops(point: Prepared, mode: CrashMode): Promise<number> {
+async function exploreStops(point: Prepared, mode: CrashMode): Promise<number> {
     const calls = await countCalls(point);
     for (let at = 1; at <= calls; at += 1) {
         const crashes = [{ at, mode }];
@@ -23,6 +24,14 @@ export async function exploreStops(point: Prepared, mode: CrashMode): Promise<nu
         );
     }
     return calls;
+}
+
+/** Stops each of the deployments at every call. */
+export async function exploreAllStops(deployments: readonly Prepared[], mode: CrashMode): Promise<void> {
+    let stops = 0;
+    for (const deployment of deployments) stops += await exploreStops(deployment, mode);
+    assert.ok(stops > 300, `only ${stops} stops`);
+    console.log(`        ${stops} stops over ${deployments.length} deployments`);
 }
 
 /** Runs one deployment, with an order and crashes that the seed decides. */

@@ -1,10 +1,7 @@
-/** The example's workflow as it stands: what it may do, what it uses, and that GitHub would take it. */
+/** The example's workflow as it stands: what it may do, and what it uses. */
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { before, describe, it } from "mocha";
-import { findActionlint } from "../../../tools/services/shared/actionlint";
-import { readWorkflow, WORKFLOW } from "../../support/fleet/workflow";
-import { foundOrSkip } from "../../support/shared/skip";
+import { describe, it } from "mocha";
+import { readWorkflow } from "../../support/fleet/workflow";
 
 describe("the workflow for pull requests", () => {
     const workflow = readWorkflow();
@@ -68,22 +65,5 @@ describe("the workflow for pull requests", () => {
             "cancel-in-progress": true,
         });
         assert.equal(workflow.defaults.run.shell, "bash");
-    });
-
-    describe("by actionlint", function () {
-        let actionlint: string;
-
-        before(async function () {
-            this.timeout(20 * 60_000);
-            actionlint = foundOrSkip(this, await findActionlint()).path;
-        });
-
-        it("has no fault, and neither have the scheduled workflow and this repository's own", () => {
-            const others = ["examples/status/.github/workflows/status.yml", ".github/workflows/check.yml"];
-            const { stdout, stderr, status } = spawnSync(actionlint, ["-no-color", WORKFLOW, ...others], {
-                encoding: "utf8",
-            });
-            assert.deepEqual([stdout, stderr, status], ["", "", 0]);
-        });
     });
 });

@@ -3,28 +3,20 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { after, before, describe, it } from "mocha";
-import { checkSignedCertificates } from "../../../provider/pki/offline/check-signed";
+import { describe, it } from "mocha";
 import { encodePem } from "../../../provider/pki/x509/pem";
-import { fetchDebianPackages, findPackagedFile } from "../../../tools/services/shared/debian";
-import {
-    BUILDING_VERIFIERS,
-    findVerifiers,
-    verifyWithOpenSsl,
-    type Verifiers,
-} from "../../oracles/pki/verifiers";
+import { BUILDING_VERIFIERS, type Verifiers } from "../../oracles/pki/verifiers";
 import {
     packChain,
     PSS,
     RSA_KEY,
-    signWithCfssl,
     signWithKeytool,
     signWithOpenSsl,
     signWithStep,
     type Profile,
 } from "../../support/pki/company-authorities";
-import { EC, openOperator, YES, type Operator } from "../../support/pki/signing";
-import { foundOrSkip } from "../../support/shared/skip";
+import { useCompanyVerdicts } from "../../support/pki/company-verdicts";
+import { EC, YES, type Operator } from "../../support/pki/signing";
 
 const having = (extensions: Profile["extensions"]): Profile => ({ extensions });
 const pathLength = (length: number) => having({ basicConstraints: `critical,CA:TRUE,pathlen:${length}` });
@@ -103,59 +95,7 @@ describe("a company's authorities", function () {
     this.timeout(BUILDING_VERIFIERS);
     let operator: Operator;
     let verifiers: Verifiers;
-
-    before(async function () {
-        operator = openOperator();
-        verifiers = foundOrSkip(this, await findVerifiers());
-        operator.request("issuer", "/O=Example/CN=Vault issuer", EC);
-        operator.request("leaf", "/O=Example/CN=A leaf", EC);
-        operator.write("leaf.ext", "subjectAltName=DNS:shop.apps.example.org\n");
-    });
-    after(() => {
-        operator.close();
-    });
-
-    const check = (issuer: string, root: string, intermediate?: string) =>
-        checkSignedCertificates(
-            [
-                {
-                    tier: "issuer",
-                    property: "issuer",
-                    pem: issuer,
-                    requests: [operator.read("issuer.csr")],
-                    issuesFor: ["apps.example.org"],
-                },
-                { tier: "root", property: "root", pem: root },
-                ...(intermediate === undefined
-                    ? []
-                    : [{ tier: "intermediate", property: "intermediate", pem: intermediate } as const]),
-            ],
-            new Date(),
-        );
-
-    async function assertVerdict(chain: readonly string[], isAccepted: boolean): Promise<void> {
-        const [authorities, roots] = [chain.slice(0, -1).join(""), chain.at(-1) ?? ""];
-        operator.write("issuer.pem", authorities);
-        const leaf = operator.openssl(
-            ..."x509 -req -in leaf.csr -CA issuer.pem -CAkey issuer.plain -extfile leaf.ext".split(" "),
-        );
-        const presented = { roots, chain: leaf + authorities };
-        const verdicts = [await verifyWithOpenSsl(presented), await verifiers.go(presented)];
-        assert.equal(
-            verdicts.every((verdict) => verdict === "valid"),
-            isAccepted,
-            verdicts.join("\n"),
-        );
-        const { problems, warnings } = check(authorities, roots);
-        assert.equal(problems.length === 0, isAccepted, JSON.stringify(problems));
-        if (!isAccepted) return;
-        const strict = await verifiers.openssl(presented, "-auth_level", "2");
-        assert.equal(
-            warnings.some(({ problem }) => problem.includes("Strict clients")),
-            strict !== "valid",
-            strict,
-        );
-    }
+    const { check, assertVerdict } = useCompanyVerdicts((...opened) => ([operator, verifiers] = opened));
 
     for (const [name, profiles] of Object.entries({ ...ACCEPTED, ...NOT_STRICT }))
         it(`are accepted with ${name}`, () => assertVerdict(signWithOpenSsl(operator, profiles), true));
@@ -200,11 +140,6 @@ describe("a company's authorities", function () {
     it("are accepted from step-ca's library", () =>
         assertVerdict(signWithStep(operator, verifiers.goProgram), true));
     it("are accepted from keytool", () => assertVerdict(signWithKeytool(operator), true));
-    it("are accepted from cfssl", async function () {
-        const { folders } = foundOrSkip(this, await fetchDebianPackages(["golang-cfssl"]));
-        await assertVerdict(signWithCfssl(operator, findPackagedFile(folders, "bin/cfssl") ?? "cfssl"), true);
-    });
-
     it("may have the root as the intermediate too, in two tiers", () => {
         const [issuer = "", root = ""] = signWithOpenSsl(operator, [{}, {}]);
         const { problems, certificates } = check(issuer, root, root);

@@ -3,63 +3,36 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import {
     copyFileSync,
-    cpSync,
-    existsSync,
-    mkdirSync,
     mkdtempSync,
     readdirSync,
     readFileSync,
     rmSync,
     statSync,
-    symlinkSync,
     writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { after, before, describe, it } from "mocha";
-import { parse } from "yaml";
 import { z } from "zod";
 import { HOLDER_A } from "../../support/pki/pgp-keys";
 import { CLUSTER_ARGS, GATEWAY_ARGS, PKI_ARGS } from "../../support/shared/components/component-arguments";
-import { TEMPLATE } from "../../support/shared/installed-project";
-import { checkExamplesIn, EXAMPLES } from "../../support/shared/sdk/examples";
-import { MANUAL, readWrittenText } from "../../support/shared/pages";
-import { readExample } from "../../support/vault/snapshot/backup-pages";
-
-const pack = z.object({ filename: z.string(), files: z.array(z.object({ path: z.string() })) });
-/** What `npm pack --json` prints: a list in npm 10 and 11, and an object by package names from 12 on. */
-const packed = z.union([
-    z.array(pack),
-    z.record(z.string(), pack).transform((packs) => Object.values(packs)),
-]);
-
-/** Libraries that their licences, or what they contain, keep out of the bundles. */
-const UNBUNDLED = ["node-html-parser", "openpgp", "tough-cookie"];
+import {
+    installPackedPackage,
+    UNBUNDLED,
+    useUnitTestExamples,
+} from "../../support/shared/sdk/packed-package";
 
 /** Stands for the engine in a script. */
 const MOCKS =
     'require("@pulumi/pulumi").runtime.setMocks({ newResource: ({ name }) => ({ id: name, state: {} }), call: () => ({}) });';
 
 describe("the package", function () {
-    // The types of AWS's provider alone take a busy machine a minute.
     this.timeout(300_000);
     const folder = mkdtempSync(join(tmpdir(), "portcullis-package-"));
     let files: readonly string[] = [];
 
     before(() => {
-        // The declarations take longest, and a quickstart's build leaves them out.
-        if (!existsSync("dist/sdk/index.d.ts")) execFileSync("node", ["tools/build.mjs"]);
-        const args = ["pack", "--json", "--ignore-scripts", "--pack-destination", folder];
-        const [found] = packed.parse(JSON.parse(execFileSync("npm", args, { encoding: "utf8" })));
-        assert.ok(found);
-        files = found.files.map(({ path }) => path);
-        const installed = join(folder, "node_modules/pulumi-portcullis");
-        mkdirSync(installed, { recursive: true });
-        execFileSync("tar", ["-xzf", join(folder, found.filename), "-C", installed, "--strip-components=1"]);
-        // What a package manager puts beside it of what is used here; other libraries are in its dist/vendor/.
-        for (const name of ["@pulumi", "@types", ...UNBUNDLED]) {
-            symlinkSync(resolve("node_modules", name), join(folder, "node_modules", name));
-        }
+        files = installPackedPackage(folder);
     });
 
     after(() => {
@@ -292,40 +265,6 @@ describe("the package", function () {
         });
     }
 
-    it("compiles and runs a backup to an existing bucket where @pulumi/aws is not installed, also as the plugin", () => {
-        const project = mkdtempSync(join(tmpdir(), "portcullis-without-aws-"));
-        const run = (program: string, ...args: string[]): string => {
-            const { stdout, stderr, status } = spawnSync(program, args, { cwd: project, encoding: "utf8" });
-            assert.equal(status, 0, stdout + stderr);
-            return stdout;
-        };
-        try {
-            const installed = "node_modules/pulumi-portcullis";
-            cpSync(join(folder, installed), join(project, installed), { recursive: true });
-            mkdirSync(join(project, "node_modules/@pulumi"));
-            for (const name of ["@pulumi/pulumi", "@pulumi/kubernetes", "@types", ...UNBUNDLED])
-                symlinkSync(resolve("node_modules", name), join(project, "node_modules", name));
-            const page = "docs/start/snapshots.md";
-            const [, source = ""] =
-                [...readFileSync(page, "utf8").matchAll(/^```ts\n([^]*?)^```$/gm)][1] ?? [];
-            writeFileSync(join(project, "index.ts"), source);
-            const flags = "--strict --module node16 --target ES2022 --types node --skipDefaultLibCheck";
-            run(resolve("node_modules/.bin/tsc"), ...flags.split(" "), "index.ts");
-            const script = `
-                require("node:assert").throws(() => require.resolve("@pulumi/aws"));
-                const { constructComponent } = require("./${installed}/dist/sdk/plugin/construct");
-                const { VaultBackup } = require("pulumi-portcullis/kubernetes");
-                const inputs = { args: ${JSON.stringify(readExample(page, "", 1))}, dependsOn: [], secretTexts: new Map() };
-                require("pulumi-portcullis/testing").deploy(() => {
-                    require("./index");
-                    constructComponent(VaultBackup, "plugin", inputs, {});
-                }).then(({ resources }) => console.log(resources.filter(({ type }) => type.endsWith("CronJob")).length));`;
-            assert.equal(run("node", "-e", script), "4\n");
-        } finally {
-            rmSync(project, { recursive: true, force: true });
-        }
-    });
-
     it("needs @pulumi/policy for policy packs alone", () => {
         const build = join(folder, "node_modules/pulumi-portcullis/dist");
         const others = files
@@ -338,117 +277,9 @@ describe("the package", function () {
         for (const path of others) assert.doesNotMatch(readFileSync(path, "utf8"), /"@pulumi\/policy"/, path);
     });
 
-    it("type-checks in a strict program and in those of README and pages, and refuses a wrong argument", () => {
-        const options = {
-            strict: true,
-            noEmit: true,
-            module: "node16",
-            moduleResolution: "node16",
-            target: "ES2022",
-            types: ["node"],
-            skipDefaultLibCheck: true,
-        };
-        writeFileSync(
-            join(folder, "tsconfig.json"),
-            JSON.stringify({ compilerOptions: options, include: ["*.ts"] }),
-        );
-        writeFileSync(
-            join(folder, "program.ts"),
-            [
-                'import * as pulumi from "@pulumi/pulumi";',
-                'import { AccountMfa, outscale } from "pulumi-portcullis";',
-                'const mfa = new AccountMfa("a", { clients: { operator: {} }, protect: [{ client: "operator" }] });',
-                "export const ids: pulumi.Output<string[]> = mfa.caIds;",
-                'new outscale.ApiAccessRule("r", { ipRanges: [pulumi.output("192.0.2.1")] });',
-                "// @ts-expect-error a rule takes no such argument",
-                'new outscale.ApiAccessRule("r", { addresses: [] });',
-                "// @ts-expect-error clients are required",
-                'new AccountMfa("b", {});',
-            ].join("\n"),
-        );
-        const pages = ["README.md", ...MANUAL].map(readWrittenText);
-        // A block that starts with a file's name belongs to a project, which another test compiles.
-        const programs = pages.flatMap((page) =>
-            [...page.matchAll(/^```ts\n(?!\/\/ \S+\.ts\n)([^]*?)^```$/gm)].map(([, text = ""]) => text),
-        );
-        assert.ok(programs.length > 20);
-        // The declarations of @pulumi/policy do not stand a check of their own (1.21): theirs is left out there alone.
-        const packs = join(folder, "packs");
-        mkdirSync(packs);
-        const packOptions = { ...options, skipLibCheck: true };
-        writeFileSync(
-            join(packs, "tsconfig.json"),
-            JSON.stringify({ compilerOptions: packOptions, include: ["*.ts"] }),
-        );
-        programs.forEach((text, index) => {
-            const place = text.includes('"@pulumi/policy"') ? packs : folder;
-            writeFileSync(join(place, `page-${index}.ts`), text);
-        });
-        assert.equal(readdirSync(packs).length, 2);
-        for (const project of [folder, packs]) {
-            const { stdout, status } = spawnSync(resolve("node_modules/.bin/tsc"), ["-p", project], {
-                encoding: "utf8",
-            });
-            assert.equal(stdout, "");
-            assert.equal(status, 0);
-        }
-    });
-
-    it("has types for every subpath in a project made by Pulumi's former template, which resolves modules the old way @rehearsal", () => {
-        const project = join(folder, "template");
-        mkdirSync(project);
-        const compilerOptions = {
-            strict: true,
-            noEmit: true,
-            target: "es2020",
-            module: "commonjs",
-            moduleResolution: "node",
-            types: ["node"],
-            skipDefaultLibCheck: true,
-        };
-        writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions }));
-        const subpaths = ["aws", "cloudhsm", "fleet", "kubernetes", "runtime", "testing", "vault"];
-        writeFileSync(
-            join(project, "index.ts"),
-            subpaths.map((path) => `export * as ${path} from "pulumi-portcullis/${path}";\n`).join(""),
-        );
-        const { stdout } = spawnSync(resolve("node_modules/.bin/tsc"), ["-p", project], { encoding: "utf8" });
-        assert.equal(stdout, "");
-    });
-
-    it("has examples that need no loader, and that the SDK's ts-node accepts in Pulumi's template @rehearsal", async () => {
-        for (const path of EXAMPLES.map((name) => `examples/${name}/Pulumi.yaml`).filter(existsSync)) {
-            const { runtime } = z.object({ runtime: z.unknown() }).parse(parse(readFileSync(path, "utf8")));
-            assert.equal(runtime, "nodejs", path);
-        }
-        const project = mkdtempSync(join(folder, "examples-"));
-        writeFileSync(join(project, "tsconfig.json"), JSON.stringify(TEMPLATE));
-        const shipped = files.flatMap((path) => /^examples\/(.*\.ts)$/.exec(path)?.[1] ?? []);
-        assert.deepEqual((await checkExamplesIn(project)).sort(), shipped.sort());
-    });
-
     describe("runs the examples of docs/start/unit-tests.md", () => {
         const project = join(folder, "unit-tests");
-        const run = (program: string, ...args: string[]): string => {
-            const command = resolve("node_modules/.bin", program);
-            const { status, stdout, stderr } = spawnSync(command, args, { cwd: project, encoding: "utf8" });
-            assert.equal(status, 0, stdout + stderr);
-            return stdout + stderr;
-        };
-
-        before(() => {
-            mkdirSync(project);
-            writeFileSync(join(project, "package.json"), "{}");
-            const page = readFileSync("docs/start/unit-tests.md", "utf8");
-            for (const [, text = "", name = ""] of page.matchAll(
-                /^```[jt]s\n(\/\/ (\S+\.[jt]s)\n[^]*?)^```$/gm,
-            ))
-                writeFileSync(join(project, name), text);
-        });
-
-        it("in jest's default sandbox @rehearsal", () => {
-            assert.match(run("jest", "-i", "access.test.js", "ssh.test.js"), /^Tests: +5 passed, 5 total$/m);
-        });
+        const run = useUnitTestExamples(project);
 
         it("with mocha", () => {
             const options = "--strict --skipLibCheck --target es2020 --module commonjs --types node,mocha";

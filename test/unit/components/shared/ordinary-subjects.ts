@@ -47,7 +47,7 @@ export const UNTRIED: Readonly<Record<string, string>> = {
     "^ProductionVault\\.folder$": "It needs files, which production-vault.test.ts has.",
     "^OfflineAuthority\\.(mode|intermediate\\.request)$": "It is another PKI, with other keys.",
     "^AccountMfa\\.(authority\\.(certificates|issuer|privateKeyPem|privateKeyFile)|clients\\.\\*\\.\\w+Pem|protect|operator|defaultRule|knownRules|trustedSession\\.remove)$":
-        "It names keys or rules of the account, which test/e2e/outscale changes on the real engine.",
+        "It names keys or rules of the account, which test/rehearsal/outscale changes on the real engine.",
 };
 
 /** Arguments that cannot come or go in one deployment: the preview must refuse that. */
