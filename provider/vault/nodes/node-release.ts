@@ -189,13 +189,13 @@ function buildUpgradeNote(state: NodeReleaseInputs, inputs: PlannedRelease): str
     return `The ${state.nodes} nodes of ${state.cluster} will be replaced one by one, the active one last. ${explanation}\n${snapshotAdvice}`;
 }
 
-/** Lists the names of changed settings. The list is empty for an old state that has no `settings`. */
+/** Lists the settings that were changed, added or removed. The list is empty for a state of 0.2.0, which has none. */
 function findChangedSettings(
     { settings: previous }: NodeReleaseInputs,
     { settings }: PlannedRelease,
 ): string[] {
     if (previous === undefined || settings === undefined || settings === UNKNOWN) return [];
-    return Object.keys(previous).filter((name) => settings[name] !== previous[name]);
+    return Object.keys({ ...previous, ...settings }).filter((name) => settings[name] !== previous[name]);
 }
 
 function formatPlannedValue(value: Planned<string>): string {

@@ -49,7 +49,9 @@ export function createNodeRelease(
     dnsRecords: readonly pulumi.Resource[],
 ): pulumi.Resource {
     const { image, plan, volumeKeyArn } = inputs;
-    const { clusterName, nodes, serverName, binary, rolling, telemetry } = plan.settings;
+    // A preview names each setting that changes. A cluster's name, product and hooks never do.
+    const { clusterName, product, lifecycleHook, joinHook, rolling, ...settings } = plan.settings;
+    const { nodes, serverName, binary } = settings;
     const { snapshotFolder, address = `https://${serverName}:${PORTS.api}` } = upgrades;
     return new NodeRelease(
         `${name}-release`,
@@ -65,15 +67,11 @@ export function createNodeRelease(
             architecture: image.architecture,
             program: describeBinary(binary),
             content: digestNodeInputs(inputs),
-            // The preview compares these values with the previous ones, to name the settings that changed.
             settings: {
+                ui: "false", // The settings omit `ui` unless it is on, but 0.3.0 and 0.4.0 stored this.
+                ...Object.fromEntries(Object.entries(settings).flatMap(summariseSetting)),
                 audit: String(audit !== undefined),
-                binary: shortDigest(binary),
-                nodes: String(nodes),
-                serverName,
                 subnets: subnetIds.apply((ids) => ids.toSorted().join()),
-                telemetry: String(telemetry),
-                ui: String(plan.settings.ui ?? false),
                 "upgrades.rolling": String(rolling),
                 volumeKeyArn: volumeKeyArn ?? "",
                 volumeSize: String(plan.volumeSize),
@@ -91,6 +89,12 @@ export function createNodeRelease(
         // A snapshot looks up `serverName`. Before the record exists, resolvers would cache that there is none.
         { parent, dependsOn: snapshotFolder === undefined ? [] : [...dnsRecords] },
     );
+}
+
+/** Returns the setting as a short text for the next preview to compare, or nothing if it is not set. */
+function summariseSetting([name, value]: [string, object | string | number | boolean | undefined]) {
+    if (value === undefined) return [];
+    return [[name, typeof value === "object" ? shortDigest(value) : String(value)] as const];
 }
 
 /** Describes the server binary for a preview: its version if known, otherwise its location. */

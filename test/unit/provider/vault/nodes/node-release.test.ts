@@ -37,6 +37,12 @@ test("names the arguments that changed, and the package only if none did", () =>
     expect(noteOf({ content: "1" }, {}, RELEASED)).toMatch(/this package's new service/);
 });
 
+test("names a setting that only one side has", () => {
+    expect(noteOf({ content: "1" }, { logLevel: "debug" })).toMatch(/Changed: logLevel\./);
+    const state = { ...STATE, settings: { ...SETTINGS, logLevel: "debug" } };
+    expect(noteOf({ content: "1" }, {}, state)).toMatch(/Changed: logLevel\./);
+});
+
 test("announces nothing if no refresh starts, or for another attempt at the same upgrade", () => {
     expect(noteOf({ refreshes: 0 }, { subnets: "a,b,c,d" })).toBeUndefined();
     expect(noteOf({ content: "1", rolling: false })).toBeUndefined();
