@@ -26,8 +26,10 @@ import {
     PRODUCTION_ARGS,
     writeFiles,
 } from "../../../../support/vault/production-files";
+import { useEnvironment } from "../../../cleanup";
 
 const LIMIT = 120_000;
+const setVariable = useEnvironment();
 const directory = mkdtempSync(join(tmpdir(), "portcullis-production-"));
 const folder = join(directory, "files");
 const eks = { issuer: "https://oidc.example.org/main" };
@@ -234,6 +236,22 @@ describe("with signed files", () => {
             workloads: { eks: { roles: { sign: { role: "sign" } } } },
         });
         expect(second.warnings).toEqual([expect.stringMatching(/`issuerRequest`.*put issuer\.pem into/)]);
+    });
+
+    test("a run of the engine without an administrator's certificate starts no node", async () => {
+        for (const name of ["VAULT_CLIENT_CERT", "VAULT_CLIENT_KEY"]) setVariable(name, undefined);
+        const declareInEngine = () => {
+            const { argv } = process;
+            process.argv = ["node", "@pulumi/pulumi/cmd/run"];
+            const engine = jest.spyOn(pulumi.runtime, "getEngine").mockReturnValue({} as never);
+            try {
+                declare();
+            } finally {
+                process.argv = argv;
+                engine.mockRestore();
+            }
+        };
+        await expect(deploy(declareInEngine)).rejects.toThrow("no administrator's certificate");
     });
 
     test("the provider's settings name no administrator and no key", () => {

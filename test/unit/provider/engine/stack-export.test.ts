@@ -1,0 +1,66 @@
+/** The checks that read the running stack's checkpoint. A script stands in for the CLI. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "@jest/globals";
+import { Declarations } from "../../../../provider/engine/declarations";
+import { assertProviderCanChange } from "../../../../provider/outscale/binding/provider-change";
+import { trustRecord } from "../../../../provider/pki/trust-record";
+import { useEnvironment, useTemporaryFolders } from "../../cleanup";
+
+const createFolder = useTemporaryFolders();
+const setVariable = useEnvironment();
+const toUrn = (type: string, name: string) => `urn:pulumi:prod::shop::${type}::${name}`;
+
+function runWith(deployment: object, process: Partial<Declarations> = {}) {
+    const folder = createFolder();
+    writeFileSync(join(folder, "pulumi"), `#!/bin/sh\necho '${JSON.stringify({ deployment })}'`, {
+        mode: 0o755,
+    });
+    setVariable("PATH", folder);
+    const declared = Object.assign(
+        new Declarations(),
+        { stack: "prod", findRunningStack: () => Promise.resolve("prod") },
+        process,
+    );
+    return { declared, client: undefined, now: () => new Date(), sleep: () => Promise.resolve() };
+}
+
+test.each([
+    ["old", "deleting", "has not reached nodes"],
+    ["new", "deleting", "deleted"],
+    ["old", "updating", "deleted"],
+])(
+    "a resource depends on the %s trust record, and Pulumi is %s the old one: %s",
+    async (needed, operation, outcome) => {
+        const type = "portcullis:pki:TrustRecord";
+        const context = runWith({
+            resources: [{ urn: toUrn("any", "nodes"), type: "any", dependencies: [toUrn(type, needed)] }],
+            pending_operations: [{ type: operation, resource: { urn: toUrn(type, "old"), type } }],
+        });
+        const deletion = trustRecord.delete("trust", { roots: "", lists: [] }, context);
+        expect(await deletion.then(() => "deleted", String)).toContain(outcome);
+    },
+);
+
+test.each<[string | undefined, Partial<Declarations>, boolean]>([
+    ["true", { isPlugin: true, provider: "shop" }, true],
+    ["1", { isPlugin: false }, true],
+    ["true", { isPlugin: true }, false],
+    [undefined, { isPlugin: true, provider: "shop" }, false],
+])(
+    "with PULUMI_SKIP_CHECKPOINTS=%s, a move to the provider %j is refused: %p",
+    async (skips, process, isRefused) => {
+        const [type, outputs] = ["portcullis:outscale:Ca", { accountId: "123456789012" }];
+        const provider = `${toUrn("pulumi:providers:portcullis", "default_0_3_0")}::id`;
+        const context = runWith(
+            { resources: [{ urn: toUrn(type, "ca"), type, custom: true, provider, outputs }] },
+            process,
+        );
+        setVariable("PULUMI_SKIP_CHECKPOINTS", skips);
+        const outcome = await assertProviderCanChange("outscale:Ca", outputs, context).then(
+            () => "passed",
+            String,
+        );
+        expect(outcome).toContain(isRefused ? "needs Pulumi's checkpoints" : "passed");
+    },
+);
