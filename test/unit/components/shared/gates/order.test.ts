@@ -1,0 +1,220 @@
+/** What waits for what in a gate's run, and what a run leaves that fails. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { expect, jest, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
+import { GateComponent } from "../../../../../components/shared/access/gate-component";
+import { readText } from "../../../../../components/shared/access/unchecked-arguments";
+import { startProgram } from "../../../../../sdk/testing/program";
+import { createProviders } from "../../../../../sdk/testing/providers/create-providers";
+import { Run } from "../../../../../sdk/testing/run";
+import { withLocalStorage } from "../../../../../sdk/testing/sdk-internals";
+import { EMPTY_STATE, type StackState } from "../../../../../sdk/testing/state";
+import { useQuietConsole } from "../../vault/scripted-providers";
+
+useQuietConsole();
+
+const GRANT = "aws:iam/rolePolicy:RolePolicy";
+class Child extends pulumi.CustomResource {}
+
+interface Args {
+    readonly who?: pulumi.Input<string>;
+    readonly protect?: pulumi.Input<string>[];
+    readonly allowLockout?: string | undefined;
+    readonly hint?: pulumi.Input<string>;
+    readonly type?: string;
+    /** The suffix of a grant that is declared once it is known. */
+    readonly late?: Promise<string>;
+    readonly objection?: string;
+    readonly throws?: boolean;
+}
+
+/** Admits one caller, through a grant that depends on a key. */
+class Example extends GateComponent {
+    constructor({ who = "ada", type = GRANT, late, objection, throws, ...args }: Args = {}) {
+        super({ type: "portcullis:index:Example" }, "example");
+        if (throws === true) throw new Error("Invalid arguments.");
+        const declare = (suffix: string, childType: string, dependsOn: pulumi.Resource[] = []) =>
+            new Child(childType, `example-${suffix}`, {}, { parent: this, dependsOn });
+        void this.startAccessCheck(this.createChildContext(), {
+            args,
+            inputs: { who },
+            unchecked: { hint: [readText(), "who needs it"] },
+            describe({ who: name }) {
+                const entries =
+                    typeof name === "string"
+                        ? [{ who: name, how: "", conditions: { name: { equals: name } } }]
+                        : [];
+                const unknown = entries.length === 0 ? ["who"] : [];
+                return {
+                    gates: [{ id: "main", title: "it", entries, unknown, fix: "", recovery: "" }],
+                    expiries: [],
+                };
+            },
+            readDeployed: () => [],
+            checkUnconfirmed() {
+                if (objection !== undefined) throw new Error(objection);
+            },
+        });
+        const grant = declare("grant", type, [declare("key", "aws:kms/key:Key")]);
+        const later = late && this.declareLater(late, (suffix) => [declare(suffix, GRANT)]);
+        this.recordAccess({ after: [grant, later ?? grant] });
+        this.registerOutputs({ done: true });
+    }
+}
+
+interface Options {
+    readonly before?: StackState;
+    /** The child whose creation fails. */
+    readonly failing?: string;
+    readonly isPreview?: boolean;
+    readonly prepare?: (run: Run) => void;
+}
+
+/** Unlike `deploy`, this shows what a failed run has registered. */
+function run(program: () => unknown, { before = EMPTY_STATE, failing, isPreview, prepare }: Options = {}) {
+    return withLocalStorage(async () => {
+        const newResource = async ({ name }: { name: string }) => {
+            if (name !== failing) return undefined;
+            await pause();
+            throw new Error("Access denied.");
+        };
+        const current = new Run(before, createProviders(before, { mocks: { newResource } }, isPreview));
+        prepare?.(current);
+        const started = startProgram(
+            current,
+            async () => {
+                await program();
+            },
+            {},
+            isPreview,
+        );
+        const error = await current.checkSteps(started).then(() => "", String);
+        const resources = [...current.resources.values()];
+        const find = (name: string) => resources.find((each) => each.name === name);
+        const listDependencies = (name: string) =>
+            find(name)
+                ?.dependencies?.map((urn) => urn.split("::").at(-1))
+                .sort();
+        return { error, find, listDependencies, state: { ...before, resources } };
+    });
+}
+
+/** Lets all that does not wait for the caller go ahead. */
+async function pause(): Promise<void> {
+    for (let turn = 0; turn < 200; turn += 1) await nextTurn();
+}
+const deployFirst = async (args?: Args) => ({ before: (await run(() => new Example(args))).state });
+const readPrinted = () =>
+    [jest.spyOn(console, "log"), jest.spyOn(console, "warn")].flatMap(({ mock }) => mock.calls).join("\n");
+
+test("the protected record comes after the grants and the attempt, and a grant keeps its own dependencies", async () => {
+    const { find, listDependencies } = await run(() => new Example());
+    expect(listDependencies("example-access")).toEqual(["example-attempt", "example-grant"]);
+    expect(listDependencies("example-grant")).toEqual(["example-key"]);
+    expect([find("example-access")?.isProtected, find("example-attempt")?.isProtected]).toEqual([
+        true,
+        false,
+    ]);
+});
+
+test("a grant that fails leaves the attempt, and no record", async () => {
+    const { error, find } = await run(() => new Example(), { failing: "example-grant" });
+    expect(error).toContain("Access denied");
+    expect(find("example-attempt")?.outputs).toMatchObject({
+        number: 1,
+        gates: expect.stringContaining("ada"),
+    });
+    expect(find("example-access")).toBeUndefined();
+});
+
+test.each([GRANT, "aws:iam/role:Role", "aws:lambda/invocation:Invocation"])(
+    "a refusal holds %s back, and leaves the last attempt",
+    async (type) => {
+        const { before } = await deployFirst({ type });
+        const { error, find } = await run(() => new Example({ type, who: pause().then(() => "eve") }), {
+            before,
+        });
+        expect(error).toContain("lock");
+        expect([find("example-grant"), find("example-access")]).toEqual([undefined, undefined]);
+        expect(JSON.stringify(find("example-attempt")?.outputs)).toMatch(/^(?!.*eve).*ada/);
+    },
+);
+
+test("a further objection stops a change that has passed, but not a confirmed lock-out", async () => {
+    const [first, objection] = [await deployFirst(), "The path changes."];
+    const refused = await run(() => new Example({ objection }), first);
+    expect([refused.error, refused.find("example-grant")]).toEqual([
+        expect.stringContaining(objection),
+        undefined,
+    ]);
+    const { error } = await run(() => new Example({ who: "eve" }), first);
+    const allowLockout = /allowLockout: "(.+?)"/.exec(error)?.[1];
+    expect((await run(() => new Example({ who: "eve", allowLockout, objection }), first)).error).toBe("");
+});
+
+test("the attempt lists a late grant, but not one that the program adds", async () => {
+    const { find } = await run(async () => {
+        const parent = new Example({ late: pause().then(() => "late") });
+        new Child(GRANT, "example-early", {}, { parent });
+        await pause();
+    });
+    expect(find("example-attempt")?.outputs.grants).toEqual(["grant", "late"]);
+});
+
+test("a constructor that throws leaves the last outputs", async () => {
+    const program = () => {
+        expect(() => new Example({ throws: true })).toThrow("Invalid arguments");
+    };
+    const { find } = await run(program, await deployFirst());
+    expect(find("example")?.outputs.done).toBe(true);
+});
+
+test.each([
+    ["late", undefined],
+    ["unreadable", { outputs: 1 }],
+])("nothing changes before the state is read, if it is %s", async (_title, answer) => {
+    const registered: string[] = [];
+    const prepare = (current: Run) => {
+        const call = current.call.bind(current);
+        jest.spyOn(current, "call").mockImplementation(async (args) => {
+            await pause();
+            registered.push(...[...current.resources.values()].map(({ name }) => name));
+            return answer ?? call(args);
+        });
+    };
+    const { error, find } = await run(() => new Example(), { ...(await deployFirst()), prepare });
+    expect(registered).not.toContain("example");
+    expect([error.includes("cannot be read"), find("example-key") === undefined]).toEqual([
+        Boolean(answer),
+        Boolean(answer),
+    ]);
+});
+
+test("a preview warns of each value that it does not know, and plans no attempt from it", async () => {
+    const [first, unknown] = [await deployFirst(), pulumi.output(pulumi.unknown) as pulumi.Output<string>];
+    const { error, find } = await run(
+        () => new Example({ who: unknown, protect: [unknown], hint: unknown }),
+        { ...first, isPreview: true },
+    );
+    expect([error, find("example-attempt")?.outputs.number]).toEqual(["", pulumi.runtime.unknownValue]);
+    for (const text of ["might lock everybody out", "an item of `protect`", "`hint` may change"])
+        expect(readPrinted()).toContain(text);
+});
+
+test("secrets in `protect` and in an unchecked argument are neither printed nor stored in plain text", async () => {
+    const hide = (hint: string) =>
+        new Example({
+            who: pulumi.secret("hush"),
+            protect: [pulumi.secret("hush")],
+            hint: pulumi.secret(hint),
+        });
+    const { state, find } = await run(() => hide("quiet-1"));
+    const history = find("example-access")?.outputs.history;
+    expect([pulumi.runtime.isRpcSecret(history), JSON.stringify(history)]).toEqual([
+        true,
+        expect.not.stringContaining("hush"),
+    ]);
+    await run(() => hide("quiet-2"), { before: state });
+    expect(readPrinted()).toContain("`hint` changes");
+    expect(readPrinted()).not.toMatch(/hush|quiet/);
+});
