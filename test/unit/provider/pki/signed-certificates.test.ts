@@ -81,3 +81,14 @@ test("refuses a private key in whatever form, and repeats none of it", () => {
     expect(failures).toEqual([{ property: "signed.server", reason: expect.stringMatching(/private key/) }]);
     expect(JSON.stringify(failures)).not.toContain(tiers.server.key.split("\n")[1]);
 });
+
+test("lets a deployed certificate stay after its end, but takes no other that has ended, and no other fault", () => {
+    const check = (planned: SignedCertificatesInputs, day: number, last = inputs()) =>
+        signedCertificates.check(planned, daysFromNow(day), last).failures.map(({ property }) => property);
+    expect(check(inputs(), 300)).toEqual([]);
+    expect(check(inputs(), 300, inputs({ signed: { server: others.server.pem } }))).toEqual([
+        "signed.server",
+    ]);
+    expect(check(wrongRequest(), 300)).toEqual(["signed.server"]);
+    expect(check(inputs(), -2)).toEqual(["signed.intermediate", "signed.server"]);
+});
