@@ -4,6 +4,7 @@ import { markDescription, markPolicy } from "../../../../../components/vault/own
 import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
 import { buildSignPolicy } from "../../../../../components/vault/vault-pki/auth/policies";
 import { deriveIssuerName } from "../../../../../components/vault/vault-pki/authority/issuer";
+import { CANARY_DESCRIPTION } from "../../../../../components/vault/vault-pki/existing/survey";
 import { VaultPki } from "../../../../../components/vault/vault-pki/vault-pki";
 import { deploy, preview } from "../../../../../sdk/testing";
 import { currentAuthority } from "../../../../support/pki/certificates";
@@ -118,6 +119,11 @@ describe("a first deployment", () => {
             'It holds the entry "snapshot"',
             SNAPSHOT,
             { ...mounted("portcullis-canary", "kv"), "portcullis-canary/snapshot": {} },
+        ],
+        [
+            'It holds the entry "note"',
+            SNAPSHOT,
+            { ...mounted("portcullis-canary", "kv", CANARY_DESCRIPTION), "portcullis-canary/note": {} },
         ],
         ["version 2, not 1", SNAPSHOT, mounted("portcullis-canary", "kv", "", { version: "2" })],
         [

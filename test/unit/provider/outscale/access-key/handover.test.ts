@@ -2,6 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { accessKey } from "../../../../../provider/outscale/access-key/access-key";
 import { removeKey } from "../../../../../provider/outscale/access-key/account-keys";
+import { announceRotation } from "../../../../../provider/outscale/access-key/handover";
 import { keyAudit } from "../../../../../provider/outscale/access-key/key-audit";
 import { OUTSIDE, startProcess } from "../../../../support/outscale/outscale";
 import { assessResources } from "../../../../support/status/assess-resources";
@@ -147,4 +148,15 @@ describe("after 400 idle days", () => {
         for (const outputs of [moved, tidied])
             expect(status(outputs)).toMatchObject([{ what: `the access key ${next}`, state: "ok" }]);
     });
+});
+
+test("a preview leaves no time for the hand-over if the earlier key is gone, or an older one still awaits its own", async () => {
+    const { account, at, now } = accountWithClock();
+    const { state } = await accessKey.create(inputs(ROTATING), startProcess(account, { now }).context);
+    at(85);
+    const announce = (changes: object) => announceRotation({ ...state, ...changes }, inputs(ROTATING), now());
+    expect(announce({ gone: true })).toContain("at once");
+    expect(announce({ previous: { accessKeyId: "OLDER", retiresAt: dateAfter(86) } })).toContain(
+        `by ${formatDay(86)}`,
+    );
 });

@@ -190,3 +190,9 @@ describe("an administrator's earlier certificate", () => {
         expect(() => preview(state, given({ ada: "ada" }, more))).toThrow(/`protect` lists .*eve/);
     });
 });
+
+test("a renamed administrator gets a warning, because clients may name the old role", () => {
+    const state = deploy({ ada: "ada", bob: "bob" });
+    expect(preview(state, given({ ada: "ada", rob: "bob" }))).toContain('"bob" is renamed');
+    expect(preview(state, given({ ada: "ada", rob: "nextAda" }))).not.toContain("is renamed");
+});

@@ -1,0 +1,126 @@
+/** What excuses a lock-out and what does not, and which changes that are no lock-out get a warning. */
+import { expect, test } from "@jest/globals";
+import { digestGate } from "../../../../../provider/shared/access/confirmation";
+import type { Entry, Gate } from "../../../../../provider/shared/access/gate";
+import { reviewAccess, type AccessChange } from "../../../../../provider/shared/access/review";
+import { reviewSettings, type Setting } from "../../../../../provider/shared/access/unchecked";
+
+const toGate = (entries: Entry[], id = "main"): Gate => ({
+    id,
+    title: id,
+    entries,
+    protectBy: ["address"],
+    fix: "",
+    recovery: "",
+});
+const from = (within: string, changes: Partial<Entry> = {}): Entry => ({
+    who: "office",
+    how: "",
+    conditions: { address: { within } },
+    ...changes,
+});
+const review = (before: Entry[], after: Entry[], changes: Partial<AccessChange> = {}) =>
+    reviewAccess({
+        deployed: [toGate(before)],
+        planned: [toGate(after)],
+        protect: [],
+        allowLockout: undefined,
+        now: new Date("2027-01-01"),
+        ...changes,
+    });
+const findToken = (...args: Parameters<typeof review>) =>
+    /allowLockout: "(.*?)"/.exec(review(...args).refusal?.message ?? "")?.[1];
+const [office, moved, half] = [from("10.0.0.0/24"), from("10.1.0.0/24"), from("10.0.0.0/25")];
+
+test("the value of allowLockout is tied to the gate, to what remains of a range, and to the revision of secrets", () => {
+    const [secret, protect] = [{ ...office, isSecret: true }, ["office"]];
+    const tokens = [
+        findToken([office], [moved]),
+        findToken([], [], { deployed: [toGate([office], "other")] }),
+        findToken([office], [half], { protect }),
+        findToken([office], [from("10.0.0.128/25")], { protect }),
+        findToken([secret], [moved]),
+        findToken([secret], [moved], { secretRevision: 1 }),
+    ];
+    expect(new Set(tokens.filter(Boolean)).size).toBe(tokens.length);
+});
+
+test.each<[string, Entry[], Entry[], Partial<AccessChange>, boolean]>([
+    ["a return", [office], [moved], { previous: { main: digestGate(toGate([moved])) } }, false],
+    [
+        "a return to an expired credential",
+        [office],
+        [{ ...moved, notAfter: "2027-01-01" }],
+        { previous: { main: digestGate(toGate([moved])) } },
+        true,
+    ],
+    [
+        "a return that drops a protected caller",
+        [office],
+        [{ ...moved, who: "lab" }],
+        { previous: { main: digestGate(toGate([moved])) }, protect: ["office"] },
+        true,
+    ],
+    ["a change that an earlier review has confirmed", [office], [moved], { wasConfirmed: true }, false],
+    [
+        "keeping only who an unfinished update was adding",
+        [office],
+        [moved],
+        { unsettled: [toGate([moved])] },
+        true,
+    ],
+    ["a credential that is not valid yet", [office], [{ ...office, notBefore: "2027-01-02" }], {}, true],
+    [
+        "a range that shrinks around a protected address",
+        [office],
+        [half],
+        { protect: ["office", "10.0.0.9/32"] },
+        false,
+    ],
+    [
+        "one that shrinks around an address elsewhere",
+        [office, { ...moved, who: "lab" }],
+        [half, { ...moved, who: "lab" }],
+        { protect: ["office", "10.1.0.9/32"] },
+        true,
+    ],
+])("refuses %s: %#", (_title, before, after, changes, isRefused) => {
+    expect(review(before, after, changes).refusal?.code).toBe(isRefused ? "Lockout" : undefined);
+});
+
+test.each<[Partial<Entry>, Partial<Entry>, boolean]>([
+    [{ notAfter: "2028-01-01" }, { notAfter: "2027-06-01" }, true],
+    [{}, { notAfter: "2027-06-01" }, true],
+    [{ notAfter: "2027-06-01" }, { notAfter: "2028-01-01" }, false],
+    [{ rights: ["s3:* on *"] }, { rights: ["s3:GetObject on *"] }, true],
+    [{ rights: ["s3:GetObject on a"] }, { rights: ["S3:get* on *"] }, false],
+    [{ rights: ["s3:GetObject on a"] }, { rights: ["s3:GetObject on A"] }, true],
+    [{ rights: ["read"] }, { rights: ["admin"], hasAllRights: true }, false],
+    [{ rights: ["read"] }, { rights: ["read"], limits: ["a boundary"] }, true],
+])("from %j to %j, the only way in is reduced: %p", (before, after, isReduced) => {
+    const { warnings } = review([{ ...office, ...before }], [{ ...office, ...after }]);
+    expect(warnings).toEqual(isReduced ? [expect.stringContaining("stays whole")] : []);
+});
+
+test.each<[Setting["value"], Setting["value"] | undefined, "warnings" | "notes"]>([
+    [2, 1, "warnings"],
+    [1, 2, "notes"],
+    [1, undefined, "warnings"],
+    [1, "2", "warnings"],
+    [["a", "b"], ["a"], "warnings"],
+    [["a.example.org"], ["*.example.org"], "notes"],
+    [["10.0.0.0/24"], ["10.0.0.0/16"], "notes"],
+    [["10.0.0.0/16"], ["10.0.0.0/24"], "warnings"],
+])("an unchecked argument that goes from %j to %j is among the %s", (before, value, kind) => {
+    const setting = value === undefined ? undefined : { value };
+    const result = reviewSettings({ ttl: { value: before } }, [{ argument: "ttl", risk: "", setting }]);
+    expect(result).toEqual({ warnings: [], notes: [], [kind]: [expect.stringContaining("`ttl`")] });
+});
+
+test.each([true, false])("an unchecked argument's values are hidden if only one was secret", (isSecret) => {
+    const setting = { value: "hush-2", isSecret: !isSecret };
+    const { warnings } = reviewSettings({ id: { value: "hush-1", isSecret } }, [
+        { argument: "id", risk: "", setting },
+    ]);
+    expect(warnings).toEqual([expect.not.stringContaining("hush")]);
+});
