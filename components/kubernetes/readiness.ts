@@ -6,8 +6,9 @@ import { durationBetween } from "../shared/arguments/fields";
 
 export interface ReadinessArgs {
     /**
-     * Whether a deployment waits until the certificates are issued, and the controller has accepted the Gateway and its
-     * routes. Default: a refusal fails the update, and what may be deployed later, such as the controller, gets a warning.
+     * Whether a deployment waits until the certificates are issued, and a running controller has given the Gateway an
+     * address. With false, the controller is not asked. Default: its refusal fails the update, and what may be deployed
+     * later, such as the controller itself, gets a warning.
      */
     waitForReady?: boolean;
     /** How long the deployment waits for each object, from "1s" to "1d". Default: "10m". */

@@ -268,7 +268,7 @@ export interface GatewayTlsArgs extends ReadinessArgs {
     /**
      * Whether to add an HTTP listener that redirects the listeners' host names to HTTPS, with status 301. It uses port
      * 80, unless you set `port`. All hosts are redirected to `httpsPort`, the port that browsers use, which is 443
-     * unless you set it. Default: false.
+     * unless you set it. Without it, a deployed redirect to a listener's own port stays. Default: false.
      */
     redirectHttp?: boolean | { port?: number; httpsPort?: number };
     /**

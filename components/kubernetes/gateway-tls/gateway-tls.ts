@@ -14,7 +14,7 @@ import {
 import { reviewCertificateChanges } from "./checks/certificate-changes";
 import { claimObjects } from "./checks/claims";
 import type { KnownSettings } from "./checks/gateway-schema";
-import { findRedirectWarnings } from "./checks/redirects";
+import { findRedirectWarnings, listKeepablePorts, readKeptPorts } from "./checks/redirects";
 import { checkClassChange } from "./controller/class-change";
 import { isStatusRead } from "./controller/status-reader";
 import { verifyWithController, type ControlledObject } from "./controller/verify";
@@ -27,7 +27,6 @@ import {
     listSecretNames,
     type ObjectInputs,
 } from "./inputs";
-import { getRedirectPort } from "./listeners";
 import { findDowntimeWarnings } from "./secret-moves";
 import { planGateway, type GatewayPlan } from "./plan";
 import { declareObject, type OwningComponent } from "./resources";
@@ -70,10 +69,13 @@ export class GatewayTls extends Component {
             explicitPerListener === undefined
                 ? inferSecretPerListener(this, !mayRelyOnAnnotations(settings))
                 : Promise.resolve(explicitPerListener);
+        const keptPorts =
+            listKeepablePorts(settings).length > 0 ? readKeptPorts(deployed, settings) : undefined;
         const plan = validateAndPlan(
             owner,
             deployed,
             explicitPerListener === undefined ? isPerListener : undefined,
+            keptPorts,
         );
         // `gate` delays an input until validation has passed.
         const gate = createInputGate(plan);
@@ -84,7 +86,9 @@ export class GatewayTls extends Component {
                 ? isPerListener.then((perListener) => declareCertificates(context, perListener))
                 : declareCertificates(context, explicitPerListener);
         const gateway = declareGateway(context, certificates);
-        const routes = declareRoutes(context, gateway.resource);
+        const routes =
+            keptPorts?.then((ports) => declareRoutes(context, gateway.resource, ports)) ??
+            declareRoutes(context, gateway.resource, []);
         const afterVerification = createInputGate(
             verifyWithController(context, { gateway, routes, certificates, readChildren }),
         );
@@ -112,26 +116,33 @@ export class GatewayTls extends Component {
  * Compares the arguments with the last deployment, and returns the planned Kubernetes objects.
  * `claimObjects` rejects objects that another component declares.
  * @param inferredPerListener the value to use for `secretPerListener`, if the program does not set it
+ * @param inferredPorts the ports that deployed redirects keep, if there can be any
  */
 function validateAndPlan(
     { component, name, args }: OwningComponent,
     deployed: DeployedContext,
     inferredPerListener: Promise<boolean> | undefined,
+    inferredPorts: Promise<readonly number[]> | undefined,
 ): Promise<GatewayPlan | undefined> {
+    const needsState = inferredPerListener !== undefined || inferredPorts !== undefined;
     const initialCheck = checkWhenKnown(deployed.guard, args, (resolvedArgs) => {
-        // `claimObjects` needs the final plan. If `secretPerListener` is inferred, it is called below instead.
+        // `claimObjects` needs the final plan. If that depends on the last deployment, it is called below instead.
         const plan = planGateway(name, resolvedArgs);
-        if (inferredPerListener === undefined) claimObjects(component, name, plan);
+        if (!needsState) claimObjects(component, name, plan);
         return { resolvedArgs, plan };
     });
-    return Promise.all([initialCheck, inferredPerListener, deployed.readChildren()]).then(
-        async ([initial, isPerListener, children]) => {
+    return Promise.all([initialCheck, inferredPerListener, inferredPorts, deployed.readChildren()]).then(
+        async ([initial, isPerListener, keptPorts = [], children]) => {
             if (args.gatewayName === undefined) await rejectGatewayRename(deployed, args);
             if (initial === undefined) return undefined;
             const plan = await deployed.guard(() => {
-                const finalPlan =
-                    isPerListener === true ? planPerListener(name, initial.resolvedArgs) : initial.plan;
-                if (inferredPerListener !== undefined) claimObjects(component, name, finalPlan);
+                if (!needsState) return initial.plan;
+                const settings =
+                    isPerListener === true
+                        ? checkPerListener(name, initial.resolvedArgs)
+                        : initial.resolvedArgs;
+                const finalPlan = planGateway(name, settings, keptPorts);
+                claimObjects(component, name, finalPlan);
                 return finalPlan;
             });
             const certificateReview = reviewCertificateChanges(children, plan);
@@ -142,7 +153,7 @@ function validateAndPlan(
                 ...plan.warnings,
                 ...certificateReview.warnings,
                 ...findDowntimeWarnings(children, plan),
-                ...findRedirectWarnings(children, initial.resolvedArgs),
+                ...findRedirectWarnings(children, initial.resolvedArgs, keptPorts),
             ];
             for (const warning of warnings) warn(warning, component);
             return plan;
@@ -151,10 +162,10 @@ function validateAndPlan(
 }
 
 /** Checks the arguments again, because the constructor did not know yet that `secretPerListener` would be true. */
-function planPerListener(name: string, args: KnownSettings): GatewayPlan {
+function checkPerListener(name: string, args: KnownSettings): KnownSettings {
     const settings = { ...args, secretPerListener: true };
     throwIfFailures("GatewayTls", name, findArgFailures("GatewayTls", settings, createGatewaySchema(name)));
-    return planGateway(name, settings);
+    return settings;
 }
 
 function getGatewaySuffix({ parentGateway }: GatewayTlsArgs): string {
@@ -191,7 +202,11 @@ function declareGateway(
     return { suffix, kind, inputs, resource };
 }
 
-function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): readonly ControlledObject[] {
+function declareRoutes(
+    context: CertificateContext,
+    gateway: pulumi.Resource,
+    keptPorts: readonly number[],
+): readonly ControlledObject[] {
     const { args } = context;
     const declare = (suffix: string, kind: "HTTPRoute" | "TLSRoute", inputs: ObjectInputs) => {
         const resource = declareObject(context, suffix, kind, inputs, { after: [gateway] });
@@ -201,10 +216,9 @@ function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): r
         const kind = findTlsListener(args, route) === undefined ? "HTTPRoute" : "TLSRoute";
         return declare(`route-${key}`, kind, buildRoute(context, key, route));
     });
-    const groups = getRedirectPort(args) === undefined ? [] : groupRedirects(args.listeners);
     return [
         ...routes,
-        ...groups.map((group) =>
+        ...groupRedirects(args, keptPorts).map((group) =>
             declare(`redirect-${group.suffix}`, "HTTPRoute", buildRedirect(context, group)),
         ),
     ];

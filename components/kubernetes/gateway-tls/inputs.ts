@@ -23,7 +23,6 @@ import type { GatewayTlsSettings } from "./checks/gateway-schema";
 import {
     getListenerSecretName,
     findSoleSecretName,
-    getHttpsPort,
     getRedirectPort,
     getSharedSecretName,
     type ServedHost,
@@ -269,7 +268,7 @@ export function buildRedirect(context: InputContext, group: RedirectGroup): Obje
     return {
         metadata: buildMetadata(context, name),
         spec: gate({ parent: getRouteParent(context), hostnames }).apply((resolved) =>
-            buildRedirectSpec(resolved.parent, getHttpsPort(args), resolved.hostnames),
+            buildRedirectSpec(resolved.parent, group.httpsPort, resolved.hostnames),
         ),
     };
 }

@@ -29,9 +29,9 @@ export function getRedirectPort(args: Pick<GatewayTlsArgs, "redirectHttp">): num
     return redirectHttp === true ? 80 : (redirectHttp.port ?? 80);
 }
 
-/** Returns the port to which browsers are redirected. */
-export function getHttpsPort({ redirectHttp }: Pick<GatewayTlsArgs, "redirectHttp">): number {
-    return (typeof redirectHttp === "object" ? redirectHttp.httpsPort : undefined) ?? 443;
+/** Returns the port to which browsers are redirected, if the program sets it. */
+export function getHttpsPort({ redirectHttp }: Pick<GatewayTlsArgs, "redirectHttp">): number | undefined {
+    return typeof redirectHttp === "object" ? redirectHttp.httpsPort : undefined;
 }
 
 /** Returns the name of a listener's secret when `secretPerListener` is true. */

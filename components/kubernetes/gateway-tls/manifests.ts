@@ -203,19 +203,18 @@ export function getRedirectName(gatewayName: string, { suffix }: RedirectGroup):
     return `${gatewayName}-https-${suffix}`;
 }
 
-/** Builds the HTTPRoute that redirects the group's host names, and no others, to HTTPS on `httpsPort`. */
+/** Builds the HTTPRoute that redirects the group's host names, and no others, to HTTPS. */
 export function buildRedirectManifest(
     common: CommonSettings,
     group: RedirectGroup,
     listeners: readonly Listener[],
-    httpsPort: number,
 ): KubernetesObject {
     const hostnames = group.listeners.flatMap((index) => listeners[index]?.hostname ?? []);
     return {
         apiVersion: `${GATEWAY_API}/v1`,
         kind: "HTTPRoute",
         metadata: buildMetadata(common, getRedirectName(common.gatewayName, group), common.namespace),
-        spec: buildRedirectSpec(common, httpsPort, hostnames),
+        spec: buildRedirectSpec(common, group.httpsPort, hostnames),
     };
 }
 

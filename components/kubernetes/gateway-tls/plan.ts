@@ -7,7 +7,7 @@ import { resolveCertificate, listMonitoredCertificates, type Certificate } from 
 import { findCertificateWarnings } from "./checks/certificate-warnings";
 import type { KnownSettings } from "./checks/gateway-schema";
 import { findNameWarnings } from "./checks/name-warnings";
-import { listManagedListeners, getHttpsPort, getRedirectPort } from "./listeners";
+import { listManagedListeners, getRedirectPort } from "./listeners";
 import {
     buildCertificateManifest,
     buildGatewayManifest,
@@ -37,10 +37,13 @@ export interface GatewayPlan {
     readonly hostNames: readonly string[];
 }
 
-export function planGateway(name: string, args: KnownSettings): GatewayPlan {
+export function planGateway(
+    name: string,
+    args: KnownSettings,
+    keptPorts: readonly number[] = [],
+): GatewayPlan {
     const { namespace, issuer, annotations, routes } = args;
     const { gatewayName, listeners, declared: argsBySecret } = assignSecrets(name, args);
-    const httpPort = getRedirectPort(args);
     const certificates = Object.entries(argsBySecret ?? {}).map(([secretName, certificateArgs]) =>
         resolveCertificate(secretName, certificateArgs, issuer, listeners),
     );
@@ -55,14 +58,13 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
         argsBySecret !== undefined,
         (secret) => argsBySecret?.[secret]?.dnsNames,
     );
-    const redirectGroups = httpPort === undefined ? [] : groupRedirects(args.listeners);
     const parent = args.parentGateway;
     const gatewaySettings = {
         className: args.gatewayClassName,
         parent: parent && { name: parent.name, namespace: parent.namespace ?? namespace },
         allowedListeners: args.allowedListeners,
         listeners,
-        redirectPort: httpPort,
+        redirectPort: getRedirectPort(args),
         infrastructure: args.infrastructure,
         addresses: args.addresses,
     };
@@ -86,8 +88,8 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
                 buildRouteManifest(common, route, routeArgs, listeners),
             ]),
         ),
-        redirects: redirectGroups.map((group) =>
-            buildRedirectManifest(common, group, listeners, getHttpsPort(args)),
+        redirects: groupRedirects(args, keptPorts).map((group) =>
+            buildRedirectManifest(common, group, listeners),
         ),
         alerts: args.alerts && buildAlertsManifest(common, monitored, args.alerts),
         secretNames: [...new Set(listeners.map(({ secretName }) => secretName))],

@@ -1,9 +1,11 @@
 /** Divides the listeners of GatewayTls among the routes that redirect HTTP to HTTPS. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { RouteArgs } from "./args";
-import type { Listener } from "./listeners";
+import type { GatewayTlsArgs, RouteArgs } from "./args";
+import { getHttpsPort, getRedirectPort, type Listener } from "./listeners";
 
 export type ResolvedRouteArgs = pulumi.Unwrap<RouteArgs>;
+
+export const DEFAULT_HTTPS_PORT = 443;
 
 /** Gateway API's limit on both the host names and the rules of a route. */
 export const MAX_PER_ROUTE = 16;
@@ -12,19 +14,36 @@ export const MAX_PER_ROUTE = 16;
 export interface RedirectGroup {
     /** Ends the route's name. */
     readonly suffix: string;
+    /** The port to which browsers are sent. */
+    readonly httpsPort: number;
     /** Indices into the `listeners` argument. */
     readonly listeners: readonly number[];
 }
 
-/** Divides the HTTPS listeners among redirect routes. Host names are ignored, because they may still be unknown. */
+type RedirectArgs = Pick<GatewayTlsArgs, "redirectHttp"> & {
+    readonly listeners: readonly Pick<Listener, "port" | "protocol">[];
+};
+
+/**
+ * Divides the HTTPS listeners among redirect routes. Host names are ignored, because they may still be unknown.
+ * @param keptPorts the listeners on each of these get routes of their own, which redirect to that port
+ */
 export function groupRedirects(
-    listeners: readonly Pick<Listener, "port" | "protocol">[],
+    args: RedirectArgs,
+    keptPorts: readonly number[] = [],
 ): readonly RedirectGroup[] {
-    const https = [...listeners.entries()].filter(([, { protocol }]) => protocol !== "TLS");
-    // Deployed routes are named after a listener's port, so the name does not follow `httpsPort`.
-    const lowestPort = Math.min(...https.map(([, { port }]) => port));
-    return Array.from({ length: Math.ceil(https.length / MAX_PER_ROUTE) }, (_, part) => ({
-        suffix: `${lowestPort}${part > 0 ? `-${part + 1}` : ""}`,
-        listeners: https.slice(part * MAX_PER_ROUTE, (part + 1) * MAX_PER_ROUTE).map(([index]) => index),
-    }));
+    if (getRedirectPort(args) === undefined) return [];
+    return [undefined, ...keptPorts].flatMap((keptPort) => {
+        const https = [...args.listeners.entries()].filter(
+            ([, { port, protocol }]) =>
+                protocol !== "TLS" && keptPorts.find((kept) => kept === port) === keptPort,
+        );
+        // Deployed routes are named after a listener's port, so the name does not follow `httpsPort`.
+        const lowestPort = Math.min(...https.map(([, { port }]) => port));
+        return Array.from({ length: Math.ceil(https.length / MAX_PER_ROUTE) }, (_, part) => ({
+            suffix: `${lowestPort}${part > 0 ? `-${part + 1}` : ""}`,
+            httpsPort: keptPort ?? getHttpsPort(args) ?? DEFAULT_HTTPS_PORT,
+            listeners: https.slice(part * MAX_PER_ROUTE, (part + 1) * MAX_PER_ROUTE).map(([index]) => index),
+        }));
+    });
 }

@@ -1,40 +1,94 @@
-/** Warns of a redirect from HTTP that may send browsers to the wrong port. They remember it, since it is permanent. */
+/** Keeps the port of a deployed redirect from HTTP, and warns of one that may be wrong. Browsers remember a redirect. */
 import { z } from "zod";
+import { invalidArgsError } from "../../../../provider/shared/invalid-args";
+import type { DeployedContext } from "../../../shared/labels";
+import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { listenerAccepts } from "../../api/names";
 import { getHttpsPort, getRedirectPort } from "../listeners";
-import type { DeployedObjects } from "../secret-moves";
-import type { KnownSettings } from "./gateway-schema";
+import { DEFAULT_HTTPS_PORT, groupRedirects } from "../routes";
+import type { GatewayTlsSettings, KnownSettings } from "./gateway-schema";
 
-const filterSchema = z.object({ requestRedirect: z.object({ port: z.number() }) });
-const redirectSchema = z.object({ rules: z.tuple([z.object({ filters: z.tuple([filterSchema]) })]) });
+const redirectSchema = z.object({ port: z.number().default(DEFAULT_HTTPS_PORT) });
+const filtersSchema = z.array(z.object({ requestRedirect: redirectSchema.optional() })).default([]);
+const specSchema = z.object({ rules: z.array(z.object({ filters: filtersSchema })) });
 
-export function findRedirectWarnings(deployed: DeployedObjects, args: KnownSettings): readonly string[] {
-    if (getRedirectPort(args) === undefined) return [];
-    return [...findChangedDestinations(deployed, getHttpsPort(args)), ...findUnservedHosts(args)];
+/** Lists the deployed routes: the port in each one's name, and those to which it redirects, if the state says. */
+function listDeployedRedirects(children: readonly DeployedChild[]) {
+    return children
+        .filter(({ suffix }) => /^redirect-\d/.test(suffix))
+        .map(({ suffix, outputs }) => ({
+            port: Number(suffix.split("-")[1]),
+            destinations: specSchema
+                .safeParse(outputs.spec)
+                .data?.rules.flatMap(({ filters }) =>
+                    filters.flatMap((each) => each.requestRedirect?.port ?? []),
+                ),
+        }));
 }
 
-function findChangedDestinations(deployed: DeployedObjects, httpsPort: number): readonly string[] {
-    const ports = deployed.flatMap(
-        ({ outputs }) =>
-            redirectSchema.safeParse(outputs.spec).data?.rules[0].filters[0].requestRedirect.port ?? [],
+/** Lists the listeners' ports to which a deployed route may redirect, although a new one would not. */
+export function listKeepablePorts(args: GatewayTlsSettings): readonly number[] {
+    if (getRedirectPort(args) === undefined || getHttpsPort(args) !== undefined) return [];
+    return [...new Set(args.listeners.map(({ port }) => port))].filter((port) => port !== DEFAULT_HTTPS_PORT);
+}
+
+/** Releases up to 0.3.0 redirected each host to its listener's port. Such a route stays until `httpsPort` is set. */
+export async function readKeptPorts(
+    deployed: DeployedContext,
+    args: GatewayTlsSettings,
+): Promise<readonly number[]> {
+    const routes = listDeployedRedirects(await deployed.readChildren());
+    const isKept = (port: number): boolean =>
+        routes.some((route) => {
+            if (route.port !== port) return false;
+            if (route.destinations !== undefined) return route.destinations.includes(port);
+            const reason = `The state does not say whether HTTP is redirected to port ${port}. Set it to the port that browsers use.`;
+            throw invalidArgsError(deployed.kind, deployed.name, [
+                { property: "redirectHttp.httpsPort", reason },
+            ]);
+        });
+    return deployed.guard(() => listKeepablePorts(args).filter(isKept));
+}
+
+export function findRedirectWarnings(
+    children: readonly DeployedChild[],
+    args: KnownSettings,
+    keptPorts: readonly number[],
+): readonly string[] {
+    const planned = new Set(groupRedirects(args, keptPorts).map(({ httpsPort }) => httpsPort));
+    const [httpsPort] = planned;
+    if (httpsPort === undefined) return [];
+    const deployed = new Set(
+        listDeployedRedirects(children).flatMap(({ destinations = [] }) => destinations),
     );
-    return [...new Set(ports)]
-        .filter((port) => port !== httpsPort)
+    const moves = [...deployed]
+        .filter((port) => !planned.has(port))
         .map(
             (port) =>
                 `HTTP requests that were redirected to port ${port} now go to port ${httpsPort}. If browsers use port ${port}, set redirectHttp.httpsPort to ${port}.`,
         );
+    // With several ports there is nothing to advise, since `httpsPort` is one for all hosts.
+    if (planned.size === 1 && keptPorts.includes(httpsPort))
+        moves.push(
+            `HTTP stays redirected to port ${httpsPort}, but a new stack would use ${DEFAULT_HTTPS_PORT}. Set redirectHttp.httpsPort to the port that browsers use.`,
+        );
+    return [...moves, ...findUnservedHosts(args, httpsPort, keptPorts)];
 }
 
-function findUnservedHosts(args: KnownSettings): readonly string[] {
-    const httpsPort = getHttpsPort(args);
+function findUnservedHosts(
+    args: KnownSettings,
+    httpsPort: number,
+    keptPorts: readonly number[],
+): readonly string[] {
     if (httpsPort === getRedirectPort(args))
         return [
             `HTTP is redirected to port ${httpsPort}, where the Gateway listens for plain HTTP. Set redirectHttp.httpsPort to the port that browsers use for HTTPS.`,
         ];
     // A Service or a load balancer may forward any port to a listener, which only the user knows.
-    if (typeof args.redirectHttp === "object" && args.redirectHttp.httpsPort === httpsPort) return [];
-    const https = args.listeners.filter(({ protocol }) => protocol === "HTTPS");
+    if (getHttpsPort(args) !== undefined) return [];
+    const https = args.listeners.filter(
+        ({ port, protocol }) => protocol === "HTTPS" && !keptPorts.includes(port),
+    );
     const unserved = https.find(
         (host) =>
             !https.some(

@@ -2,7 +2,6 @@
 import { ifKnown, knownEntries } from "../../../shared/arguments/rules";
 import { certificateCovers, isSubdomain, isWildcard, listenerAccepts } from "../../api/names";
 import { resolveDnsNames } from "../certificates";
-import { getRedirectPort } from "../listeners";
 import { getRedirectName } from "../manifests";
 import { groupRedirects } from "../routes";
 import type { PlanRule } from "../secrets";
@@ -59,10 +58,10 @@ const checkHostNames: PlanRule = ({ routes }, { listeners, declared }, refuse) =
 };
 
 const checkRedirectNames: PlanRule = (args, { listeners, gatewayName }, refuse) => {
-    if (getRedirectPort(args) === undefined) return;
     const reason =
         "The route that redirects from HTTP has the same name, and one would replace the other. Use another name.";
-    for (const key of groupRedirects(listeners).map((group) => getRedirectName(gatewayName, group))) {
+    const groups = groupRedirects({ redirectHttp: args.redirectHttp ?? false, listeners });
+    for (const key of groups.map((group) => getRedirectName(gatewayName, group))) {
         const { listener, namespace = args.namespace } = args.routes[key] ?? {};
         // A route on a TLS listener is a TLSRoute, which cannot conflict.
         const isHttpRoute = listeners.some(({ name, protocol }) => name === listener && protocol === "HTTPS");

@@ -6,8 +6,10 @@ export const GRACE_MS = 10_000;
 const FIRST_READ_MS = GRACE_MS / 4;
 
 export interface WaitPolicy {
-    /** Whether nothing may be left for later: `waitForReady: true`. */
+    /** Whether nothing may be left for later, because listeners are about to leave a Gateway that may serve them. */
     readonly isStrict: boolean;
+    /** Whether a controller that exists gets the whole timeout for a change: `waitForReady: true`. */
+    readonly isPatient?: boolean;
     /** Whether this update changed the object, so that its controller needs time. */
     readonly isChanged: boolean;
     readonly timeoutMs: number;
@@ -30,5 +32,8 @@ export function getNextDelay(problems: readonly Problem[], waitedMs: number, pol
 function getPatience(problems: readonly Problem[], policy: WaitPolicy): number {
     if (problems.some(({ kind }) => kind === "refused")) return GRACE_MS;
     if (problems.some((problem) => isFatal(problem, policy))) return policy.timeoutMs;
-    return problems.length > 0 && policy.isChanged ? GRACE_MS : 0;
+    if (problems.length === 0 || !policy.isChanged) return 0;
+    return policy.isPatient === true && problems.some(({ kind }) => kind === "deferred")
+        ? policy.timeoutMs
+        : GRACE_MS;
 }

@@ -14,7 +14,7 @@ import type { GatewayPlan } from "../plan";
 import type { DeclaredObject } from "../resources";
 import { findGatewayProblems, findRouteProblems, liveMetadataSchema, type Problem } from "./conditions";
 import { isFatal, type WaitPolicy } from "./schedule";
-import { findUnknownClass } from "./unknown-class";
+import { describeUnknownClass } from "./unknown-class";
 import { StatusReader, type ReadTarget } from "./status-reader";
 
 /** A declared object that the controller must accept. */
@@ -24,7 +24,7 @@ export interface ControlledObject extends Pick<ReadTarget, "suffix" | "kind" | "
 
 interface Declarations {
     readonly gateway: ControlledObject;
-    readonly routes: readonly ControlledObject[];
+    readonly routes: readonly ControlledObject[] | Promise<readonly ControlledObject[]>;
     readonly certificates: readonly DeclaredCertificate[] | Promise<readonly DeclaredCertificate[]>;
     /** Unlike the context's, this includes the reads. */
     readonly readChildren: ReadChildren;
@@ -51,10 +51,14 @@ export async function verifyWithController(
     declared: Declarations,
 ): Promise<void> {
     const { component, args } = context;
-    const [plan, children] = await Promise.all([context.plan, declared.readChildren()]);
+    const [plan, children, declaredRoutes] = await Promise.all([
+        context.plan,
+        declared.readChildren(),
+        declared.routes,
+    ]);
     if (plan === undefined || !canRunProviders()) return;
     const [gateway, ...others] = await Promise.all(
-        [declared.gateway, ...declared.routes].map((object) => findStored(context, object, children)),
+        [declared.gateway, ...declaredRoutes].map((object) => findStored(context, object, children)),
     );
     if (gateway === undefined) return;
     const routes = others.filter((route) => route !== undefined);
@@ -124,14 +128,16 @@ async function requireAccepted(
             liveMetadataSchema.safeParse(outputs.metadata).data?.uid !== gateway.version?.uid,
     );
     const policy = {
-        isStrict: args.waitForReady === true,
+        isStrict: args.waitForReady === true && hasPredecessor,
+        isPatient: args.waitForReady === true,
         isChanged: [gateway, ...routes].some(({ isChanged }) => isChanged),
         timeoutMs: getReadyTimeoutMs(args),
     };
     const problems = await gateway.reader.poll(async (live) => {
         const found = findGatewayProblems(live, { unissuedSecrets, hasPredecessor });
         if (found[0]?.kind !== "unclaimed") return found;
-        return [(await findUnknownClass(gateway.resource, live.spec.gatewayClassName)) ?? found[0]];
+        const text = await describeUnknownClass(gateway.resource, live.spec.gatewayClassName);
+        return [{ ...found[0], text: text ?? found[0].text }];
     }, policy);
     await reportProblems(context, [{ target: gateway.reader.target, problems }], policy);
     if (problems.some(({ kind }) => kind === "unclaimed")) return;
@@ -152,9 +158,9 @@ async function reportProblems(
     policy: WaitPolicy,
 ): Promise<void> {
     const failed = reports.filter(({ problems }) => problems.some((problem) => isFatal(problem, policy)));
-    const canWait = reports.some(({ problems }) => problems.some(({ kind }) => kind !== "held"));
+    const canWait = reports.some(({ problems }) => problems.some(({ kind }) => kind === "deferred"));
     const hint =
-        policy.isStrict || !canWait
+        policy.isPatient === true || !canWait
             ? ""
             : " To wait for it, set `waitForReady: true`; to skip the check, `false`.";
     for (const report of reports.filter((each) => each.problems.length > 0 && !failed.includes(each)))

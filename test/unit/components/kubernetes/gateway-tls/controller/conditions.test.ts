@@ -98,6 +98,10 @@ test.each<[Problem["kind"], object, number, boolean]>([
     ["unclaimed", {}, 10, false],
     ["unclaimed", { isChanged: false }, 0, false],
     ["deferred", { isStrict: true }, 600, true],
+    ["deferred", {}, 10, false],
+    ["deferred", { isPatient: true }, 600, false],
+    ["deferred", { isPatient: true, isChanged: false }, 0, false],
+    ["unclaimed", { isPatient: true }, 10, false],
     ["held", { isStrict: true }, 10, false],
 ])("%s with %j stands after %d s, within ten reads, and is fatal: %s", (kind, changes, seconds, expected) => {
     const policy = { isStrict: false, isChanged: true, timeoutMs: 600_000, ...changes };

@@ -87,6 +87,22 @@ test.each([
     expect(served.written).toEqual([moved]);
 });
 
+test.each([
+    ["No controller has reported", []],
+    ["AddressNotAssigned", no("Programmed", "AddressNotAssigned")],
+])(
+    "with waitForReady, %s is only a warning, unless the Gateway replaces another",
+    async (reason, Gateway) => {
+        const [stack, { warnings }] = await recordDiagnostics(() =>
+            deploy(declare({ waitForReady: true }), scriptCluster({ Gateway })),
+        );
+        expect(warnings.join()).toContain(reason);
+        await expect(stack.update(declare({ waitForReady: true, gatewayName: "next" }))).rejects.toThrow(
+            reason,
+        );
+    },
+);
+
 test("a renamed ListenerSet may conflict with the one that it replaces", async () => {
     const stack = await deploy(
         declare({ ...withParent("main"), gatewayName: "former", waitForReady: false }),
