@@ -154,7 +154,7 @@ export const RESOURCE_TYPES = {
         uses: "nothing",
         outputs: ["requestPem", "privateKeyPem", "previous"],
         secrets: ["privateKeyPem", "previous"],
-        limits: ["permittedDnsDomains", "permittedIpRanges", "privateKeyFile"],
+        limits: ["permittedDnsDomains", "privateKeyFile"],
     },
     "pki:SignedCertificates": {
         uses: "nothing",

@@ -4,7 +4,6 @@ import { isMountPath } from "../../provider/vault/client/mount-path";
 import { parsedText, textField } from "../shared/arguments/fields";
 import { classifyTransport, PLAIN_HTTP_RISK } from "../../provider/vault/client/plain-http";
 import { refuseIf } from "../shared/arguments/rules";
-import { allowNoValue } from "../shared/arguments/schema";
 import { checkBundleSize } from "../kubernetes/bundle-size";
 import { toReadablePem } from "../../provider/pki/x509/file-formats";
 import { checkTrustedRoots } from "../../provider/pki/chains/trusted-roots";
@@ -43,7 +42,7 @@ export const vaultRoleField = textField(
 export function authMountField(defaultMount: string, isPath = isMountPath): z.ZodDefault<z.ZodType<string>> {
     const reason = `Invalid path of an auth method. Leave out "v1/", "auth/" and slashes at either end, for example "${defaultMount}".`;
     const isAuthMount = (text: string): boolean => isPath(text) && !/^(auth|v1)(\/|$)/.test(text);
-    return allowNoValue(z.coerce.string().refine(isAuthMount, reason)).default(defaultMount);
+    return z.coerce.string().refine(isAuthMount, reason).default(defaultMount);
 }
 
 /** Checks for a DNS name as used in a server certificate: at most 253 letters, digits, hyphens, underscores and dots. */

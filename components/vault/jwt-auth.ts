@@ -1,7 +1,6 @@
 /** Declares and validates a workload's sign-in to Vault's JWT auth method, with the token of its service account. */
 import type * as pulumi from "@pulumi/pulumi";
 import { textField } from "../shared/arguments/fields";
-import { allowNoValue } from "../shared/arguments/schema";
 import { authMountField, vaultRoleField } from "./connection-validation";
 
 /** A role of Vault's JWT auth method. Give one of VaultAccess's `workloads.<label>.roles`, as it is. */
@@ -34,10 +33,8 @@ export const jwtAuthFields = {
         /./s,
         'Must not be empty: the token would be valid for the API server. Use an audience such as "vault".',
     ).default("vault"),
-    discoveryUrl: allowNoValue(
-        textField(
-            (text) => URL.canParse(text) && new URL(text).protocol === "https:",
-            "Give the https:// URL of the cluster's token issuer, or leave it out.",
-        ),
+    discoveryUrl: textField(
+        (text) => URL.canParse(text) && new URL(text).protocol === "https:",
+        "Give the https:// URL of the cluster's token issuer, or leave it out.",
     ),
 };

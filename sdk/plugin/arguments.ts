@@ -5,7 +5,8 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 import { ARGUMENTS } from "../../generated/component-arguments";
-import type { ArgumentSpec } from "../../components/shared/arguments/description";
+import type { ArgumentSpec, ArgumentSpecs } from "../../components/shared/arguments/description";
+import { findOmitter } from "../../components/shared/arguments/no-value";
 import { isObject } from "../../components/shared/arguments/type-guards";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
 import { isPlainObject } from "../../provider/shared/text/mask-arguments";
@@ -38,6 +39,8 @@ interface Context {
 /** A location in the arguments, with the types expected there. */
 interface Position {
     readonly path: string;
+    /** The component and the path, with `*` for an item or an entry. */
+    readonly key: string;
     /** The type in the package schema. Undefined for an unknown name, which the component rejects or ignores. */
     readonly schemaType: TypeSpec | undefined;
     /** The component's own validation rules for the value. They may be partial, or differ from `schemaType`. */
@@ -69,6 +72,7 @@ export async function resolveArgs(
     };
     const args = await resolveEntries(inputs, context, (property) => ({
         path: property,
+        key: getKey(componentName, property, ARGUMENTS[componentName]),
         schemaType: getOwnEntry(schema.resources[type]?.inputProperties, property),
         argumentSpec: getOwnEntry(ARGUMENTS[componentName], property),
         isSecret: false,
@@ -98,14 +102,19 @@ export async function isSigned(stage: unknown): Promise<boolean> {
 }
 
 async function resolveValue(value: unknown, position: Position, context: Context): Promise<unknown> {
-    const { path, schemaType, argumentSpec, isSecret, isInOutput } = position;
+    const { path, key, schemaType, argumentSpec, isSecret, isInOutput } = position;
     if (value === undefined || value === null) return value;
+    const awaited = await awaitOutput(value);
+    const hasNoValue = awaited !== undefined && (awaited.value ?? undefined) === undefined;
+    if (hasNoValue && isLeftOut(key, argumentSpec, schemaType)) {
+        for (const resource of awaited.resources) context.dependsOn.add(resource);
+        return undefined;
+    }
     if (schemaType?.plain !== true && argumentSpec?.plain !== true) {
         if (isSecret) return pulumi.secret(value);
         // Where an empty list means "any", the component accepts a plain one, and refuses one from an output.
         return isInOutput && containsEmptyList(value) ? pulumi.output(value) : value;
     }
-    const awaited = await awaitOutput(value);
     if (awaited?.value === undefined || awaited.value === null) {
         // It can stay an output if its type is Any, or if the component's own rules do not require a plain value.
         const acceptsOutput =
@@ -120,6 +129,16 @@ async function resolveValue(value: unknown, position: Position, context: Context
         isInOutput: isInOutput || pulumi.Output.isInstance(value),
     };
     return resolveChildren(awaited.value, { ...position, ...origin }, context);
+}
+
+/** Whether the plugin omits a property whose output has no value. Otherwise the component decides, or it is refused. */
+function isLeftOut(key: string, spec: ArgumentSpec | undefined, schemaType: TypeSpec | undefined): boolean {
+    const omitter = spec === undefined || key.endsWith("*") ? "nobody" : findOmitter(key, spec);
+    return omitter === "plugin" || (omitter === "component" && schemaType?.plain === true);
+}
+
+function getKey(parentKey: string, name: string, specs: ArgumentSpecs | undefined): string {
+    return `${parentKey}.${getOwnEntry(specs, name)?.renamed ?? name}`;
 }
 
 function containsEmptyList(value: unknown): boolean {
@@ -140,6 +159,7 @@ async function resolveChildren(value: unknown, position: Position, context: Cont
     const getEntryPosition = (subscript: string): Position => ({
         ...position,
         path: `${path}[${subscript}]`,
+        key: `${position.key}.*`,
         schemaType: entrySchemaType,
         argumentSpec: entryArgumentSpec,
     });
@@ -162,6 +182,7 @@ async function resolveChildren(value: unknown, position: Position, context: Cont
         return resolveEntries(value, context, (name) => ({
             ...position,
             path: `${path}.${name}`,
+            key: getKey(position.key, name, argumentSpec?.of),
             schemaType: getOwnEntry(properties, name),
             argumentSpec: getOwnEntry(argumentSpec?.of, name),
         }));

@@ -11,7 +11,7 @@ import {
 import { protectField, checkedText, durationBetween, textField } from "../../shared/arguments/fields";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { ifKnown, isGiven, knownEntries, refuseIf, rule } from "../../shared/arguments/rules";
-import { allowNoValue, mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
+import { mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
 import type {
     FederatedCredentialsArgs,
     FederatedRoleArgs,
@@ -57,7 +57,7 @@ const createSamlSchema = (componentName: string) =>
     schemaFor<SamlTrustArgs>()
         .fields({
             metadata: checkedText(findMetadataProblem),
-            formerMetadata: allowNoValue(z.string()),
+            formerMetadata: z.string(),
             signInRegions: z.array(regionField),
         })
         .check(

@@ -64,7 +64,7 @@ const ruleSchema = schemaFor<CertificateRuleArgs>()
     .fields({
         cns: limitList(z.string()),
         ipRanges: limitList(z.string()),
-        description: allowNoValue(z.string()),
+        description: z.string(),
     })
     .check(childRule(z.object({ ...callerFields, description: z.string() })));
 
@@ -96,6 +96,7 @@ const argsSchema = schemaFor<AccountMfaArgs>().fields({
     accessKeys: z
         .record(z.string(), z.looseObject({}).check(childRule({ check: checkAccessKey })))
         .default({}),
+    trustedSession: schemaFor<Args["trustedSession"]>().fields({ expire: allowNoValue(z.unknown()) }),
     profiles: profilesSchema.default({}),
     bundles: z
         .record(

@@ -8,6 +8,7 @@ import { formatIssue, isUnknownAt } from "../../../provider/engine/inputs";
 import { NO_VALUE, UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { Guard } from "../guard";
+import { findOmitter } from "./no-value";
 import { normalizeValue } from "./normalize-args";
 import { enterPosition, joinPath, mapParts, type Position } from "./positions";
 import { isLimitList, type WithDefaults } from "./schema";
@@ -77,7 +78,7 @@ export function parseArgs<Args, Values>(
             ? value.then(check)
             : pulumi.all([value]).apply(([result]) => check(result));
     };
-    const root = { path: "", spec: describeArgs(kind), schema };
+    const root = { path: "", key: kind, spec: describeArgs(kind), schema };
     // The cast is safe: `complete` keeps the shape of the arguments, and only adds the schema's defaults.
     return complete(normalizeValue(args, root.spec), root) as WithDefaults<Args, Values>;
 }
@@ -92,17 +93,13 @@ export function findArgFailures(
     schema: z.ZodType,
     resolved: ReadonlyMap<unknown, unknown> = new Map(),
 ): readonly CheckFailure[] {
-    const root: Position = { path: "", spec: describeArgs(kind), schema };
+    const root: Position = { path: "", key: kind, spec: describeArgs(kind), schema };
     const failures: CheckFailure[] = [];
     const substitute = (value: unknown, position: Position, isInOutput = false): unknown => {
         const isResolved = resolved.has(value);
         const result = isResolved ? (resolved.get(value) ?? undefined) : value;
         const isItem = isInOutput && ITEM_PATH.test(position.path);
-        if (
-            (isResolved || isItem) &&
-            (result ?? undefined) === undefined &&
-            position.allowsNoValue !== true
-        ) {
+        if ((isResolved || isItem) && (result ?? undefined) === undefined && !acceptsNoValue(position)) {
             failures.push({
                 property: position.path,
                 reason: NO_VALUE + (hasTestingMocks() ? MOCK_ADVICE : ""),
@@ -123,9 +120,13 @@ export function findArgFailures(
     ];
 }
 
+function acceptsNoValue({ key, spec, isProperty, allowsNoValue }: Position): boolean {
+    return allowsNoValue === true || (isProperty === true && findOmitter(key, spec) === "component");
+}
+
 /** Lists what a component's schema refuses of the arguments that its parent derives. They may contain `UNKNOWN`. */
 export function findPartFailures(kind: string, args: object, schema: z.ZodType): readonly CheckFailure[] {
-    return findSchemaFailures(schema, args, { path: "", spec: describeArgs(kind), schema }, []);
+    return findSchemaFailures(schema, args, { path: "", key: kind, spec: describeArgs(kind), schema }, []);
 }
 
 /** The schema sees an output, and a value that is already refused, as `UNKNOWN`. */

@@ -71,7 +71,7 @@ export function mapOf<Value>(
     );
 }
 
-/** Lets an output without a value count as omitted, in this field and below. Only for what cannot widen access. */
+/** Lets a map go without the entries whose outputs have no value. Only for what cannot widen access. */
 export function allowNoValue<Value>(field: z.ZodType<Value>): z.ZodType<Value> {
     // The cast is safe: `parseArgs` takes the wrapper as a mark, and drops the nulls of arguments.
     return field.nullable() as z.ZodType<Value>;

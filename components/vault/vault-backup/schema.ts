@@ -17,7 +17,7 @@ import {
 } from "../../shared/arguments/aws-fields";
 import { checkedText, textField } from "../../shared/arguments/fields";
 import { isGiven, refuseAll, refuseIf, rule } from "../../shared/arguments/rules";
-import { allowNoValue, schemaFor, type Settings } from "../../shared/arguments/schema";
+import { schemaFor, type Settings } from "../../shared/arguments/schema";
 import { isObject } from "../../shared/arguments/type-guards";
 import { addressField, createCaBundleField, plainHttpRule, serverNameField } from "../connection-validation";
 import { alarmsSchema, checkTopicRegion } from "../key-alarms";
@@ -138,12 +138,9 @@ export function createBackupSchema(name: string, now: Date, args: unknown) {
         address: addressField,
         caBundle: createCaBundleField(now),
         serverName: serverNameField,
-        // VaultPki's output has no value if none of its clients takes snapshots.
-        canaryMount: allowNoValue(
-            textField(
-                isMountPath,
-                'Invalid mount path. Leave out slashes at either end, for example "portcullis-canary".',
-            ),
+        canaryMount: textField(
+            isMountPath,
+            'Invalid mount path. Leave out slashes at either end, for example "portcullis-canary".',
         ).default(CANARY_MOUNT),
         namespace: textField(
             isNamespacePath,

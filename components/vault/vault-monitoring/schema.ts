@@ -40,9 +40,8 @@ export function createMonitoringSchema(name: string) {
             nodes: z.int("Give a whole number.").min(1, "Give at least 1."),
             alerts: schemaFor<AlertRuleArgs>().fields(alertRuleFields).prefault({}),
             dashboardLabels: labelsField.default({ grafana_dashboard: "1" }),
-            certificates: expiriesField(
-                readNotAfter,
-                "Cannot read a PEM certificate. Give the certificate's text.",
+            certificates: allowNoValue(
+                expiriesField(readNotAfter, "Cannot read a PEM certificate. Give the certificate's text."),
             ).default({}),
             revocationLists: allowNoValue(
                 expiriesField(

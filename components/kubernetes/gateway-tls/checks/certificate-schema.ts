@@ -3,7 +3,7 @@ import { z } from "zod";
 import { integerField, textField } from "../../../shared/arguments/fields";
 import { NO_VALUE } from "../../../../provider/engine/resource";
 import { rule } from "../../../shared/arguments/rules";
-import { allowNoValue, schemaFor } from "../../../shared/arguments/schema";
+import { schemaFor } from "../../../shared/arguments/schema";
 import { durationField } from "../../api/fields";
 import { CERT_MANAGER_GROUP } from "../../api/issuer";
 import { isSubdomain } from "../../api/names";
@@ -35,11 +35,9 @@ export const issuerSchema = schemaFor<IssuerArgs>()
             'Invalid API group. Use a group such as "awspca.cert-manager.io", or remove it.',
         ),
         // An issuer of CertIssuers may lack any of these. The issuer enforces its limits itself.
-        namespace: allowNoValue(z.string()),
-        type: allowNoValue(z.string()),
-        limits: allowNoValue(limitsSchema),
-        certificateDefaults: allowNoValue(defaultsSchema),
-        waitForCertificates: allowNoValue(z.boolean()),
+        namespace: z.string(),
+        limits: limitsSchema,
+        certificateDefaults: defaultsSchema,
     })
     .check(
         rule((issuer, refuse) => {

@@ -88,7 +88,7 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
         ),
         rule((args, refuse) => {
             for (const key of GATEWAY_ONLY_ARGS)
-                if (isGiven(args, "parentGateway") && isGiven(args, key) && ifKnown(args, key) !== false)
+                if (isGiven(args, "parentGateway") && (ifKnown(args, key) ?? false) !== false)
                     refuse(
                         key,
                         "With parentGateway, only the owner of that Gateway can set this. Remove it.",

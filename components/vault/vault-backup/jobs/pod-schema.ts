@@ -131,7 +131,7 @@ export const podSchema = schemaFor<BackupPodArgs>().fields({
     resources: resourcesSchema,
     imagePullSecrets: z.array(schemaFor<{ name: string }>().fields({ name: secretNameField })),
     tolerations: z.array(tolerationSchema),
-    nodeSelector: mapOf(keyField, valueField),
+    nodeSelector: allowNoValue(mapOf(keyField, valueField)),
     labels: allowNoValue(mapOf(excludeKeys(keyField, RESERVED_LABELS), valueField)),
     annotations: allowNoValue(annotationsField),
     env: allowNoValue(mapOf(excludeKeys(variableField, RESERVED_VARIABLES), z.unknown())),

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
+import { findOmitter } from "../../../../components/shared/arguments/no-value";
 import { isObject } from "../../../../components/shared/arguments/type-guards";
 import { simulate, type Run, type State } from "../../../support/shared/ordinary/simulate";
 import {
@@ -32,6 +33,7 @@ import {
     DECIDED,
     LOCKOUTS,
     NO_VALUE_ALLOWED,
+    NO_VALUE_DIFFERS,
     REFUSED,
     UNTRIED,
     type Subject,
@@ -174,13 +176,26 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         TIMEOUT_MS,
     );
 
+    /** Compares an output without a value with leaving the argument out. */
+    async function findDifferences(position: Position): Promise<readonly string[]> {
+        const omitted = await deploy(withValue(position.program, position.path, undefined));
+        const { refusal, steps } = await run(omitted.state, withOutput(position, undefined));
+        if (omitted.refusal !== undefined)
+            return refusal === undefined ? ["It is needed, but accepted."] : [];
+        if (refusal !== undefined) return [refusal];
+        return matches(NO_VALUE_DIFFERS, position.key) ? [] : describeSteps(steps);
+    }
+
     test(
-        "refuses an output without a value, by the argument's name",
+        "takes an output without a value for omitted, or refuses it by the argument's name",
         () =>
             expectNoFaults(listInputs(), async (position, state) => {
                 const args = withOutput(position, undefined);
                 if (matches(NO_VALUE_ALLOWED, position.key))
                     return [(await run(state, args)).refusal ?? []].flat();
+                const { key, described } = position;
+                if (!key.endsWith("*") && findOmitter(`${kind}.${key}`, described) === "component")
+                    return findDifferences(optional.get(key) ?? position);
                 // Under Pulumi's usual mocks, a late refusal would only reject outputs.
                 const { refusal = "accepted" } = await run(EMPTY, args, { isMocked: false });
                 const isNamed = refusal

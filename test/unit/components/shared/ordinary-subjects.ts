@@ -15,22 +15,24 @@ export interface Subject {
     readonly others: readonly Bag[];
 }
 
-/** Arguments for which an output without a value counts as omitted: by a pattern of their keys, why. */
+/** Maps that go without an entry whose output has no value: by a pattern of their keys, why. */
 export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
-    "^AccountMfa\\.rules\\.\\*\\.description$": "It admits nobody.",
-    "^VaultBackup\\.vault\\.canaryMount$": "It is an optional output of VaultPki.",
     "\\.tags\\b": "Pulumi leaves out a tag without a value.",
-    "\\.saml\\.formerMetadata$": "There is none between rotations, and without it AWS accepts fewer keys.",
-    "^GatewayTls\\.(infrastructure\\.)?labels\\b": "Pulumi leaves out a label without a value.",
-    "^GatewayTls\\..*issuer\\.(namespace|type|limits(?!\\.domains\\.)|certificateDefaults|waitForCertificates)":
-        "An issuer of CertIssuers may lack any of these.",
-    "\\.jwt\\.discoveryUrl$": "VaultAccess gives none for a cluster with `publicKeys`.",
-    "^VaultBackup\\.pod\\.(labels|annotations|env)\\.": "The pods go without the entry.",
-    "^(CertIssuers|VaultBackup)\\..*auth\\.\\w+\\.mount$": "The client signs in at the default path.",
+    "^GatewayTls\\.(infrastructure\\.)?labels\\.": "Pulumi leaves out a label without a value.",
+    "^VaultBackup\\.pod\\.(labels|annotations|env|nodeSelector)\\.": "The pods go without the entry.",
     "\\.alerts\\.ruleLabels\\.": "Pulumi leaves out a label without a value.",
-    "^CertIssuers\\.certManager\\.values": "The chart uses its default.",
-    "^VaultMonitoring\\.(revocationLists|secretIds)\\.":
-        "A list may be unsigned, and a secret id may never expire.",
+    "^CertIssuers\\.certManager\\.values\\.": "The chart uses its default.",
+    "^AccountMfa\\.trustedSession\\.expire\\.": "A key that never expires still blocks the session.",
+    "^VaultMonitoring\\.(certificates|revocationLists|secretIds)\\.":
+        "A certificate or a list may be unsigned, and a secret id may never expire.",
+};
+
+/** Arguments that declare something else without a value than if they are omitted, as in 0.3.0. */
+export const NO_VALUE_DIFFERS: Readonly<Record<string, string>> = {
+    "\\.tags$": "Resources get no tags, in place of an empty map.",
+    "^AccountMfa\\.(rules\\.\\*\\.description|accessKeys\\.\\*\\.tag)$": "The default does not apply.",
+    "^GatewayTls\\.listeners\\.\\*\\.tls\\.certificateRefs$":
+        "The listeners of a new Gateway share a certificate.",
 };
 
 /** Arguments that the test leaves alone, with all below them: by a pattern of their keys, why. */

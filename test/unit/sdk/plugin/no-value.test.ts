@@ -71,6 +71,7 @@ test.each([
     ["an item", { rules: office([output(null)]) }, 'rules["office"].ipRanges[0]'],
     ["an argument", { backupIpRanges: output(null) }, "backupIpRanges"],
     ["an entry", { rules: { office: output(null) } }, 'rules["office"]'],
+    ["a nested plain argument", { authority: { keepPrevious: output(null) } }, "authority.keepPrevious"],
     ["a plain argument", { rules: output(null) }, "rules"],
 ])("an output without a value is refused as %s", async (_case, args, path) => {
     expect(await checkAccount(args)).toContain(`- ${path}: The output has no value.`);
@@ -102,6 +103,19 @@ test.each([
 ])("%s is accepted", async (_case, rules) => {
     expect(await checkAccount({ rules })).toBe("none");
 });
+
+test.each<[string, (none: unknown) => PropertyMap]>([
+    ["AccountMfa", (none) => ({ operator: none, keepCockpitRule: none, accessKeys: none })],
+    ["FederatedCredentials", (none) => ({ roles: { admin: { description: none } } })],
+    ["VaultBackup", (none) => ({ schedule: none, copyTo: { region: "eu-west-1", bucketName: none } })],
+])(
+    "%s goes without the plain arguments that have no value, but keeps their dependencies",
+    async (kind, give) => {
+        const { args, dependsOn } = await receive(kind, give({ ...output(null), dependencies: [SOURCE] }));
+        expect(args).toEqual(give(undefined));
+        expect(await Promise.all(dependsOn.map(({ urn }) => settled(urn)))).toContain(SOURCE);
+    },
+);
 
 test("VaultPki's absent `secretIdEnd` can be passed on", async () => {
     const args = {
