@@ -97,13 +97,16 @@ describe("a Gateway and its controller", function () {
         rmSync(directory, { recursive: true, force: true });
     });
 
-    it("fails without any controller with waitForReady, and otherwise warns", async () => {
+    it("warns without any controller, also with waitForReady", async () => {
         const strict = withArgs({ waitForReady: true, readyTimeout: "1s" });
-        await assert.rejects(stack.up(strict), /No controller has reported on it.*kubectl get gatewayclass/);
+        assert.match(
+            (await stack.up(strict)).stdout,
+            /No controller has reported on it.*kubectl get gatewayclass/,
+        );
         assert.match((await stack.up()).stdout, /The Gateway "web" is not verified/);
     });
 
-    it("waits for a controller that the program installs afterwards", async function () {
+    it("serves once the program has installed its controller afterwards", async function () {
         const install = async () => {
             assert(cluster);
             traefik = await openTraefik(this, cluster, join(directory, "traefik"), { ports });
@@ -137,10 +140,10 @@ describe("a Gateway and its controller", function () {
         await stack.destroy();
     });
 
-    it("fails for a new Gateway whose class is not among the cluster's, unless the program adds it", async () => {
+    it("warns if a new Gateway's class is not among the cluster's, and serves once it is added", async () => {
         const gatewayClassName = "internal";
-        await assert.rejects(
-            stack.up(withArgs({ gatewayClassName, readyTimeout: "1s" })),
+        assert.match(
+            (await stack.up(withArgs({ gatewayClassName, readyTimeout: "1s" }))).stdout,
             /no GatewayClass .+ only traefik/,
         );
         const addClass = async () => {
