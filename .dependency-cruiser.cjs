@@ -38,6 +38,8 @@ const ACROSS = [
     "releases/recorded-stack.ts", // and so has each recorded one
     "releases/contract.ts", // lists the flags of all commands
     "releases/(receipts|shares|sign-ins|ssh-table|vault-example).ts", // record what each capability stores
+    "releases/(gate-servers|released-stacks).ts", // start the servers of recorded stacks
+    "releases/reference/(inputs|record).ts", // record what each capability declares
     "components/gate-arguments.ts", // has arguments for every gate
     "ordinary/providers.ts", // knows the names that each service takes
     "languages/project.ts", // has an emulated OUTSCALE account too

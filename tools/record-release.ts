@@ -9,6 +9,7 @@ import { contract, declared, textOf } from "../test/support/shared/releases/cont
 import { runPortcullis, startPortcullis } from "../test/support/shared/portcullis";
 import { listGateStacks, recordGateStack } from "../test/support/shared/releases/gate-stacks";
 import { recordStack } from "../test/support/shared/releases/recorded-stack";
+import { recordReferencePrograms } from "../test/support/shared/releases/reference/record";
 import { programsOf, releaseOf, releasesWith, type Release } from "../test/support/shared/releases/releases";
 import { recordStoredFormats } from "../test/support/shared/releases/stored-formats";
 
@@ -89,6 +90,7 @@ async function main(): Promise<void> {
         console.log(`Recorded the stack ${stack.name}.`);
     }
     await recordStoredFormats(release);
+    await recordReferencePrograms(release);
     console.log(`Everything is in ${folder}.`);
 }
 
