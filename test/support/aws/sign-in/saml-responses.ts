@@ -83,17 +83,26 @@ function draftOf(entityId: string, claims: Claims): string {
     ].join("");
 }
 
-function signOf(privateKey: string, certificate: string, text: string, what: Signed): string {
+export function signOf(
+    privateKey: string,
+    certificate: string,
+    text: string,
+    what: Signed,
+    {
+        signatureAlgorithm = "http://www.w3.org/2001/04/xmldsig-more#rsa-sha256",
+        digestAlgorithm = "http://www.w3.org/2001/04/xmlenc#sha256",
+    } = {},
+): string {
     const element = what === "assertion" ? "Assertion" : "Response";
     const signer = new SignedXml({
         privateKey,
         publicCert: certificate,
-        signatureAlgorithm: "http://www.w3.org/2001/04/xmldsig-more#rsa-sha256",
+        signatureAlgorithm,
         canonicalizationAlgorithm: "http://www.w3.org/2001/10/xml-exc-c14n#",
     });
     signer.addReference({
         xpath: `//*[local-name(.)='${element}']`,
-        digestAlgorithm: "http://www.w3.org/2001/04/xmlenc#sha256",
+        digestAlgorithm,
         transforms: [
             "http://www.w3.org/2000/09/xmldsig#enveloped-signature",
             "http://www.w3.org/2001/10/xml-exc-c14n#",

@@ -3,6 +3,7 @@ import { expect, test } from "@jest/globals";
 import { openCluster, type Cluster } from "../../../../cli/ssh/access/cluster";
 import { runExec } from "../../../../cli/ssh/exec/exec";
 import { runCopy } from "../../../../cli/ssh/files/copy";
+import { runStatus } from "../../../../cli/ssh/status";
 import { runOnWorkers, selectWorkers } from "../../../../cli/ssh/workers/on-each-worker";
 import { runWith } from "../../../../cli/ssh/with/with";
 import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";
@@ -86,6 +87,12 @@ test("runs nothing if --raw would mix two workers' output", async () => {
     await expect(captureCommand(() => runExec("ssh-key", ["true"], flags))).rejects.toThrow(
         "--raw would mix",
     );
+});
+
+test("`ssh status` exits with 2 if a worker needs attention", async () => {
+    await serveTable(TWO_WORKERS);
+    const result = await captureCommand(() => runStatus("ssh-key", {}));
+    expect(result).toEqual({ exitCode: 2, printed: expect.stringContaining("i-2 is quarantined") });
 });
 
 test("does not connect to a worker whose host key is unknown", async () => {

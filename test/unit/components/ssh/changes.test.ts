@@ -8,6 +8,7 @@ import {
     type SshKeyRotationArgs,
 } from "../../../../sdk/aws";
 import { deploy } from "../../../../sdk/testing";
+import { SETTINGS_VARIABLE } from "../../../../workloads/ssh/certificates/settings";
 import { deployWatched, useSilentConsole } from "../aws/watched-stack";
 
 useSilentConsole();
@@ -54,6 +55,16 @@ describe("SshCertificates", () => {
         await expect(
             stack.update(declare({ vault: {} }, "renamed", { aliases: [{ name: "ssh" }] })),
         ).rejects.toThrow(/vault\.mounts: .*was called "ssh"/);
+    });
+
+    test("has the workers verified again, for the new user, if the first principal changes", async () => {
+        const stack = await deployWatched(declare());
+        const changed = await stack.update(declare({ principals: ["admin", "ec2-user"] }));
+        expect(changed).toContainEqual(expect.stringMatching(/^ssh-verified/));
+        const trust = stack.stack.resources.find(({ name }) => name === "ssh-trust-function");
+        expect(trust?.inputs.environment).toMatchObject({
+            variables: { [SETTINGS_VARIABLE]: expect.stringContaining('"user":"admin"') },
+        });
     });
 
     test("changes the signer only after the workers are verified, and keeps deleted keys recoverable", async () => {

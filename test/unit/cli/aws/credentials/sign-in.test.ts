@@ -5,15 +5,16 @@ import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import { runAction } from "../../../../../cli/aws/credentials/actions";
 import { buildRequest, parseFlags } from "../../../../../cli/aws/credentials/flags";
 import { createPrompter } from "../../../../../cli/aws/credentials/prompter";
-import { accountPathPrefix } from "../../../../../cli/aws/credentials/shared-sign-in";
+import { accountPathPrefix, signInOnce } from "../../../../../cli/aws/credentials/shared-sign-in";
 import { signInForRoles } from "../../../../../cli/aws/credentials/sign-in";
 import { tryLock } from "../../../../../cli/aws/session/lock";
 import { SessionStore } from "../../../../../cli/aws/session/store";
+import type { IdentityProvider } from "../../../../../cli/aws/sign-in/identity-provider";
 import {
     startIdentityProvider,
     type MockIdentityProvider,
 } from "../../../../../tools/services/aws/identity-provider";
-import { refusalOf } from "../../../../support/aws/sign-in/sign-in";
+import { personWith, refusalOf } from "../../../../support/aws/sign-in/sign-in";
 import { useEnvironment, useTemporaryFolders } from "../../../cleanup";
 import { mockSpawn } from "../../shared/fake-processes";
 import { mockBackground } from "../../shared/fake-terminal";
@@ -65,6 +66,72 @@ test("a caller that was waiting gets the failure, and does not try the password 
     await refusalOf(signInForRoles(buildOptions()), "wrongPassword");
     await refusalOf(signInForRoles(buildOptions({ url: `${provider.urls.okta}3` })), "wrongPassword");
     expect(provider.countPasswordAttempts()).toBe(1);
+});
+
+test.each([
+    ["a wrong code", "000000", "secondFactor"],
+    ["a cancelled question", "", "noTerminal"],
+] as const)("a caller that was waiting does not sign in again after %s", async (_case, code, reason) => {
+    provider.settings.factor = "code";
+    writeAskpass(`"$(case "$1" in One-time*) echo ${code} ;; *) echo correct horse ;; esac)"`);
+    for (let caller = 0; caller < 2; caller += 1) await refusalOf(signInForRoles(buildOptions()), reason);
+    expect(provider.countPasswordAttempts()).toBe(1);
+});
+
+test("gives a saved sign-in only to its own user and address", async () => {
+    const findSaved = async (change: Readonly<Record<string, string>>) => {
+        const { request, store, signal } = buildOptions(change);
+        let saved: string | undefined;
+        const recorder: IdentityProvider = {
+            async signIn(_prompter, _signal, session) {
+                saved = session?.state;
+                await session?.save("cookies");
+                return { kind: "saml", response: "" };
+            },
+        };
+        await signInOnce(
+            recorder,
+            { store, identity: request.provider, waitLimitMs: 0 },
+            personWith(),
+            signal,
+        );
+        return saved;
+    };
+    await findSaved({});
+    expect(await findSaved({ user: "grace" })).toBeUndefined();
+    expect(await findSaved({ url: `${provider.urls.okta}3` })).toBeUndefined();
+    expect(await findSaved({})).toBe("cookies");
+});
+
+test("tries no password if STS could not be reached with these settings", async () => {
+    const signInFor = (endpoint: string) => {
+        const options = buildOptions();
+        return refusalOf(
+            signInForRoles({ ...options, request: buildRequest(options.args, endpoint) }),
+            "settings",
+        );
+    };
+    expect(await signInFor("http://sts.test")).toContain("must be an https://");
+    setVariable("https_proxy", "socks5://127.0.0.1:1");
+    setVariable("no_proxy", "127.0.0.1");
+    expect(await signInFor("https://sts.test")).toContain("SOCKS");
+    expect(provider.log).toEqual([]);
+});
+
+test("refuses to list roles for a SAML provider that has none", async () => {
+    const role = "arn:aws:iam::123456789012:role/reader,arn:aws:iam::123456789012:saml-provider/sso";
+    const xml = `<Attribute Name="https://aws.amazon.com/SAML/Attributes/Role"><AttributeValue>${role}</AttributeValue></Attribute>`;
+    const response = Buffer.from(xml).toString("base64");
+    const form = `<form action="https://signin.aws.amazon.com/saml"><input name="SAMLResponse" value="${response}"/></form>`;
+    provider.settings.outage = { body: form };
+    setVariable("PORTCULLIS_SESSIONS", folder);
+    const { args } = buildOptions({
+        provider: "keycloak",
+        url: provider.urls.keycloak,
+        idp: "sso",
+        cache: "file",
+    });
+    await expect(runAction({ ...args, positionals: ["roles"] })).rejects.toThrow("Use its whole ARN");
 });
 
 test("stops asking a program after three wrong passwords", async () => {

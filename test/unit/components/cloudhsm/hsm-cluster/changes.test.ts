@@ -4,12 +4,15 @@ import { beforeAll, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { HsmCluster, type HsmClusterArgs } from "../../../../../sdk/cloudhsm";
 import { deploy } from "../../../../../sdk/testing";
+import { hsmRequest } from "../../../../support/cloudhsm/hsm-control-plane";
 import { makeHolders, type Holders } from "../../../../support/shared/holders";
+import { useTemporaryFolders } from "../../../cleanup";
 import { deployWatched, useSilentConsole, type WatchedStack } from "../../aws/watched-stack";
 
 useSilentConsole();
 import { LEAST } from "./fixture";
 
+const createFolder = useTemporaryFolders();
 const PASSWORD = "purplemonkey53";
 
 let holders: Holders;
@@ -100,6 +103,11 @@ test.each<[string, () => Record<string, unknown>, string]>([
         "has another certificate",
         () => ({ clusterCertificates: [{ clusterCertificate: holders.bob.certificatePem }] }),
         "initialised with a different certificate",
+    ],
+    [
+        "has a request with another key",
+        () => ({ clusterCertificates: [{ clusterCsr: hsmRequest(createFolder()) }] }),
+        "not the one in the cluster's request",
     ],
 ])("adds no HSM to a cluster that %s", (_case, describeCluster, reason) =>
     deployed.expectRefusal(

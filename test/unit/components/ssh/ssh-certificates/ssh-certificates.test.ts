@@ -52,6 +52,13 @@ test("protects the record of the workers, and the pass, which all the rest goes 
     ]);
 });
 
+test("records who gets in only once the workers are verified and the signer has changed", async () => {
+    const record = (await declare()).find(({ name }) => name === "cluster-access");
+    expect(record?.dependsOn).toEqual(
+        expect.arrayContaining([expect.stringMatching(/^cluster-verified-/), "cluster-signer-function"]),
+    );
+});
+
 test("protects nothing where that is not wanted", async () => {
     const found = await declare({ deletionProtection: false });
     expect(found.filter(({ isProtected }) => isProtected)).toEqual([]);

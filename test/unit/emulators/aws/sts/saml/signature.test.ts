@@ -5,6 +5,7 @@ import { readMetadata } from "../../../../../../emulators/aws/sts/saml/metadata"
 import { extractSignedAssertion } from "../../../../../../emulators/aws/sts/saml/signature";
 import {
     makeSamlProvider,
+    signOf,
     type SamlIdentityProvider,
     type Signed,
 } from "../../../../../support/aws/sign-in/saml-responses";
@@ -72,6 +73,14 @@ describe("who has signed in", () => {
     test("is not known by a signed response alone, unless that is to do", () => {
         expect(subjectOf(base64(signed("response")), false)).toBe(UNSIGNED);
         expect(subjectOf(base64(signed("assertion")), false)).toBe("alice");
+    });
+
+    test.each([
+        { signatureAlgorithm: "http://www.w3.org/2000/09/xmldsig#rsa-sha1" },
+        { digestAlgorithm: "http://www.w3.org/2000/09/xmldsig#sha1" },
+    ])("is not known by %j", (algorithm) => {
+        const text = signOf(provider.privateKey, provider.certificate, draft(), "assertion", algorithm);
+        expect(subjectOf(base64(text))).toBe(BAD_SIGNATURE);
     });
 
     test("is read from what was signed, not from what was put beside it", () => {
