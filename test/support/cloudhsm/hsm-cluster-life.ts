@@ -41,6 +41,7 @@ function signRequest(directory: string, request: string): { cluster: string; aut
 
 export const HSM_CLUSTER: Life<Facts> = {
     component: "HsmCluster",
+    lockout: "another security group for its only client",
     ownCase: "does not report success for a password that KMS has not accepted",
     prepare({ aws, directory }) {
         const request = hsmRequest(directory);
@@ -78,6 +79,16 @@ export const HSM_CLUSTER: Life<Facts> = {
                         tags: { team: "platform" },
                     }),
                     ...protection,
+                });
+            },
+            declareLockout() {
+                declareGroup("runner");
+                new HsmCluster("hsm", {
+                    subnetIds,
+                    signed,
+                    activated: true,
+                    clientSecurityGroupIds: { runner: "sg-0d" },
+                    customKeyStore: { name: "keys", password: pulumi.secret(password) },
                 });
             },
             async observe() {

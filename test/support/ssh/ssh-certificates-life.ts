@@ -22,6 +22,7 @@ interface Facts {
 
 export const SSH_CERTIFICATES: Life<Facts> = {
     component: "SshCertificates",
+    lockout: "another principal",
     replaceable: ["aws:lambda/invocation:Invocation"],
     prepare({ aws }) {
         let trusted = 0;
@@ -56,6 +57,14 @@ export const SSH_CERTIFICATES: Life<Facts> = {
                           }
                         : { address: "public" }),
                     ...protection,
+                });
+            },
+            declareLockout() {
+                new SshCertificates("cluster", {
+                    authorities: first.signing,
+                    principals: ["admin"],
+                    callers: { master: declareRole("master").name },
+                    address: "public",
                 });
             },
             async observe() {

@@ -32,6 +32,8 @@ export interface Scenario<Facts> {
     readonly expected: Readonly<Record<Version | "destroyed", Facts>>;
     /** As `<service>:<action>`. */
     readonly deniedCall: string;
+    /** Declares "first" with the change of `Life.lockout`. */
+    declareLockout?(): void;
     /** Runs `Life.ownCase`, where "updated" is deployed. */
     runOwnCase?(deployUpdated: () => Promise<unknown>, stack: EngineStack): Promise<void>;
 }
@@ -49,6 +51,8 @@ export interface Life<Facts> {
     readonly plugins?: Pick<AwsStackOptions, "providers" | "realKubernetes">;
     /** Types that are replaced by design, because they only stand for a call. */
     readonly replaceable?: readonly string[];
+    /** A change that the component's gate refuses, such as "another principal". */
+    readonly lockout?: string;
     /** The title of a case that this component alone has. */
     readonly ownCase?: string;
     prepare(surroundings: Surroundings): Promise<Scenario<Facts>>;
@@ -149,6 +153,18 @@ export function describeLife<Facts>(life: Life<Facts>): void {
         it("gives them up again in one deployment", async () => {
             assertNothingReplaced(await deploy("first"));
         });
+
+        if (life.lockout !== undefined) {
+            it(`refuses ${life.lockout}, which would lock everybody out, and changes nothing`, async () => {
+                const lockOut = () => {
+                    assert.ok(scenario.declareLockout !== undefined);
+                    scenario.declareLockout();
+                    return Promise.resolve();
+                };
+                assert.match((await failureOf(stack.up({ program: lockOut }))).message, /lock out everybody/);
+                await assertNoChanges("first");
+            });
+        }
 
         it("finishes an update that was denied once, after a refresh", async () => {
             const allow = aws.use({
