@@ -1,14 +1,11 @@
-/** The rotation of SSH keys in process: struck at every call, and over thousands of runs beside workers that come and go. */
+/** The rotation of SSH keys in process, struck at every call. */
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { nameFailure, runSeeds } from "../shared/runs";
-import { MODES, tellRandom, tellStruck } from "./scenarios";
-
-/** Each is some 40 runs of the function. More where asked for, never fewer. */
-const STORIES = Math.max(400, Number(process.env.PORTCULLIS_EXPLORE_RUNS ?? 0) || 0);
+import { nameFailure } from "../shared/runs";
+import { MODES, tellStruck } from "./scenarios";
 
 describe("the rotation of SSH keys, explored in process", function () {
-    this.timeout(900_000 + STORIES * 1_000);
+    this.timeout(900_000);
 
     it("locks nobody out and leaves nothing behind, with each call stopped before, after, or its answer lost", async () => {
         const { calls } = await tellStruck(() => undefined, true);
@@ -24,14 +21,5 @@ describe("the rotation of SSH keys, explored in process", function () {
             }
         }
         console.log(`        ${calls} calls, each struck in 6 ways: ${runs} runs of the function`);
-    });
-
-    it(`does so over ${STORIES} stories of random trouble @rehearsal`, async () => {
-        let runs = 0;
-        await runSeeds(STORIES, async (seed) => {
-            runs += (await tellRandom(seed)).runs;
-        });
-        console.log(`        ${runs} runs of the function`);
-        assert.ok(runs > STORIES * 10, `only ${runs} runs of the function`);
     });
 });

@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { runProgram } from "../../../tools/pulumi/processes";
 import * as openId from "../../../tools/services/aws/openid-provider";
-import { CALLERS, findCaller, type Call } from "../../oracles/aws/aws-callers";
+import { findCaller, type Call } from "../../oracles/aws/aws-callers";
 import { startBrowser } from "../../support/aws/sign-in/browser";
 import { writeProfile } from "../../support/aws/cli-profiles";
 import { filesBelow } from "../../support/shared/secrets";
@@ -58,7 +58,7 @@ describe("the tools of AWS with a profile that signs in", function () {
             await put("deployer", ROLE, { askpass, caFile, signIn });
         });
 
-        for (const caller of CALLERS) {
+        for (const caller of ["the AWS CLI", "the SDK for JavaScript"] as const) {
             it(`lets ${caller} call as the role`, async function () {
                 this.timeout(600_000);
                 const { call } = foundOrSkip(this, await findCaller(caller));

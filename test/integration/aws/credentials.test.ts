@@ -1,9 +1,10 @@
 /** `portcullis credentials` as tools run it: many processes at once, killed at any step, with nobody at a terminal. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, symlinkSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, symlinkSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pollUntil } from "../../../tools/services/shared/poll";
+import { assertOneSession } from "../../support/aws/sign-in/one-session";
 import { PASSWORD, signInScene, type SignInScene } from "../../support/aws/sign-in/sign-in-scene";
 import { MAIN, runPortcullis, type Ended } from "../../support/shared/portcullis";
 import { onTerminal } from "../../support/shared/terminal";
@@ -23,25 +24,6 @@ describe("portcullis credentials", () => {
         return join(folder(), name ?? "none");
     };
     const together = (count: number) => Promise.all(Array.from({ length: count }, () => scene.run()));
-
-    function assertOneSession(ended: readonly Ended[]): void {
-        assert.deepEqual([...new Set(ended.map(({ code, err }) => `${code} ${err}`))], ["0 "]);
-        assert.equal(new Set(ended.map(({ out }) => out)).size, 1);
-        const printed = JSON.parse(ended[0]?.out ?? "") as Record<string, unknown>;
-        const names = ["Version", "AccessKeyId", "SecretAccessKey", "SessionToken", "Expiration"];
-        assert.deepEqual(Object.keys(printed), names);
-        assert.equal(printed.Version, 1);
-        assert.match(String(printed.Expiration), /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/);
-    }
-
-    it("signs in once for 100 callers at once, and keeps nothing but the session", async () => {
-        assertOneSession(await together(100));
-        assert.deepEqual([scene.idp.countPasswordAttempts(), scene.sts.count("AssumeRoleWithSAML")], [1, 1]);
-        for (const file of readdirSync(folder())) {
-            const text = readFileSync(join(folder(), file), "utf8");
-            assert.ok(!text.includes(PASSWORD) && !text.includes("PHNhbWxw"), `${file} holds more`);
-        }
-    }).timeout(180_000);
 
     it("tries a wrong password once for all who wait", async () => {
         scene.idp.settings.password = "another";

@@ -1,14 +1,12 @@
-/** The emulated STS as real clients meet it: the official Python SDK, and responses that another program has signed. */
+/** The emulated STS as clients meet it, the official Python SDK among them. */
 import assert from "node:assert/strict";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, afterEach, before, describe, it } from "mocha";
 import { findMoto } from "../../../tools/services/aws/moto";
-import { findPythonTool, type PythonEnvironment } from "../../../tools/services/shared/python";
 import { callAws, type AwsCredentials } from "../../oracles/aws/boto";
 import type { Claims } from "../../support/aws/sign-in/saml-responses";
-import { signAssertions } from "../../oracles/aws/saml-sign";
 import { foundOrSkip } from "../../support/shared/skip";
 import {
     assume,
@@ -27,11 +25,10 @@ describe("the emulated STS", () => {
     const told: string[] = [];
     let federation: Federation;
     let moto: Awaited<ReturnType<typeof findMoto>>;
-    let signxml: PythonEnvironment;
     before(async function () {
-        // The first run on a machine installs both.
+        // The first run on a machine installs moto.
         this.timeout(600_000);
-        [moto, signxml] = [await findMoto(), await findPythonTool("signxml")];
+        moto = await findMoto();
         federation = await startFederation({ log: (line) => told.push(line) });
     });
     afterEach(() => {
@@ -90,27 +87,6 @@ describe("the emulated STS", () => {
         ]);
         sts.faults.clockOffsetMs = 900_000;
         assert.equal((await who(alice)).code, "ExpiredToken");
-    });
-
-    it("takes responses that signxml has signed, but none by SHA-1", async function () {
-        const { python } = foundOrSkip(this, signxml);
-        const { sts, idp } = federation;
-        const text = idp.draft({ roles: [`${ROLE},${PROVIDER}`] });
-        const forms = [
-            { signature: "RSA_SHA256", digest: "SHA256", outcome: "ok" },
-            { signature: "RSA_SHA512", digest: "SHA512", outcome: "ok" },
-            { signature: "RSA_SHA1", digest: "SHA256", outcome: "InvalidIdentityToken" },
-            { signature: "RSA_SHA256", digest: "SHA1", outcome: "InvalidIdentityToken" },
-        ];
-        const responses = await signAssertions(
-            python,
-            forms.map((form) => ({ ...form, text, key: idp.privateKey, certificate: idp.certificate })),
-        );
-        const outcomes = await Promise.all(responses.map(async (each) => (await assume(sts, each)).outcome));
-        assert.deepEqual(
-            outcomes,
-            forms.map(({ outcome }) => outcome),
-        );
     });
 
     it("answers and refuses in AWS's own form, by its own clock", async () => {

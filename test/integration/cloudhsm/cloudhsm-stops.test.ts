@@ -151,7 +151,7 @@ describe("runs of approved operations", function () {
         await assert.rejects(sessionWithin(locked.folder, { ...login, password: PASSWORD }), /Login failed/);
     });
 
-    it("come to the same end in every order, stopped anywhere, two at a time @rehearsal", async () => {
+    it("come to the same end in every order, stopped anywhere, two at a time", async () => {
         for (const seed of listSeeds(ORDERS)) {
             const random = seeded(seed);
             const at = runs.place();

@@ -3,8 +3,7 @@ import type { ProgramResult } from "../../../tools/pulumi/processes";
 import { findAwsCli } from "../../support/aws/aws-cli";
 import { findGoReader, runTool } from "./aws-profile";
 
-export const CALLERS = ["the AWS CLI", "the SDK for JavaScript", "the SDK for Go"] as const;
-export type Caller = (typeof CALLERS)[number];
+export type Caller = "the AWS CLI" | "the SDK for JavaScript" | "the SDK for Go";
 
 /** Calls GetCallerIdentity; the answer is JSON with `Arn`. */
 export type Call = (profile: string, environment: Readonly<Record<string, string>>) => Promise<ProgramResult>;

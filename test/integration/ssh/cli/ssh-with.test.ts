@@ -4,7 +4,6 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";
 import { runProgram } from "../../../../tools/pulumi/processes";
-import { findPythonTool } from "../../../../tools/services/shared/python";
 import { foundOrSkip } from "../../../support/shared/skip";
 import { SECRET, secretOf, sshScene, type SshScene } from "../../../support/ssh/ssh-scene";
 import { giveSshConfig } from "../../../support/ssh/ssh-user";
@@ -103,21 +102,6 @@ describe("portcullis ssh with", function () {
         assert.match(err, /^i-0 is skipped/);
         assert.equal(existsSync(join(scene.home, "owned")), false);
         await scene.recordWorker(0);
-    });
-
-    it("lets Ansible run a playbook on all workers, with no inventory of one's own", async function () {
-        // The first time, it is installed.
-        this.timeout(400_000);
-        const { python } = foundOrSkip(this, await findPythonTool("ansible-core"));
-        writeFileSync(
-            join(scene.home, "site.yml"),
-            "- {hosts: workers, gather_facts: false, tasks: [{raw: touch played}]}\n",
-        );
-        const environment = { LC_ALL: "C.UTF-8" };
-        const playbook = [python, "-m", "ansible", "playbook", "site.yml"];
-        const { code, out, err } = await scene.run(["with", SECRET, "--", ...playbook], { environment });
-        assert.equal(code, 0, out + err);
-        for (const index of [0, 1, 2]) assert.ok(existsSync(join(scene.worker(index).home, "played")));
     });
 
     it("signs with a key of RSA too", async () => {

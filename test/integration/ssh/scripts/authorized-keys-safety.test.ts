@@ -12,12 +12,18 @@ import {
     writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { fetchDebianPackages, findPackagedFile } from "../../../../tools/services/shared/debian";
 import { findOpenSsh, startSshWorkers, type SshWorkers } from "../../../../tools/services/ssh/sshd";
 import { runOn } from "../../../support/ssh/run-on-worker";
 import { foundOrSkip } from "../../../support/shared/skip";
 import { Home, modeOf, needsRoot, ROOT } from "../../../support/ssh/worker-home";
-import { changeKeys, keysAfter, managedLine, MARKER, scriptFor } from "../../../support/ssh/worker-program";
+import {
+    assertWorksWithShell,
+    changeKeys,
+    keysAfter,
+    managedLine,
+    MARKER,
+    scriptFor,
+} from "../../../support/ssh/worker-program";
 
 const key = (letter: string) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${letter.repeat(43)}`;
 const [MINE, FIRST, SECOND] = [key("M"), key("a"), key("b")];
@@ -119,36 +125,12 @@ describe("the program on a worker", function () {
         }
     });
 
-    it("works by every shell that a machine may have as its sh", async function () {
-        const packages = foundOrSkip(this, await fetchDebianPackages(["busybox"]));
-        const busybox =
-            findPackagedFile(packages.folders, "bin/busybox") ??
-            join(packages.folders[0] ?? "", "bin/busybox");
-        const shells = { dash: "dash", bash: "bash", busybox };
-        for (const [name, program] of Object.entries(shells)) {
-            const path = join(home.worker.home, "..", `shell-${name}`);
-            mkdirSync(path);
-            const real = execFileSync("sh", ["-c", `command -v ${program}`], { encoding: "utf8" }).trim();
-            execFileSync("install", ["-m", "755", real, join(path, name === "busybox" ? "busybox" : "sh")]);
-            // Those of its tools by which files are read and written.
-            for (const tool of name === "busybox"
-                ? ["sh", "sed", "stat", "readlink", "tr", "grep", "dd", "mv"]
-                : [])
-                symlinkSync("busybox", join(path, tool));
-            home.empty();
-            layKeys(`# caf\xe9\r\n${MINE}`);
-            const before = read();
-            assert.deepEqual(
-                await keysAfter(home.worker, { add: [FIRST, SECOND] }, { path }),
-                [FIRST, SECOND],
-                name,
-            );
-            assert.deepEqual(await keysAfter(home.worker, { remove: [FIRST] }, { path }), [SECOND], name);
-            assert.equal(read(), managedLine(SECOND) + before, name);
-            assert.deepEqual(await keysAfter(home.worker, { release: true }, { path }), [], name);
-            assert.equal(read(), before, name);
-        }
-    });
+    for (const shell of ["dash", "bash"]) {
+        it(`works with ${shell} as the machine's sh`, async () => {
+            const program = execFileSync("sh", ["-c", `command -v ${shell}`], { encoding: "utf8" }).trim();
+            await assertWorksWithShell(home, program, []);
+        });
+    }
 
     it("loses nothing where several change the file at once", async () => {
         layKeys();

@@ -162,7 +162,7 @@ describe("SSH certificates on the real engine", function () {
         }
     });
 
-    it("drops no authority whose successor the workers do not trust, and nobody is refused meanwhile @rehearsal", async () => {
+    it("drops no authority whose successor the workers do not trust, and nobody is refused meanwhile", async () => {
         const [one, two] = cluster.workers;
         assert(one !== undefined && two !== undefined);
         one.machine.agent = two.machine.agent = "lost";
