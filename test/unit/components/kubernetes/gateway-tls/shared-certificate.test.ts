@@ -7,8 +7,12 @@ import {
     readSecretPerListener,
     mayRelyOnAnnotations,
 } from "../../../../../components/kubernetes/gateway-tls/shared-certificate";
+import { deploy } from "../../../../../sdk/testing";
 import { children } from "../../../../support/shared/components/children";
 import { LEAST } from "../../../../support/kubernetes/gateway-arguments";
+import { scriptProviders, useQuietConsole } from "../../vault/scripted-providers";
+
+useQuietConsole();
 
 const SHOP = { name: "shop", hostname: "shop.priv.example.org" };
 
@@ -46,4 +50,22 @@ test("the last update's choice stays", () => {
     expect(after({ secretNames: ["edge-shop-tls"], secretPerListener: true })).toBe(true);
     // Made in this update, or by one that was interrupted.
     expect(after({})).toBeUndefined();
+});
+
+const declare = (changes: Partial<GatewayTlsArgs>) => () =>
+    void new GatewayTls("edge", { ...LEAST, ...changes });
+
+test("listeners that share a certificate keep it if the program no longer says so", async () => {
+    const stack = await deploy(declare({ secretPerListener: false }));
+    const cluster = scriptProviders();
+    await stack.update(declare({}), cluster);
+    expect(cluster.changed).toEqual([]);
+});
+
+test("an annotation is refused that would move listeners from their own certificates", async () => {
+    const stack = await deploy(declare({}));
+    const cluster = scriptProviders();
+    const annotated = declare({ annotations: { "cert-manager.io/duration": "720h" } });
+    await expect(stack.update(annotated, cluster)).rejects.toThrow('annotations["cert-manager.io/duration"]');
+    expect(cluster.changed).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { canRetry, getRetryDelayMs, type FailedAttempt } from "../../../../../pr
 
 const answer = (status: number): FailedAttempt => ({ kind: "httpError", status, serverMessages: [] });
 const silence = (
-    reason: "reset" | "refused" | "untrustedServer" | "clientCertificateRefused",
+    reason: "reset" | "refused" | "untrustedServer" | "clientCertificateRefused" | "proxyRefused",
     mayHaveSent: boolean,
 ): FailedAttempt => ({
     kind: "noResponse",
@@ -31,6 +31,7 @@ test.each([
     [silence("refused", false), true, true],
     [silence("untrustedServer", false), false, false],
     [silence("clientCertificateRefused", false), false, false],
+    [silence("proxyRefused", false), false, false],
 ] as [FailedAttempt, boolean, boolean][])(
     "%j is tried again: %s; of what is done once: %s",
     (failed, again, onceAgain) => {

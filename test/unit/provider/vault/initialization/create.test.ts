@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globa
 import { install } from "@sinonjs/fake-timers";
 import type { VaultAccess } from "../../../../../provider/vault/client/connect";
 import { vaultInitialization } from "../../../../../provider/vault/initialization/initialization";
+import { openShareSecrets } from "../../../../../provider/vault/initialization/share-secrets";
 import { HOLDER_A, HOLDER_B, SIGN_ONLY } from "../../../../support/pki/pgp-keys";
 import { answerInTurn, refuse, Reply, type Script } from "../scripted-server";
 import { STATUS } from "../snapshot/fixture";
@@ -172,6 +173,16 @@ describe("an empty cluster", () => {
             vault.answer({ CreateSecret: exists, DescribeSecret });
             await expect(create(args)).rejects.toThrow(reason);
             expect(vault.listCalls(/^(POST|Put|Tag)/)).toEqual([]);
+        });
+
+        test("overwrites only the shares of the attempt that it knows to be lost", async () => {
+            const Tags = [...tag("held", OWNER).Tags, { Key: "portcullis:initialization", Value: "lost" }];
+            vault.answer({ CreateSecret: exists, DescribeSecret: { Tags } });
+            const secrets = await openShareSecrets(args.secretsManager, 3);
+            await expect(secrets.prepare(OWNER, "another")).rejects.toThrow("may hold a share");
+            expect(vault.listCalls(/^Put/)).toEqual([]);
+            await secrets.prepare(OWNER, "lost");
+            expect(vault.listCalls(/^Put/)).toHaveLength(3);
         });
 
         test.each(["CreateSecret", "PutSecretValue"])(

@@ -64,6 +64,14 @@ test.each(Object.entries({ preview, create, update }))(
     },
 );
 
+test("only the id of the cluster that answers adopts it", async () => {
+    vault.answer({ "GET sys/seal-status": { ...STATUS, cluster_id: "other" } });
+    const adopt = (adoptedClusterId: string) =>
+        nodeRelease.update("vault", buildState(), inputs, connect({ adoptedClusterId }));
+    await expect(adopt("third")).rejects.toThrow("ADOPT_CLUSTER=other");
+    expect(await adopt("other")).toMatchObject({ clusterId: "other" });
+});
+
 test.each<[string, Script, RegExp]>([
     ["the node is empty", { "GET sys/seal-status": EMPTY_NODE }, /had data/],
     ["the download is denied", { [DOWNLOAD]: refuse(403) }, /HTTP 403/],

@@ -16,6 +16,7 @@ import {
     spreadRequests,
 } from "./fixture";
 
+const { Worker } = threads;
 const vault = useScriptedServer();
 const WRITE_CANARY = "POST portcullis-canary/snapshot";
 let store: MemoryStore;
@@ -36,7 +37,6 @@ afterEach(() => {
 
 beforeEach(async () => {
     // A thread cannot load TypeScript here, so the one that checks the archive runs the built file.
-    const { Worker } = threads;
     const builtFile = resolve("dist/provider/vault/snapshot/archive/check-thread.js");
     jest.spyOn(threads, "Worker").mockImplementation((_file, options) => new Worker(builtFile, options));
     store = new MemoryStore();
@@ -77,6 +77,15 @@ test.each<[string, Script, RegExp]>([
     expect([store.objects.size, store.aborted.length]).toEqual([0, 1]);
     expect(vault.listCalls().at(-1)).toBe("POST auth/token/revoke-self");
 });
+
+test.each(["process.exit(0)", "throw new Error()"])(
+    "the upload is aborted if the thread that checks the archive ends by %s",
+    async (code) => {
+        jest.spyOn(threads, "Worker").mockImplementation(() => new Worker(code, { eval: true }));
+        await expect(save()).rejects.toThrow("the thread that checks it stopped");
+        expect([store.objects.size, store.aborted.length]).toEqual([0, 1]);
+    },
+);
 
 test("no credentials are sent over exposed HTTP, or for a folder outside the prefix", async () => {
     await expect(save({ vault: { address: vault.exposedAddress } })).rejects.toMatchObject({

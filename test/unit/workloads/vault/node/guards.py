@@ -5,6 +5,8 @@ import hashlib
 import json
 import os
 import ssl
+import struct
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
@@ -15,11 +17,13 @@ import audit
 import boot
 import bootstrap
 import tls_files
-from aws import Failure
+from audit_events import build_batches, build_messages
+from aws import Failure, send_request
 from decisions import View
 
 with patch.object(Path, "read_text", return_value='{"data": "", "configuration": "", "unit": "", "user": "vault"}'):
     import recover
+    from recover import read_last_entry
 
 NOW = 6000
 
@@ -75,6 +79,12 @@ class Leaving(AgentTest):
         )
         self.assertEqual(self.list_commands(), ["systemctl stop"])
         self.node.group.complete_hook.assert_called_once_with("leave")
+
+    def test_sends_nothing_once_its_turn_is_over(self):
+        connection = patch("aws.connect").start().return_value
+        with self.assertRaisesRegex(Failure, "turn to leave is over"):
+            send_request("POST", "https://active:8200/v1/sys/storage/raft/remove-peer", {}, deadline=NOW)
+        connection.request.assert_not_called()
 
     def test_stays_without_a_notice(self):
         self.node.aws.read_metadata.return_value = ""
@@ -177,6 +187,15 @@ class Recovery(Isolated):
         with self.assertRaisesRegex(SystemExit, "has a quorum"):
             recover.lead()
         self.assertEqual((self.list_commands(), self.peers.exists()), ([], False))
+        # An expired certificate must not hide the active node.
+        self.assertEqual(self.ask_peer.call_args.args[-1].verify_mode, ssl.CERT_NONE)
+
+    def test_is_no_survivor_with_an_empty_log(self):
+        # A bbolt file with pages of 4096 bytes, whose root is the empty third page.
+        header = struct.pack("<24xI4xQ", 4096, 2)
+        self.peers.with_name("raft.db").write_bytes(header.ljust(3 * 4096, b"\0"))
+        with self.assertRaisesRegex(SystemExit, "has no data"):
+            read_last_entry()
 
     def test_takes_the_lead_only_with_a_copy_of_its_data(self):
         self.run_program.side_effect = [None, OSError("disk full"), None]
@@ -202,6 +221,17 @@ class Recovery(Isolated):
             raise EOFError
         self.assertEqual(configuration.read_text(), "ui = false")
         self.assertEqual(self.list_commands(), ["systemctl reload"] * 2)
+
+    def test_closes_what_a_killed_run_left_open_and_forgets_the_one_time_password(self):
+        configuration = patch("recover.CONFIGURATION", self.folder / "server.hcl").start()
+        configuration.write_bytes(b"ui = false" + recover.ALLOW)
+        self.request.side_effect = lambda *_: (200 if recover.ALLOW in configuration.read_bytes() else 403, {})
+        answer = {"leader_address": "own", "is_self": True, "nonce": "1", "otp": "a"}
+        patch("recover.call", return_value={**answer, "complete": True, "encoded_token": "AA"}).start()
+        patch("recover.read_share", return_value="share").start()
+        recover.generate_root_token()
+        self.assertEqual(configuration.read_text(), "ui = false")
+        self.assertFalse((self.folder / "root-token.json").exists())
 
 
 class AuditLog(Isolated):
@@ -241,6 +271,40 @@ class AuditLog(Isolated):
         self.assertEqual((self.rotated.exists(), self.log.exists()), (False, True))
         self.assertEqual([loss["bytes"] for loss in self.shipper.backlog.losses], [13])
 
+    def test_reports_a_log_that_another_program_emptied(self):
+        self.shipper.send_chunk()
+        self.rotated.write_text("")
+        self.shipper.send_chunk()
+        self.assertRegex(str(self.shipper.backlog.losses), "another program")
+
+    def test_sends_neither_a_heartbeat_nor_its_last_note_while_entries_are_refused(self):
+        messages = []
+
+        def append(batch):
+            if "entry" in batch[0]:
+                raise Failure("outage")
+            messages.extend(batch)
+
+        self.shipper.stream.append = append
+        clock = patch("audit.time").start()
+        clock.time.return_value, clock.monotonic.side_effect = NOW, [0, 1, NOW]
+        patch("shutil.disk_usage", return_value=Mock(total=100, free=100)).start()
+        self.shipper.request_stop()
+        with self.assertRaisesRegex(SystemExit, "before the whole audit log"):
+            self.shipper.run()
+        self.assertEqual(messages, [])
+
+    def test_splits_a_large_entry_and_marks_each_part_of_a_root_token(self):
+        entry = json.dumps({"auth": {"policies": ["root"]}, "data": "x" * 2_000_000})
+        batches = build_batches(build_messages(entry.encode()))
+        parts = [json.loads(message) for batch in batches for message in batch]
+        self.assertEqual("".join(part["text"] for part in parts), entry)
+        self.assertEqual([part.get("auth") for part in parts], [{"policies": ["root"]}] * len(parts))
+        self.assertLess(max(len("".join(batch)) for batch in batches), 2**20)
+
+    def test_puts_no_more_lines_into_a_batch_than_aws_takes(self):
+        self.assertEqual([len(batch) for batch in build_batches(["1"] * 12_000)], [10_000, 2_000])
+
 
 class Installation(Isolated):
     def test_installs_no_program_or_plugin_with_another_digest(self):
@@ -274,6 +338,25 @@ class Installation(Isolated):
         with self.assertRaises(ssl.SSLError):
             tls_files.install_files(dict.fromkeys(tls_files.FILE_NAMES.values(), "damaged"), "vault.example.org")
         self.assertEqual([file.read_text() for file in self.folder.iterdir()], ["working"])
+
+    def test_installs_tls_files_only_for_its_name_and_hides_them_from_others(self):
+        command = "openssl req -x509 -newkey ec -pkeyopt group:P-256 -nodes -subj /CN=vault -keyout key -out pem"
+        extensions = "-addext subjectAltName=DNS:vault.example.org -addext keyUsage=digitalSignature,keyCertSign"
+        subprocess.check_call(f"{command} {extensions}".split(), cwd=self.folder, stderr=subprocess.DEVNULL)
+        pem, key = ((self.folder / name).read_text() for name in ("pem", "key"))
+        texts = {"certificate.pem": pem, "private-key.pem": key, "authorities.pem": pem}
+        patch("tls_files.TLS_FOLDER", str(self.folder)).start()
+        with self.assertRaisesRegex(ssl.SSLError, "Hostname mismatch"):
+            tls_files.install_files(texts, "other.example.org")
+        tls_files.install_files(texts, "vault.example.org")
+        self.assertEqual((self.folder / "private-key.pem").stat().st_mode & 0o777, 0o640)
+
+    def test_does_not_quote_a_secret_that_it_cannot_read(self):
+        aws = Mock()
+        aws.call_json.return_value = {"SecretString": "a private key"}
+        with self.assertRaisesRegex(Failure, "is no JSON") as caught:
+            tls_files.fetch_files(aws, "secret")
+        self.assertNotIn("a private key", str(caught.exception))
 
 
 if __name__ == "__main__":

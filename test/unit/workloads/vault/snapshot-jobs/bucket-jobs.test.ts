@@ -30,6 +30,14 @@ describe("pruning", () => {
         expect([...store.objects.keys()]).toEqual([...listKeys(newer), ...others]);
     });
 
+    test("keeps the manifest of a snapshot that it could not delete", async () => {
+        const deleteKeys = store.delete.bind(store);
+        store.delete = (keys) =>
+            keys.includes(older.key) ? Promise.reject(new Error("denied")) : deleteKeys(keys);
+        await expect(pruneSnapshots(store, LOCATION, 1)).rejects.toThrow("denied");
+        expect(store.objects.size).toBe(4);
+    });
+
     test("deletes nothing in a dry run", async () => {
         expect((await pruneSnapshots(store, LOCATION, 1, true)).drop).toMatchObject([{ key: older.key }]);
         expect(store.objects.size).toBe(4);

@@ -22,6 +22,7 @@ const vault = useScriptedServer();
 const createFolder = useTemporaryFolders();
 const inventory = { mounts: { "kv/": "kv" }, auth: {}, policies: [], issuers: {}, namespaces: [] };
 let workDir: string;
+let archive: Buffer;
 
 /** The temporary root token is not in the snapshot, so only the drill's role can read the canary. */
 const serveCanary = (nonce?: string): Script => ({
@@ -31,10 +32,11 @@ const serveCanary = (nonce?: string): Script => ({
 
 beforeEach(async () => {
     workDir = createFolder();
+    archive = await buildArchive();
     vault.answer({
         ...ACTIVE_NODE,
         ...serveCanary("saved"),
-        [DOWNLOAD]: await buildArchive(),
+        [DOWNLOAD]: archive,
         "POST sys/init": { root_token: "s.root" },
         "POST auth/approle/login": { auth: { client_token: "s.drill" } },
         "GET sys/mounts": { data: { "kv/": { type: "kv" } } },
@@ -63,7 +65,7 @@ async function drill(changes: Partial<Manifest> = {}, node: Partial<NodeOptions>
     const store = new MemoryStore();
     return drillSnapshot({
         store,
-        snapshot: store.addSnapshot(await buildArchive(), 1, { inventory, ...changes }),
+        snapshot: store.addSnapshot(archive, 1, { inventory, ...changes }),
         login: { by: "approle", mount: "approle", roleId: "role-id", secretId: "secret-id" },
         node: {
             program: writeRelay(),
@@ -85,6 +87,12 @@ test.each<[string, Partial<Manifest>]>([
     ["does not match its manifest", { sha256: "0".repeat(64) }],
 ])("no server is started: %s", async (reason, changes) => {
     await expect(drill(changes)).rejects.toThrow(reason);
+    expect(vault.listCalls()).toEqual([]);
+});
+
+test("no server is started for a snapshot with a Shamir seal", async () => {
+    archive = await buildArchive({ "core/seal-config": '{"type":"shamir"}' });
+    await expect(drill()).rejects.toThrow("has a Shamir seal");
     expect(vault.listCalls()).toEqual([]);
 });
 

@@ -198,6 +198,13 @@ test("rules publish with a role within the boundary, and a failed delivery is an
     }
 });
 
+test("the key's alarm watches the calls that make the key unusable, or change who can use it", async () => {
+    const calls = ["DisableKey", "ScheduleKeyDeletion", "PutKeyPolicy", "CreateGrant"];
+    expect(parsePattern(await deployCluster(() => BOTH), "vault-key-alarm")).toMatchObject({
+        detail: { eventName: expect.arrayContaining(calls) },
+    });
+});
+
 test("the events of a replica are relayed from its region", async () => {
     const stack = await deployCluster(() => ({ ...BOTH, seal: { replicaRegions: ["eu-central-1"] } }));
     const primary = String(stack.outputs.kmsKeyArn);
