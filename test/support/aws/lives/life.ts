@@ -109,9 +109,12 @@ export function describeLife<Facts>(life: Life<Facts>): void {
 
         before(async function () {
             this.timeout(OPENING);
-            const { providers = ["aws"] } = life.plugins ?? {};
+            const { providers = ["aws"], realKubernetes = false } = life.plugins ?? {};
             const moto = foundOrSkip(this, await findMoto());
-            await requireProviders(this, ...providers);
+            await requireProviders(
+                this,
+                ...providers.filter((name) => realKubernetes || name !== "kubernetes"),
+            );
             const directory = mkdtempSync(join(tmpdir(), "portcullis-life-"));
             closers.push(() => {
                 rmSync(directory, { recursive: true, force: true });
