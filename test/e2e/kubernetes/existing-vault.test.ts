@@ -158,13 +158,6 @@ describe("You already have a Vault", function () {
         assert.deepEqual(await listAdditions(), ["sys/auth/jwt-apps/"]);
     });
 
-    it("names the team's roles in the preview of a VaultPki that would adopt their mount @rehearsal", async () => {
-        await assert.rejects(
-            stack.preview(editProgram(addPki({ adopt: true }))),
-            /databases[^]*another `mount`/,
-        );
-    });
-
     it("names the team's ClusterIssuer in the preview of one with its name", async () => {
         const edits = {
             "vault: { apps:": `vault: { ${CA_ISSUER.name}:`,
@@ -173,10 +166,11 @@ describe("You already have a Vault", function () {
         await assert.rejects(stack.preview(editProgram(edits)), /did not create:[^]*ClusterIssuer "company"/);
     });
 
-    it("refuses to adopt the team's auth method, also without a preview @rehearsal", async () => {
-        const edits = { "workloads: { apps }": "adopt: true, workloads: { apps, main: apps }" };
-        await assert.rejects(stack.up(editProgram(edits)), /jwt-main[^]*sign/);
-        assert.deepEqual(await listAdditions(), ["sys/auth/jwt-apps/"]);
+    it("refuses another issuer of the workloads' tokens, also without a preview", async () => {
+        const edits = { "https://k8s.example.org": "https://other.example.org" };
+        await assert.rejects(stack.up(editProgram(edits)), /would\s+lock\s+out/);
+        const config = await vault.run("bao read -field=bound_issuer auth/jwt-apps/config");
+        assert.equal(config.trim(), addresses["https://k8s.example.org"]);
     });
 
     it("changes the host, and adds a VaultPki under free names", async () => {

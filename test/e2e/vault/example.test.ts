@@ -281,10 +281,6 @@ describe("the Vault example on the real engine", function () {
         });
     }
 
-    it("renews the administrator's certificate in two steps @rehearsal", async () => {
-        await platform.renewAdministrator();
-    });
-
     it("told no private key, token or share on the way, and keeps them encrypted", async () => {
         const tokens = (platform.gate?.calls ?? []).flatMap(
             ({ answer }) => /"client_token":"([^"]+)"/.exec(answer)?.[1] ?? [],
@@ -303,30 +299,20 @@ describe("the Vault example on the real engine", function () {
         );
     });
 
-    const guarded = async (): Promise<readonly string[]> =>
-        (await resources()).filter(({ protect }) => protect).map(({ urn }) => urn);
-    // Of what hangs together, the engine names what would have gone first.
-    const refusedFirst = ["example-vault-record", "example-vault-sign-in-access", "vault-backup-anchor"];
-
     it("protects what unseals the nodes, what was saved, and the ways in", async () => {
-        const names = (await guarded()).map((urn) => urn.split("::").at(-1) ?? "");
+        const names = (await resources())
+            .filter(({ protect }) => protect)
+            .map(({ urn }) => urn.split("::").at(-1));
         for (const name of [
             "example-vault-key",
             "example-vault-group",
             "example-vault-listener",
             "vault-backup-key",
             "vault-backup-bucket",
-            ...refusedFirst,
+            "example-vault-record",
+            "example-vault-sign-in-access",
+            "vault-backup-anchor",
         ])
             assert.ok(names.includes(name), `${name} is protected`);
-    });
-
-    // This takes minutes: after a refusal, the engine walks every path through the resource's dependencies.
-    it("is not destroyed whole: what is protected stays, and it says so @rehearsal", async () => {
-        const before = await guarded();
-        const { message } = await failureOf(platform.stack.destroy());
-        for (const name of refusedFirst)
-            assert.match(message, new RegExp(`::${name}" cannot be deleted\\s+because it is protected`));
-        assert.deepEqual(await guarded(), before);
     });
 });

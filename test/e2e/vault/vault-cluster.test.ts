@@ -145,12 +145,6 @@ describe("VaultCluster on the real engine", function () {
         assert.match(printedBy(await stack.preview()), /the audit log stays on each node/);
     });
 
-    it("plans no replacement where only a tag is new @rehearsal", async () => {
-        const preview = await stack.preview({ program: program({ tags: { team: "platform" } }) });
-        assert.deepEqual(preview.changes, { update: 21, same: WHOLE - 21 });
-        assert.doesNotMatch(toldBy(preview), /will be replaced/);
-    });
-
     describe("who reaches the API", () => {
         const moved = { clients: { cidrs: ["10.1.0.0/16"] } };
 
@@ -169,14 +163,14 @@ describe("VaultCluster on the real engine", function () {
             assert.match(printedBy(confirmed), /- 10\.0\.0\.0\/16/);
         });
 
-        it("adds a network on its own, with the command for the way back in @rehearsal", async () => {
+        it("adds a network on its own, with the command for the way back in", async () => {
             const both = program({ clients: { cidrs: ["10.0.0.0/16", "10.1.0.0/16"] }, volumeSize: 30 });
             const preview = await stack.preview({ program: both, target: ["**-balancer-from-**"] });
             assert.deepEqual(changesOf(preview), { create: 1 });
             assert.match(printedBy(preview), /\+ 10\.1\.0\.0\/16/);
         });
 
-        it("keeps the rule of a network that becomes a secret output, and refuses a lock-out by one @rehearsal", async () => {
+        it("keeps the rule of a network that becomes a secret output, and refuses a lock-out by one", async () => {
             const fromSecret = (cidr: string) => () =>
                 program({ clients: { cidrs: pulumi.secret([cidr]) } })();
             const { changes } = await stack.preview({ program: fromSecret("10.0.0.0/16") });
@@ -186,14 +180,6 @@ describe("VaultCluster on the real engine", function () {
             assert.match(message, /lock out everybody/);
             assert.doesNotMatch(message, /10\.1\.0\.0/);
             assert.equal(record().length, before);
-        });
-
-        it("shows a narrower network, and refuses to drop a protected address @rehearsal", async () => {
-            const clients = { cidrs: ["10.0.0.0/17"] };
-            const narrower = await stack.preview({ program: program({ clients, protect: ["10.0.4.7"] }) });
-            assert.match(printedBy(narrower), /- 10\.0\.0\.0\/16/);
-            const refused = stack.preview({ program: program({ clients, protect: ["10.0.200.7"] }) });
-            assert.match((await failureOf(refused)).message, /lock out 10\.0\.200\.7/);
         });
     });
 

@@ -1,4 +1,4 @@
-/** VaultPki on the real engine and a real server: its stages, what is refused at preview, rotation, drift, destroy. */
+/** VaultPki on the real engine and a real server: its stages, what is refused, rotation, destroy. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
@@ -69,34 +69,6 @@ describe("VaultPki on the real engine", function () {
     /** Another secret id, and one that ends. */
     const again = { boundCidrs: ["127.0.0.1"], secretIdGeneration: 2, secretIdTtl: "90d" };
 
-    it("refuses bad arguments before anything is there @rehearsal", async () => {
-        const world = { boundCidrs: ["0.0.0.0/0"] };
-        assert.match(
-            await refused({ country: "France" }),
-            /country: Invalid country code "France"\. Use "FR"/,
-        );
-        assert.match(
-            await refused({ certManager: world }),
-            /certManager\.boundCidrs\[0\]: 0\.0\.0\.0\/0 is too broad/,
-        );
-        assert.match(
-            await refused({ address: `https://vault.${DOMAIN}:8200` }),
-            /domains: Certificates below .* could be issued for .*anyone allowed to request them could impersonate its owner, such as Vault\. Use a name for Vault outside/,
-        );
-        assert.match(
-            await refused({ leafLifetime: "59m" }),
-            /leafLifetime: .*is out of range\. Give a duration from "1h" to "3650d"/,
-        );
-        assert.match(
-            await refused({ signed: signedBy(tiers.keys[0] ?? "") }),
-            /signed\.issuer: It contains a private key/,
-        );
-        assert.deepEqual(
-            Object.keys(await api.ok("GET", "sys/mounts")).includes("pki_private_issuer/"),
-            false,
-        );
-    });
-
     it("makes everything but the issuer, gives its request, and says what to sign with which command", async () => {
         unsigned = remember("the first update", await stack.up());
         assert.deepEqual(unsigned.changes, { create: 24 });
@@ -156,17 +128,12 @@ describe("VaultPki on the real engine", function () {
         assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 29 });
     });
 
-    it("finds what somebody changed by hand, and puts it back @rehearsal", async () => {
-        await api.ok("POST", "pki_private_issuer/roles/server", { allow_any_name: true, max_ttl: "26280h" });
-        await api.ok("POST", "auth/approle/role/cert-manager", { token_bound_cidrs: "0.0.0.0/0" });
-        const drift = await stack.preview({ ...signed(issuer), refresh: true });
-        assert.deepEqual(drift.changes, { same: 27, update: 2 });
-        await stack.up({ ...signed(issuer), refresh: true });
-        const role = await api.ok("GET", "pki_private_issuer/roles/server");
-        assert.deepEqual(
-            [role.allow_any_name, role.max_ttl, role.allow_subdomains],
-            [false, 7_776_000, true],
+    it("refuses another network for its clients, also without a preview, and changes nothing", async () => {
+        const moved = { boundCidrs: ["127.0.2.0/24"] };
+        const { message } = await failureOf(
+            stack.up(signed(issuer, { certManager: moved, snapshot: moved })),
         );
+        assert.match(message, /lock\s+out\s+everybody/);
         const { token_bound_cidrs: bound } = await api.ok("GET", "auth/approle/role/cert-manager");
         assert.deepEqual(bound, ["127.0.0.1"]);
     });
@@ -245,12 +212,5 @@ describe("VaultPki on the real engine", function () {
         assert.equal((await api.call("GET", "sys/policies/acl/pki_private_issuer-cert-manager")).status, 404);
         assert.equal(Object.keys(await api.ok("GET", "sys/auth")).includes("approle/"), false);
         assert.equal(Object.keys(await api.ok("GET", "sys/mounts")).includes(`${CANARY_MOUNT}/`), false);
-    });
-
-    it("takes the engine along where it was told to", async () => {
-        const whole = { mount: "pki_whole", keepOnDestroy: false };
-        await stack.up({ program: program(whole) });
-        await stack.destroy();
-        assert.equal(Object.keys(await api.ok("GET", "sys/mounts")).includes("pki_whole/"), false);
     });
 });

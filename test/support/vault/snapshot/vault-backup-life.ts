@@ -36,9 +36,8 @@ function expectFacts(cluster: string, jobs: readonly string[], lock: readonly st
 
 export const VAULT_BACKUP: Life<Facts> = {
     component: "VaultBackup",
-    plugins: { providers: ["aws", "kubernetes"], realKubernetes: true },
-    ownCase:
-        "takes the manual's program with every pod setting, other CAs and a new name, and returns to Pod Identity",
+    plugins: { providers: ["aws", "kubernetes"] },
+
     async prepare({ aws, directory, hook, onEnd }) {
         const definitions = [await backupDefinitions()];
         const kubernetes = await openKubernetes(hook, join(directory, "kubernetes"), definitions, ["vault"]);

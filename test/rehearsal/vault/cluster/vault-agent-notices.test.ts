@@ -120,7 +120,7 @@ describe("the node service, when its instance is to be ended", function () {
         await drained(follower);
     });
 
-    it("finishes what a killed service began, by asking the others about a server that is stopped @rehearsal", async () => {
+    it("finishes what a killed service began, by asking the others about a server that is stopped", async () => {
         await refill();
         const leader = await agents.leader();
         agents.scaling.setOutage(true);
@@ -137,7 +137,7 @@ describe("the node service, when its instance is to be ended", function () {
         assert.match(actions(leader).join(), COMPLETED_ONCE);
     });
 
-    it("leaves through the others where its server is sealed, and where it is down @rehearsal", async () => {
+    it("leaves through the others where its server is sealed, and where it is down", async () => {
         await refill();
         // Each has seen the others by now.
         await sleep(3_000);
@@ -180,7 +180,7 @@ describe("the node service, when its instance is to be ended", function () {
         await drained(paused);
     });
 
-    it("lets two of three leave that are noticed at once, and holds the third until there are others @rehearsal", async () => {
+    it("lets two of three leave that are noticed at once, and holds the third until there are others", async () => {
         await refill();
         const three = [await agents.leader(), ...(await agents.followers()).slice(0, 2)];
         for (const { metadata } of three) metadata.announce({ targetState: "Terminated" });
@@ -199,7 +199,7 @@ describe("the node service, when its instance is to be ended", function () {
         await drained(last);
     });
 
-    it("stays, and holds its hook, where quorum would break; and leaves once a node is back @rehearsal", async () => {
+    it("stays, and holds its hook, where quorum would break; and leaves once a node is back", async () => {
         await refill();
         const [back, gone, noticed] = await agents.followers();
         assert.ok(back && gone && noticed);
@@ -222,7 +222,7 @@ describe("the node service, when its instance is to be ended", function () {
         assert.equal(await agents.cluster.write("held", "2"), true);
     });
 
-    it("holds its hook where it may not even sign in, and leaves once it may @rehearsal", async () => {
+    it("holds its hook where it may not even sign in, and leaves once it may", async () => {
         await refill();
         const role = "auth/cert/certs/node";
         const { text } = await agents.cluster.call("GET", role);

@@ -2,14 +2,18 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { after, before, describe, it } from "mocha";
-import { listen } from "../../../emulators/shared/listening";
-import { findTinyproxy, startTinyproxy, type RunningProxy } from "../../../tools/services/shared/tinyproxy";
-import { withEnvironment } from "../../support/shared/environment";
-import { foundOrSkip } from "../../support/shared/skip";
-import { fill, snapshotGround, type SnapshotGround } from "../../support/vault/snapshot/snapshot-ground";
-import { snapshotProgram } from "../../support/vault/snapshot/snapshot-program";
-import { signedIn } from "../../support/vault/vault-root";
-import { useVaultScene, type VaultScene } from "../../support/vault/vault-scene";
+import { listen } from "../../../../emulators/shared/listening";
+import {
+    findTinyproxy,
+    startTinyproxy,
+    type RunningProxy,
+} from "../../../../tools/services/shared/tinyproxy";
+import { withEnvironment } from "../../../support/shared/environment";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { fill, snapshotGround, type SnapshotGround } from "../../../support/vault/snapshot/snapshot-ground";
+import { snapshotProgram } from "../../../support/vault/snapshot/snapshot-program";
+import { signedIn } from "../../../support/vault/vault-root";
+import { useVaultScene, type VaultScene } from "../../../support/vault/vault-scene";
 
 describe("Vault behind a proxy", function () {
     this.timeout(400_000);

@@ -1,4 +1,4 @@
-/** `portcullis snapshot rebuild` on a group of one real node. test/rehearsal has clusters, and a second region. */
+/** `portcullis snapshot rebuild` on a group of one real node. servers/rebuild.test.ts has clusters, and a second region. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -8,7 +8,7 @@ import { accessRecordSchema } from "../../../provider/shared/access/record";
 import type { VaultPkiArgs } from "../../../sdk/vault";
 import type { EngineStack, RunResult } from "../../../tools/pulumi/engine";
 import { findOpenBao } from "../../../tools/services/vault/programs";
-import { OPENING } from "../../support/shared/deployment";
+import { changesOf, OPENING } from "../../support/shared/deployment";
 import { requireProviders } from "../../support/shared/providers";
 import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -99,6 +99,20 @@ describe("VaultPki against lock-outs", function () {
             (await readRecord()).expiries.map(({ at }) => at),
             [new Date(String(secretId.expiration_time)).toISOString()],
         );
+    });
+
+    it("finds what somebody opened by hand, and puts it back", async () => {
+        await api.ok("POST", "pki_private_issuer/roles/server", { allow_any_name: true, max_ttl: "26280h" });
+        await api.ok("POST", "auth/approle/role/cert-manager", { token_bound_cidrs: "0.0.0.0/0" });
+        assert.deepEqual(changesOf(await stack.preview({ refresh: true })), { update: 2 });
+        await stack.up({ refresh: true });
+        const role = await api.ok("GET", "pki_private_issuer/roles/server");
+        assert.deepEqual(
+            [role.allow_any_name, role.max_ttl, role.allow_subdomains],
+            [false, 7_776_000, true],
+        );
+        const { token_bound_cidrs: bound } = await api.ok("GET", "auth/approle/role/cert-manager");
+        assert.deepEqual(bound, [FIRST]);
     });
 
     it("refuses another network before it changes anything, although the drill would remain", async () => {

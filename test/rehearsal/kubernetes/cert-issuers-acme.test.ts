@@ -13,7 +13,6 @@ import { GatewayTls } from "../../../components/kubernetes/gateway-tls/gateway-t
 import type { Properties } from "../../../tools/pulumi/plugins/values";
 import type { RunningCertManager } from "../../../tools/services/kubernetes/cert-manager";
 import { pollUntil } from "../../../tools/services/shared/poll";
-import { findSimulator, simulate, type Simulator } from "../../oracles/aws/iam-simulate";
 import { acmeGround, type AcmeGround } from "../../support/kubernetes/acme-ground";
 import { declare, issued, openCertManager } from "../../support/kubernetes/cert-manager";
 import { certificateDefinitions } from "../../support/kubernetes/crds";
@@ -255,48 +254,5 @@ describe("issuers by ACME", function () {
                 ["ok"],
             );
         });
-    });
-
-    describe("whose role, by its conditions,", () => {
-        let simulator: Simulator;
-
-        before(async function () {
-            simulator = foundOrSkip(this, await findSimulator());
-        });
-
-        for (const [what, names, types, verdict] of [
-            ["a proof for the zone itself", [""], ["TXT"], "Allowed"],
-            ["proofs for several names", [".", ".a.b."], ["TXT"], "Allowed"],
-            ["an address of that name", ["."], ["A"], "ImplicitlyDenied"],
-            ["a proof, and an address beside it", ["."], ["TXT", "A"], "ImplicitlyDenied"],
-            ["a text at the zone's own name", [DOMAIN], ["TXT"], "ImplicitlyDenied"],
-            ["a proof, and another text beside it", [".", `_dmarc.${DOMAIN}`], ["TXT"], "ImplicitlyDenied"],
-            ["a proof for another zone", ["_acme-challenge.example.org"], ["TXT"], "ImplicitlyDenied"],
-            [
-                "a proof for a zone whose name ends alike",
-                ["_acme-challenge.mycloud.example.org"],
-                ["TXT"],
-                "ImplicitlyDenied",
-            ],
-            ["no record", [], [], "ImplicitlyDenied"],
-        ] as const) {
-            it(`${verdict === "Allowed" ? "may" : "may not"} write ${what}`, async () => {
-                const records = {
-                    "route53:ChangeResourceRecordSetsNormalizedRecordNames": names.map((name) =>
-                        name === "" || name.startsWith(".") ? `_acme-challenge${name || "."}${DOMAIN}` : name,
-                    ),
-                    "route53:ChangeResourceRecordSetsRecordTypes": types,
-                };
-                const context = names.length === 0 ? {} : records;
-                const attempt = {
-                    principal: at.roleArn,
-                    action: "route53:ChangeResourceRecordSets",
-                    resource: `arn:aws:route53:::hostedzone/${at.hostedZoneId}`,
-                    identityPolicy: at.policy,
-                    context,
-                };
-                assert.deepEqual(await simulate(simulator, [attempt]), [verdict]);
-            });
-        }
     });
 });

@@ -7,17 +7,17 @@ import {
     GetSecretValueCommand,
     ListSecretsCommand,
 } from "@aws-sdk/client-secrets-manager";
-import { PortcullisError } from "../../../provider/shared/errors";
-import { PartialFailure } from "../../../provider/engine/resource";
-import { vaultInitialization } from "../../../provider/vault/initialization/initialization";
-import { findMoto, startMoto, type Moto, type RunningMoto } from "../../../tools/services/aws/moto";
-import { getHealthStatus } from "../../../tools/services/vault/vault-calls";
-import { lastLine, runPython } from "../../../tools/services/shared/python";
-import { checkedInputs, contextOf, type State } from "../../support/vault/initialization-context";
-import { submitShares } from "../../support/vault/share-holders";
-import { rootFromShares } from "../../support/vault/vault-root";
-import { useVaultScene, type VaultScene } from "../../support/vault/vault-scene";
-import { foundOrSkip } from "../../support/shared/skip";
+import { PortcullisError } from "../../../../provider/shared/errors";
+import { PartialFailure } from "../../../../provider/engine/resource";
+import { vaultInitialization } from "../../../../provider/vault/initialization/initialization";
+import { findMoto, startMoto, type Moto, type RunningMoto } from "../../../../tools/services/aws/moto";
+import { getHealthStatus } from "../../../../tools/services/vault/vault-calls";
+import { lastLine, runPython } from "../../../../tools/services/shared/python";
+import { checkedInputs, contextOf, type State } from "../../../support/vault/initialization-context";
+import { submitShares } from "../../../support/vault/share-holders";
+import { rootFromShares } from "../../../support/vault/vault-root";
+import { useVaultScene, type VaultScene } from "../../../support/vault/vault-scene";
+import { foundOrSkip } from "../../../support/shared/skip";
 
 /** Calls of the script below, which need no rights. */
 const SETTING_UP = 3;

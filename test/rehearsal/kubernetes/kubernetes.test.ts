@@ -186,7 +186,7 @@ describe("certificates at a Gateway", function () {
         assert.deepEqual(changesOf(await stack.up()), {});
     });
 
-    it("previews a listener more, one renamed and one gone as what they are @rehearsal", async () => {
+    it("previews a listener more, one renamed and one gone as what they are", async () => {
         const of = (...names: readonly string[]) => ({
             program: program({
                 certificates: undefined,
@@ -209,7 +209,7 @@ describe("certificates at a Gateway", function () {
         assert.deepEqual(await change("harbor"), { delete: 1, update: 2 });
     });
 
-    it("has another name in the program by an alias, and nothing in the cluster changes @rehearsal", async () => {
+    it("has another name in the program by an alias, and nothing in the cluster changes", async () => {
         const listeners = [{ name: "harbor", hostname: "harbor.priv.cloud.example.org" }];
         const args = { certificates: undefined, secretPerListener: true, listeners, routes: {} };
         const renamed = { program: program(args, ["edge"], [{ name: "platform" }]) };
@@ -234,7 +234,7 @@ describe("certificates at a Gateway", function () {
     const SHARED = ["platform-tls", "platform-tls"];
     const SEPARATE = ["platform-harbor-tls", "platform-shop-tls"];
 
-    it("keeps a certificate that its listeners already share @rehearsal", async () => {
+    it("keeps a certificate that its listeners already share", async () => {
         await stack.up(saying(false));
         assert.deepEqual(changesOf(await stack.preview(silent)), {});
         const kept = await stack.up(silent);
@@ -244,7 +244,7 @@ describe("certificates at a Gateway", function () {
         assert.deepEqual(await secrets(), SHARED);
     });
 
-    it("keeps the shared one while the new ones are not ready, also after a refresh @rehearsal", async () => {
+    it("keeps the shared one while the new ones are not ready, also after a refresh", async () => {
         const waiting = { secretPerListener: true, waitForReady: undefined, readyTimeout: "1s" };
         const moving = {
             program: program({ certificates: undefined, listeners, routes: {}, ...waiting }, ["edge"]),
@@ -256,7 +256,7 @@ describe("certificates at a Gateway", function () {
         assert.deepEqual(changesOf(await stack.up(silent)), { delete: 2 });
     });
 
-    it("moves to a certificate for each when the program says so, and keeps that choice @rehearsal", async () => {
+    it("moves to a certificate for each when the program says so, and keeps that choice", async () => {
         await stack.up(saying(true));
         assert.deepEqual(await secrets(), SEPARATE);
         assert.deepEqual(changesOf(await stack.preview(silent)), {});
@@ -277,7 +277,7 @@ describe("certificates at a Gateway", function () {
         assert.match(error.message, /annotations\["cert-manager.io\/duration"\]/);
     });
 
-    it("updates the certificates that the program declares under the same names, and back @rehearsal", async () => {
+    it("updates the certificates that the program declares under the same names, and back", async () => {
         const named = listeners.map((listener) => ({
             ...listener,
             tls: { certificateRefs: [{ name: `platform-${listener.name}-tls` }] },

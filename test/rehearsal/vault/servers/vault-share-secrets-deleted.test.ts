@@ -2,12 +2,15 @@
 import assert from "node:assert/strict";
 import { DeleteSecretCommand, SecretsManagerClient } from "@aws-sdk/client-secrets-manager";
 import { after, before, describe, it } from "mocha";
-import { startSecretsManager, type RunningSecretsManager } from "../../../tools/services/aws/secrets-manager";
-import { openShareSecrets } from "../../../provider/vault/initialization/share-secrets";
-import { runProgram } from "../../../tools/pulumi/processes";
-import { REGION } from "../../../tools/services/aws/moto-calls";
-import { findAwsCli } from "../../support/aws/aws-cli";
-import { foundOrSkip } from "../../support/shared/skip";
+import {
+    startSecretsManager,
+    type RunningSecretsManager,
+} from "../../../../tools/services/aws/secrets-manager";
+import { openShareSecrets } from "../../../../provider/vault/initialization/share-secrets";
+import { runProgram } from "../../../../tools/pulumi/processes";
+import { REGION } from "../../../../tools/services/aws/moto-calls";
+import { findAwsCli } from "../../../support/aws/aws-cli";
+import { foundOrSkip } from "../../../support/shared/skip";
 
 describe("recovery shares whose names are taken in Secrets Manager", function () {
     this.timeout(180_000);

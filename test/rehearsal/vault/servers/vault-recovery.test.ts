@@ -5,19 +5,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
-import type { ProgramResult } from "../../../tools/pulumi/processes";
-import { findMoto } from "../../../tools/services/aws/moto";
-import { pollUntil } from "../../../tools/services/shared/poll";
-import { findOpenBao, findVault } from "../../../tools/services/vault/programs";
-import { shellBlocks } from "../../support/shared/pages";
-import { foundOrSkip } from "../../support/shared/skip";
-import { wantsReplacement } from "../../support/vault/cluster/instance-refresh";
-import { runOnNode } from "../../support/vault/cluster/node-shell";
+import type { ProgramResult } from "../../../../tools/pulumi/processes";
+import { findMoto } from "../../../../tools/services/aws/moto";
+import { pollUntil } from "../../../../tools/services/shared/poll";
+import { findOpenBao, findVault } from "../../../../tools/services/vault/programs";
+import { shellBlocks } from "../../../support/shared/pages";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { wantsReplacement } from "../../../support/vault/cluster/instance-refresh";
+import { runOnNode } from "../../../support/vault/cluster/node-shell";
 import {
     startAgentCluster,
     type AgentCluster,
     type ServedNode,
-} from "../../support/vault/cluster/vault-agents";
+} from "../../../support/vault/cluster/vault-agents";
 
 const block = (heading: string): string => shellBlocks("docs/emergency/lost.md", heading).join("");
 const ROOT_TOKEN = shellBlocks("docs/emergency/locked-out.md", "On the active node: make a root token").join(
@@ -35,7 +35,7 @@ for (const [product, find, nodes] of [
     ["openbao", findOpenBao, 5],
     ["vault", findVault, 3],
 ] as const) {
-    describe(`recovering a cluster of ${product}${product === "vault" ? " @rehearsal" : ""}`, function () {
+    describe(`recovering a cluster of ${product}`, function () {
         this.timeout(240_000);
         const directory = mkdtempSync(join(tmpdir(), "portcullis-recover-"));
         let agents: AgentCluster;

@@ -267,7 +267,7 @@ describe("behind a balancer, with nodes that clients cannot reach", function () 
         await checkArchive(createReadStream(join(folder, readdirSync(folder)[0] ?? "")));
     });
 
-    describe("and after the loss of all nodes, with new ones that they can reach @rehearsal", () => {
+    describe("and after the loss of all nodes, with new ones that they can reach", () => {
         const save = (url: string, watch?: (text: string) => void) =>
             program.run(["save"], buildEnvironment(url), watch);
 

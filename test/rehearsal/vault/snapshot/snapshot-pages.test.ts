@@ -138,7 +138,7 @@ describe("the commands of the pages on snapshots", function () {
         );
     });
 
-    it("restore a snapshot with a Shamir seal, by force and only to a server with such a seal @rehearsal", async () => {
+    it("restore a snapshot with a Shamir seal, by force and only to a server with such a seal", async () => {
         const start = async (name: string) => {
             const directory = join(at.directory, name);
             const more = 'cluster_name = "shamir"';
@@ -190,7 +190,7 @@ describe("the commands of the pages on snapshots", function () {
         );
     });
 
-    it("save, drill and restore with VAULT_NAMESPACE, and say why a role of that namespace cannot save @rehearsal", async () => {
+    it("save, drill and restore with VAULT_NAMESPACE, and say why a role of that namespace cannot save", async () => {
         const team = { VAULT_NAMESPACE: "team/" };
         const save = "npx portcullis snapshot save";
         await succeeds("bao secrets disable team/kv; bao namespace create team");
