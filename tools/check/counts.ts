@@ -22,6 +22,11 @@ export function sumCounts(all: readonly Counts[]): Counts {
     };
 }
 
+export function failSkips({ passed, failed, skipped }: Counts): Counts {
+    const remedy = 'CI may not skip this test. Provide what its line "skipped: …" above asks for.';
+    return { passed, failed: [...failed, ...skipped.map((title) => `${title}\n    ${remedy}`)], skipped: [] };
+}
+
 const mochaError = z.object({ message: z.string().catch(""), stack: z.string().catch("") });
 const mochaTests = z.array(z.object({ fullTitle: z.string(), file: z.string().catch(""), err: mochaError }));
 const mochaReport = z.object({ passes: mochaTests, failures: mochaTests, pending: mochaTests });

@@ -7,7 +7,7 @@ import { OLDER_PULUMI } from "../pulumi/install/version";
 import { killAllDescendants, TERMINATION_SIGNALS } from "../pulumi/processes";
 import { fetchNodeRelease, NODE_24 } from "../services/shared/node-release";
 import { REPORTS, runCommand, runJest, runMocha, type TestRun } from "./commands";
-import { countFailures, sumCounts, type Counts } from "./counts";
+import { countFailures, failSkips, sumCounts, type Counts } from "./counts";
 import {
     createPlan,
     HELP,
@@ -21,7 +21,6 @@ import {
 import { selectPrograms } from "./programs";
 import { deriveSeedFromCommit, selectRepeats } from "./rehearsal";
 import { installPrograms } from "./setup";
-import { failUnlistedSkips, findSkipReason } from "./skips";
 
 /** Each core runs up to three test files with their servers, which need about 4 GiB together. */
 const CORES = Math.max(1, Math.min(availableParallelism(), Math.round(totalmem() / 4 / 1024 ** 3)));
@@ -143,10 +142,9 @@ function formatCounts({ passed, failed, skipped }: Counts): string {
 
 function printSummary(counts: Counts): void {
     const { PORTCULLIS_NO_SKIPS: noSkips, PORTCULLIS_SEED: seed } = process.env;
-    const verdict = noSkips === "1" ? failUnlistedSkips(counts) : counts;
+    const verdict = noSkips === "1" ? failSkips(counts) : counts;
     const { failed, skipped } = verdict;
-    for (const title of skipped)
-        console.log(`skipped: ${title} (${findSkipReason(title) ?? "the reason is in its title, or above"})`);
+    for (const title of skipped) console.log(`skipped: ${title} (the reason is in its title, or above)`);
     for (const failure of failed) console.log(`\nfailed: ${failure}`);
     if (failed.length > 0) console.log(`\nThe whole output is in ${REPORTS}.`);
     if (seed !== undefined) console.log(`\nPORTCULLIS_SEED=${seed} repeats this run's random cases.`);

@@ -104,12 +104,18 @@ export function isMostlyWaiting(path: string): boolean {
     return /^test\/(integration|rehearsal)\/|-life\.test\.ts$/.test(path);
 }
 
-/** Starts the longest files first: the Vault platforms, the explorers, the lives, then Vault's rehearsal. */
+/** Starts the longest files first: the Vault platforms, the explorers, the lives, the releases, then Vault's rehearsal. */
 export function sortLongestFirst(paths: readonly string[]): readonly string[] {
     const getRank = (path: string): number =>
-        ["/platform", "/explore/", "-life.", "/rehearsal/vault/", ""].findIndex((part) =>
-            path.includes(part),
-        );
+        [
+            "/platform",
+            "/explore/",
+            "-life.",
+            "/existing-vault",
+            "/released-",
+            "/rehearsal/vault/",
+            "",
+        ].findIndex((part) => path.includes(part));
     return paths.toSorted((one, other) => getRank(one) - getRank(other));
 }
 

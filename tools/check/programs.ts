@@ -39,7 +39,7 @@ import { findHaproxy } from "../services/vault/haproxy";
 import * as vault from "../services/vault/programs";
 import { findSealPlugin } from "../services/vault/seal-plugin";
 import { findSeaweedFs } from "../services/vault/seaweedfs";
-import { MAIN_JOB, type Capability, type Plan } from "./plan";
+import { CAPABILITIES, MAIN_JOB, type Capability, type Plan } from "./plan";
 import type { Program } from "./setup";
 import { findSdk, SDK_VERSIONS } from "../pulumi/install/sdk-versions";
 
@@ -67,43 +67,32 @@ const ON_KUBERNETES = ["kubernetes", "vault"] as const;
 
 const PULUMI = build("the Pulumi CLI", () => findPulumi({ progress: createProgress(process.stdout) }));
 
+function findOlderPulumi(): Promise<object> {
+    const environment = { PORTCULLIS_OLDER_PULUMI: "1" };
+    return findPulumi({ progress: createProgress(process.stdout), environment });
+}
+
 const FOR_CI: readonly Entry[] = [
-    build("Pulumi's host for YAML", () => languages.findLanguageHost("yaml"), "shared"),
-    build("Kubernetes' API server", findKubernetes, ...ON_KUBERNETES, "fleet"),
+    download("Node 24", () => fetchNodeRelease(NODE_24), ...CAPABILITIES),
+    build("Kubernetes' API server", findKubernetes, ...ON_KUBERNETES),
     build("cert-manager", findCertManager, ...ON_KUBERNETES),
-    build("Pebble", findPebble, "kubernetes"),
-    build("the seal plugin", findSealPlugin, "vault"),
-    build("AWS's SDK for Go", findGoReader, "aws"),
-    build("OUTSCALE's SDK for Go", findOscSdkGo, "outscale"),
     build("the verifiers in Go and Java", findVerifiers, "pki", "vault"),
     download("OpenBao", vault.findOpenBao, ...ON_VAULT),
-    download("the previous OpenBao", () => vault.findOpenBao(vault.PREVIOUS_OPENBAO_VERSION), "vault"),
-    download("the newest OpenBao", () => vault.findOpenBao(vault.NEWEST_OPENBAO_VERSION), "vault"),
-    download("Vault", vault.findVault, "vault"),
     download("the AWS provider", () => findTerraformProvider("aws"), ...ON_AWS),
     download("the Vault provider", () => findTerraformProvider("vault"), ...ON_VAULT),
     download("the TLS provider", () => findTerraformProvider("tls"), "outscale", "pki", "vault", "shared"),
     download("moto", findMoto, ...ON_AWS),
     download("the AWS CLI", findAwsCli, ...ON_AWS),
     download("the IAM simulator", findSimulator, ...ON_AWS),
-    download("Event Ruler", findEventRuler, "vault"),
     download("Keycloak", findKeycloak, "aws"),
     download("the CRDs of certificates", crds.certificateDefinitions, ...ON_KUBERNETES),
     download("the CRDs of a Gateway's controller", crds.gatewayDefinitions, ...ON_KUBERNETES),
     download("kubectl", findKubectl, "kubernetes"),
     download("Traefik", findTraefik, ...ON_KUBERNETES),
-    download("Helm", findHelm, "kubernetes"),
     download("the CRDs of backups", crds.backupDefinitions, ...ON_KUBERNETES),
     download("the CRD of trust-manager", crds.trustDefinitions, "kubernetes"),
-    download("the CRD of Pulumi's operator 1", () => crds.operatorValidator(crds.OPERATOR_BEFORE), "fleet"),
-    download("actionlint", findActionlint, "fleet"),
-    download("Node 22", () => fetchNodeRelease(NODE_22), "vault", "shared"),
-    download("Node 24", () => fetchNodeRelease(NODE_24), "ssh", "shared"),
     download("OpenSSH", findOpenSsh, "ssh"),
     download("SoftHSM", findSoftHsm, "outscale", "pki", "cloudhsm", "shared"),
-    fromDebian("libfaketime", "outscale"),
-    download("NSS", findNss, "pki"),
-    download("pkilint", findPkilint, "pki", "vault"),
     download("SeaweedFS", findSeaweedFs, ...ON_KUBERNETES),
     download("HAProxy", findHaproxy, "vault"),
     download("nftables", findNftables, "vault"),
@@ -111,14 +100,34 @@ const FOR_CI: readonly Entry[] = [
     download("tinyproxy", findTinyproxy, "outscale", ...ON_AWS),
     download("GNOME Keyring", fetchKeyringPackages, "shared"),
     download("Prometheus", () => findDebianProgram("prometheus"), ...ON_KUBERNETES, "shared"),
+    fromDebian("openssh-tests", "ssh"),
+    fromDebian("logrotate", "vault"),
+    fromDebian("libpopt0", "vault"),
+];
+
+const FOR_REHEARSAL: readonly Entry[] = [
+    build("the older Pulumi CLI", findOlderPulumi, ...CAPABILITIES),
+    build("Pulumi's host for YAML", () => languages.findLanguageHost("yaml"), "shared"),
+    build("Pebble", findPebble, "kubernetes"),
+    build("the seal plugin", findSealPlugin, "vault"),
+    build("AWS's SDK for Go", findGoReader, "aws"),
+    build("OUTSCALE's SDK for Go", findOscSdkGo, "outscale"),
+    download("the previous OpenBao", () => vault.findOpenBao(vault.PREVIOUS_OPENBAO_VERSION), "vault"),
+    download("the newest OpenBao", () => vault.findOpenBao(vault.NEWEST_OPENBAO_VERSION), "vault"),
+    download("Vault", vault.findVault, "vault"),
+    download("Event Ruler", findEventRuler, "vault"),
+    download("Helm", findHelm, "kubernetes"),
+    download("the CRD of Pulumi's operator 1", () => crds.operatorValidator(crds.OPERATOR_BEFORE), "fleet"),
+    download("actionlint", findActionlint, "fleet"),
+    download("Node 22", () => fetchNodeRelease(NODE_22), "vault", "shared"),
+    fromDebian("libfaketime", "outscale"),
+    download("NSS", findNss, "pki"),
+    download("pkilint", findPkilint, "pki", "vault"),
     download("Alertmanager", () => findDebianProgram("prometheus-alertmanager"), "vault"),
     download("gh", () => findDebianProgram("gh"), "fleet"),
     ...SHELLS.map((name) => download(name, () => findShell(name), "shared")),
     fromDebian("golang-cfssl", "pki"),
     fromDebian("busybox", "ssh"),
-    fromDebian("openssh-tests", "ssh"),
-    fromDebian("logrotate", "vault"),
-    fromDebian("libpopt0", "vault"),
     fromPyPi("osc-sdk", "outscale"),
     fromPyPi("osc-sdk-python", "outscale"),
     fromPyPi("cryptography", "pki"),
@@ -127,9 +136,6 @@ const FOR_CI: readonly Entry[] = [
     fromPyPi("mypy", "vault"),
     fromPyPi("policy-sentry", "vault"),
     fromPyPi("cmarkgfm", "fleet"),
-];
-
-const FOR_REHEARSAL: readonly Entry[] = [
     download("Keycloak", findKeycloak, "vault"),
     build("trust-manager", findTrustManager, "kubernetes"),
     build("the Kubernetes provider", findKubernetesProvider, ...ON_KUBERNETES, "shared"),

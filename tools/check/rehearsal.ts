@@ -4,7 +4,23 @@ import { readFileSync } from "node:fs";
 import { isInNpmTest, isInSuite } from "./plan";
 
 /** Each gate's life and refusal, which the rehearsal repeats on the older Pulumi CLI. */
-export const GATE_TESTS: readonly string[] = ["test/e2e/outscale/main-job.test.ts"];
+export const GATE_TESTS: readonly string[] = [
+    "aws/federated-credentials-life",
+    "aws/federation-lockouts",
+    "cloudhsm/cloudhsm-quorum",
+    "cloudhsm/cloudhsm",
+    "cloudhsm/hsm-cluster-life",
+    "kubernetes/existing-vault",
+    "outscale/lockout/refusals",
+    "outscale/main-job",
+    "pki/offline-authority",
+    "ssh/ssh-certificates-life",
+    "ssh/ssh-key-rotation-life",
+    "ssh/ssh-key-rotation",
+    "vault/vault-cluster",
+    "vault/vault-initialization",
+    "vault/vault-pki",
+].map((name) => `test/e2e/${name}.test.ts`);
 
 /** The files of CI that the rehearsal runs again, by what differs there. */
 export interface Repeats {
@@ -29,7 +45,7 @@ export function selectRepeats(paths: readonly string[]): Repeats {
 
 /** Whether a test draws its cases from PORTCULLIS_SEED. */
 function isRandomTest(path: string): boolean {
-    return /from "(fast-check|.*\/seed|.*\/shared\/runs)"/.test(readFileSync(path, "utf8"));
+    return /from "(fast-check|.*\/seed)"|\brunSeeds\(/.test(readFileSync(path, "utf8"));
 }
 
 /** Returns the same seed on every machine that has this commit, so that a part fails again when it runs alone. */

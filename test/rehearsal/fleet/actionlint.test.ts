@@ -15,7 +15,11 @@ describe("the workflow for pull requests, by actionlint", function () {
     });
 
     it("has no fault, and neither have the scheduled workflow and this repository's own", () => {
-        const others = ["examples/status/.github/workflows/status.yml", ".github/workflows/check.yml"];
+        const others = [
+            "examples/status/.github/workflows/status.yml",
+            ".github/workflows/check.yml",
+            ".github/workflows/rehearsal.yml",
+        ];
         const { stdout, stderr, status } = spawnSync(actionlint, ["-no-color", WORKFLOW, ...others], {
             encoding: "utf8",
         });

@@ -1,8 +1,7 @@
-/** What must never end as a green run: a missing program, an unlisted skip, a file that does not load. */
+/** What must never end as a green run: a missing program, a skip, a file that does not load. */
 import { expect, test } from "@jest/globals";
-import { parseJestCounts, parseMochaCounts } from "../../../../tools/check/counts";
+import { failSkips, parseJestCounts, parseMochaCounts } from "../../../../tools/check/counts";
 import { installPrograms } from "../../../../tools/check/setup";
-import { failUnlistedSkips } from "../../../../tools/check/skips";
 
 test("the setup names every program that cannot be installed, with its reason", async () => {
     const { failed } = await installPrograms([
@@ -16,14 +15,13 @@ test("the setup names every program that cannot be installed, with its reason", 
     );
 });
 
-test("a skip fails unless it is listed", () => {
-    const listed = "the root project by plain pulumi commands deploys";
-    const pending = [listed, "Vault refuses"].map((fullTitle) => ({ fullTitle, err: {} }));
+test("in CI, a skip fails", () => {
+    const pending = [{ fullTitle: "Vault refuses", err: {} }];
     const failures = [{ fullTitle: "a hook", err: { message: "broke" } }];
-    expect(failUnlistedSkips(parseMochaCounts({ passes: [], failures, pending }))).toEqual({
+    expect(failSkips(parseMochaCounts({ passes: [], failures, pending }))).toEqual({
         passed: 0,
         failed: ["a hook\n    broke", expect.stringContaining("Vault refuses")],
-        skipped: [listed],
+        skipped: [],
     });
 });
 

@@ -44,7 +44,7 @@ test("an error's stack names each cause once, even in a cycle", () => {
     const member = new Error("member");
     const error = new AggregateError([member], "all");
     member.cause = error;
-    expect(includeCauses(includeCauses(error)).stack.match(/Caused by: .*/g)).toEqual([
+    expect(includeCauses(includeCauses(error)).stack?.match(/Caused by: .*/g)).toEqual([
         "Caused by: Error: member",
     ]);
 });

@@ -26,13 +26,13 @@ test("the check and the rehearsal together run every test file once", () => {
 test("the rehearsal's parts together are the whole, and the workflow has a job for each", () => {
     const parts = CAPABILITIES.flatMap((capability) => plan("check", "rehearsal", capability).tests);
     expect(parts.sort()).toEqual(plan("check", "rehearsal").tests);
-    const { jobs } = parse(readFileSync(".github/workflows/rehearsal.yml", "utf8"));
-    expect(jobs.rehearsal.strategy.matrix.capability).toEqual(CAPABILITIES);
+    const workflow: unknown = parse(readFileSync(".github/workflows/rehearsal.yml", "utf8"));
+    expect(workflow).toHaveProperty("jobs.rehearsal.strategy.matrix.capability", CAPABILITIES);
 });
 
 test("the rehearsal repeats a file of CI only for another version, or with another seed", () => {
     const [unit, sweep] = ["test/unit/tools/seed.test.ts", "test/unit/components/shared/defaults.test.ts"];
-    const [random, fixed] = ["test/explore/ssh/ssh-rotation.test.ts", "test/e2e/outscale/secrets.test.ts"];
+    const [random, fixed] = ["test/explore/years/absence.test.ts", "test/e2e/outscale/secrets.test.ts"];
     expect(selectRepeats([unit, sweep, random, fixed, MAIN_JOB])).toEqual({
         onNode24: [unit],
         withSeed: [random],
@@ -79,6 +79,8 @@ test("each command installs only what it needs", () => {
     expect(listPrograms("check", "outscale")).not.toContain("OpenBao");
     expect(listPrograms("check")).not.toContain("the Kubernetes provider");
     expect(listPrograms("check", "rehearsal")).toContain("the Kubernetes provider");
+    expect(listPrograms("check")).not.toContain("the older Pulumi CLI");
+    expect(listPrograms("check", "rehearsal", "ssh")).toContain("the older Pulumi CLI");
 });
 
 test("the rehearsal starts with the platform, and loses no file to that order", () => {

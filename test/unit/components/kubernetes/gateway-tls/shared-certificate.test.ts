@@ -52,8 +52,9 @@ test("the last update's choice stays", () => {
     expect(after({})).toBeUndefined();
 });
 
-const declare = (changes: Partial<GatewayTlsArgs>) => () =>
-    void new GatewayTls("edge", { ...LEAST, ...changes });
+const declare = (changes: Partial<GatewayTlsArgs>) => () => {
+    new GatewayTls("edge", { ...LEAST, ...changes });
+};
 
 test("listeners that share a certificate keep it if the program no longer says so", async () => {
     const stack = await deploy(declare({ secretPerListener: false }));

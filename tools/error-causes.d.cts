@@ -1,0 +1,2 @@
+/** The types of error-causes.cjs. */
+export function includeCauses<Thrown>(error: Thrown): Thrown;
