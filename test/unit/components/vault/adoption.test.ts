@@ -168,6 +168,14 @@ describe("VaultBackup", () => {
             "would delete: Audit and one without a Sid",
             { getBucketPolicy: withStatements(...ownIds, "Audit", undefined) },
         ],
+        [
+            "example-backup does not have a VaultBackup's policy",
+            {
+                getBucketPolicy: {
+                    policy: withStatements(...ownIds).policy.replaceAll(KEY_ARN, "alias/backup"),
+                },
+            },
+        ],
         ["would replace its trust policy", { getRole: { name: "drill", description: "" } }],
     ])("refuses to import what others have made: %s", async (reason, found) => {
         await expect(listImports(declare, { ...lookups, ...found })).rejects.toThrow(reason);

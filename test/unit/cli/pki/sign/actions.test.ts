@@ -7,7 +7,7 @@ import { mock } from "node:test";
 import { afterEach, beforeAll, beforeEach, describe, expect, it, jest } from "@jest/globals";
 import { signCsr, signRoot, type CsrFlags, type RootFlags } from "../../../../../cli/pki/sign/actions";
 import { collectDomain, collectRange } from "../../../../../cli/pki/sign/constraint-flags";
-import { addSignature } from "../../../../../cli/pki/sign/create-certificate";
+import { addSignature, createCertificate } from "../../../../../cli/pki/sign/create-certificate";
 import { signList, type ListFlags } from "../../../../../cli/pki/sign/sign-list";
 import { createCsr } from "../../../../../provider/pki/offline/create-csr";
 import { decodeTime, parseChildren, requireElement } from "../../../../../provider/pki/x509/der";
@@ -155,6 +155,17 @@ describe("sign csr", () => {
             () => sign({ ca: "chain.pem", tier: "issuer", csr: "issuer.csr" }),
             'The path length of "Test authority"',
         );
+    });
+
+    it("signs below a renewed root whose expired certificate is still in the chain", async () => {
+        const { subject, publicKey } = parseCertificate(tiers.root.pem);
+        const expired = await createCertificate(
+            { tier: "root", subject, publicKey, notBefore: daysFromNow(-20), notAfter: daysFromNow(-1) },
+            signerOf(tiers.root.key),
+        );
+        fs.writeFileSync(at("chain.pem"), tiers.intermediate.pem + expired + tiers.root.pem);
+        await sign({ ca: "chain.pem" });
+        expect(read("new.pem")).toContain("BEGIN CERTIFICATE");
     });
 
     it.each([-9000, 9000])("suspects a clock that is off by %d days", async (days) => {

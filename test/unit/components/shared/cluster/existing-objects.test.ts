@@ -102,3 +102,10 @@ test("asks nothing about what it has deployed, imports or only renders, nor a cl
     await deploy(program());
     expect(readCalls()).toBe("");
 });
+
+test("warns of a takeover that the provider's environment variable allows", async () => {
+    scriptCluster({ Role: THEIRS });
+    setVariable("PULUMI_K8S_UPSERT_EXISTING_OBJECTS", "true");
+    await deploy(program(), { config: configure() });
+    expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("takes it over"));
+});

@@ -72,3 +72,11 @@ test("keeps an authority in which somebody else has a role", async () => {
     });
     await stack.update(program({ authorities: ["2027"] }), scriptVault({ "ssh/2026/roles/login": {} }));
 });
+
+test("keeps an authority whose roles cannot be listed", async () => {
+    const stack = await deploy(program({ authorities: ["2026", "2027"] }));
+    const vault = scriptVault({ "ssh/2026/roles": "denied" });
+    await expect(stack.update(program({ authorities: ["2027"] }), vault)).rejects.toThrow(
+        "could not be looked up",
+    );
+});

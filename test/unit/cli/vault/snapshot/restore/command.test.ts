@@ -4,6 +4,7 @@ import { devNull } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { restore, restoreFromFile } from "../../../../../../cli/vault/snapshot/restore/command";
+import { APPLY_DELAY_MS } from "../../../../../../cli/vault/snapshot/restore/upload";
 import type { RestoreFlags } from "../../../../../../cli/vault/snapshot/settings";
 import { useEnvironment, useTemporaryFolders } from "../../../../cleanup";
 import {
@@ -243,4 +244,27 @@ test("a snapshot is not sent again after a lost answer", async () => {
     });
     await expect(restoreLocal()).rejects.toThrow("it may have been restored");
     expect(listRestores()).toEqual([RESTORE]);
+});
+
+test("a canary that the server had before counts only once it has had time to apply the snapshot", async () => {
+    // The clock runs fast, to shorten the wait.
+    const [start, origin] = [Date.now(), performance.now()];
+    const clock = jest
+        .spyOn(Date, "now")
+        .mockImplementation(() => start + Math.round((performance.now() - origin) * 5));
+    let [sentAt, readAt] = [Infinity, 0];
+    vault.answer({
+        [RESTORE]: () => {
+            sentAt = Date.now();
+            return {};
+        },
+        [READ_CANARY]: () => {
+            readAt = Date.now();
+            return CANARY;
+        },
+    });
+    await restoreStored().finally(() => {
+        clock.mockRestore();
+    });
+    expect(readAt - sentAt).toBeGreaterThanOrEqual(APPLY_DELAY_MS);
 });
