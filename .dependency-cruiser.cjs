@@ -41,6 +41,7 @@ const ACROSS = [
     "releases/(gate-servers|released-stacks).ts", // start the servers of recorded stacks
     "releases/reference/(inputs|record).ts", // record what each capability declares
     "components/gate-arguments.ts", // has arguments for every gate
+    "components/refactored-wrapper.ts", // wraps a gate of AWS
     "ordinary/providers.ts", // knows the names that each service takes
     "languages/project.ts", // has an emulated OUTSCALE account too
     "languages/example-files.ts", // writes the files that all examples read
