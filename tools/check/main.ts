@@ -52,12 +52,15 @@ async function runCheck(plan: Plan): Promise<Counts> {
     if (setup.failed.length > 0) return setup;
 
     const tools = TOOLS.filter(([step]) => steps.includes(step));
-    const counts = await Promise.all(tools.map(([step, command]) => runCommand(step, command)));
     const environment = steps.includes("node24") ? await prepareNode24() : {};
     const unitTests = tests.filter(isUnitTest);
     const sweeps = unitTests.filter((path) => !isInNpmTest(path));
+    // One sweep takes longer than all the others, which leaves a core for the tools.
+    const counts = await Promise.all([
+        ...tools.map(([step, command]) => runCommand(step, command)),
+        runJest({ ...describeRun("sweeps", sweeps), environment }),
+    ]);
     counts.push(await runJest(describeRun("unit tests", unitTests.filter(isInNpmTest))));
-    counts.push(await runJest({ ...describeRun("sweeps", sweeps), environment }));
 
     const others = sortLongestFirst(tests.filter((path) => !isUnitTest(path)));
     const working = describeRun(
