@@ -81,7 +81,8 @@ describe("a program in another language", function () {
                 }),
         );
         assert.match(message, /subnet_ids\[0\]: Invalid subnet ID/);
-        assert.doesNotMatch(message, /subnetIds[[:]|dist\/components/);
+        // Newer engines list the files that declared a resource below its error. Those lines have no "at".
+        assert.doesNotMatch(message, /subnetIds[[:]|\bat ([\w.<>[\] ]+ \()?\S*dist\/components/);
     });
 
     it("is refused for an empty entry in Pulumi.yaml, which the host for YAML drops", async () => {
