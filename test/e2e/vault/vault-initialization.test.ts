@@ -195,13 +195,15 @@ describe("VaultInitialization on the real engine", function () {
         });
 
         it("deploys a saved plan whose preview cannot know whether a name is secret", async () => {
-            const withUnknown = () => {
+            const withUnknown = async () => {
                 const { certificatePem } = new CertificateAuthority("unknown", { commonName: "Unknown" });
                 const name = certificatePem.apply(() => "bob");
                 const alice = { name: "alice", certificatePem: scene.alice.certificatePem };
-                return program({
+                const { condition } = await program({
                     administrators: [alice, { name, certificatePem: scene.bob.certificatePem }],
                 })();
+                // Pulumi 3.279 to 3.281 reject any secret that was unknown in the plan, such as the exported shares.
+                return { condition };
             };
             const options = { program: withUnknown, plan: join(directory, "plan.json") };
             await stack.preview(options);

@@ -2,19 +2,43 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { it } from "mocha";
+import { before, describe, it } from "mocha";
 import type { AccountMfaArgs } from "../../../sdk";
 import { EC, OFFICE } from "../../support/outscale/account-program";
 import {
     childrenOf,
     describeOnBothProviders,
+    getsIn,
     mfa,
     README,
+    UNKNOWN_SECRET_IN_PLAN,
     useCredentials,
+    type Scene,
 } from "../../support/outscale/commands";
 import { changesOf } from "../../support/shared/deployment";
+import { failureOf } from "../../support/shared/secrets";
 
-describeOnBothProviders("a saved plan", (scene) => {
+describeOnBothProviders("a saved plan that the newest Pulumi rejects", (scene) => {
+    it("locks nobody out, and a run without it finishes the change", async () => {
+        const { stack, directory, emulator } = scene.deployment;
+        const program = mfa({ authority: { ...EC, generation: 2 } });
+        const run = { program, plan: join(directory, "plan.json") };
+        await stack.preview(run);
+        assert.match((await failureOf(stack.up(run))).message, UNKNOWN_SECRET_IN_PLAN);
+        assert.ok(await getsIn(emulator, scene.holders.operator));
+        await stack.up({ program });
+        assert.deepEqual(changesOf(await stack.preview({ program })), {});
+    });
+});
+
+describe("on the older Pulumi", () => {
+    before(() => {
+        process.env.PORTCULLIS_OLDER_PULUMI = "1";
+    });
+    describeOnBothProviders("a saved plan", testSavedPlans);
+});
+
+function testSavedPlans(scene: Scene): void {
     /** @param isOffline whether the preview has no credentials, as on a runner for pull requests */
     async function deployByPlan(change: Partial<AccountMfaArgs>, isOffline: boolean): Promise<void> {
         const { deployment } = scene;
@@ -72,4 +96,4 @@ describeOnBothProviders("a saved plan", (scene) => {
             [`${OFFICE}/32`],
         );
     });
-});
+}

@@ -86,6 +86,9 @@ export function describeOnBothProviders(title: string, declare: (scene: Scene) =
     }
 }
 
+/** Pulumi 3.279 to 3.281 reject any secret that was unknown when the plan was saved. */
+export const UNKNOWN_SECRET_IN_PLAN = /violates plan: properties changed: .*<unknown>!=<secret>/;
+
 type Credentials = Pick<RunningEmulator, "endpoint" | "caFile" | "region" | "accessKey" | "secretKey">;
 
 /** Writes the machine's default profile, or removes it. */

@@ -6,6 +6,7 @@ import type { AccountState } from "../../../../emulators/outscale";
 import { findAdmitted, getsIn } from "../../../oracles/outscale/callers";
 import { NamedAccess, type Observation, type Statement } from "../../../oracles/outscale/named-access";
 import { ProtectedAccess } from "../../../oracles/outscale/protected-access";
+import { UNKNOWN_SECRET_IN_PLAN } from "../commands";
 import { ADDRESSES } from "./addresses";
 import { isFull, type Command } from "./commands";
 import { checkLeaversAreOut, checkOutcome } from "./expectations";
@@ -89,7 +90,7 @@ export class Model {
         const before = await deployment.checkpoint();
         const context = { program: this.history.program, children: this.view.children };
         const up = await this.run({ ...command, verb: "up" }, plan);
-        if (up.isSuccess || up.faults.length > 0) return up;
+        if (up.isSuccess || up.faults.length > 0 || UNKNOWN_SECRET_IN_PLAN.test(up.output)) return up;
         const after = await deployment.checkpoint();
         await deployment.restore(before);
         const isFault =
