@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { formatCommentMarker, formatPreviewComment } from "../../../../cli/fleet/preview-comment";
 import { inferOutcome } from "../../../../cli/fleet/preview-output";
+import { CONFIRMED_LOCKOUT } from "../../../../provider/shared/access/table";
 import { readReadmeRefusal } from "../../../support/shared/pages";
 
 const REASON = [
@@ -427,4 +428,24 @@ describe("the tables of several gates", () => {
         const shownCount = comment.split("Who gets in").length - 1;
         expect(comment).toContain(`There are ${1_000 - shownCount} more messages`);
     });
+});
+
+const GATE = "portcullis:index:FederatedCredentials";
+
+test.each([
+    [` -  ${GATE} sso delete `, "closes this sign-in"],
+    [` -  ${GATE} sso delete[retain] `, "leaves access as it is"],
+    [`    - ${GATE}: (delete)\n        [urn=urn:pulumi:prod::shop::${GATE}::sso]`, "closes this sign-in"],
+])("a removed gate, which prints nothing itself, is in the heading (%#)", (change, effect) => {
+    const output = `Previewing update (prod):\n${change}\nResources:\n    - 1 to delete\n`;
+    const comment = formatPreviewComment({ stack: "prod", outcome: "success", output });
+    expect(comment).toContain("passed. 1 gate is removed");
+    expect(comment).toContain(`FederatedCredentials \`sso\`** ${effect}`);
+});
+
+test("a confirmed lock-out is in the heading", () => {
+    const output = `Diagnostics:\n  ${GATE} (sso):\n    warning: ${CONFIRMED_LOCKOUT}: ada loses access.\n`;
+    expect(formatPreviewComment({ stack: "prod", outcome: "success", output })).toContain(
+        `with warnings. ${CONFIRMED_LOCKOUT}\n`,
+    );
 });

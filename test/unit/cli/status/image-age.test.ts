@@ -34,6 +34,7 @@ async function openStack(changes: Partial<VaultClusterArgs>) {
             ...describeRunning(stack.state),
             getInstances: ({ filters }) => {
                 const [id = runningId] = /ami-\w+/.exec(JSON.stringify(filters)) ?? [];
+                if (id === NEW.id && runningId === "denied") return new Error("UnauthorizedOperation");
                 return { ids: id === runningId ? ["i-1"] : [] };
             },
         };
@@ -62,6 +63,7 @@ test("asks for attention after 90 days, until the nodes run a newer image", asyn
     );
     expect(assess(await up(NEW, OLD.id)).line).toMatch(/^attention: .* 151 days .* A newer one is declared/);
     expect(assess(await up(NEW, "ami-other")).line).toMatch(/^unknown: .* until all nodes are replaced/);
+    expect(assess(await up(NEW, "denied")).line).toMatch(/^unknown: .* some may run another/);
     expect(assess(await up(NEW, NEW.id)).line).toMatch(/^ok: .* 10 days/);
 }, 60_000);
 

@@ -2,6 +2,7 @@
 import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import { checkLive } from "../../../../cli/status/live/check-live";
 import { CliProcess } from "../../../../provider/cloudhsm/cli/cli-process";
+import { assertFinding, runChecks } from "../../../support/status/findings";
 import { useEnvironment } from "../../cleanup";
 import { APPROVERS, CLUSTER, POLICY } from "../../provider/cloudhsm/fake-cluster";
 import { ACCESS_DENIED, useFakeAws, type AwsReply } from "../aws/fake-aws";
@@ -45,13 +46,22 @@ describe("AWS sign-in", () => {
         ["attention", "gained Principal=*", describeRole("*")],
         ["attention", "was deleted", { status: 404, body: "<Code>NoSuchEntity</Code>" }],
         ["unknown", "AWS refused iam:GetRole", ACCESS_DENIED],
+        ["unknown", "(HTTP 404)", { status: 404, body: "<html>A proxy's page</html>" }],
     ])("is %s: %s", async (state, phrase, role) => {
         expect(await check(ACCOUNT, role)).toMatchObject([{ state, text: expect.stringContaining(phrase) }]);
+    });
+
+    test("does not repeat AWS's message, which may quote the session token", async () => {
+        const body = "<Code>SignatureDoesNotMatch</Code><Message>x-amz-security-token:hush</Message>";
+        const printed = JSON.stringify(await check(ACCOUNT, { status: 403, body }));
+        expect(printed).toContain("SignatureDoesNotMatch");
+        expect(printed).not.toContain("hush");
     });
 
     test.each([
         ["those of 999999999999", "999999999999", {}],
         ["which AWS account", ACCOUNT, { arn: undefined }],
+        ["Unknown AWS partition", ACCOUNT, { arn: `arn:aws-new:iam::${ACCOUNT}:role/reader` }],
         ["no usable value", ACCOUNT, { assumeRolePolicy: undefined }],
     ])("is unknown, and reads no role: %s", async (phrase, account, change) => {
         expect(await check(account, describeRole("sso"), change)).toMatchObject([
@@ -91,5 +101,34 @@ test.each([
             hsmSerials,
         });
         expect(await checkLive([policy])).toMatchObject([{ state, text: expect.stringContaining(phrase) }]);
+    },
+);
+
+test.each(["", "half-a-key"])(
+    "an existing bucket's store is not asked with only the key id %j",
+    async (keyId) => {
+        const settings = { S3_ENDPOINT: aws.url, BUCKET: "backup", REGION: "eu-west-2", CLUSTER: "vault" };
+        const env = [
+            { name: "AWS_ACCESS_KEY_ID" },
+            ...Object.entries(settings).map(([name, value]) => ({
+                name: `PORTCULLIS_SNAPSHOT_${name}`,
+                value,
+            })),
+        ];
+        const template = { spec: { containers: [{ name: "save", env }] } };
+        const job = exportResource("kubernetes:batch/v1:CronJob", {
+            spec: {
+                schedule: "17 1 * * *",
+                startingDeadlineSeconds: 60,
+                jobTemplate: { spec: { activeDeadlineSeconds: 60, template } },
+            },
+        });
+        const { urn: parent } = exportResource("portcullis:index:VaultBackup", {});
+        const findings = await runChecks([{ ...job, parent }], {
+            AWS_ACCESS_KEY_ID: keyId,
+            AWS_SECRET_ACCESS_KEY: "",
+        });
+        assertFinding(findings, "it snapshot", "unknown", /No access key is set/);
+        expect(aws.requests).toEqual([]);
     },
 );

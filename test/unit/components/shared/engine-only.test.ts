@@ -92,3 +92,19 @@ test.each([
     };
     await expect(runAsEngine(choose, config)).rejects.toThrow("its resources with 0.1.0");
 });
+
+test("a component package is refused in a project that cannot start a dynamic provider", async () => {
+    const project = createFolder();
+    const choose = () => {
+        const spies = [
+            jest.spyOn(process, "cwd").mockReturnValue(project),
+            jest.spyOn(pulumi.runtime, "getStackResource").mockReturnValue(undefined),
+        ];
+        try {
+            return chooseProvider("shared:AccessRecord", "any", {});
+        } finally {
+            for (const spy of spies) spy.mockRestore();
+        }
+    };
+    await expect(runAsEngine(choose)).rejects.toThrow("Install the npm packages");
+});

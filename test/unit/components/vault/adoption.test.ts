@@ -181,6 +181,15 @@ describe("VaultBackup", () => {
         await expect(listImports(declare, { ...lookups, ...found })).rejects.toThrow(reason);
     });
 
+    test.each(["getBucketPolicy", "getRole"])(
+        "does not take a denied %s for an absent object",
+        async (lookup) => {
+            await expect(
+                listImports(declare, { ...lookups, [lookup]: new Error("AccessDenied") }),
+            ).rejects.toThrow("AccessDenied");
+        },
+    );
+
     test("does not import a bucket of the stack again, which would replace it", async () => {
         const stack = await deploy(declare);
         expect(await listImports(declare, lookups, stack.preview.bind(stack))).toEqual({

@@ -3,8 +3,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 import { Declarations } from "../../../../provider/engine/declarations";
+import { identifyAccount } from "../../../../provider/outscale/binding/verify-account";
 import { assertProviderCanChange } from "../../../../provider/outscale/binding/provider-change";
+import { initComponentRun } from "../../../../provider/outscale/mfa/component-run";
 import { trustRecord } from "../../../../provider/pki/trust-record";
+import { PortcullisError } from "../../../../provider/shared/errors";
+import { newAccount, startProcess, type Mishap } from "../../../support/outscale/outscale";
 import { useEnvironment, useTemporaryFolders } from "../../cleanup";
 
 const createFolder = useTemporaryFolders();
@@ -64,3 +68,31 @@ test.each<[string | undefined, Partial<Declarations>, boolean]>([
         expect(outcome).toContain(isRefused ? "needs Pulumi's checkpoints" : "passed");
     },
 );
+
+test.each<[string, string | undefined, Mishap, string]>([
+    ["is in this account", undefined, undefined, 'aliases: [{ name: "old" }]'],
+    ["is in another account", "210987654321", undefined, "passed"],
+    ["cannot be in an account whose rules refuse it", undefined, "refused", "passed"],
+    ["may be in an account that does not answer", undefined, "unsent", "Unreachable"],
+])("a new AccountMfa replaces one of another provider that %s", async (_title, otherId, mishap, expected) => {
+    const account = newAccount();
+    const accountId = otherId ?? (await identifyAccount(startProcess(account).context.client));
+    const [component, type] = ["portcullis:index:AccountMfa", "portcullis:outscale:ApiAccessPlan"];
+    const plan = {
+        urn: toUrn(`${component}$${type}`, "old-plan"),
+        type,
+        custom: true,
+        parent: toUrn(component, "old"),
+        provider: `${toUrn("pulumi:providers:portcullis", "former")}::id`,
+        outputs: { accountId },
+    };
+    const { context, changes } = startProcess(account, { mishap: () => mishap });
+    const { declared } = runWith({ resources: [plan] }, { isDeployment: true });
+    const newcomer = { urns: [toUrn(component, "new")], otherNames: [], isProtected: false };
+    const outcome = await initComponentRun({ component: "new", newcomer }, { ...context, declared }).then(
+        ([failure]) => failure?.reason ?? "passed",
+        (error: unknown) => (error instanceof PortcullisError ? error.code : error),
+    );
+    expect(outcome).toContain(expected);
+    expect(changes()).toEqual([]);
+});

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
+import { describeUnknownClass } from "../../../../../components/kubernetes/gateway-tls/controller/unknown-class";
 import { Component } from "../../../../../components/shared/component";
 import { deploy } from "../../../../../sdk/testing";
 import { useEnvironment, useTemporaryFolders } from "../../../cleanup";
@@ -109,3 +110,31 @@ test("warns of a takeover that the provider's environment variable allows", asyn
     await deploy(program(), { config: configure() });
     expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("takes it over"));
 });
+
+test.each([
+    ["kubectl is not on PATH", "{}"],
+    ["there is no kubeconfig", join(__dirname, "absent")],
+    ["inline program has no `kubeconfig`", ""],
+])("does not take a name for free if it cannot ask: %s", async (reason, kubeconfig) => {
+    setVariable("PATH", createFolder());
+    await deploy(program(), { config: configure({ "kubernetes:kubeconfig": kubeconfig }) });
+    expect(console.warn).toHaveBeenCalledWith(expect.stringContaining(reason));
+});
+
+test.each<[string | Error, unknown]>([
+    ["istio\\ntraefik", expect.stringContaining("only istio and traefik")],
+    ["istio\\ncilium", undefined],
+    ["", undefined],
+    [FORBIDDEN, undefined],
+])(
+    "a Gateway's class is called unknown only if the cluster lists others (%#)",
+    async (GatewayClass, expected) => {
+        scriptCluster({ GatewayClass });
+        const describe = async () => {
+            hideMocks();
+            const gateway = new pulumi.ComponentResource("test:index:Any", "gateway");
+            return { text: await describeUnknownClass(gateway, "cilium") };
+        };
+        expect((await deploy(describe, { config: configure() })).outputs.text).toEqual(expected);
+    },
+);

@@ -2,8 +2,10 @@
 import { generateKeyPairSync } from "node:crypto";
 import { describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
+import { listMethodClaims } from "../../../../../components/vault/vault-access/claims";
 import { deriveGroupName } from "../../../../../components/vault/vault-access/settings";
 import { VaultAccess } from "../../../../../components/vault/vault-access/vault-access";
+import { ATTEMPT_TYPE } from "../../../../../provider/engine/engine-names";
 import { deploy, preview } from "../../../../../sdk/testing";
 import {
     collectTransformed,
@@ -156,6 +158,39 @@ describe("a later update", () => {
         const vault = scriptVault({ [SHOP]: OWN_ROLE, "auth/jwt-main/role/ci": OWN_ROLE });
         await expect(stack.update(program(changes), vault)).rejects.toThrow(reason);
         expect(vault.changed).toEqual([]);
+    });
+
+    test.each([
+        ["redirects", { issuer: "https://other.example.org" }],
+        ["deletes", { mount: "moved" }],
+    ])("%s no auth method whose roles cannot be listed", async (_what, changes) => {
+        const stack = await deploy(program());
+        const vault = scriptVault({ "auth/jwt-main/role": "denied" });
+        await expect(stack.update(program(withMain(changes)), vault)).rejects.toThrow(
+            "could not be looked up",
+        );
+        expect(vault.changed).toEqual([]);
+    });
+
+    const attempt = (...grants: string[]) => ({
+        type: ATTEMPT_TYPE,
+        suffix: "attempt",
+        outputs: { number: 1, grants },
+    });
+    const record = { suffix: "access", outputs: {} };
+
+    test.each<[string, object[], boolean]>([
+        ["an attempt that names it", [record, attempt("role-jwt.shop")], true],
+        ["an attempt that does not", [attempt("role-jwt.other")], false],
+        ["no attempt, after a deployment that finished", [record], false],
+        ["no attempt, before any has finished", [], true],
+    ])("recognizes a role that looks like its own, given %s", async (_what, stored, isRecognized) => {
+        const children = [{ suffix: "auth-jwt", outputs: { path: "jwt" } }, ...stored];
+        const reader = { readListed: () => Promise.resolve(OWN_ROLE) };
+        const method = { type: "jwt", mount: "jwt", roles: ["shop"] };
+        // The casts leave out what only other claims need.
+        const [claim] = listMethodClaims({ reader, children } as never, [method as never]);
+        expect(await claim?.find()).toEqual({ isAdoptable: true, isRecognized });
     });
 
     test("takes the role that a failed update wrote", async () => {

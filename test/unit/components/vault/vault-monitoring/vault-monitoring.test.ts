@@ -77,6 +77,12 @@ test("refuses what would watch nothing, or every Vault", async () => {
     );
 });
 
+test("refuses a revocation list that it cannot read, and so could not watch", async () => {
+    await expect(declare({ revocationLists: { root: "no list" } })).rejects.toThrow(
+        "Cannot read a revocation list",
+    );
+});
+
 test("gives each alert the namespace and the user's labels, and no two the same", async () => {
     const end = "2027-03-01T12:00:00Z";
     const { made } = await declare({

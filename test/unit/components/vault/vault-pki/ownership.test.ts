@@ -256,6 +256,19 @@ describe("a later update", () => {
         await stack.update(moved, vault);
     });
 
+    test("deletes no mount whose contents cannot be listed", async () => {
+        const stack = await deploy(declare(SNAPSHOT), serve({}));
+        const vault = serve(deployedBy(OWN), { getSecretsList: new Error("Code: 403") });
+        await expect(stack.update(declare(), vault)).rejects.toThrow('mount "portcullis-canary": ');
+        expect(vault.changed).toEqual([]);
+    });
+
+    test("without a change, passes although the mount's keys cannot be listed", async () => {
+        const stack = await deploy(declare(signed), serve({}));
+        const vault = serve(deployedBy(OWN), { getBackendKeys: new Error("Code: 403") });
+        expect((await stack.preview(declare(signed), vault)).changes).toEqual([]);
+    });
+
     test("deletes no auth mount that has others' roles", async () => {
         const stack = await deploy(declare({ workloads: {} }));
         const vault = serve({ ...deployedBy(OWN), "auth/approle/role/ci": {} });
@@ -323,6 +336,9 @@ describe("a later update", () => {
         await expect(stack.preview(declare(signed), serve({ ...otherRoot, ...DATABASES }))).rejects.toThrow(
             '"databases", which `signed` would move to another root',
         );
+        await expect(
+            stack.preview(declare(signed), serve({ ...otherRoot, "pki/roles/unnamed": {} })),
+        ).rejects.toThrow('"unnamed", which `signed` would move');
         await stack.update(
             declare(signed),
             serve({ ...otherRoot, "pki/roles/databases": { issuer_ref: "own" } }),

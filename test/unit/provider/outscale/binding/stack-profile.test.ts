@@ -66,6 +66,14 @@ it("finds the account under a colleague's mark without changing the state, and r
     );
 });
 
+it("gets past a profile whose key is rejected, to the one that leads to the account", async () => {
+    writeProfiles(home, { work: own }, "work");
+    const { outs } = await deployRule();
+    writeProfiles(home, { default: { ...other, secretKey: own.secretKey }, theirs: own }, "theirs");
+    expect((await resolveAccountSettings({}, [outs])).accessKey).toBe(own.accessKey);
+    expect(other.calls).not.toEqual([]);
+});
+
 it("names the account, the region and the profile in a plain plan's table", async () => {
     writeProfiles(home, { work: own }, "work");
     const printed: string[] = [];

@@ -241,6 +241,10 @@ describe("an initialised cluster", () => {
             },
         ],
         [
+            'administrator-alice". Copy it',
+            { "GET auth/cert/certs/administrator-alice": { data: { token_policies: null } } },
+        ],
+        [
             'policy "portcullis-node"',
             { "GET sys/policies/acl/portcullis-node": { data: { policy: "# theirs" } } },
         ],

@@ -12,8 +12,11 @@ import {
 import * as profiles from "../../../../../provider/pki/chains/profiles";
 import { checkTrustedRoots, listRootWarnings } from "../../../../../provider/pki/chains/trusted-roots";
 import { validateChain, validatePath } from "../../../../../provider/pki/chains/validate";
+import { parseChildren, requireElement } from "../../../../../provider/pki/x509/der";
 import { element, implicit, oid, sequence } from "../../../../../provider/pki/x509/der-writer";
 import { EXTENSION, parseCertificate, PURPOSE } from "../../../../../provider/pki/x509/parsed-certificate";
+import { decodeCertificatePem, encodePem } from "../../../../../provider/pki/x509/pem";
+import { RSA_PSS_OID } from "../../../../../provider/pki/x509/signature-scheme";
 import { matchAdministrator } from "../../../../../provider/vault/initialization/administrators";
 import { listChainToRoot } from "../../../../../provider/vault/nodes/tls-files";
 import {
@@ -157,6 +160,36 @@ test("a weak key is refused by those who cannot use it", async () => {
     expect(listRefusers("keyType", rare, middle, root)).toBe(`${GO} hsm`);
     expect(listRefusers("rareCurve", rare, middle, root)).toBe("hsm outscale");
     expect(listRefusers("", short, middle, root)).toBe("service tier hsm outscale");
+});
+
+/** Gives a certificate fields that the library does not write. Its signature no longer fits. */
+function rewrite({ pem, key }: Made, edit: (fields: Buffer[]) => Buffer[], newAlgorithm?: Buffer): Made {
+    const [body, algorithm, signature] = parseChildren(decodeCertificatePem(pem));
+    const fields = parseChildren(requireElement(body).raw).map(({ raw }) => raw);
+    const der = sequence(
+        sequence(...edit(fields)),
+        newAlgorithm ?? requireElement(algorithm).raw,
+        requireElement(signature).raw,
+    );
+    return { pem: encodePem("CERTIFICATE", der), key };
+}
+
+test("a root of X.509 version 1 is an authority only for the nodes", () => {
+    const path = [leaf, middle, rewrite(root, (fields) => fields.slice(1, -1))];
+    expect(listRefusers("version1", ...path)).toBe("clients signIn hsm outscale");
+    expect(listRefusers("notAuthority", ...path)).toBe("");
+});
+
+test("a key with explicit curve parameters is refused where Go reads it", () => {
+    const { publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256", paramEncoding: "explicit" });
+    const odd = rewrite(leaf, (fields) => fields.with(6, publicKey.export({ type: "spki", format: "der" })));
+    expect(listRefusers("keyEncoding", odd, middle, root)).toBe(GO);
+});
+
+test("OUTSCALE is not trusted with an RSA-PSS signature, even on the root", () => {
+    const pss = sequence(oid(RSA_PSS_OID), sequence());
+    const odd = rewrite(root, (fields) => fields.with(2, pss), pss);
+    expect(listRefusers("anyPss", leaf, middle, odd)).toBe("outscale");
 });
 
 test("Go takes any valid path, and OpenSSL only the first, on which it prefers what is trusted", async () => {

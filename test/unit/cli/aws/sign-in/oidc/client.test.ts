@@ -19,6 +19,11 @@ test.each([
         /"unauthorized_client"/,
     ],
     [withFields({ code: "OAUTH_INVALID_RESPONSE" }), "answer", /invalid OpenID Connect answer/],
+    [
+        new Error("invalid", { cause: new Error('"id_token" property must be a string') }),
+        "answer",
+        /no ID token/,
+    ],
     ["no error", "answer", /invalid OpenID Connect answer/],
 ])("%s is %s", (error, reason, message) => {
     const failure = translateOidcError(error, ISSUER, waiting);

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globa
 import { restore, restoreFromFile } from "../../../../../../cli/vault/snapshot/restore/command";
 import { APPLY_DELAY_MS } from "../../../../../../cli/vault/snapshot/restore/upload";
 import type { RestoreFlags } from "../../../../../../cli/vault/snapshot/settings";
+import type { Manifest } from "../../../../../../provider/vault/snapshot/manifest";
 import { useEnvironment, useTemporaryFolders } from "../../../../cleanup";
 import {
     answerInTurn,
@@ -17,6 +18,7 @@ import {
     ACTIVE_NODE,
     buildArchive,
     DOWNLOAD,
+    LEADER,
     LOCATION,
     MemoryStore,
     OTHER_KEY,
@@ -72,8 +74,12 @@ function restoreLocal(changes: Partial<RestoreFlags> = {}): Promise<string> {
     return runAction(() => restoreFromFile(file, { ...flags, ...changes }));
 }
 
-function restoreStored(changes: Partial<RestoreFlags> = {}, stored = archive): Promise<string> {
-    const { key, manifest } = new MemoryStore().addSnapshot(archive);
+function restoreStored(
+    changes: Partial<RestoreFlags> = {},
+    stored = archive,
+    saved: Partial<Manifest> = {},
+): Promise<string> {
+    const { key, manifest } = new MemoryStore().addSnapshot(archive, 1, saved);
     vault.answer({ [`GET backup/${key}`]: stored, [`GET backup/${key}.json`]: manifest });
     const bucket = { ...LOCATION, bucket: "backup", region: "eu-west-3", s3Endpoint: vault.plainAddress };
     return runAction(() => restore(manifest.id, { ...flags, ...changes, ...bucket }));
@@ -217,6 +223,7 @@ describe("a server that accepts the snapshot, but keeps its old data,", () => {
     test.each([
         ["a file", restoreLocal],
         ["a bucket", restoreStored],
+        ["a bucket, without a canary", () => restoreStored({}, archive, { canary: undefined })],
     ])("fails a restore from %s", async (_source, run) => {
         vault.answer({
             [READ_CANARY]: () => answerLate({ nonce: "old", written_at: "" }),
@@ -267,4 +274,22 @@ test("a canary that the server had before counts only once it has had time to ap
         clock.mockRestore();
     });
     expect(readAt - sentAt).toBeGreaterThanOrEqual(APPLY_DELAY_MS);
+});
+
+test("a token that cannot write the marker is not told that the data was replaced", async () => {
+    const start = Date.now();
+    let skipped = 0;
+    const clock = jest.spyOn(Date, "now").mockImplementation(() => start + skipped);
+    vault.answer({
+        [`POST ${MARKER}`]: refuse(403),
+        [`GET ${MARKER}`]: refuse(403),
+        "GET sys/leader": () => {
+            if (listRestores().length > 0) skipped += APPLY_DELAY_MS;
+            return LEADER;
+        },
+    });
+    const printed = await restoreLocal().finally(() => {
+        clock.mockRestore();
+    });
+    expect(printed).toContain('"replaced":false');
 });

@@ -111,6 +111,7 @@ describe("pod", () => {
         [{ annotations: { note: "a".repeat(262_144) } }, "annotations"],
         [{ env: { "A=B": "c" } }, 'env["A=B"]'],
         [{ env: { AWS_ACCESS_KEY_ID: "a" } }, 'env["AWS_ACCESS_KEY_ID"]'],
+        [{ env: { NODE_TLS_REJECT_UNAUTHORIZED: "0" } }, 'env["NODE_TLS_REJECT_UNAUTHORIZED"]'],
     ])("refuses invalid setting %#", (pod, property) => {
         expect(refused({ pod })).toEqual([`pod.${property}`]);
     });
