@@ -1,4 +1,4 @@
-/** A minimal `pulumi-language-nodejs` for Pulumi CLIs built from source, which lack it. It only runs programs. */
+/** A minimal `pulumi-language-nodejs` for Pulumi CLIs built from source, which lack it. It only runs programs and policy packs. */
 import { spawn } from "node:child_process";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -6,6 +6,7 @@ import { Server, ServerCredentials, type sendUnaryData, type ServerUnaryCall } f
 import { LanguageRuntimeService } from "@pulumi/pulumi/proto/language_grpc_pb";
 import { GetRequiredPluginsResponse, RunResponse, type RunRequest } from "@pulumi/pulumi/proto/language_pb";
 import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
+import { runPolicyPack } from "./run-policy-pack";
 
 /** The exit code of a program that has already logged its error. */
 const ERROR_LOGGED_EXIT_CODE = 32;
@@ -56,6 +57,7 @@ server.addService(LanguageRuntimeService, {
     getRequiredPlugins: (_call: unknown, respond: sendUnaryData<GetRequiredPluginsResponse>) => {
         respond(null, new GetRequiredPluginsResponse());
     },
+    runPlugin: runPolicyPack,
     run: ({ request }: ServerUnaryCall<RunRequest, RunResponse>, respond: sendUnaryData<RunResponse>) => {
         void runProgram(request).then((code) => {
             const response = new RunResponse().setBail(code === ERROR_LOGGED_EXIT_CODE);

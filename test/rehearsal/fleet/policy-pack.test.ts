@@ -10,11 +10,19 @@ import { AccountMfa, outscale } from "../../../sdk";
 import { FederatedCredentials } from "../../../sdk/aws";
 import { QuorumPolicy } from "../../../sdk/cloudhsm";
 import { makeSamlProvider } from "../../support/aws/sign-in/saml-responses";
+import { findPulumi } from "../../../tools/pulumi/cli";
 import type { Violation } from "../../../tools/pulumi/events";
 import { currentAuthority } from "../../support/pki/certificates";
 import { ACCOUNT, accountProgram, EC } from "../../support/outscale/account-program";
 import { Bridged, writeBridgedPlugin } from "../../support/outscale/bridged-outscale";
-import { configFor, openDeployment, OPENING, type Deployment } from "../../support/shared/deployment";
+import {
+    configFor,
+    openDeployment,
+    OPENING,
+    type Deployment,
+    type DeploymentOptions,
+} from "../../support/shared/deployment";
+import { ensureLanguageHost } from "../../support/shared/sdk/language-host";
 import { assertHidden, failureOf, linesOf, toldBy } from "../../support/shared/secrets";
 
 const PACK = resolve(__dirname, "..", "..", "..", "examples", "policy-pack");
@@ -37,6 +45,13 @@ const declares = (declare: () => unknown): PulumiFn => {
 const briefly = (violations: readonly Violation[]): string[] =>
     violations.map(({ urn = "", policy }) => `${urn.slice(urn.lastIndexOf("::") + 2)}: ${policy}`).sort();
 
+/** The engine asks the language host to start a pack, even for an inline program. */
+async function openWithHost(options: DeploymentOptions): Promise<Deployment> {
+    const deployment = await openDeployment(options);
+    ensureLanguageHost(deployment.directory, await findPulumi());
+    return deployment;
+}
+
 describe("the policy pack on the real engine", function () {
     this.timeout(180_000);
 
@@ -44,7 +59,7 @@ describe("the policy pack on the real engine", function () {
 
     before(async function () {
         this.timeout(OPENING);
-        deployment = await openDeployment({ program: () => Promise.resolve({}) });
+        deployment = await openWithHost({ program: () => Promise.resolve({}) });
         writeBridgedPlugin(deployment.directory);
     });
 
@@ -205,7 +220,7 @@ describe("the policy pack on the real engine", function () {
                 new QuorumPolicy("listed", { ...quorum, cluster: "cluster-aaaaaaaaaaa", protect: ["ada"] });
                 new QuorumPolicy("omitted", { ...quorum, cluster: "cluster-bbbbbbbbbbb" });
             });
-            const other = await openDeployment({ program, plugin, plugins: { standIns: ["aws"] } });
+            const other = await openWithHost({ program, plugin, plugins: { standIns: ["aws"] } });
             try {
                 const config = join(other.directory, "policies.json");
                 writeFileSync(config, JSON.stringify({ "access-is-protected": "advisory" }));
@@ -224,7 +239,7 @@ describe("the policy pack on the real engine", function () {
 
     it("refuses a secret setting in plain configuration, and does not show it", async () => {
         let secretKey = "";
-        const other = await openDeployment({
+        const other = await openWithHost({
             program: accountProgram(),
             config: (emulator) => {
                 secretKey = emulator.secretKey;

@@ -14,6 +14,7 @@ import { findDebianProgram } from "../../../tools/services/shared/debian-program
 import { ACCOUNT, accountProgram, certificatesOf, OFFICE } from "../../support/outscale/account-program";
 import { openDeployment, OPENING, type Deployment } from "../../support/shared/deployment";
 import { BOT, GithubComments } from "../../support/fleet/github-comments";
+import { ensureLanguageHost } from "../../support/shared/sdk/language-host";
 import { assertHidden, failureOf, linesOf } from "../../support/shared/secrets";
 import { scriptOf } from "../../support/fleet/workflow";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -57,6 +58,7 @@ describe("a pull request", function () {
             }),
         });
         const { directory, emulator, home, stack } = deployment;
+        ensureLanguageHost(directory, await findPulumi());
         mkdirSync(join(home, ".osc"));
         const profile = { access_key: emulator.accessKey, secret_key: emulator.secretKey };
         writeFileSync(join(home, ".osc", "config.json"), JSON.stringify({ default: profile }));

@@ -179,7 +179,6 @@ describe("the examples in Pulumi's template", function () {
         const workDir = copyIntoTemplate("outscale");
         const pack = join(workDir, "policy-pack");
         cpSync("examples/policy-pack", pack, { recursive: true });
-        // The program is inline, because the engine would ask a language host to start the pack, and ours cannot.
         const stack = await openStack({
             project: "gate",
             stack: "dev",
@@ -190,6 +189,7 @@ describe("the examples in Pulumi's template", function () {
             program: () =>
                 Promise.resolve({ id: new outscale.ApiAccessRule("open", { ipRanges: ["0.0.0.0/0"] }).id }),
         });
+        ensureLanguageHost(`${workDir}-engine`, await findPulumi());
         const refusal = withListedPackages("policy-pack", () => stack.preview({ policyPacks: [pack] }));
         await assert.rejects(refusal, /no-world-open-rule/);
     });
