@@ -107,7 +107,7 @@ const FOR_CI: readonly Entry[] = [
 
 const FOR_REHEARSAL: readonly Entry[] = [
     build("the older Pulumi CLI", findOlderPulumi, ...CAPABILITIES),
-    build("Pulumi's host for YAML", () => languages.findLanguageHost("yaml"), "shared"),
+    build("Pulumi's host for YAML", () => languages.findLanguageHost("yaml"), ...ON_KUBERNETES, "shared"),
     build("Pebble", findPebble, "kubernetes"),
     build("the seal plugin", findSealPlugin, "vault"),
     build("AWS's SDK for Go", findGoReader, "aws"),
