@@ -8,12 +8,13 @@ import { transformSync } from "esbuild";
 import { after, describe, it } from "mocha";
 import { buildAwsIsolationEnvironment } from "../../../tools/pulumi/aws-isolation";
 import { findPulumi } from "../../../tools/pulumi/cli";
-import { quoteForShell, writeLauncher } from "../../../tools/pulumi/launchers";
+import { writeLauncher } from "../../../tools/pulumi/launchers";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { buildEngineEnvironment, createEngineFolders } from "../../../tools/pulumi/workspace";
 import { PACKAGE_MANAGERS } from "../../../tools/services/shared/npm-package";
 import { OPENING } from "../../support/shared/deployment";
 import { installIn } from "../../support/shared/installed-project";
+import { ensureLanguageHost } from "../../support/shared/sdk/language-host";
 import { foundOrSkip } from "../../support/shared/skip";
 
 /** It has only what 0.2.0 needed. The authority is a resource that cannot be read or deleted without the package. */
@@ -94,14 +95,7 @@ describe("a company's library", function () {
             join(engine, "bin/pulumi-resource-pulumi-nodejs"),
             `node "$(node -p 'require.resolve("@pulumi/pulumi/cmd/dynamic-provider")')"`,
         );
-        const host = [
-            process.execPath,
-            "--require",
-            require.resolve("tsx/cjs"),
-            resolve("tools/pulumi/language-host.ts"),
-        ];
-        if (!cli.hasLanguageHost)
-            writeLauncher(join(engine, "bin/pulumi-language-nodejs"), host.map(quoteForShell).join(" "));
+        ensureLanguageHost(engine, cli);
         const environment = {
             ...buildEngineEnvironment(engine),
             ...buildAwsIsolationEnvironment(plugins, process.env),
