@@ -8,7 +8,7 @@ import { transformSync } from "esbuild";
 import { after, describe, it } from "mocha";
 import { buildAwsIsolationEnvironment } from "../../../tools/pulumi/aws-isolation";
 import { findPulumi } from "../../../tools/pulumi/cli";
-import { writeLauncher } from "../../../tools/pulumi/launchers";
+import { quoteForShell, writeLauncher } from "../../../tools/pulumi/launchers";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { buildEngineEnvironment, createEngineFolders } from "../../../tools/pulumi/workspace";
 import { PACKAGE_MANAGERS } from "../../../tools/services/shared/npm-package";
