@@ -10,20 +10,22 @@ import type { GatewayTlsSettings, KnownSettings } from "./gateway-schema";
 
 const redirectSchema = z.object({ port: z.number().default(DEFAULT_HTTPS_PORT) });
 const filtersSchema = z.array(z.object({ requestRedirect: redirectSchema.optional() })).default([]);
-const specSchema = z.object({ rules: z.array(z.object({ filters: filtersSchema })) });
+const specSchema = z.object({
+    hostnames: z.array(z.unknown()).optional(),
+    rules: z.array(z.object({ filters: filtersSchema })),
+});
 
-/** Lists the deployed routes: the port in each one's name, and those to which it redirects, if the state says. */
+/** Lists the deployed routes: the port in each one's name and, if the state says, its hosts and where they are sent. */
 function listDeployedRedirects(children: readonly DeployedChild[]) {
     return children
         .filter(({ suffix }) => /^redirect-\d/.test(suffix))
-        .map(({ suffix, outputs }) => ({
-            port: Number(suffix.split("-")[1]),
-            destinations: specSchema
-                .safeParse(outputs.spec)
-                .data?.rules.flatMap(({ filters }) =>
-                    filters.flatMap((each) => each.requestRedirect?.port ?? []),
-                ),
-        }));
+        .map(({ suffix, outputs }) => {
+            const { hostnames, rules } = specSchema.safeParse(outputs.spec).data ?? {};
+            const destinations = rules?.flatMap(({ filters }) =>
+                filters.flatMap((each) => each.requestRedirect?.port ?? []),
+            );
+            return { port: Number(suffix.split("-")[1]), hostnames, destinations };
+        });
 }
 
 /** Lists the listeners' ports to which a deployed route may redirect, although a new one would not. */
@@ -55,24 +57,43 @@ export function findRedirectWarnings(
     args: KnownSettings,
     keptPorts: readonly number[],
 ): readonly string[] {
-    const planned = new Set(groupRedirects(args, keptPorts).map(({ httpsPort }) => httpsPort));
-    const [httpsPort] = planned;
+    const groups = groupRedirects(args, keptPorts);
+    const httpsPort = groups[0]?.httpsPort;
     if (httpsPort === undefined) return [];
-    const deployed = new Set(
-        listDeployedRedirects(children).flatMap(({ destinations = [] }) => destinations),
-    );
-    const moves = [...deployed]
-        .filter((port) => !planned.has(port))
-        .map(
-            (port) =>
-                `HTTP requests that were redirected to port ${port} now go to port ${httpsPort}. If browsers use port ${port}, set redirectHttp.httpsPort to ${port}.`,
-        );
+    const deployed = listDeployedRedirects(children);
+    const warnings = args.listeners.flatMap(({ hostname }) => {
+        const before = deployed
+            .filter(({ hostnames }) => hostnames?.includes(hostname) ?? true)
+            .flatMap(({ destinations = [] }) => destinations);
+        const after = groups
+            .filter(({ listeners }) =>
+                listeners.some((index) => args.listeners[index]?.hostname === hostname),
+            )
+            .map((group) => group.httpsPort);
+        return compareDestinations(before, after);
+    });
     // With several ports there is nothing to advise, since `httpsPort` is one for all hosts.
-    if (planned.size === 1 && keptPorts.includes(httpsPort))
-        moves.push(
+    if (groups.every((group) => group.httpsPort === httpsPort) && keptPorts.includes(httpsPort))
+        warnings.push(
             `HTTP stays redirected to port ${httpsPort}, but a new stack would use ${DEFAULT_HTTPS_PORT}. Set redirectHttp.httpsPort to the port that browsers use.`,
         );
-    return [...moves, ...findUnservedHosts(args, httpsPort, keptPorts)];
+    return [...new Set(warnings), ...findUnservedHosts(args, httpsPort, keptPorts)];
+}
+
+/** Returns warnings about one host, given the ports to which it is redirected before and after the update. */
+function compareDestinations(before: readonly number[], after: readonly number[]): readonly string[] {
+    const [port, other] = new Set(after);
+    if (port === undefined) return [];
+    if (other !== undefined)
+        return [
+            `A host with several listeners is redirected to both port ${port} and port ${other}, and the controller picks one. Set redirectHttp.httpsPort to the port that browsers use. It applies to all hosts.`,
+        ];
+    return before
+        .filter((former) => former !== port)
+        .map(
+            (former) =>
+                `HTTP requests that were redirected to port ${former} now go to port ${port}. If browsers use port ${former} for all hosts, set redirectHttp.httpsPort to ${former}.`,
+        );
 }
 
 function findUnservedHosts(

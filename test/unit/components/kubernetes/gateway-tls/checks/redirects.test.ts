@@ -77,10 +77,30 @@ test("a deployed redirect keeps its port, with a warning, until httpsPort is set
 
 test("deployed redirects to several ports stay, and a new listener's goes to 443", async () => {
     const stack = await deployFormerRoutes({ 8443: redirectTo(8443), 9443: redirectTo(9443) });
-    expect(listWarnings(await stack.preview(declare(true, [8443, 9443])))).toEqual([]);
     await stack.update(declare(true, [8443, 9443]));
     await stack.update(declare(true, [8443, 9443, 7443]));
     expectRoutes(stack, { 7443: 443, 8443: 8443, 9443: 9443 });
+});
+
+test.each([
+    ["a:8443 b:9443", []],
+    ["a:8443", ["stays redirected to port 8443"]],
+    ["a:8443 b:9443 c:443", []],
+    ["a:9443 b:8443", ["port 8443 now go to port 9443", "port 9443 now go to port 8443"]],
+    ["a:8443 b:9443 a:443", ["both port 443 and port 8443"]],
+    ["a:8443 b:9443 a:9443", ["both port 8443 and port 9443"]],
+])("after a:8443 b:9443, the listeners %s get the warnings %j", async (layout, warnings) => {
+    const stack = await deployFormerRoutes({
+        8443: { hostnames: ["a.priv.example.org"], ...redirectTo(8443) },
+        9443: pulumi.secret({ hostnames: ["b.priv.example.org"], ...redirectTo(9443) }),
+    });
+    const listeners = layout.split(" ").map((entry) => {
+        const [host = "", port = ""] = entry.split(":");
+        return { name: `${host}-${port}`, hostname: `${host}.priv.example.org`, port: Number(port) };
+    });
+    expect(listWarnings(await stack.preview(declare(true, [], { listeners })))).toEqual(
+        warnings.map((text) => expect.stringContaining(text)),
+    );
 });
 
 test.each([
