@@ -87,10 +87,15 @@ export function collectNodeTags(
 ): pulumi.Output<Record<string, string>> {
     const defaults = aws("getDefaultTags").getDefaultTagsOutput({}, { parent });
     return pulumi
-        .all([defaults, pulumi.output(tags)])
+        .all([defaults, pulumi.output<typeof tags | undefined>(tags)])
         .apply(([{ tags: defaultTags }, componentTags]): Record<string, string> => ({
             ...defaultTags,
-            ...componentTags,
+            // The group takes its tags as a list, from which Pulumi would not drop one without a value.
+            ...Object.fromEntries(
+                Object.entries<string | undefined>(componentTags ?? {}).filter(
+                    ([, value]) => value !== undefined,
+                ),
+            ),
             Name: clusterName,
             [JOIN_TAG]: clusterName,
         }));

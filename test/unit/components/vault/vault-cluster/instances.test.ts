@@ -1,6 +1,7 @@
 /** The instances of VaultCluster: their group, what they are started from, and what has to be there before. */
 import { gunzipSync } from "node:zlib";
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
 import type { VaultClusterArgs } from "../../../../../components/vault/vault-cluster/args";
 import { parseSettings } from "../../../../../components/vault/vault-cluster/aws-lookups";
 import { JOIN_TAG } from "../../../../../components/vault/vault-cluster/node/settings";
@@ -21,6 +22,11 @@ let declared: Declared;
 beforeAll(async () => {
     tls = await tlsFiles();
     declared = await declare(tls);
+});
+
+test("the group goes without a tag whose output has no value", async () => {
+    const { inputs } = await declare(tls, { tags: { team: pulumi.output(undefined as never) } });
+    expect(inputs("group").tags).toEqual(declared.inputs("group").tags);
 });
 
 test("the Auto Scaling group, whole", () => {
