@@ -1,5 +1,6 @@
 /** The procedures of docs/emergency/leaked.md and docs/operate/pki.md, as printed, and what clients and a thief see of them. */
 import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pollUntil } from "../../../../tools/services/shared/poll";
@@ -166,8 +167,24 @@ async function issueValidLeaf(scene: LeakScene): Promise<string> {
 }
 
 /** A node's service fetches the TLS files when it starts. That spares the ten minutes until its next turn. */
-export async function restartAgents({ region }: Platform): Promise<void> {
-    for (const node of region.group.running) await runOnNode(node, "systemctl restart portcullis-agent");
+export async function restartAgents({ region, workstation }: Platform): Promise<void> {
+    const declared = new X509Certificate(workstation.read("vault.pem")).toString();
+    for (const node of region.group.running) {
+        const restart = async (): Promise<string> =>
+            (await runOnNode(node, "date +@%s.%6N; systemctl restart portcullis-agent")).trim();
+        let since = await restart();
+        const servesDeclared = async (): Promise<boolean> => {
+            const served = await runOnNode(node, `openssl s_client -connect ${node.address}:8200 || true`);
+            if (served.includes(declared)) return true;
+            const journal = await runOnNode(node, `journalctl -u portcullis-agent --since ${since} -o cat`);
+            // Nodes give AWS five seconds, which the mock can exceed on a busy machine. The next try is ten minutes away.
+            assert.match(journal, /: tls: .*timed out/, journal);
+            console.log(`      AWS's mock was too slow for ${node.id}, whose service is restarted again`);
+            since = await restart();
+            return false;
+        };
+        await pollUntil(`${node.id} serves the declared certificate`, 2 * MINUTES, servesDeclared, 1_000);
+    }
 }
 
 async function reloadNodes(scene: LeakScene): Promise<void> {
