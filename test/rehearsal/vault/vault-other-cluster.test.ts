@@ -169,8 +169,19 @@ describe("a stack that has initialised a Vault cluster", function () {
                 return { pgpKeys: credentialProcess.apply(() => keys) };
             });
         for (const region of ["eu-west-3", "eu-west-1"]) {
-            await stack.preview({ plan, program: withUnknownKeys(region) });
-            await stack.up({ plan, program: withUnknownKeys(region) });
+            // The shares are not exported here. The next test shows why.
+            const exportId = async () => ({ clusterId: (await withUnknownKeys(region)()).clusterId });
+            await stack.preview({ plan, program: exportId });
+            await stack.up({ plan, program: exportId });
         }
+    });
+
+    it("keeps its shares if Pulumi 3.279 to 3.281 reject a saved plan that exports them", async () => {
+        const plan = join(directory, "plan.json");
+        await stack.preview({ plan });
+        await assert.rejects(stack.up({ plan }), /shares\[<unknown>!=<secret>/);
+        assert.equal(await getHealthStatus(gate.target), 200);
+        const { outputs } = await stack.up();
+        assert.equal(z.array(z.unknown()).parse(outputs.shares?.value).length, scene.pgp.holders.length);
     });
 });
