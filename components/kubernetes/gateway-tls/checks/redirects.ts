@@ -8,10 +8,12 @@ import { getHttpsPort, getRedirectPort } from "../listeners";
 import { DEFAULT_HTTPS_PORT, groupRedirects } from "../routes";
 import type { GatewayTlsSettings, KnownSettings } from "./gateway-schema";
 
+/** Stands for the hosts of a route that lists none. */
+const ANY_HOST = "*";
 const redirectSchema = z.object({ port: z.number().default(DEFAULT_HTTPS_PORT) });
 const filtersSchema = z.array(z.object({ requestRedirect: redirectSchema.optional() })).default([]);
 const specSchema = z.object({
-    hostnames: z.array(z.unknown()).optional(),
+    hostnames: z.array(z.string().catch("")).optional(),
     rules: z.array(z.object({ filters: filtersSchema })),
 });
 
@@ -60,18 +62,18 @@ export function findRedirectWarnings(
     const groups = groupRedirects(args, keptPorts);
     const httpsPort = groups[0]?.httpsPort;
     if (httpsPort === undefined) return [];
-    const deployed = listDeployedRedirects(children);
-    const warnings = args.listeners.flatMap(({ hostname }) => {
-        const before = deployed
-            .filter(({ hostnames }) => hostnames?.includes(hostname) ?? true)
-            .flatMap(({ destinations = [] }) => destinations);
-        const after = groups
-            .filter(({ listeners }) =>
-                listeners.some((index) => args.listeners[index]?.hostname === hostname),
-            )
-            .map((group) => group.httpsPort);
-        return compareDestinations(before, after);
-    });
+    const deployed = listDeployedRedirects(children).flatMap(
+        ({ hostnames = [ANY_HOST], destinations = [] }) =>
+            hostnames.flatMap((host) => destinations.map((port) => ({ host, port }))),
+    );
+    const planned = groups.flatMap(({ listeners, httpsPort: port }) =>
+        args.listeners
+            .filter((_, index) => listeners.includes(index))
+            .map(({ hostname: host }) => ({ host, port })),
+    );
+    const warnings = [...deployed, ...planned].flatMap(({ host }) =>
+        compareDestinations(host, findPorts(deployed, host), findPorts(planned, host)),
+    );
     // With several ports there is nothing to advise, since `httpsPort` is one for all hosts.
     if (groups.every((group) => group.httpsPort === httpsPort) && keptPorts.includes(httpsPort))
         warnings.push(
@@ -80,13 +82,28 @@ export function findRedirectWarnings(
     return [...new Set(warnings), ...findUnservedHosts(args, httpsPort, keptPorts)];
 }
 
+/** Returns the ports to which a host is redirected. As in Gateway API, its own name beats the longest wildcard. */
+function findPorts(
+    redirects: readonly { host: string; port: number }[],
+    hostname: string,
+): readonly number[] {
+    const matches = redirects.filter(({ host }) => host === ANY_HOST || listenerAccepts(host, hostname));
+    const rank = (host: string): number => (host === hostname ? Infinity : host.length);
+    const best = Math.max(...matches.map(({ host }) => rank(host)));
+    return matches.filter(({ host }) => rank(host) === best).map(({ port }) => port);
+}
+
 /** Returns warnings about one host, given the ports to which it is redirected before and after the update. */
-function compareDestinations(before: readonly number[], after: readonly number[]): readonly string[] {
+function compareDestinations(
+    host: string,
+    before: readonly number[],
+    after: readonly number[],
+): readonly string[] {
     const [port, other] = new Set(after);
     if (port === undefined) return [];
     if (other !== undefined)
         return [
-            `A host with several listeners is redirected to both port ${port} and port ${other}, and the controller picks one. Set redirectHttp.httpsPort to the port that browsers use. It applies to all hosts.`,
+            `The host "${host}" has several listeners, and is redirected to both port ${port} and port ${other}, and the controller picks one. Set redirectHttp.httpsPort to the port that browsers use. It applies to all hosts.`,
         ];
     return before
         .filter((former) => former !== port)

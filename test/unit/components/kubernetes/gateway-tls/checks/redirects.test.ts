@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { GatewayTlsArgs } from "../../../../../../components/kubernetes/gateway-tls/args";
 import { GatewayTls } from "../../../../../../components/kubernetes/gateway-tls/gateway-tls";
 import { deploy, preview } from "../../../../../../sdk/testing";
-import { LEAST, refusals, RULE } from "../../../../../support/kubernetes/gateway-arguments";
+import { LEAST, PLAIN, refusals, RULE } from "../../../../../support/kubernetes/gateway-arguments";
 import { useQuietConsole } from "../../../vault/scripted-providers";
 
 type Stack = Awaited<ReturnType<typeof deploy>>;
@@ -88,7 +88,9 @@ test.each([
     ["a:8443 b:9443 c:443", []],
     ["a:9443 b:8443", ["port 8443 now go to port 9443", "port 9443 now go to port 8443"]],
     ["a:8443 b:9443 a:443", ["both port 443 and port 8443"]],
-    ["a:8443 b:9443 a:9443", ["both port 8443 and port 9443"]],
+    ["a:8443 b:9443 a:9443", ['"a.priv.example.org" has several listeners']],
+    ["*:443 b:9443", ["port 8443 now go to port 443"]],
+    ["*:443 a:8443 b:9443", []],
 ])("after a:8443 b:9443, the listeners %s get the warnings %j", async (layout, warnings) => {
     const stack = await deployFormerRoutes({
         8443: { hostnames: ["a.priv.example.org"], ...redirectTo(8443) },
@@ -96,9 +98,13 @@ test.each([
     });
     const listeners = layout.split(" ").map((entry) => {
         const [host = "", port = ""] = entry.split(":");
-        return { name: `${host}-${port}`, hostname: `${host}.priv.example.org`, port: Number(port) };
+        return {
+            name: `${host.replace("*", "all")}-${port}`,
+            hostname: `${host}.priv.example.org`,
+            port: Number(port),
+        };
     });
-    expect(listWarnings(await stack.preview(declare(true, [], { listeners })))).toEqual(
+    expect(listWarnings(await stack.preview(declare(true, [], { issuer: PLAIN, listeners })))).toEqual(
         warnings.map((text) => expect.stringContaining(text)),
     );
 });
