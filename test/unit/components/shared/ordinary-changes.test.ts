@@ -189,10 +189,9 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
     test(
         "takes an output without a value for omitted, or refuses it by the argument's name",
         () =>
-            expectNoFaults(listInputs(), async (position, state) => {
+            expectNoFaults(listInputs(), async (position) => {
                 const args = withOutput(position, undefined);
-                if (matches(NO_VALUE_ALLOWED, position.key))
-                    return [(await run(state, args)).refusal ?? []].flat();
+                if (matches(NO_VALUE_ALLOWED, position.key)) return findDifferences(position);
                 const { key, described } = position;
                 if (!key.endsWith("*") && findOmitter(`${kind}.${key}`, described) === "component")
                     return findDifferences(optional.get(key) ?? position);

@@ -30,6 +30,7 @@ export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
 /** Arguments that declare something else without a value than if they are omitted, as in 0.3.0. */
 export const NO_VALUE_DIFFERS: Readonly<Record<string, string>> = {
     "\\.tags$": "Resources get no tags, in place of an empty map.",
+    "^GatewayTls\\.alerts\\.ruleLabels\\.": "If it is the only label, the rule gets an empty map of labels.",
     "^AccountMfa\\.(rules\\.\\*\\.description|accessKeys\\.\\*\\.tag)$": "The default does not apply.",
     "^GatewayTls\\.listeners\\.\\*\\.tls\\.certificateRefs$":
         "The listeners of a new Gateway share a certificate.",
