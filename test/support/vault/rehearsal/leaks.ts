@@ -169,13 +169,15 @@ async function issueValidLeaf(scene: LeakScene): Promise<string> {
 /** A node's service fetches the TLS files when it starts. That spares the ten minutes until its next turn. */
 export async function restartAgents({ region, workstation }: Platform): Promise<void> {
     const declared = new X509Certificate(workstation.read("vault.pem")).toString();
+    const roots = await workstation.run("pulumi stack output roots");
     for (const node of region.group.running) {
         const restart = async (): Promise<string> =>
             (await runOnNode(node, "date +@%s.%6N; systemctl restart portcullis-agent")).trim();
         let since = await restart();
         const servesDeclared = async (): Promise<boolean> => {
             const served = await runOnNode(node, `openssl s_client -connect ${node.address}:8200 || true`);
-            if (served.includes(declared)) return true;
+            const trusted = await runOnNode(node, "cat /etc/portcullis/tls/authorities.pem");
+            if (served.includes(declared) && trusted.trim() === roots.trim()) return true;
             const journal = await runOnNode(node, `journalctl -u portcullis-agent --since ${since} -o cat`);
             // Nodes give AWS five seconds, which the mock can exceed on a busy machine. The next try is ten minutes away.
             assert.match(journal, /: tls: .*timed out/, journal);
@@ -183,7 +185,7 @@ export async function restartAgents({ region, workstation }: Platform): Promise<
             since = await restart();
             return false;
         };
-        await pollUntil(`${node.id} serves the declared certificate`, 2 * MINUTES, servesDeclared, 1_000);
+        await pollUntil(`${node.id} has the declared TLS files`, 2 * MINUTES, servesDeclared, 1_000);
     }
 }
 
