@@ -1,12 +1,18 @@
 /** Keeps the port of a deployed redirect from HTTP, and warns of one that may be wrong. Browsers remember a redirect. */
 import { z } from "zod";
 import { invalidArgsError } from "../../../../provider/shared/invalid-args";
+import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
 import type { DeployedContext } from "../../../shared/labels";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { listenerAccepts } from "../../api/names";
 import { getHttpsPort, getRedirectPort } from "../listeners";
 import { DEFAULT_HTTPS_PORT, groupRedirects } from "../routes";
 import type { GatewayTlsSettings, KnownSettings } from "./gateway-schema";
+
+interface Redirect {
+    readonly host: string;
+    readonly port: number;
+}
 
 /** Stands for the hosts of a route that lists none. */
 const ANY_HOST = "*";
@@ -71,46 +77,44 @@ export function findRedirectWarnings(
             .filter((_, index) => listeners.includes(index))
             .map(({ hostname: host }) => ({ host, port })),
     );
-    const warnings = [...deployed, ...planned].flatMap(({ host }) =>
-        compareDestinations(host, findPorts(deployed, host), findPorts(planned, host)),
-    );
+    const warnings = compareRedirects(deployed, planned);
     // With several ports there is nothing to advise, since `httpsPort` is one for all hosts.
     if (groups.every((group) => group.httpsPort === httpsPort) && keptPorts.includes(httpsPort))
         warnings.push(
             `HTTP stays redirected to port ${httpsPort}, but a new stack would use ${DEFAULT_HTTPS_PORT}. Set redirectHttp.httpsPort to the port that browsers use.`,
         );
-    return [...new Set(warnings), ...findUnservedHosts(args, httpsPort, keptPorts)];
+    return [...warnings, ...findUnservedHosts(args, httpsPort, keptPorts)];
 }
 
 /** Returns the ports to which a host is redirected. As in Gateway API, its own name beats the longest wildcard. */
-function findPorts(
-    redirects: readonly { host: string; port: number }[],
-    hostname: string,
-): readonly number[] {
+function findPorts(redirects: readonly Redirect[], hostname: string): readonly number[] {
     const matches = redirects.filter(({ host }) => host === ANY_HOST || listenerAccepts(host, hostname));
     const rank = (host: string): number => (host === hostname ? Infinity : host.length);
     const best = Math.max(...matches.map(({ host }) => rank(host)));
     return matches.filter(({ host }) => rank(host) === best).map(({ port }) => port);
 }
 
-/** Returns warnings about one host, given the ports to which it is redirected before and after the update. */
-function compareDestinations(
-    host: string,
-    before: readonly number[],
-    after: readonly number[],
-): readonly string[] {
+/** Returns a warning for each thing that happens to redirects, with the hosts that it happens to. */
+function compareRedirects(deployed: readonly Redirect[], planned: readonly Redirect[]): string[] {
+    const hostsByChange = new Map<string, string[]>();
+    for (const host of new Set([...deployed, ...planned].map((redirect) => redirect.host))) {
+        const change = describeChange(findPorts(deployed, host), findPorts(planned, host));
+        if (change !== undefined) hostsByChange.set(change, [...(hostsByChange.get(change) ?? []), host]);
+    }
+    return [...hostsByChange].map(
+        ([change, hosts]) => `HTTP requests for ${joinNamesTruncated(hosts, 3)} ${change}`,
+    );
+}
+
+/** Takes the ports to which one host is redirected before and after the update. */
+function describeChange(before: readonly number[], after: readonly number[]): string | undefined {
     const [port, other] = new Set(after);
-    if (port === undefined) return [];
+    const [former] = before;
+    if (port === undefined) return undefined;
     if (other !== undefined)
-        return [
-            `The host "${host}" has several listeners, and is redirected to both port ${port} and port ${other}, and the controller picks one. Set redirectHttp.httpsPort to the port that browsers use. It applies to all hosts.`,
-        ];
-    return before
-        .filter((former) => former !== port)
-        .map(
-            (former) =>
-                `HTTP requests that were redirected to port ${former} now go to port ${port}. If browsers use port ${former} for all hosts, set redirectHttp.httpsPort to ${former}.`,
-        );
+        return `are redirected to both port ${port} and port ${other}, and the controller picks one. Set redirectHttp.httpsPort to the port that browsers use. It applies to all hosts.`;
+    if (former === undefined || before.includes(port)) return undefined;
+    return `that were redirected to port ${former} now go to port ${port}. If browsers use port ${former} for all hosts, set redirectHttp.httpsPort to ${former}.`;
 }
 
 function findUnservedHosts(

@@ -88,8 +88,9 @@ test.each([
     ["a:8443 b:9443 c:443", []],
     ["a:9443 b:8443", ["port 8443 now go to port 9443", "port 9443 now go to port 8443"]],
     ["a:8443 b:9443 a:443", ["both port 443 and port 8443"]],
-    ["a:8443 b:9443 a:9443", ['"a.priv.example.org" has several listeners']],
+    ["a:8443 b:9443 a:9443", ["for a.priv.example.org are redirected to both port 8443 and port 9443"]],
     ["*:443 b:9443", ["port 8443 now go to port 443"]],
+    ["*:443", ["for a.priv.example.org that were redirected", "for b.priv.example.org that were redirected"]],
     ["*:443 a:8443 b:9443", []],
 ])("after a:8443 b:9443, the listeners %s get the warnings %j", async (layout, warnings) => {
     const stack = await deployFormerRoutes({
@@ -107,6 +108,11 @@ test.each([
     expect(listWarnings(await stack.preview(declare(true, [], { issuer: PLAIN, listeners })))).toEqual(
         warnings.map((text) => expect.stringContaining(text)),
     );
+});
+
+test("a host with two redirects gets no warning once httpsPort chooses one", async () => {
+    const stack = await deployFormerRoutes({ 443: redirectTo(443), 8443: redirectTo(8443) });
+    expect(listWarnings(await stack.preview(declare({ httpsPort: 443 }, [443, 8443])))).toEqual([]);
 });
 
 test.each([
