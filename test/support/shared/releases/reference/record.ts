@@ -20,7 +20,7 @@ export async function recordReferencePrograms(release: Release): Promise<void> {
     if (existsSync(join(release.folder, SURROUNDINGS_FILE))) return;
     mkdirSync(folder, { recursive: true });
     for (const name of listPrograms(EXAMPLES)) cpSync(join(EXAMPLES, name), join(folder, name));
-    cpSync(join(__dirname, OTHER_NODES), join(folder, OTHER_NODES));
+    for (const name of [OTHER_NODES, "other-backups.ts"]) cpSync(join(__dirname, name), join(folder, name));
     const at = NOW.toISOString();
     const surroundings = { at, files: await withRecordedDate(at, createFiles) };
     for (const file of listRecordedPrograms(release))
