@@ -22,6 +22,8 @@ export type Step = (typeof STEPS)[number];
 
 const AFTER_TEST = "--after-test";
 export const MAIN_JOB = "test/e2e/outscale/main-job.test.ts";
+/** It says whether a change replaces users' resources, so it runs with each capability. */
+const RELEASED_DECLARATIONS = "test/unit/sdk/released-declarations.test.ts";
 
 /** The unit tests that declare every component many times. `npm test` leaves them to the check, which runs them once. */
 const SWEEPS = [
@@ -67,9 +69,10 @@ export function createPlan(command: string, words: readonly string[], paths: rea
 
     const named = CAPABILITIES.filter((name) => words.includes(name));
     const capabilities = named.length > 0 ? named : CAPABILITIES;
-    const candidates = paths
-        .filter((path) => path.endsWith(".test.ts") && capabilities.includes(getCapability(path)))
-        .sort();
+    const isChosen = (path: string): boolean =>
+        capabilities.includes(getCapability(path)) ||
+        (path === RELEASED_DECLARATIONS && !words.includes("rehearsal"));
+    const candidates = paths.filter((path) => path.endsWith(".test.ts") && isChosen(path)).sort();
     if (command === "test") {
         if (named.length < new Set(words).size)
             throw new UsageError(
@@ -86,7 +89,7 @@ export function createPlan(command: string, words: readonly string[], paths: rea
     const tests = candidates.filter(
         (path) => isInSuite(path, ...steps) && !(words.includes(AFTER_TEST) && isInNpmTest(path)),
     );
-    if (tests.length === 0 && [...SUITES, "rehearsal" as const].some((suite) => steps.has(suite)))
+    if (tests.length === 0 && ([...SUITES, "node24", "rehearsal"] as const).some((step) => steps.has(step)))
         throw new UsageError(`No such tests: ${words.join(" ")}`);
     if (tests.some((path) => !isInSuite(path, "unit", "explore"))) steps.add("setup");
     return { steps: [...steps], capabilities, candidates, tests };

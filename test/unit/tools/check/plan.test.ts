@@ -60,7 +60,16 @@ test("a capability selects the files whose first capability folder it is", () =>
     expect(createPlan("check", ["rehearsal", "ssh"], paths).tests).toEqual([paths[3]]);
 });
 
-test.each([["slow"], ["explore fleet"], ["rehearsal e2e"]])(
+test("each capability also runs the test of what releases declare, which only one part of the rehearsal repeats", () => {
+    const file = "test/unit/sdk/released-declarations.test.ts";
+    expect(plan("test", "vault").tests).toContain(file);
+    expect(plan("check", "ssh").tests).toContain(file);
+    expect(CAPABILITIES.filter((name) => plan("check", "rehearsal", name).candidates.includes(file))).toEqual(
+        ["shared"],
+    );
+});
+
+test.each([["slow"], ["explore fleet"], ["node24 vault"], ["rehearsal e2e"]])(
     "`%s` is refused, instead of passing with no test",
     (words) => {
         expect(() => plan("check", ...words.split(" "))).toThrow(UsageError);
