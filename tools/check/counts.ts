@@ -75,7 +75,8 @@ function formatFailure(file: string, title: string, stack: string): string {
         .split("\n")
         .filter((line) => isFrame(line) && !/node_modules|node:|<anonymous>\)?$/.test(line));
     const heading = [relative(".", file), title].filter((part) => part !== "").join(": ");
-    return [heading, ...[...messages, ...frames.slice(0, 3)].map((line) => line.slice(0, 300))].join(
-        "\n    ",
-    );
+    return [
+        heading,
+        ...[...messages, ...frames.slice(0, 3)].map((line) => line.replace(/(?<=^.{300}).+/, "…")),
+    ].join("\n    ");
 }

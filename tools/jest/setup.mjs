@@ -1,4 +1,4 @@
-/** Prepares a process for unit tests: registers tsx to load TypeScript, shortens stack traces, and sets the seed. */
+/** Prepares a process for unit tests: registers tsx to load TypeScript, shortens stack traces, sets the seed, and prints crashes. */
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { register as registerCommonJs } from "tsx/cjs/api";
@@ -13,3 +13,10 @@ delete process.env.TSX_TSCONFIG_PATH;
 const require = createRequire(import.meta.url);
 require("../short-stacks.cjs");
 require("../../test/support/shared/seed.ts");
+
+// jest only reports that its worker has exited. The check prints the lines that begin with "== ".
+const { includeCauses } = require("../error-causes.cjs");
+process.on("uncaughtExceptionMonitor", (error) => {
+    if (process.listenerCount("uncaughtException") > 0) return;
+    console.error(String(includeCauses(error)?.stack ?? error).replaceAll(/^/gm, "== uncaught: "));
+});

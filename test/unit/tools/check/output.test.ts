@@ -40,6 +40,13 @@ test("a command that fails is reported with the end of its output", async () => 
     expect(failed).toEqual([expect.stringMatching(/exited with 3[^]*no such rule/)]);
 });
 
+test("a rejection that ends a worker of jest is printed with its cause", async () => {
+    const readPrinted = capturePrinted();
+    const source = 'Promise.reject(new Error("outer", { cause: "inner" }))';
+    await runCommand("sample", ["node", "--import", "./tools/jest/setup.mjs", "--eval", source]);
+    expect(readPrinted()).toMatch(/uncaught: Error: outer\n== uncaught: Caused by: 'inner'/);
+});
+
 test("an error's stack names each cause once, even in a cycle", () => {
     const member = new Error("member");
     const error = new AggregateError([member], "all");
