@@ -88,7 +88,10 @@ export async function restoreDeletedSecret(platform: Platform): Promise<void> {
     await workstation.answer(`SNAPSHOT=${snapshot}\n${runbook("Restore a snapshot", 1)}`, [
         ["Type the cluster's name", "vault-backup"],
     ]);
-    assert.ok((await listNotes(await signIn(platform))).includes("deleted"));
+    // Right after a restore, a standby may answer with a redirect, which the tests' client does not follow.
+    const isRestored = async () => (await listNotes(await signIn(platform))).includes("deleted");
+    await pollUntil("the deleted secret is back", MINUTES, isRestored, 1_000);
+    await waitForFullCluster(platform);
 }
 
 export async function rebuildFromSnapshot(platform: Platform): Promise<void> {
