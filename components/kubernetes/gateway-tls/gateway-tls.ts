@@ -4,7 +4,7 @@ import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
 import { findArgFailures } from "../../shared/arguments/parse-args";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
-import { warn } from "../../shared/warn";
+import { warnWithoutSecrets } from "../../shared/warn";
 import type { GatewayTlsArgs } from "./args";
 import {
     declareCertificates,
@@ -155,7 +155,7 @@ function validateAndPlan(
                 ...findDowntimeWarnings(children, plan),
                 ...findRedirectWarnings(children, initial.resolvedArgs, keptPorts),
             ];
-            for (const warning of warnings) warn(warning, component);
+            await warnWithoutSecrets(warnings, component);
             return plan;
         },
     );

@@ -86,34 +86,39 @@ export function findRedirectWarnings(
     return [...warnings, ...findUnservedHosts(args, httpsPort, keptPorts)];
 }
 
-/** Returns the ports to which a host is redirected. As in Gateway API, its own name beats the longest wildcard. */
-function findPorts(redirects: readonly Redirect[], hostname: string): readonly number[] {
+/** Returns the redirects that apply to a host. As in Gateway API, its own name beats the longest wildcard. */
+function findRedirects(redirects: readonly Redirect[], hostname: string): readonly Redirect[] {
     const matches = redirects.filter(({ host }) => host === ANY_HOST || listenerAccepts(host, hostname));
     const rank = (host: string): number => (host === hostname ? Infinity : host.length);
     const best = Math.max(...matches.map(({ host }) => rank(host)));
-    return matches.filter(({ host }) => rank(host) === best).map(({ port }) => port);
+    return matches.filter(({ host }) => rank(host) === best);
 }
 
-/** Returns a warning for each thing that happens to redirects, with the hosts that it happens to. */
+/** Returns a warning for each change of redirects. It names only the program's hosts, since a deployed one may be secret. */
 function compareRedirects(deployed: readonly Redirect[], planned: readonly Redirect[]): string[] {
     const hostsByChange = new Map<string, string[]>();
-    for (const host of new Set([...deployed, ...planned].map((redirect) => redirect.host))) {
-        const change = describeChange(findPorts(deployed, host), findPorts(planned, host));
-        if (change !== undefined) hostsByChange.set(change, [...(hostsByChange.get(change) ?? []), host]);
+    for (const hostname of new Set([...deployed, ...planned].map(({ host }) => host))) {
+        const after = findRedirects(planned, hostname);
+        const change = describeChange(findRedirects(deployed, hostname), after);
+        if (change !== undefined)
+            hostsByChange.set(change, [
+                ...(hostsByChange.get(change) ?? []),
+                ...after.map(({ host }) => host),
+            ]);
     }
     return [...hostsByChange].map(
-        ([change, hosts]) => `HTTP requests for ${joinNamesTruncated(hosts, 3)} ${change}`,
+        ([change, hosts]) => `HTTP requests for ${joinNamesTruncated([...new Set(hosts)], 3)} ${change}`,
     );
 }
 
-/** Takes the ports to which one host is redirected before and after the update. */
-function describeChange(before: readonly number[], after: readonly number[]): string | undefined {
-    const [port, other] = new Set(after);
-    const [former] = before;
+/** Takes one host's redirects before and after the update. */
+function describeChange(before: readonly Redirect[], after: readonly Redirect[]): string | undefined {
+    const [port, other] = new Set(after.map((redirect) => redirect.port));
+    const former = before[0]?.port;
     if (port === undefined) return undefined;
     if (other !== undefined)
         return `are redirected to both port ${port} and port ${other}, and the controller picks one. Set redirectHttp.httpsPort to the port that browsers use. It applies to all hosts.`;
-    if (former === undefined || before.includes(port)) return undefined;
+    if (former === undefined || before.some((redirect) => redirect.port === port)) return undefined;
     return `that were redirected to port ${former} now go to port ${port}. If browsers use port ${former} for all hosts, set redirectHttp.httpsPort to ${former}.`;
 }
 

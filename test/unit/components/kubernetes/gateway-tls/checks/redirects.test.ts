@@ -90,7 +90,13 @@ test.each([
     ["a:8443 b:9443 a:443", ["both port 443 and port 8443"]],
     ["a:8443 b:9443 a:9443", ["for a.priv.example.org are redirected to both port 8443 and port 9443"]],
     ["*:443 b:9443", ["port 8443 now go to port 443"]],
-    ["*:443", ["for a.priv.example.org that were redirected", "for b.priv.example.org that were redirected"]],
+    [
+        "*:443",
+        [
+            "for *.priv.example.org that were redirected to port 8443",
+            "for *.priv.example.org that were redirected to port 9443",
+        ],
+    ],
     ["*:443 a:8443 b:9443", []],
 ])("after a:8443 b:9443, the listeners %s get the warnings %j", async (layout, warnings) => {
     const stack = await deployFormerRoutes({
@@ -108,6 +114,19 @@ test.each([
     expect(listWarnings(await stack.preview(declare(true, [], { issuer: PLAIN, listeners })))).toEqual(
         warnings.map((text) => expect.stringContaining(text)),
     );
+});
+
+test.each([
+    ["still is", pulumi.secret("hidden.priv.example.org")],
+    ["has left the program", "*.priv.example.org"],
+])("no warning prints a host that was secret, and %s", async (_case, hostname) => {
+    const stack = await deployFormerRoutes({
+        8443: { hostnames: [pulumi.secret("hidden.priv.example.org")], ...redirectTo(8443) },
+    });
+    const listeners = [{ name: "moved", hostname, port: 9443 }];
+    const { warnings } = await stack.preview(declare(true, [], { issuer: PLAIN, listeners }));
+    expect(warnings.join()).toContain("port 8443 now go to port 443");
+    expect(warnings.join()).not.toContain("hidden");
 });
 
 test("a host with two redirects gets no warning once httpsPort chooses one", async () => {
