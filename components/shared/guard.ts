@@ -44,6 +44,8 @@ async function failRun(name: string, parent: pulumi.Resource, message: Promise<s
     await pulumi.log.error(escapeMultiline(await message), parent);
     const summary = `The change is refused: see the error of "${name}".`;
     await resolveUrn(new Refusal(`${name}-refused`, { message: summary }, { parent, id: "refused" }).urn);
+    // Reached with `--continue-on-error`, which goes on after a failed read. Nothing goes on after a duplicate URN.
+    await resolveUrn(new Refusal(`${name}-check`, { message: summary }, { parent }).urn);
 }
 
 /** Delays an input until a check passes, without making it unknown or adding dependencies (docs/adr/0030). */

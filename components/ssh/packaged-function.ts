@@ -82,11 +82,12 @@ export function createRolePolicy(
     { name, parent }: Pick<ComponentContext, "name" | "parent">,
     role: pulumi.Input<string>,
     policy: pulumi.Output<PolicyDocument>,
+    opts: pulumi.CustomResourceOptions = {},
 ): pulumi.Resource {
     return new (aws("iam/rolePolicy").RolePolicy)(
         name,
         { role, policy: policy.apply((document) => JSON.stringify(document)) },
-        { parent },
+        { ...opts, parent },
     );
 }
 

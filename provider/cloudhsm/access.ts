@@ -8,21 +8,18 @@ import type { Access, Entry, Gate } from "../shared/access/gate";
 import { reviewAccess, UNKNOWN_ITEM_WARNING, type AccessChange } from "../shared/access/review";
 import { markWarnings } from "../shared/access/text";
 import { approvalPolicySchema, listKeyIds, type ApprovalPolicy, type Approver } from "./quorum/policy";
-import { advancePrevious, type PreviousAccess } from "../shared/access/confirmation";
 
 /** The inputs of a QuorumPolicy that decide who approves, and who must go on approving. */
 export interface QuorumAccessInputs extends ApprovalPolicy {
     readonly cluster: string;
     readonly protect?: readonly string[] | undefined;
     readonly allowLockout?: string | undefined;
-    /** A digest of the approvers before their last change. The check adds it, and programs cannot set it. */
-    readonly previousApprovers?: string | undefined;
 }
 
 const deployedSchema = z.object({
     cluster: z.unknown(),
     approvers: approvalPolicySchema.shape.approvers,
-    previousApprovers: z.string().optional().catch(undefined),
+    protect: z.array(z.string()).catch([]),
 });
 
 const BY_QUORUM_KEY = "as approvers, with their quorum keys";
@@ -42,8 +39,7 @@ export function reviewApprovers(
     inputs: PlannedInputs<QuorumAccessInputs>,
     lastInputs: unknown,
     now: Date,
-): Pick<CheckResult<QuorumAccessInputs>, "failures" | "note"> &
-    Pick<PlannedInputs<QuorumAccessInputs>, "previousApprovers"> {
+): Pick<CheckResult<QuorumAccessInputs>, "failures" | "note"> {
     const { cluster, approvers, approvals, protect = [], allowLockout } = inputs;
     const title = `the quorum of ${cluster === UNKNOWN ? "the cluster" : cluster}`;
     const last = deployedSchema.safeParse(lastInputs).data;
@@ -56,14 +52,14 @@ export function reviewApprovers(
     const { tables } = review({ deployed, planned, protect: [], allowLockout: undefined, now });
     // An SSH key cannot sign the HSMs' tokens, so it does not keep an approver in.
     const [before, after] = [deployed.map(keepQuorumKeys), planned.map(keepQuorumKeys)];
-    const previous: PreviousAccess =
-        last?.previousApprovers === undefined ? {} : { approvers: last.previousApprovers };
     const { refusal, warnings } = review({
-        previous,
         deployed: before,
         planned: after,
         // The HSMs ignore the case of user names.
         protect: listKnown<string>(protect).map((username) => username.toLowerCase()),
+        lastProtect: hasUnknown(protect)
+            ? []
+            : (last?.protect ?? []).map((username) => username.toLowerCase()),
         allowLockout: allowLockout === UNKNOWN ? undefined : allowLockout,
         now,
     });
@@ -78,11 +74,7 @@ export function reviewApprovers(
             ...(hasUnknown(protect) ? [UNKNOWN_ITEM_WARNING] : []),
         ]),
     ];
-    const previousApprovers =
-        hasUnknown([approvers, cluster]) && last
-            ? UNKNOWN
-            : advancePrevious(before, after, previous).approvers;
-    return { failures: [], previousApprovers, note: lines.length === 0 ? undefined : lines.join("\n") };
+    return { failures: [], note: lines.length === 0 ? undefined : lines.join("\n") };
 }
 
 function describeGate(title: string, approvers: Planned<readonly Approver[]>): Gate {

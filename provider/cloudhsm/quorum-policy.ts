@@ -61,15 +61,7 @@ export const quorumPolicy: ResourceType<QuorumPolicyInputs, QuorumPolicyState, H
     check(inputs, now, lastInputs) {
         const result = checkInputs(schema, inputs, findFailures);
         if (result.failures.length > 0) return result;
-        const { previousApprovers, ...review } = reviewApprovers(
-            keepSecretFlags(result.inputs, inputs),
-            lastInputs,
-            now,
-        );
-        return {
-            ...review,
-            inputs: { ...result.inputs, ...(previousApprovers !== undefined && { previousApprovers }) },
-        };
+        return { ...result, ...reviewApprovers(keepSecretFlags(result.inputs, inputs), lastInputs, now) };
     },
 
     async verify(state, { cluster }, context) {

@@ -26,7 +26,10 @@ export function hideSecretInputs(
         ...change,
         deployed: change.deployed.map((gate) => mark(gate, inputs, last)),
         planned: change.planned.map((gate) => mark(gate, inputs)),
-        secretItems: isSecretInput("protect", inputs) ? change.protect : [],
+        secretItems: [
+            ...(isSecretInput("protect", inputs) ? change.protect : []),
+            ...(isSecretInput("protect", last) ? (change.lastProtect ?? []) : []),
+        ],
         secretRevision: createHash("sha256").update(canonicalJson(conditions)).digest().readUInt32BE(),
     };
 }

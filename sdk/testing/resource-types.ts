@@ -5,7 +5,7 @@ import { buildCredentialsFlags } from "../../provider/aws/profile/sign-in";
 import { UNKNOWN, type Context } from "../../provider/engine/resource";
 import type { KeysWith, TypeToken } from "../../provider/catalogue";
 import { REGISTRY, type AnyResourceType } from "../../provider/registry";
-import { rememberAccess, verifyAccess } from "../../provider/vault/initialization/access-review";
+import { verifyAccess } from "../../provider/vault/initialization/access-review";
 import { computeOperationOutputs } from "./services/cloudhsm";
 import { deriveUuid } from "./services/mocked-resource";
 import { computeInitializationOutputs } from "./services/vault";
@@ -25,19 +25,6 @@ const ADAPTERS: Record<ExternalToken, Adapter> & Partial<Record<TypeToken, Adapt
     "vault:VaultInitialization": (type) => ({
         ...onlyCheck(type, computeInitializationOutputs),
         verify: verifyVaultAccess,
-        async update(id, state, inputs, context) {
-            const updated = await onlyCheck(type, computeInitializationOutputs).update(
-                id,
-                state,
-                inputs,
-                context,
-            );
-            // The cast is safe: these are the type's own state and inputs.
-            return {
-                ...updated,
-                ...rememberAccess(...([state, inputs] as unknown as Parameters<typeof rememberAccess>)),
-            };
-        },
     }),
     "vault:TlsFilesCheck": ignoreRequestedKey,
     "vault:NodeRelease": (type) => onlyCheck(type, () => ({})),

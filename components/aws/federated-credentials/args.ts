@@ -125,7 +125,7 @@ export interface FederatedCredentialsArgs extends LockoutArgs {
     roles: Record<string, FederatedRoleArgs>;
     /**
      * Role names and OpenID Connect subjects that no change may lock out. A role keeps access if someone who can assume
-     * it today still can. Default: none, and only a change that locks everybody out is refused.
+     * it today still can. The role that deploys is always protected. Default: no others.
      */
     protect?: pulumi.Input<pulumi.Input<string>[]>;
     /** A service control policy that denies the creation of long-lived keys. Default: no guard. */

@@ -27,7 +27,7 @@ const OVERRIDE_HINT = "If this change is intended, set `deletionProtection: fals
 const SECRET_ISSUER =
     "`oidc.issuer` is secret, but it is part of the provider's ID, which Pulumi does not encrypt. Use a value that need not be secret.";
 
-type CheckContext = Omit<FederationContext, "gate" | "policyGate">;
+type CheckContext = Omit<FederationContext, "gate" | "policyGate" | "expectGrants">;
 
 /** Refuses to rename the component or to move a role in a way that would delete what people sign in with. */
 async function checkMovedResources(context: CheckContext, args: FederationSettings): Promise<void> {

@@ -8,4 +8,5 @@ export interface FederationContext extends ComponentContext, DeployedContext {
     readonly gate: InputGate;
     /** Delays an input until the policies that are outputs have passed it too. */
     readonly policyGate: InputGate;
+    readonly expectGrants: (suffixes: Promise<readonly string[]>) => void;
 }

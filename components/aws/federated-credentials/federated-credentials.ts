@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { cleanMetadata, findExpiredValidUntil, withFormerKeys } from "./saml-metadata";
 import { ProtectionAnchor } from "../../shared/anchor";
+import type { Children } from "../../shared/chain";
 import { createInputGate } from "../../shared/guard";
 import { createLabelAliases } from "../../shared/labels";
 import { warn } from "../../shared/warn";
@@ -9,6 +10,7 @@ import type { FederatedCredentialsArgs, FederatedRoleArgs } from "./args";
 import { aws } from "./aws";
 import { declareSignIn } from "./changes";
 import type { FederationContext } from "./context";
+import { createRoleLookup } from "./deployer";
 import { createFederationSchema, type FederationSettings } from "./schema";
 import { listKnownTexts } from "./trust";
 import { buildGuardPolicy } from "./policies";
@@ -35,10 +37,10 @@ export interface FederatedRole {
  * OpenID Connect, and roles for its users. Each role has its own permissions, maximum session duration and conditions
  * for who can assume it. `CliProfile` writes the profile with which the AWS CLI, SDKs and Pulumi use a role.
  *
- * A preview shows who gains and loses access, and refuses a change that would lock out everybody, or anyone in
- * `protect`. The provider and the roles are protected against `destroy`, but the program can still remove roles and
- * policies. To rename a role, list its old name in `formerNames`: users are locked out if the identity provider sends
- * the name of a role that does not exist.
+ * A preview shows who gains and loses access, and refuses a change that would lock out everybody, the role that
+ * deploys, or anyone in `protect`. The provider and the roles are protected against `destroy`, but the program can still
+ * remove roles and policies. To rename a role, list its old name in `formerNames`: users are locked out if the identity
+ * provider sends the name of a role that does not exist.
  */
 export class FederatedCredentials<RoleName extends string = string> extends GateComponent {
     public readonly providerArn: pulumi.Output<string>;
@@ -63,12 +65,13 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         const guard = explainProtocolSwitch(checkContext, settings.oidc === undefined ? "saml" : "oidc");
         const passed = this.startAccessCheck(
             { ...checkContext, guard },
-            declareSignIn(checkContext, settings),
+            { ...declareSignIn(checkContext, settings), deployer: createRoleLookup(() => provider) },
         );
         const context: FederationContext = {
             ...checkContext,
             gate: createInputGate(passed),
             policyGate: createInputGate(passed.then(({ rightsPassed }) => rightsPassed)),
+            expectGrants: this.expectGrants.bind(this),
         };
         const provider = createIamProvider(
             context,
@@ -77,7 +80,7 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         );
         // The ARN contains the issuer, and so is a secret if that is.
         const providerArn = pulumi.all([provider.arn, settings.oidc?.issuer]).apply(([arn]) => arn);
-        const children: pulumi.Resource[] = [];
+        const children: Children[number][] = [];
         const roles = Object.entries(settings.roles).map(([roleName, roleArgs]) => {
             // Each former name remains an IAM role of its own. The outputs describe only the current name.
             const declaredRoles = [roleName, ...roleArgs.formerNames].map((iamName) =>
@@ -87,14 +90,16 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
             const arn = declaredRoles[0]?.role.arn ?? pulumi.output("");
             return [roleName, { arn, samlAttribute: pulumi.interpolate`${arn},${providerArn}` }] as const;
         });
-        this.recordAccess({ after: [provider, ...children] });
+        const record = this.recordAccess({ after: [provider, ...children] });
         const guardPolicy = pulumi
             .output(settings.guard?.breakGlass)
             .apply((arns) => JSON.stringify(buildGuardPolicy(listKnownTexts(arns))));
-        if (settings.guard)
-            children.push(...attachLongLivedKeysGuard(context, guardPolicy, settings.guard.targets));
-        // The anchor protects the children against `destroy`, while an update can still remove them.
-        new ProtectionAnchor(context, children);
+        // The record protects the roles against `destroy`, and the anchor the guard. An update can still remove them.
+        new ProtectionAnchor(
+            context,
+            attachLongLivedKeysGuard(context, guardPolicy, settings.guard?.targets ?? {}),
+            record,
+        );
         this.providerArn = providerArn;
         // The cast is safe: there is an entry for each name in `args.roles`.
         this.roles = Object.fromEntries(roles) as Record<RoleName, FederatedRole>;

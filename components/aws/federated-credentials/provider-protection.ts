@@ -15,7 +15,7 @@ import type { FederationSettings } from "./schema";
 
 /**
  * Returns the provider's options. `protect` would refuse a replacement, so it is lifted for the one deployment that
- * `allowLockout` confirms, or that undoes it. The protected access record depends on the provider, and blocks
+ * `allowLockout` confirms. The protected access record depends on the provider, and blocks
  * `destroy` meanwhile. A preview also lifts it for an unknown issuer, which it takes for a replacement.
  */
 export function buildProviderProtection(

@@ -29,6 +29,9 @@ const MAX_PAIRS = 512;
 const ALL_RIGHTS = /^(\* on \*|arn:[\w-]+:iam::aws:policy\/AdministratorAccess)$/;
 const DENYING_POLICY = /^arn:[\w-]+:iam::aws:policy\/(AWSDenyAll|AWSCompromisedKeyQuarantine)/;
 
+/** A denial without a condition, or a managed policy or boundary that is nothing else. */
+const DENIES_ALL = /^(a denial of \*(:\*)? on \*|(the boundary )?arn:[\w-]+:iam::aws:policy\/AWSDenyAll)$/;
+
 const listSchema = z.union([z.string().transform((value) => [value]), z.array(z.string())]);
 const statementSchema = z.looseObject({
     Effect: z.string(),
@@ -83,11 +86,17 @@ export function describeRights(policies: unknown): Rights {
             ...new Set(permissions.filter(({ isDenial }) => isDenial === wanted).map(({ text }) => text)),
         ].sort();
     const [rights, limits] = [select(false), select(true)];
-    return {
+    return applyTotalDenial({
         rights,
         ...(limits.length > 0 && { limits }),
         ...(rights.some((right) => ALL_RIGHTS.test(right)) && { hasAllRights: true }),
-    };
+    });
+}
+
+/** A role that is denied everything has no rights, whatever its other policies allow. */
+function applyTotalDenial<Holder extends Rights>(holder: Holder): Holder {
+    if (holder.limits?.some((limit) => DENIES_ALL.test(limit)) !== true) return holder;
+    return { ...holder, rights: [], ...(holder.hasAllRights === true && { hasAllRights: false }) };
 }
 
 /** Lists each action with each resource, so that neither a policy's name nor the order of its parts matters. */
@@ -120,7 +129,8 @@ function abbreviate(value: unknown): string {
 export function withRights(gates: readonly Gate[], describe: (role: string) => Rights): Gate[] {
     const byRole = new Map<string, Rights>();
     return mapEntries(gates, (entry) => {
-        if (entry.rights !== undefined) return entry;
+        // Release 0.4.0 recorded the rights that a denial of everything takes away.
+        if (entry.rights !== undefined) return applyTotalDenial(entry);
         const role = readCondition(entry.conditions.role) ?? "";
         const rights = byRole.get(role) ?? describe(role);
         byRole.set(role, rights);

@@ -2,8 +2,10 @@
 import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
-import { createLabelAliases } from "../../shared/labels";
+import { GrantOrder } from "../../shared/access/completion";
+import type { Children } from "../../shared/chain";
 import { withMockFallback } from "../../shared/mock-fallback";
+import { attachManagedPolicies, type PolicyOwner } from "./attachments";
 import { aws } from "./aws";
 import type { FederationContext } from "./context";
 import type { FederationSettings, RoleSettings } from "./schema";
@@ -31,7 +33,7 @@ export function declareRole(
     common: Pick<FederationSettings, "saml" | "oidc" | "permissionsBoundary"> & {
         providerArn: pulumi.Output<string>;
     },
-): { readonly role: Role; readonly policies: readonly pulumi.Resource[] } {
+): { readonly role: Role; readonly policies: Children } {
     const { saml, oidc, providerArn } = common;
     const { gate } = context;
     const { description, path } = args;
@@ -64,60 +66,29 @@ export function declareRole(
     );
     // An output may turn out to be a denial, which leaves the role without rights.
     const hasOutputs = !isPlain([args.managedPolicies, args.inlinePolicies]);
-    const owner = { role, roleName, nameInput: hasOutputs ? context.policyGate(role.name) : role.name };
-    const policies = [
-        ...attachManagedPolicies(context, owner, args),
-        ...createInlinePolicies(context, owner, args),
-    ];
-    return { role, policies };
-}
-
-interface PolicyOwner {
-    readonly role: Role;
-    readonly roleName: string;
-    /** Resolves once the role's policies may change. */
-    readonly nameInput: pulumi.Output<string>;
-}
-
-function attachManagedPolicies(
-    context: FederationContext,
-    { role, roleName, nameInput }: PolicyOwner,
-    { managedPolicies }: RoleSettings,
-): readonly pulumi.Resource[] {
-    const arnsBySuffix = Object.entries(managedPolicies).map(
-        ([label, arn]) => [`${roleName}-${label}`, arn] as const,
-    );
-    // If the user renames a key of `managedPolicies`, an alias keeps the attachment from being replaced.
-    const findAliases = createLabelAliases(context, {
-        property: `roles["${roleName}"].managedPolicies`,
-        values: Object.fromEntries(arnsBySuffix),
-        readValue: ({ suffix, outputs }) =>
-            outputs.role === roleName && suffix.startsWith(`${roleName}-`) ? outputs.policyArn : undefined,
-        isExact: true,
-    });
-    return arnsBySuffix.map(
-        ([suffix, policyArn]) =>
-            new (aws("iam/rolePolicyAttachment").RolePolicyAttachment)(
-                `${context.name}-${suffix}`,
-                { role: nameInput, policyArn },
-                { parent: role, aliases: findAliases(suffix) },
-            ),
-    );
+    const nameInput = hasOutputs ? context.policyGate(role.name) : role.name;
+    const owner = { role, roleName, nameInput, order: new GrantOrder(context) };
+    const attached = attachManagedPolicies(context, owner, args.managedPolicies);
+    return { role, policies: [attached, ...createInlinePolicies(context, owner, args, attached)] };
 }
 
 function createInlinePolicies(
     { name }: FederationContext,
-    { role, roleName, nameInput }: PolicyOwner,
+    { role, roleName, nameInput, order }: PolicyOwner,
     { inlinePolicies }: RoleSettings,
+    attached: Promise<unknown>,
 ): readonly pulumi.Resource[] {
     return Object.entries(inlinePolicies).map(([policyName, document]) => {
         const policy = pulumi
             .output(document)
             .apply((resolved) => (typeof resolved === "string" ? resolved : JSON.stringify(resolved)));
-        return new (aws("iam/rolePolicy").RolePolicy)(
-            `${name}-${roleName}-${policyName}-policy`,
-            { name: policyName, role: nameInput, policy },
-            { parent: role },
+        const suffix = `${roleName}-${policyName}-policy`;
+        const args = { name: policyName, role: nameInput, policy };
+        return order.declare(
+            suffix,
+            (opts) =>
+                new (aws("iam/rolePolicy").RolePolicy)(`${name}-${suffix}`, args, { ...opts, parent: role }),
+            attached,
         );
     });
 }

@@ -85,7 +85,7 @@ export class HsmCluster extends GateComponent {
         const cluster = createCluster(context, inputs.subnetIds);
         const { id: clusterId, region } = cluster;
         const securityGroupRules = createClientRules(context, settings, cluster);
-        this.recordAccess({ after: [cluster, ...securityGroupRules] });
+        const record = this.recordAccess({ after: [cluster, ...securityGroupRules] });
         const firstHsm = createHsm(context, { number: 1, clusterId, subnetId: inputs.getHsmSubnet(1) });
         // The certificate request exists only once the first HSM does, so during setup the lookup waits for that HSM.
         // Later it must not: the other HSMs depend on the lookup, so replacing the first HSM would show changes to all.
@@ -102,8 +102,8 @@ export class HsmCluster extends GateComponent {
             stage === "active" && base
                 ? createActiveResources(context, plan, inputs, base, settings.customKeyStore)
                 : undefined;
-        // The Anchor keeps `pulumi destroy` from deleting the rules and HSMs. The program can still remove them.
-        new ProtectionAnchor(context, [...securityGroupRules, ...(activeResources?.hsms ?? [])]);
+        // The Anchor keeps `pulumi destroy` from deleting the HSMs. The program can still remove them.
+        new ProtectionAnchor(context, activeResources?.hsms ?? [], record);
 
         this.stage = stage;
         this.active = activeResources?.active;

@@ -99,6 +99,7 @@ function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRul
         // Whether the component creates the certificate authority itself.
         isMade: isAuthorityManaged(args),
         onlyClients: args.onlyClients,
+        setsProtect: args.protect !== undefined,
         rules: managedRules.map((rule) => ({
             name: rule.name,
             authority: rule.authority?.label,

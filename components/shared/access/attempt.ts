@@ -42,13 +42,15 @@ export class AccessAttempt extends pulumi.ComponentResource {
     }
 
     /** @param isKnown whether the deployment will store the same as this preview, as a saved plan demands */
-    public store({ gates, secretGates, ...others }: Attempt, isKnown: boolean): void {
+    public store({ gates, secretGates, deployers, ...others }: Attempt, isKnown: boolean): void {
+        const unknown = pulumi.output(pulumi.unknown);
         const outputs = {
             ...others,
+            // Somebody else may deploy what this run previews.
+            ...(deployers && { deployers: pulumi.runtime.isDryRun() ? unknown : canonicalJson(deployers) }),
             gates: canonicalJson(gates),
             secretGates: secretGates === undefined ? "" : pulumi.secret(canonicalJson(secretGates)),
         };
-        const unknown = pulumi.output(pulumi.unknown);
         const planned = isKnown
             ? outputs
             : { ...outputs, number: unknown, gates: unknown, secretGates: unknown };

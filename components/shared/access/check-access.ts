@@ -7,7 +7,7 @@ import { AccessRecord } from "../../../provider/engine/classes/access-record";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Planned, PlannedInputs } from "../../../provider/engine/resource";
-import { advancePrevious } from "../../../provider/shared/access/confirmation";
+import { undecidedError } from "../../../provider/shared/access/lockout-error";
 import { markSecretEntries, type Access, type Expiry, type Gate } from "../../../provider/shared/access/gate";
 import {
     changesSecretEntries,
@@ -22,7 +22,9 @@ import type { Context } from "../component";
 import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
 import { inform, warn } from "../warn";
 import type { LockoutArgs } from "./args";
-import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
+import { type DeclaredGrants, AccessAttempt, isGrant, planAttempt } from "./attempt";
+import { stopIfIncomplete, takesAway } from "./completion";
+import { findDeployers, type DeployerLookup } from "./deployer";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
 import { readStoredAccess, type History, type StoredAccess } from "./stored-access";
 import { readSettings, type UncheckedArguments } from "./unchecked-arguments";
@@ -47,6 +49,8 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
      * component's own: a role's policy may name a key whose policy names the role. Default: none.
      */
     readonly rights?: Rights;
+    /** Tells how Pulumi itself gets in. Default: the component cannot know. */
+    readonly deployer?: DeployerLookup;
     /** The other arguments that can affect who gets in. */
     readonly unchecked: UncheckedArguments;
     /**
@@ -120,7 +124,21 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     for (const promise of [passed, result]) promise.catch(() => undefined);
     return {
         passed,
-        record: (completion) => declareRecord(context, declaration, result, completion, attempt),
+        record(completion) {
+            const record = declareRecord(context, declaration, result, completion, attempt);
+            stopIfIncomplete(context, record, async () => {
+                const [{ change, stored }, { access, secretAccess = access }] = await Promise.all([
+                    decided,
+                    result,
+                ]);
+                const grants = await listGrants();
+                return (
+                    takesAway([...stored.deployed, ...change.deployed], secretAccess.gates) ||
+                    stored.children.some(({ type, suffix }) => isGrant(type) && !grants.has(suffix))
+                );
+            });
+            return record;
+        },
     };
 }
 
@@ -170,10 +188,17 @@ async function decideChange<Inputs extends object, Rights extends object>(
         const stored = { ...found, deployed: completeDeployed?.(found.deployed, children) ?? found.deployed };
         const [protect, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
         const revised = await reviseDeployed?.(stored.deployed, children, planned);
+        const { toStore, ...deployers } = await findDeployers(
+            declaration.deployer,
+            stored,
+            planned,
+            context.parent,
+        );
         const change: AccessChange = {
+            ...deployers,
+            isUpdate: canRunProviders() && !pulumi.runtime.isDryRun(),
             deployed: revised === undefined ? stored.deployed : inheritSecrecy(revised, stored.deployed),
             planned,
-            previous: stored.previous,
             unsettled: stored.unsettled ?? [],
             secretRevision: stored.secretRevision,
             protect,
@@ -185,10 +210,17 @@ async function decideChange<Inputs extends object, Rights extends object>(
         const { refusal, isConfirmed } = reviewAccess(change);
         if (refusal !== undefined) throw refusal;
         if (!isConfirmed) declaration.checkUnconfirmed?.(children);
-        if (hasUnknown(items.all)) warn(UNKNOWN_ITEM_WARNING, context.parent);
+        if (hasUnknown(items.all)) {
+            if (change.isUpdate === true && takesAway(change.deployed, planned))
+                throw undecidedError("somebody", {
+                    title: `"${context.name}"`,
+                    unknown: ["an item of `protect`"],
+                });
+            warn(UNKNOWN_ITEM_WARNING, context.parent);
+        }
         const isKnown = !hasUnknown(values.all);
         const attempt = planAttempt(stored, planned, await listGrants());
-        attemptResource?.store(attempt, isKnown || !pulumi.runtime.isDryRun());
+        attemptResource?.store({ ...attempt, deployers: toStore }, isKnown || !pulumi.runtime.isDryRun());
         return { change, stored, describe, attempt: attempt.number, isConfirmed };
     });
 }
@@ -232,14 +264,13 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const known = settings.flatMap(({ argument, setting }) =>
         setting ? [[argument, setting] as const] : [],
     );
-    const previous = advancePrevious(stored.deployed, planned, stored.previous);
     const protect = change.protect.filter(
         (item) => change.secretItems?.includes(item) !== true && !quotesSecret(item, unwrapped),
     );
     const isKnown =
         known.length === settings.length && !hasUnknown((await resolvePlanned(declaration.args.protect)).all);
     const history = canonicalJson({
-        previous,
+        previous: stored.previous,
         protect,
         settings: Object.fromEntries(known),
     } satisfies History);
@@ -257,7 +288,7 @@ function declareRecord(
     result: Promise<Result>,
     { after, expiries = [] }: Completion,
     attempt: AccessAttempt | undefined,
-): pulumi.Resource {
+): AccessRecord {
     // Unknown in a preview if any input is, because the deployment will then record something else. Pulumi copies an
     // object at each `apply`, which is slow for a large gate, but not a function.
     const deferred = pulumi.all([inputs, isPlain(rights) ? {} : rights]);

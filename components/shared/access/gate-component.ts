@@ -31,10 +31,9 @@ export abstract class GateComponent extends Component {
         const gate: GateInternals = { grants: new Map(), lateGrants: [] };
         const holdGrant: pulumi.ResourceTransformation = (child) => {
             if (!isGrant(child.type) || !child.name.startsWith(`${name}-`)) return undefined;
-            gate.grants.set(
-                child.name.slice(name.length + 1),
-                gate.isRecorded !== true || gate.isDeclaringLate === true,
-            );
+            const suffix = child.name.slice(name.length + 1);
+            const isOwn = gate.isRecorded !== true || gate.isDeclaringLate === true;
+            gate.grants.set(suffix, isOwn || gate.grants.get(suffix) === true);
             const dependsOn = waitForCheck(requireCheck(gate).passed, child.opts.dependsOn);
             return { props: child.props, opts: { ...child.opts, dependsOn } };
         };
@@ -76,6 +75,17 @@ export abstract class GateComponent extends Component {
         declared.catch(() => undefined);
         this.__gate.lateGrants.push(declared);
         return declared;
+    }
+
+    /**
+     * Names grants that may only be declared after the check, so that it does not take them for deleted.
+     * @internal
+     */
+    protected expectGrants(suffixes: Promise<readonly string[]>): void {
+        void this.declareLater(suffixes, (names) => {
+            for (const suffix of names) this.__gate.grants.set(suffix, true);
+            return [];
+        });
     }
 
     /**

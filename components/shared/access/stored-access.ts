@@ -11,6 +11,7 @@ import type { Baseline } from "./attempt";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 
 const historySchema = z.object({
+    /** Only release 0.4.0 reads this. It is passed on as it is, so that an upgrade does not change the record. */
     previous: z.record(z.string(), z.string()),
     /** The items of `protect` that are not secret. */
     protect: z.array(z.string()),

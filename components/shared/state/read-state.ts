@@ -5,6 +5,7 @@ import { z } from "zod";
 import { getFullStackName } from "../../../provider/engine/classes/engine";
 import { fetchResource, fetchStackResources } from "../../../provider/engine/classes/internals";
 import { listStackNames, parseUrn } from "../../../provider/engine/engine-names";
+import { PortcullisError } from "../../../provider/shared/errors";
 import { isObject } from "../arguments/type-guards";
 
 export interface StoredOutputs {
@@ -69,7 +70,15 @@ async function fetchState(): Promise<StackState> {
 
 /** Returns what the engine has for a resource of this run. It has found a component's last outputs by any alias. */
 export async function readRegisteredOutputs(urn: string): Promise<StoredOutputs> {
-    const response = await fetchResource(urn);
+    const response = await fetchResource(urn).catch((error: unknown) => {
+        if (!String(error).includes("unknown resource")) throw error;
+        throw new PortcullisError({
+            code: "InvalidConfiguration",
+            problem:
+                "Pulumi has skipped this component, because a resource that it depends on has failed. The update stops before it deletes anything.",
+            remedy: "Fix the other error, and run `pulumi up` again.",
+        });
+    });
     return parseOutputs(isObject(response) ? response.state : undefined);
 }
 

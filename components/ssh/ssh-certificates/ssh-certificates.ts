@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
 import { buildSignPath, formatVaultSigner } from "../../../workloads/ssh/certificates/vault-signer";
 import { ResourceChain } from "../../shared/chain";
+import { GrantOrder } from "../../shared/access/completion";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { createInputGate } from "../../shared/guard";
 import { subscribeToInstances } from "../instance-events";
@@ -148,9 +149,14 @@ export class SshCertificates extends GateComponent {
             this.vault = { signPaths, policy: buildVaultSigningPolicy(vaultMountsPath) };
             callerPolicy = trustResources.table.arn.apply((tableArn) => buildCallerPolicy({ tableArn }));
         }
+        const grantOrder = new GrantOrder(context);
         for (const [label, role] of Object.entries(callers)) {
             const child = { name: `${name}-caller-${label}`, parent: this };
-            finalResources.push(createRolePolicy(aws, child, afterChecks(role), callerPolicy));
+            finalResources.push(
+                grantOrder.declare(`caller-${label}`, (order) =>
+                    createRolePolicy(aws, child, afterChecks(role), callerPolicy, order),
+                ),
+            );
         }
         const events = subscribeToInstances(aws, context, {
             lambda: trustResources.lambda,

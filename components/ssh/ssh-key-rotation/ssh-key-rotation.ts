@@ -1,6 +1,7 @@
 /** Defines SshKeyRotation, which rotates an SSH key automatically without interrupting access to the machines. */
 import * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN } from "../../../provider/engine/resource";
+import { GrantOrder } from "../../shared/access/completion";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { createInputGate } from "../../shared/guard";
 import { warn } from "../../shared/warn";
@@ -130,9 +131,12 @@ export class SshKeyRotation extends GateComponent {
         const lifecycle = createLifecycleInvocation(context, config, workerAccess, lambda.name, policies);
 
         const readerPolicy = policyArgs.apply((values) => buildReaderPolicy(...values));
+        const grantOrder = new GrantOrder(context);
         const readerPolicies = Object.entries(readers).map(([label, role]) => {
             const child = { name: `${name}-reader-${label}`, parent: this };
-            return createRolePolicy(aws, child, afterChecks(role), readerPolicy);
+            return grantOrder.declare(`reader-${label}`, (order) =>
+                createRolePolicy(aws, child, afterChecks(role), readerPolicy, order),
+            );
         });
         const alarmResources =
             alarms === undefined

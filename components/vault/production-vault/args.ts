@@ -103,7 +103,8 @@ export interface ProductionInitializationArgs extends Omit<
     auditDevices?: VaultInitializationArgs["auditDevices"];
     /**
      * Who must keep access through every change: names of `administrators`, common names of their certificates, or
-     * "nodes". Default: the first administrator, and "nodes".
+     * "nodes". Default: "nodes", and the administrator who is first in the list today. A change that puts another first,
+     * and takes access from the former, gets a warning.
      */
     protect?: VaultInitializationArgs["protect"];
 }
@@ -175,8 +176,8 @@ export interface ProductionVaultArgs
      */
     folder?: string;
     /**
-     * Vault's URL from the machine that runs Pulumi, for example "https://127.0.0.1:8200" through a tunnel. Default:
-     * `https://<serverName>:8200`.
+     * Vault's URL from the machine that runs Pulumi, for example "https://127.0.0.1:8200" through a tunnel. With a
+     * tunnel, turning off `cluster.enableSsm` counts as a lock-out. Default: `https://<serverName>:8200`.
      */
     address?: pulumi.Input<string>;
     /**

@@ -2,7 +2,10 @@
 import { UNKNOWN, type PlannedInputs } from "../../../provider/engine/resource";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
+import { isLoopback } from "../../../provider/shared/https/no-proxy";
 import { listChainToRoot } from "../../../provider/vault/nodes/tls-files";
+import type { DeployerLookup } from "../../shared/access/deployer";
+import { resolvePlanned } from "../../shared/access/planned-values";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import {
     readAuthorities,
@@ -106,6 +109,21 @@ const TUNNELS: Entry = {
     how: "through a node, with Session Manager",
     conditions: { address: NONE, securityGroup: { equals: "the nodes' own" } },
 };
+
+/** The cluster is not on this machine, so an address on this machine is the near end of a tunnel. */
+export function createTunnelLookup(address: unknown): DeployerLookup {
+    return {
+        identify: ({ who, isAuxiliary }) => (isAuxiliary === true ? who : undefined),
+        source: "`address`",
+        fix: "keep `enableSsm` until `pulumi up` has worked without the tunnel: add your network to `clients`, and remove `address`",
+        async findCurrent() {
+            const { all: url } = await resolvePlanned(address);
+            return typeof url === "string" && URL.canParse(url) && isLoopback(new URL(url))
+                ? TUNNELS.who
+                : undefined;
+        },
+    };
+}
 
 /** @param chain the server's certificate, its intermediates, and its root */
 function listExpiries(name: string, chain: readonly string[]): Expiry[] {

@@ -93,7 +93,10 @@ export interface UpgradesArgs {
      * certificate in VAULT_CLIENT_CERT and VAULT_CLIENT_KEY. If it fails, no node is replaced. Default: no snapshot.
      */
     snapshotFolder?: string;
-    /** The cluster's URL for `snapshotFolder`, reachable from this machine. Default: `https://<serverName>:8200`. */
+    /**
+     * The cluster's URL for `snapshotFolder`, reachable from this machine. If it is a tunnel, such as
+     * `https://127.0.0.1:8200`, turning off `enableSsm` counts as a lock-out. Default: `https://<serverName>:8200`.
+     */
     address?: pulumi.Input<string>;
     /**
      * Whether `pulumi up` waits until the last node is replaced, and fails if the upgrade stalls. With false, only the

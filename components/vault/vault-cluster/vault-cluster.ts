@@ -1,6 +1,6 @@
 /** Defines the VaultCluster component: OpenBao or Vault nodes on spot instances, behind an internal load balancer. */
 import * as pulumi from "@pulumi/pulumi";
-import { CLUSTER_UNCHECKED, describeClusterAccess, readDeployedNetwork } from "./access";
+import { CLUSTER_UNCHECKED, createTunnelLookup, describeClusterAccess, readDeployedNetwork } from "./access";
 import { registerClusterUrl } from "../cluster-contents";
 import { createIdFinder } from "./adoption";
 import type { VaultClusterArgs } from "./args";
@@ -160,6 +160,7 @@ function declareClients(name: string, args: ClusterSettings): AccessDeclaration<
             certificate: pulumi.unsecret(pulumi.output(tls.certificate)),
             authorities: pulumi.unsecret(pulumi.output(tls.authorities)),
         },
+        deployer: createTunnelLookup(args.upgrades.address),
         unchecked: CLUSTER_UNCHECKED,
         describe: (inputs) => describeClusterAccess(name, inputs),
         readDeployed: (children) => readDeployedNetwork(name, children),

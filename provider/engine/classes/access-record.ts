@@ -16,7 +16,7 @@ export interface AccessRecordArgs {
     secretRevision?: pulumi.Input<number>;
     /** The number of the AccessAttempt that this record completes. Default: 0. */
     attempt?: pulumi.Input<number>;
-    /** The unchecked arguments, and digests of who got in before the last change, as JSON. Always encrypted in state. */
+    /** The unchecked arguments and the items of `protect`, as JSON. Always encrypted in state. */
     history?: pulumi.Input<string>;
     /** The number of items in the component's `protect` argument, for policy packs. */
     protectedCount: pulumi.Input<number>;

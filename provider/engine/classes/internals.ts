@@ -77,6 +77,13 @@ export function toDependency(urn: string): pulumi.Resource {
     return new DependencyResource(urn);
 }
 
+/** Keeps the program from ending, and so the engine from deleting anything, until the work is done. */
+export function keepRunning(work: () => Promise<void>): void {
+    // The cast is safe: the SDK's own registrations use this function.
+    const { rpcKeepAlive } = loadFromSdk("./runtime/settings") as { rpcKeepAlive: () => () => void };
+    void work().finally(rpcKeepAlive());
+}
+
 /** Returns what a test has passed to `setMocks`, or undefined outside a test. */
 export function getMocks(): unknown {
     return Reflect.get(pulumi.runtime.getMonitor() ?? {}, "mocks");

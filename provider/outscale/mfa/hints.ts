@@ -10,6 +10,8 @@ const planHintsSchema = z.object({
     isMade: z.boolean(),
     /** The component's `onlyClients` argument: whether rules admit only the common names of declared clients. */
     onlyClients: z.boolean().optional(),
+    /** Whether the program sets `protect`. By default, removing a client is how it leaves that list. */
+    setsProtect: z.boolean().optional(),
     rules: z.array(
         z.object({
             name: z.string(),

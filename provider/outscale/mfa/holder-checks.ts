@@ -6,6 +6,7 @@
  */
 import { z } from "zod";
 import { readCommonName } from "../../pki/x509/chain";
+import { formatUnprotectedWarning, markWarnings } from "../../shared/access/text";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { UNKNOWN, type CheckFailure, type UncheckedInputs } from "../../engine/resource";
 import { decideAccess, type AccessRule, type Authority } from "../lockout/access-decision";
@@ -77,11 +78,7 @@ export function checkPreviousCertificates(
     oldInputs: UncheckedInputs,
 ): readonly CheckFailure[] {
     if (savedOutputs === undefined) return [];
-    // If the component creates the authorities, one whose certificate is still unknown is new. That authority issued no
-    // previous certificate, so it is ignored.
-    const remaining = asArray(planned.rules)
-        .map(parsePlannedRule)
-        .map((rule) => (hints.isMade ? markUnknownAuthoritiesGone(rule) : rule));
+    const remaining = listRemainingRules(planned, hints);
     const ruleStillExists = (id: string | undefined): boolean =>
         live?.rules.some((rule) => rule.ApiAccessRuleId === id) ?? true;
     let lockedOut: readonly Lockout[] = [];
@@ -111,6 +108,36 @@ export function checkPreviousCertificates(
     const assurance = "Their access has not changed.";
     const refused: RefusedChange = { lockouts: lockedOut, previousLockouts: lockedOut, remaining, assurance };
     return toCheckFailures(new LockoutError({ ...refused, overlapArgument }));
+}
+
+/** If the component creates the authorities, one whose certificate is unknown is new, and issued no previous certificate. */
+function listRemainingRules({ rules }: CheckedPlan, { isMade }: PlanHints): readonly AccessRule[] {
+    return asArray(rules)
+        .map(parsePlannedRule)
+        .map((rule) => (isMade ? markUnknownAuthoritiesGone(rule) : rule));
+}
+
+/** Warns about those who leave `protect`, and whom the planned rules admit from fewer addresses, or not at all. */
+export function warnAboutUnprotected(
+    planned: CheckedPlan,
+    { savedOutputs, hints, now }: Pick<PlanSnapshot, "savedOutputs" | "hints" | "now">,
+): readonly string[] {
+    const last = savedOutputs?.lastDeployment;
+    if (last === undefined || hints.setsProtect !== true || planned.protect === UNKNOWN) return [];
+    const names = new Set(parseIdentities(planned.protect).map(({ name }) => name));
+    const leavers = last.protect.filter(({ name }) => !names.has(name));
+    const lockouts = findLockouts(
+        last.rules.map(parsePlannedRule),
+        listRemainingRules(planned, hints),
+        leavers,
+        now,
+    );
+    return markWarnings(
+        formatUnprotectedWarning(
+            lockouts.map(({ identity }) => identity.name),
+            "the account",
+        ),
+    );
 }
 
 function listPreviousIdentities({ protect }: CheckedPlan, { lastDeployment }: SavedOutputs) {

@@ -38,7 +38,12 @@ import { getRunState } from "../run-state";
 import { applyRenewals, accessSummarySchema } from "../plan/access-summary";
 import { describeAccessChange, type LiveAccount, type PlanSnapshot } from "./access-change";
 import { getComponentRun, initComponentRun } from "./component-run";
-import { findRemovedHolders, checkPreviousCertificates, checkRemovedHolders } from "./holder-checks";
+import {
+    findRemovedHolders,
+    checkPreviousCertificates,
+    checkRemovedHolders,
+    warnAboutUnprotected,
+} from "./holder-checks";
 import { readHints, type Hints, type PlanHints } from "./hints";
 import { findGenerationPem, hasSameKey, type SavedOutputs } from "./saved-outputs";
 import { keepPreviousOperator, parseClientCertificates } from "./operator";
@@ -222,6 +227,7 @@ async function checkPlan(
     const note = context.declared.isDeployment
         ? describeAccessChange(snapshot, componentRun.ruleIds).additions
         : joinNotes(formatEmptyProtectNote(planned, oldInputs), warning && `warning: ${warning}`);
+    for (const text of warnAboutUnprotected(renewedPlan, snapshot)) context.log?.(text);
     if (unconfirmed.length > 0) context.log?.(formatUnconfirmedLosses(unconfirmed, false));
     const access = buildStoredSummary(planned, undefined, inputs);
     const summary = {

@@ -5,11 +5,12 @@
 import { z } from "zod";
 import { tryParseJson } from "../json";
 import { excludeEqual } from "./compare";
+import { lastDeployerSchema } from "./deployer";
 import { gateSchema, type Gate } from "./gate";
 import { parseUrn } from "../../engine/engine-names";
 
 export const UNFINISHED_WARNING =
-    "The last update did not finish changing who gets in. The callers that it was adding or removing may have access.";
+    "The last update did not finish changing who gets in, or only `pulumi refresh --run-program` has run the changed program. The callers that the change adds or removes may have access.";
 
 const gatesSchema = z.object({
     planned: z.array(gateSchema),
@@ -35,6 +36,13 @@ const attemptSchema = z.object({
     grants: namesSchema,
     /** The grants that the attempt deletes. Pulumi does that last, after it has written the record. */
     deletions: namesSchema,
+    /** Who deploys this attempt, and who deployed the last one that finished. */
+    deployers: z
+        .string()
+        .transform(tryParseJson)
+        .pipe(z.object({ own: lastDeployerSchema, last: lastDeployerSchema.optional() }))
+        .optional()
+        .catch(undefined),
 });
 export type Attempt = z.output<typeof attemptSchema>;
 

@@ -64,6 +64,13 @@ export function losesEverybody({ before, lost }: GateChange): boolean {
     return countRegular(before) > 0 && countRegular(lost) === countRegular(before);
 }
 
+/** Lists the entries that still admit somebody, but fewer callers or with fewer rights. */
+export function listReduced({ narrowed, rights }: GateChange): readonly Entry[] {
+    return [
+        ...new Set([...narrowed, ...rights.filter(({ lost }) => lost.length > 0).map(({ entry }) => entry)]),
+    ];
+}
+
 export function countRegular(entries: readonly Entry[]): number {
     return entries.filter(({ isAuxiliary }) => isAuxiliary !== true).length;
 }

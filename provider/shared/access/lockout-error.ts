@@ -1,10 +1,12 @@
 /** Builds the error for a change that is refused because it would lock callers out of a gate. */
 import { PortcullisError } from "../errors";
+import { joinNames } from "../text/join-names";
 import { toShortLine } from "../text/one-line";
 import { suggestName } from "../text/suggest-name";
 import { wrapText } from "../text/wrap";
 import type { GateChange } from "./compare";
-import type { Entry } from "./gate";
+import type { AffectedDeployer } from "./deployer";
+import type { Entry, Gate } from "./gate";
 import { formatField, LINE_WIDTH } from "./table";
 import { formatItems, formatNames, toRow } from "./text";
 import { formatDiff, listRows } from "./rows";
@@ -18,6 +20,8 @@ export interface Lockout {
     readonly replaced: readonly string[];
     /** The items of `protect` that would not be admitted at all. */
     readonly removed: readonly string[];
+    /** Those who deploy, and would lose every way in that works today. */
+    readonly deployers: readonly AffectedDeployer[];
 }
 
 interface RefusedAccess {
@@ -31,16 +35,38 @@ interface RefusedAccess {
 
 const MAX_ENTRIES = 6;
 const MAX_LINES = 12;
-const RIGHTS_FIX = "keep one of the role's policies. To replace one, add the new policy and deploy first";
+const RIGHTS_FIX =
+    "keep one of the role's policies, and do not deny it everything. To replace a policy, add the new one and deploy first";
+
+export function formatVictims({ isTotal, replaced, removed, deployers }: Lockout): string {
+    return isTotal
+        ? "everybody"
+        : formatItems([...replaced, ...removed, ...deployers.map(({ name }) => name)]);
+}
+
+/** Builds the error for an update that cannot tell whether it locks somebody out. */
+export function undecidedError(
+    who: string,
+    { title, unknown = [] }: Pick<Gate, "title" | "unknown">,
+): PortcullisError {
+    return new PortcullisError({
+        code: "Lockout",
+        problem: `This change might lock ${who} out of ${title}: it depends on ${joinNames(unknown)}, whose resource this run has not deployed. Who gets in was not changed.`,
+        remedy: "If that resource has failed, fix it. Then run `pulumi up` with it among the targets, or without `--target`.",
+    });
+}
 
 export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAccess): PortcullisError {
     const entries = changes.flatMap(({ after }) => after);
     const problem = [
-        ...lockouts.flatMap(({ change, isTotal, replaced, removed }) => {
-            const who = isTotal ? "everybody" : formatItems([...replaced, ...removed]);
+        ...lockouts.flatMap((lockout) => {
+            const { change, isTotal, deployers } = lockout;
+            const who = formatVictims(lockout);
+            const reasons = isTotal ? [] : deployers.map(({ name, reason }) => `${name}: ${reason}`);
             return [
                 ...wrapText(`This change would lock out ${who}. Nothing was changed.`, LINE_WIDTH),
                 ...formatField("Where:", [toShortLine(change.gate.title)]),
+                ...formatField("Always protected:", reasons),
                 ...formatChanges(change),
             ];
         }),
@@ -58,11 +84,13 @@ export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAcc
               ]),
     ];
     const fixes = [
-        ...new Set(lockouts.map(({ change }) => chooseFix(change))),
+        ...new Set(lockouts.map(chooseFix)),
         ...unmatched.slice(0, MAX_ENTRIES).map((item) => suggestItem(item, entries)),
     ];
     const toUnprotect = [...new Set([...lockouts.flatMap(({ removed }) => removed), ...unmatched])];
-    const needsToken = lockouts.some(({ isTotal, replaced }) => isTotal || replaced.length > 0);
+    const needsToken = lockouts.some(
+        ({ isTotal, replaced, deployers }) => isTotal || replaced.length + deployers.length > 0,
+    );
     const overrides = [
         ...(toUnprotect.length === 0 ? [] : [`leave ${formatItems(toUnprotect)} out of \`protect\``]),
         ...(needsToken ? [`set \`allowLockout: "${token}"\``] : []),
@@ -76,11 +104,11 @@ export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAcc
 }
 
 /** A caller whose way in is lost, although they can still sign in, has lost all rights. */
-function chooseFix({ gate, lost, after }: GateChange): string {
+function chooseFix({ change: { gate, lost, after }, deployers, isTotal }: Lockout): string {
     const coverage = createCoverageCheck(after);
     return lost.length > 0 && lost.every(({ conditions }) => coverage(conditions) === "all")
         ? RIGHTS_FIX
-        : gate.fix;
+        : ((isTotal ? undefined : deployers[0]?.fix) ?? gate.fix);
 }
 
 /** Formats one line for each way in, with everyone who has it. */

@@ -2,12 +2,13 @@
 import { canonicalJson } from "../canonical-json";
 import type { PortcullisError } from "../errors";
 import { joinNames } from "../text/join-names";
-import { compareGates, countRegular, losesEverybody, type GateChange } from "./compare";
+import { compareGates, countRegular, listReduced, losesEverybody, type GateChange } from "./compare";
+import { findAffectedDeployers, type Deployer, type LastDeployer } from "./deployer";
 import { type Entry, listValidEntries, isFullyKnown, type Gate } from "./gate";
-import { lockoutError, type Lockout } from "./lockout-error";
+import { formatVictims, lockoutError, undecidedError, type Lockout } from "./lockout-error";
 import { keepsWholeWay, type GateEntries, checkProtection, type Protection } from "./protect";
-import { formatItems, formatGateChange, formatNames } from "./text";
-import { computeLockoutToken, confirmsLosses, digestGate, type PreviousAccess } from "./confirmation";
+import { formatItems, formatGateChange, formatNames, formatUnprotectedWarning } from "./text";
+import { computeLockoutToken, confirmsLosses } from "./confirmation";
 import { toCaller, toRule } from "./rights";
 import { isRange } from "../ranges";
 import { CONFIRMED_LOCKOUT } from "./table";
@@ -16,17 +17,20 @@ export interface AccessChange {
     /** The gates of the last finished deployment. Empty if there was none. */
     readonly deployed: readonly Gate[];
     readonly planned: readonly Gate[];
-    /** Who got in before the last change. Default: not known. */
-    readonly previous?: PreviousAccess | undefined;
     /** Who may get in besides `deployed`, after a deployment that did not finish. They never count as survivors. */
     readonly unsettled?: readonly Gate[];
     /** The known items of the `protect` argument. */
     readonly protect: readonly string[];
     /** The items of the last deployment. One that leaves the list and loses access at once gets a warning. */
     readonly lastProtect?: readonly string[];
+    /** How Pulumi itself gets in. That way is protected, and so is the one of the last finished update. */
+    readonly deployer?: Deployer | undefined;
+    readonly lastDeployer?: LastDeployer | undefined;
+    /** Whether an update is running, in which a value that is unknown now stays so. Default: false. */
+    readonly isUpdate?: boolean;
     /** Whether an earlier review of the same change, before all rights were known, was confirmed. Default: false. */
     readonly wasConfirmed?: boolean;
-    /** The items of `protect` that are secret, and must not be printed. */
+    /** The items of `protect` and `lastProtect` that are secret, and must not be printed. */
     readonly secretItems?: readonly string[];
     /** How many finished deployments have changed the secret entries. Default: 0. */
     readonly secretRevision?: number | undefined;
@@ -41,7 +45,7 @@ export interface AccessReview {
     readonly warnings: readonly string[];
     /** The error that must fail the run, if the change is a lock-out. */
     readonly refusal: PortcullisError | undefined;
-    /** Whether a lock-out passes, by `allowLockout` or as a return. Other checks may then pass it too. */
+    /** Whether a lock-out passes by `allowLockout`. Other checks may then pass it too. */
     readonly isConfirmed: boolean;
 }
 
@@ -55,11 +59,13 @@ export function reviewAccess(change: AccessChange): AccessReview {
         )
         .map((item) => hideItem(item, change));
     const lockouts = verdicts.flatMap(({ refused }) => refused ?? []);
+    const undecided =
+        change.isUpdate === true ? verdicts.find((verdict) => verdict.undecided)?.undecided : undefined;
     const toConfirm = verdicts.filter(({ needsToken }) => needsToken).map((verdict) => verdict.change);
     const isTokenUnused =
         allowLockout !== undefined &&
         planned.every(isFullyKnown) &&
-        !verdicts.some(({ excuse }) => excuse === "token");
+        !verdicts.some(({ isConfirmed }) => isConfirmed);
     return {
         tables: changes.flatMap((gateChange) => {
             const uncertain = unsettled.find(({ id }) => id === gateChange.gate.id);
@@ -71,14 +77,14 @@ export function reviewAccess(change: AccessChange): AccessReview {
         ],
         refusal:
             lockouts.length + unmatched.length === 0
-                ? undefined
+                ? undecided && undecidedError(formatVictims(undecided), undecided.change.gate)
                 : lockoutError({
                       lockouts,
                       unmatched,
                       changes,
                       token: computeLockoutToken(toConfirm, secretRevision),
                   }),
-        isConfirmed: verdicts.some(({ excuse }) => excuse !== undefined),
+        isConfirmed: verdicts.some(({ isConfirmed }) => isConfirmed),
     };
 }
 
@@ -90,10 +96,11 @@ interface Verdict {
     readonly change: GateChange;
     /** The items of `protect` that the gate admits, before or after the change. */
     readonly related: readonly string[];
-    /** Why a lock-out passes. */
-    readonly excuse: "token" | "return" | undefined;
+    readonly isConfirmed: boolean;
     readonly needsToken: boolean;
     readonly refused: Lockout | undefined;
+    /** A lock-out that an unknown value may still avert. */
+    readonly undecided: Lockout | undefined;
     readonly warnings: readonly string[];
 }
 
@@ -108,44 +115,48 @@ function decideGate(change: GateChange, request: AccessChange): Verdict {
     const results = new Map(request.protect.map((item) => [item, checkProtection(item, entries)]));
     const listItems = (wanted: Protection): readonly string[] =>
         [...results].filter(([, result]) => result === wanted).map(([item]) => hideItem(item, request));
+    const affected = request.deployer
+        ? findAffectedDeployers(change, request.deployer, request.lastDeployer)
+        : [];
     const found = {
         change,
+        deployers: affected.filter(({ isLockedOut }) => isLockedOut),
         isTotal: losesEverybody(change),
         replaced: listItems("replaced"),
         removed: listItems("removed"),
     };
-    const isConfirmable = found.isTotal || found.replaced.length > 0;
-    const excuse = isConfirmable ? findExcuse(change, request) : undefined;
-    // Nothing excuses an item of `protect` that is not admitted at all: the next run would refuse it.
-    const lockout = excuse === undefined ? found : { ...found, isTotal: false, replaced: [] };
-    const isLockout = lockout.isTotal || lockout.replaced.length + lockout.removed.length > 0;
+    const isConfirmable = found.isTotal || found.replaced.length + found.deployers.length > 0;
+    const { allowLockout, secretRevision = 0, wasConfirmed = false } = request;
+    const isConfirmed =
+        isConfirmable && (wasConfirmed || confirmsLosses(allowLockout, change, secretRevision));
+    // Nothing confirms the loss of an item of `protect` that is not admitted at all: the next run would refuse it.
+    const lockout = isConfirmed ? { ...found, isTotal: false, replaced: [], deployers: [] } : found;
+    const isLockout = (isConfirmable && !isConfirmed) || found.removed.length > 0;
     const kept = request.protect.filter((item) => results.get(item) === "kept");
+    const unprotected = (request.lastProtect ?? [])
+        .filter((item) => !request.protect.includes(item) && keepsWholeWay(item, entries) === false)
+        .map((item) => hideItem(item, request));
+    const narrowing = formatNarrowingWarning(change, entries, kept, request);
+    const reduced = narrowing.length > 0 ? [] : affected.filter(({ isLockedOut }) => !isLockedOut);
     return {
         change,
         related: request.protect.filter((item) => results.get(item) !== "unrelated"),
-        excuse,
-        needsToken: isConfirmable && isFullyKnown(gate) && excuse !== "return",
+        isConfirmed,
+        needsToken: isConfirmable && isFullyKnown(gate),
         refused: isLockout && isFullyKnown(gate) ? lockout : undefined,
+        undecided: isLockout && !isFullyKnown(gate) ? lockout : undefined,
         warnings: [
-            ...(excuse === undefined ? [] : [formatExcuse(excuse, found)]),
+            ...(isConfirmed ? [formatConfirmation(found)] : []),
             ...(isLockout && !isFullyKnown(gate) ? [formatUndecidedWarning(lockout)] : []),
-            ...formatNarrowingWarning(change, entries, kept, request),
+            ...narrowing,
+            ...reduced.map(
+                ({ name, reason }) =>
+                    `This change closes or narrows a way into ${gate.title} for ${name}. Make sure that what remains is enough to deploy: ${reason}.`,
+            ),
             ...formatNoRightsWarning(change),
-            ...formatUnprotectedWarning(gate, entries, request),
+            ...formatUnprotectedWarning(unprotected, gate.title),
         ],
     };
-}
-
-function findExcuse(
-    change: GateChange,
-    { allowLockout, previous, secretRevision = 0, wasConfirmed = false }: AccessChange,
-): Verdict["excuse"] {
-    const { gate, after } = change;
-    if (confirmsLosses(allowLockout, change, secretRevision)) return "token";
-    // A credential that has expired since then is no way back in.
-    const isValid = after.length === gate.entries.length;
-    if (isValid && previous?.[gate.id] === digestGate(gate)) return "return";
-    return wasConfirmed ? "token" : undefined;
 }
 
 function hideItem(item: string, { secretItems = [] }: AccessChange): string {
@@ -170,16 +181,15 @@ export function changesSecretEntries({
     return before !== "" && before !== describeSecrets(planned);
 }
 
-function formatExcuse(excuse: "token" | "return", { change: { gate }, isTotal, replaced }: Lockout): string {
-    const who = isTotal ? "everybody" : formatItems(replaced);
-    const effect = `today's ways into ${gate.title} close for ${who}`;
-    return excuse === "token"
-        ? `${CONFIRMED_LOCKOUT}: ${effect}. Remove \`allowLockout\` after this deployment.`
-        : `This change returns to the previous deployment, so it needs no confirmation: ${effect}.`;
+function formatConfirmation(lockout: Lockout): string {
+    const { gate } = lockout.change;
+    const who = formatVictims({ ...lockout, removed: [] });
+    return `${CONFIRMED_LOCKOUT}: today's ways into ${gate.title} close for ${who}. Remove \`allowLockout\` after this deployment.`;
 }
 
-function formatUndecidedWarning({ change: { gate }, isTotal, replaced, removed }: Lockout): string {
-    const who = isTotal ? "everybody" : joinNames([...replaced, ...removed]);
+function formatUndecidedWarning(lockout: Lockout): string {
+    const { gate } = lockout.change;
+    const who = formatVictims(lockout);
     return `This change might lock ${who} out of ${gate.title}: it depends on ${joinNames(gate.unknown ?? [])}, which the preview does not know. \`pulumi up\` checks it before it changes who gets in, and refuses a lock-out.`;
 }
 
@@ -205,12 +215,6 @@ function formatNarrowingWarning(
     return keepsWholeEntry || countRegular(reduced) === 0 ? [] : [format(formatNames(reduced))];
 }
 
-function listReduced({ narrowed, rights }: GateChange): readonly Entry[] {
-    return [
-        ...new Set([...narrowed, ...rights.filter(({ lost }) => lost.length > 0).map(({ entry }) => entry)]),
-    ];
-}
-
 /** A role without a policy is a way in only if something else attaches one, which no check can know. */
 function formatNoRightsWarning(change: GateChange): readonly string[] {
     const affected = new Set([...change.lost, ...listReduced(change)]);
@@ -219,20 +223,5 @@ function formatNoRightsWarning(change: GateChange): readonly string[] {
     if (whole.length === 0 || whole.some(hasRights) || ![...affected].some(hasRights)) return [];
     return [
         `The only ways into ${change.gate.title} that stay whole have no policy that allows anything: ${formatNames(whole)}. Unless policies are attached elsewhere, this change may lock everybody out.`,
-    ];
-}
-
-/** A search and replace changes `protect` along with what it names, so that alone is no sign of intent. */
-function formatUnprotectedWarning(
-    { title }: Gate,
-    entries: GateEntries,
-    { protect, lastProtect = [] }: AccessChange,
-): readonly string[] {
-    const items = lastProtect.filter(
-        (item) => !protect.includes(item) && keepsWholeWay(item, entries) === false,
-    );
-    if (items.length === 0) return [];
-    return [
-        `This change takes ${formatItems(items)} out of \`protect\`, and also closes or narrows their ways into ${title}.`,
     ];
 }

@@ -43,10 +43,7 @@ export function compareRights(entry: Entry, after: readonly Entry[]): RightsChan
         .sort((a, b) => readEnd(b) - readEnd(a));
     if (next === undefined) return undefined;
     const lost = [
-        ...(next.hasAllRights === true
-            ? []
-            : subtract(entry.rights, next.rights).filter((right) => !isImplied(right, next.rights))),
-        ...subtract(next.limits, entry.limits).map((limit) => `limited by ${limit}`),
+        ...listLostRights(entry, next),
         ...(readEnd(next) < readEnd(entry) ? [`after ${String(next.notAfter)}`] : []),
     ];
     const gained = [
@@ -56,6 +53,16 @@ export function compareRights(entry: Entry, after: readonly Entry[]): RightsChan
     ];
     if (lost.length + gained.length === 0) return undefined;
     return { entry: next.isSecret === true ? { ...entry, isSecret: true } : entry, lost, gained };
+}
+
+/** Lists the rights that `next` lacks, and the limits that only it has. */
+export function listLostRights(entry: Entry, next: Entry): readonly string[] {
+    return [
+        ...(next.hasAllRights === true
+            ? []
+            : subtract(entry.rights, next.rights).filter((right) => !isImplied(right, next.rights))),
+        ...subtract(next.limits, entry.limits).map((limit) => `limited by ${limit}`),
+    ];
 }
 
 function subtract(items: readonly string[] = [], others: readonly string[] = []): readonly string[] {

@@ -132,7 +132,9 @@ function describeEntry(
         ...words,
         ...values,
         ...(hasSameRights ? [] : describeRights(entry)),
-        ...(isStripped ? ["and is left without any policy"] : []),
+        ...(isStripped
+            ? [counterpart.limits === undefined ? "and is left without any policy" : "and is allowed nothing"]
+            : []),
     ];
 }
 

@@ -57,6 +57,14 @@ export function formatItems(items: readonly string[]): string {
     return joinNamesTruncated([...new Set(items.map(toShortLine))], MAX_NAMES);
 }
 
+/** A search and replace changes `protect` along with what it names, so that alone is no sign of intent. */
+export function formatUnprotectedWarning(items: readonly string[], title: string): readonly string[] {
+    if (items.length === 0) return [];
+    return [
+        `This change takes ${formatItems(items)} out of \`protect\`, and also closes or narrows their ways into ${title}.`,
+    ];
+}
+
 /** A provider prints only plain lines. `portcullis comment` recognises warnings by this prefix. */
 export function markWarnings(warnings: readonly string[]): readonly string[] {
     return warnings.map((text) => `warning: ${text}`);

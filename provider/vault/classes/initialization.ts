@@ -147,7 +147,8 @@ export interface VaultInitializationArgs {
     adopt?: pulumi.Input<boolean>;
     /**
      * Who must keep access through every change: names of `administrators`, common names of their certificates, or
-     * "nodes". The administrator `<name>-next` counts as `<name>`, so that a certificate can be renewed. Default: none.
+     * "nodes". The administrator `<name>-next` counts as `<name>`, so that a certificate can be renewed. The
+     * administrator who deploys is always protected. Default: no others.
      */
     protect?: pulumi.Input<pulumi.Input<string>[]>;
     /**

@@ -1,16 +1,24 @@
 /** Compares who can sign in to a cluster with the last finished deployment, and refuses a lock-out (docs/adr/0043). */
+import { z } from "zod";
 import { isSameJson } from "../../engine/changes";
+import { SECRET_INPUTS } from "../../engine/engine-names";
 import { hasUnknown, isKnown } from "../../engine/inputs";
 import type { Context, PlannedInputs } from "../../engine/resource";
 import { hideSecretInputs } from "../../engine/secret-gates";
 import { isSecretInput } from "../../engine/secret-inputs";
 import { compareGates, losesEverybody } from "../../shared/access/compare";
+import { rememberDeployer } from "../../shared/access/deployer";
 import { readCondition, type Gate } from "../../shared/access/gate";
-import { reviewAccess, UNKNOWN_ITEM_WARNING, type AccessReview } from "../../shared/access/review";
+import {
+    reviewAccess,
+    UNKNOWN_ITEM_WARNING,
+    type AccessChange,
+    type AccessReview,
+} from "../../shared/access/review";
 import { markWarnings } from "../../shared/access/text";
 import { PortcullisError } from "../../shared/errors";
 import { RECOVERY_TOKEN_VARIABLE, type VaultAccess } from "../client/connect";
-import { ADMINISTRATORS_GATE, describeInitializationAccess } from "./access";
+import { ADMINISTRATORS_GATE, describeDeployer, describeInitializationAccess } from "./access";
 import {
     findRemoved,
     formatHandover,
@@ -21,14 +29,10 @@ import {
 } from "./administrators";
 import type { VaultInitializationInputs } from "./inputs";
 import type { VaultInitializationState } from "./state";
-import { advancePrevious } from "../../shared/access/confirmation";
 
 type Planned = PlannedInputs<VaultInitializationInputs>;
 
-interface Gates {
-    readonly deployed: readonly Gate[];
-    readonly planned: readonly Gate[];
-}
+type Gates = Pick<AccessChange, "deployed" | "planned" | "deployer">;
 
 /** Reviews the first deployment, in which only `protect` can cause a refusal. */
 export function reviewFirstAccess(inputs: Planned, now: Date): AccessReview {
@@ -40,7 +44,7 @@ export function reviewFirstAccess(inputs: Planned, now: Date): AccessReview {
  * @throws PortcullisError `Lockout`
  */
 export function verifyAccess(
-    state: VaultInitializationState,
+    stored: VaultInitializationState,
     inputs: Planned,
     context: Context<VaultAccess>,
 ): void {
@@ -48,7 +52,9 @@ export function verifyAccess(
     if (!context.declared.hasProgram) return;
     const now = context.now();
     const { identity, recoveryToken } = loadCredentials(context);
-    const gates = describeGates(state, inputs);
+    const state = { ...stored, ...findLastProtect(inputs, context) };
+    const deployer = describeDeployer(state.administrators, identity?.certificatePem, now);
+    const gates = { ...describeGates(state, inputs), deployer };
     let review = reviewGates(gates, state, inputs, now);
     const notes: string[] = [];
     if (review.refusal !== undefined && recoveryToken !== undefined) {
@@ -66,6 +72,28 @@ export function verifyAccess(
         context.log?.(text);
 }
 
+/** A change of `protect` alone causes no update, so the last inputs are newer than the state. */
+function findLastProtect(inputs: Planned, { declared }: Context<VaultAccess>): { protect?: string[] } {
+    const own = declared
+        .list("vault:VaultInitialization")
+        .find((declaration) => Reflect.get(declaration.inputs, "address") === inputs.address);
+    return (
+        z
+            .object({ protect: z.array(z.string()).default([]), [SECRET_INPUTS]: z.unknown().optional() })
+            .safeParse(own?.last).data ?? {}
+    );
+}
+
+/** Returns what an update adds to the state, so that a preview without a certificate knows who deploys. */
+export function rememberAdministrator(
+    state: VaultInitializationState | undefined,
+    inputs: VaultInitializationInputs,
+    { client, now }: Context<VaultAccess>,
+): Pick<VaultInitializationState, "lastDeployer"> {
+    const deployer = describeDeployer(inputs.administrators, client.identity?.certificatePem, now());
+    return { lastDeployer: rememberDeployer(describeGates(state, inputs), deployer, state?.lastDeployer) };
+}
+
 /** Returns whether `allowLockout` confirms that none of today's administrators keeps access. */
 export function isHandoverConfirmed(state: VaultInitializationState, inputs: Planned, now: Date): boolean {
     const gates = describeGates(state, inputs);
@@ -78,16 +106,6 @@ export function isHandoverConfirmed(state: VaultInitializationState, inputs: Pla
             (change) => change.gate.id === ADMINISTRATORS_GATE && losesEverybody(change),
         )
     );
-}
-
-/** Returns what an update adds to the state, so that it can be undone without a confirmation. */
-export function rememberAccess(
-    state: VaultInitializationState,
-    inputs: Planned,
-): Pick<VaultInitializationState, "previousAccess"> {
-    const { deployed, planned } = describeGates(state, inputs);
-    const previousAccess = advancePrevious(deployed, planned, state.previousAccess);
-    return Object.keys(previousAccess).length === 0 ? {} : { previousAccess };
 }
 
 function describeGates(state: VaultInitializationState | undefined, inputs: Planned): Gates {
@@ -111,7 +129,8 @@ function reviewGates(
     const items: readonly unknown[] = Array.isArray(protect) ? protect : [];
     const change = {
         ...gates,
-        previous: state?.previousAccess,
+        lastDeployer: state?.lastDeployer,
+        lastProtect: hasUnknown(protect) ? [] : (state?.protect ?? []),
         protect: items
             .filter((item) => typeof item === "string")
             .filter((item) => !staysExpired(item, gates, now)),

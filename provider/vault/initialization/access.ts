@@ -4,14 +4,18 @@
  */
 import { createHash } from "node:crypto";
 import { z } from "zod";
+import { tryReadBundle } from "../../pki/x509/file-formats";
 import { parseBundle, isIssuedBy } from "../../pki/x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
+import { digestValue } from "../../shared/access/confirmation";
+import type { Deployer } from "../../shared/access/deployer";
 import type { Access, Entry, Expiry, Gate } from "../../shared/access/gate";
 import {
     administratorSchema,
     findSignInProblem,
     formatHandover,
     getPartnerName,
+    matchAdministrator,
     NEXT_SUFFIX,
     parseCredential,
     type Administrator,
@@ -100,6 +104,24 @@ function listEntries(
     };
     const how = `with the certificate ${fingerprint.slice(0, 8)}, until ${shared.notAfter.slice(0, 10)}`;
     return [{ ...shared, who: name, isNamedAfterGroup: true, how, conditions }];
+}
+
+/** @param chainPem the client certificate with which Pulumi signs in, if it has one */
+export function describeDeployer(
+    administrators: readonly Administrator[],
+    chainPem: string | undefined,
+    now: Date,
+): Deployer {
+    const identify = ({ conditions: { certificate, authority, subject } }: Entry): string | undefined =>
+        subject && digestValue([certificate ?? authority, subject]);
+    const deployer = { identify, source: "its client certificate", current: undefined };
+    const match = matchAdministrator(administrators, chainPem ?? "", now);
+    if ("refusal" in match) return deployer;
+    const [commonName] = parseCertificate(tryReadBundle(chainPem ?? "")[0] ?? "").commonNames;
+    const own = listEntries(match, []).find(
+        ({ who }) => match.commonNames === undefined || who === commonName,
+    );
+    return { ...deployer, current: own && identify(own) };
 }
 
 function listUnchecked(

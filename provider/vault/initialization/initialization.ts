@@ -5,7 +5,7 @@ import { checkInputs, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type ResourceType } from "../../engine/resource";
 import { isSecretInput, keepSecretFlags } from "../../engine/secret-inputs";
 import { markWarnings } from "../../shared/access/text";
-import { rememberAccess, isHandoverConfirmed, reviewFirstAccess, verifyAccess } from "./access-review";
+import { isHandoverConfirmed, rememberAdministrator, reviewFirstAccess, verifyAccess } from "./access-review";
 import { matchAdministrator, buildExpiryWarning, type Administrator } from "./administrators";
 import type { VaultServer } from "../client/client";
 import { assertSameCluster, assertNoEarlierInitialisation, verifyCluster } from "../client/cluster-identity";
@@ -132,7 +132,8 @@ export const vaultInitialization: ResourceType<
                       warn: log,
                   });
             await waitForRouting(server, inputs, { log });
-            return { id, state: isEmpty ? state : await refreshShares(state, context, { isTakeover: true }) };
+            const created = isEmpty ? state : await refreshShares(state, context, { isTakeover: true });
+            return { id, state: { ...created, ...rememberAdministrator(undefined, inputs, context) } };
         } finally {
             server.close();
         }
@@ -159,10 +160,13 @@ export const vaultInitialization: ResourceType<
 
     async update(id, state, inputs, context) {
         await assertSharesCanChange(state, inputs, context.now());
-        const configured = await updateConfiguration(id, state, inputs, context);
+        const configured = {
+            ...(await updateConfiguration(id, state, inputs, context)),
+            ...rememberAdministrator(state, inputs, context),
+        };
         if (state.unfinished !== undefined) return configured;
         // The shares come last, so that nothing about them can delay the removal of an administrator.
-        const updated = { ...carryShares(state, configured), ...rememberAccess(state, inputs) };
+        const updated = carryShares(state, configured);
         if (!needsShareUpdate(state, inputs)) return updated;
         if (findCurrentAdmin(inputs, context.client, context.now()))
             return advanceShares(id, updated, context);

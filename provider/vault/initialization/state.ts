@@ -1,9 +1,9 @@
 /** Defines the Pulumi state of the VaultInitialization resource. */
+import type { LastDeployer } from "../../shared/access/deployer";
 import type { Condition } from "../client/condition";
 import type { SharesState } from "../shares/model";
 import type { VaultInitializationInputs } from "./inputs";
 import type { ShareDelivery } from "./record";
-import type { PreviousAccess } from "../../shared/access/confirmation";
 
 export interface VaultInitializationState extends VaultInitializationInputs, ShareDelivery, SharesState {
     /** The name that the cluster reports. Absent while the initialisation is unfinished. */
@@ -14,8 +14,8 @@ export interface VaultInitializationState extends VaultInitializationInputs, Sha
     readonly condition: Condition;
     /** The names of the settings whose values in Vault differed from the program's at the last refresh. */
     readonly drifted: readonly string[];
-    /** Digests of who could sign in before the last change of that, by which a return is recognised. */
-    readonly previousAccess?: PreviousAccess | undefined;
+    /** The administrator who ran the last update of this resource, as a digest. */
+    readonly lastDeployer?: LastDeployer | undefined;
     /**
      * Present only between `sys/init` and the end of the initialisation, and stored encrypted. If a run stops in
      * between, the next run needs the root token to continue. Without the token, the cluster would have to be

@@ -11,7 +11,7 @@ import { FederatedCredentials, type FederatedCredentialsArgs } from "../../../sd
 import type { EngineStack, RunResult } from "../../../tools/pulumi/engine";
 import { awsStacks } from "../../support/aws/aws-stacks";
 import { makeSamlProvider } from "../../support/aws/sign-in/saml-responses";
-import { OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
 import { failureOf } from "../../support/shared/secrets";
 
 const MAIN = "https://sso.example.org/realms/main";
@@ -85,6 +85,26 @@ describe("lock-outs of FederatedCredentials", function () {
         assert.equal(printed.slice(printed.indexOf("Diagnostics:")).match(/To fix it:/g)?.length, 1, printed);
         assert.match(printed, /lock out everybody/);
         assert.doesNotMatch(await readState(), /realms\/test/);
+    });
+
+    it("deletes no target after a refusal, even with `--continue-on-error`", async () => {
+        const change = run({ saml: { metadata: otherRealm }, roles: { admin: {} } });
+        const options = { ...change, target: ["**::sso-reader"], continueOnError: true };
+        assert.match((await failureOf(stack.up(options))).message, /lock out everybody/);
+        assert.match(await readState(), /::sso-reader"/);
+    });
+
+    it("runs a program with another role in a refresh, and in an update of another target", async () => {
+        const guard = { breakGlass: ["arn:aws:iam::*:role/rescue"], targets: { all: "111111111111" } };
+        const { program } = run({ saml: { metadata: oldKey }, roles: { admin: {}, viewer: {} }, guard });
+        let current = run({ saml: { metadata: oldKey } }).program;
+        const other = await open(() => current());
+        await other.up({ outputs: false });
+        current = program;
+        await other.refresh({ runProgram: true });
+        await other.up({ target: ["**::sso-admin"], outputs: false });
+        assert.match(JSON.stringify(await other.exportState()), /^(?!.*::sso-viewer").*::sso-reader"/);
+        assert.deepEqual(changesOf(await other.up({ outputs: false })), { create: 3, update: 1, delete: 1 });
     });
 
     it("does not count a key that only a targeted update added", async () => {

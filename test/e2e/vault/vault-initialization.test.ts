@@ -224,8 +224,8 @@ describe("VaultInitialization on the real engine", function () {
             const handover = toldBy(await stack.up(only("bob", { allowLockout })));
             await signedIn(gate.target, scene.authority, scene.bob, "administrator-hidden-bob");
             // This program has no secret any more, but the name that it removes is one.
-            const back = toldBy(await stack.preview(declare(["alice"])));
-            assert.match(back, /- \[secret\].*returns to the previous deployment/s);
+            const back = toldBy(await failureOf(stack.preview(declare(["alice"]))));
+            assert.match(back, /lock out everybody.*- \[secret\]/s);
             assert.ok(!back.includes(allowLockout));
             for (const text of [first, refusal, handover, back]) assert.doesNotMatch(text, /hidden-/);
         });

@@ -110,8 +110,7 @@ describe.each([
         expect([confirmed.refusal, confirmed.errors]).toEqual([undefined, []]);
         expect(confirmed.printed).toContain("A lock-out is confirmed");
         const undone = await deploy(confirmed.state, before);
-        expect([undone.refusal, undone.errors]).toEqual([undefined, []]);
-        expect(undone.printed).toContain("returns to the previous deployment");
+        expect(undone.printed).toMatch(/^This change would lock out everybody/);
     });
 
     test.each<[string, Program, Program]>([

@@ -14,7 +14,7 @@ const reader = { managedPolicies: { read: READ, bills: BILLING } };
 const [DEV, PROD] = ["111111111111", "222222222222"];
 
 type Change = Partial<FederatedCredentialsArgs>;
-const withTargets = (targets: Record<string, string>): Change => ({
+const withTargets = (targets: Record<string, pulumi.Input<string>>): Change => ({
     guard: { breakGlass: ["arn:aws:iam::*:role/break-glass"], targets },
 });
 const withPolicies = (managedPolicies: Record<string, pulumi.Input<string>>): Change => ({
@@ -40,11 +40,6 @@ beforeAll(async () => {
 });
 
 test.each<[string, Change, string]>([
-    [
-        "exchanged labels of policies",
-        withPolicies({ read: BILLING, bills: READ }),
-        "a label that is not in use",
-    ],
     ["exchanged labels of targets", withTargets({ dev: PROD, prod: DEV }), "a label that is not in use"],
     [
         "a renamed role in `protect`",
@@ -69,8 +64,8 @@ test("refuses a name that IAM would not take for the provider", () =>
 
 test("shows no secret value in the refusal of exchanged labels", () =>
     deployed.expectRefusal(() => {
-        declare(withPolicies({ read: BILLING, bills: pulumi.secret(READ) }))();
-    }, /^(?!.*ReadOnlyAccess).*not in use/s));
+        declare(withTargets({ dev: PROD, prod: pulumi.secret(DEV) }))();
+    }, /^(?!.*111111111111).*not in use/s));
 
 test("refuses to drop one of two labels of a policy, which would detach it", async () => {
     const twice = await deployWatched(declare(withPolicies({ read: READ, again: READ })));
@@ -87,6 +82,11 @@ test("keeps the attachments whose labels are renamed", async () => {
         ...withTargets({ test: DEV, prod: PROD }),
     };
     expect(await stack.update(declare(renamed))).toEqual([]);
+});
+
+test("keeps the attachments whose labels are exchanged", async () => {
+    const stack = await deployWatched(declare());
+    expect(await stack.update(declare(withPolicies({ read: BILLING, bills: READ })))).toEqual([]);
 });
 
 test("keeps a role and its policies under its former name", async () => {
@@ -115,21 +115,23 @@ test("refuses a new provider name that follows from a renamed parent", async () 
     await (await deployWatched(declareIn("old"))).expectRefusal(declareIn("new"), 'Set it to "old-sso"');
 });
 
-test("holds every role and attachment with its protected anchor, so that `destroy` deletes none", async () => {
+test("holds every role and attachment with something protected, so that `destroy` deletes none", async () => {
     const children: pulumi.ResourceTransformationArgs[] = [];
     await deployWatched(() => {
         pulumi.runtime.registerStackTransformation((child) => void children.push(child));
         declare()();
     });
-    const anchor = children.find(({ name }) => name === "sso-anchor")?.opts;
-    const held: unknown[] = [anchor?.dependsOn].flat();
-    expect(anchor?.protect).toBe(true);
+    const holders = children.filter(({ name }) => ["sso-anchor", "sso-access"].includes(name));
+    const dependencies = holders.flatMap(({ opts }) => [opts.dependsOn].flat());
+    const held: unknown[] = (await Promise.all(dependencies.map(async (item) => item))).flat();
+    expect(holders.map(({ opts }) => opts.protect)).toEqual([true, true]);
     expect(children.filter(({ resource }) => held.includes(resource)).map(({ name }) => name)).toEqual([
+        "sso-provider",
         "sso-admin",
         "sso-reader",
-        "sso-reader-read",
-        "sso-reader-bills",
         "sso-guard-dev",
         "sso-guard-prod",
+        "sso-reader-read",
+        "sso-reader-bills",
     ]);
 });

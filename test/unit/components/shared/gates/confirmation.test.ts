@@ -1,4 +1,4 @@
-/** What `allowLockout` confirms, and the return to the previous deployment. */
+/** What `allowLockout` confirms. */
 import { expect, test } from "@jest/globals";
 import { deploy } from "../../../../../sdk/testing";
 import {
@@ -19,7 +19,7 @@ useGates();
 const warned = (text: string) => ({ verdict: "warned", text: expect.stringContaining(text) });
 
 test.each(KINDS.filter((kind) => kind !== "AccountMfa"))(
-    "%s warns of a confirmed lock-out, and lets it be undone",
+    "%s warns of a confirmed lock-out, and wants a confirmation to undo it",
     async (kind) => {
         const [original, replaced] = [declare(kind), declare(kind, REPLACEMENTS[kind])];
         const stack = await deploy(original);
@@ -31,8 +31,8 @@ test.each(KINDS.filter((kind) => kind !== "AccountMfa"))(
         expect(await tryChange(stack, confirmed)).toEqual(warned("A lock-out is confirmed"));
         await stack.update(confirmed);
         await stack.update(replaced);
-        expect(await tryChange(stack, original)).toEqual(warned("returns to the previous deployment"));
-        await stack.update(original);
+        const undoToken = findToken(await tryChange(stack, original));
+        await stack.update(declare(kind, { allowLockout: undoToken }));
         expect((await tryChange(stack, replaced)).verdict).toBe("refused");
     },
     60_000,

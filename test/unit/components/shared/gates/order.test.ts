@@ -1,7 +1,8 @@
 /** What waits for what in a gate's run, and what a run leaves that fails. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { expect, jest, test } from "@jest/globals";
+import { describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
+import type { RegisterResourceResponse } from "@pulumi/pulumi/proto/resource_pb";
 import { GateComponent } from "../../../../../components/shared/access/gate-component";
 import { readText } from "../../../../../components/shared/access/unchecked-arguments";
 import { startProgram } from "../../../../../sdk/testing/program";
@@ -10,9 +11,11 @@ import { Run } from "../../../../../sdk/testing/run";
 import { withLocalStorage } from "../../../../../sdk/testing/sdk-internals";
 import { EMPTY_STATE, type StackState } from "../../../../../sdk/testing/state";
 import { useQuietConsole } from "../../vault/scripted-providers";
+import { ADMIN, declare as declareGate, READER, withDeployRole, type Kind } from "./programs";
 
 useQuietConsole();
 
+const ALLOW = { Statement: [{ Effect: "Allow", Action: "s3:*", Resource: "*" }] };
 const GRANT = "aws:iam/rolePolicy:RolePolicy";
 class Child extends pulumi.CustomResource {}
 
@@ -61,6 +64,11 @@ class Example extends GateComponent {
         this.registerOutputs({ done: true });
     }
 }
+
+type Method = (
+    request: { getName(): string; getArgs(): { toJavaScript(): unknown } },
+    reply: (error: Error | null, response?: RegisterResourceResponse) => void,
+) => void;
 
 interface Options {
     readonly before?: StackState;
@@ -139,6 +147,116 @@ test.each([GRANT, "aws:iam/role:Role", "aws:lambda/invocation:Invocation"])(
         expect(JSON.stringify(find("example-attempt")?.outputs)).toMatch(/^(?!.*eve).*ada/);
     },
 );
+
+describe("a record that comes back without an id", () => {
+    /** @param isKnown whether the engine has taken a step for the record, as it does if `--target` leaves it out */
+    async function skipRecord(before: Args, after: Args, isKnown = false): Promise<string> {
+        const program = () => {
+            const monitor = pulumi.runtime.getMonitor() as unknown as Record<string, Method>;
+            const { registerResource, invoke } = monitor;
+            monitor.registerResource = (request, reply) => {
+                registerResource?.(request, (error, response) => {
+                    reply(error, request.getName() === "example-access" ? response?.setId("") : response);
+                });
+            };
+            monitor.invoke = (request, reply) => {
+                const isRecord = JSON.stringify(request.getArgs().toJavaScript()).includes(
+                    "::example-access",
+                );
+                if (isRecord && !isKnown) reply(new Error("unknown resource"));
+                else invoke?.(request, reply);
+            };
+            return new Example(after);
+        };
+        return (await run(program, await deployFirst(before))).error;
+    }
+    const stopped = expect.stringContaining("stops before it deletes the old ways in");
+
+    test("stops a run that would delete a grant", async () => {
+        expect(await skipRecord({ late: Promise.resolve("old") }, {})).toEqual(stopped);
+    });
+
+    test("stops a run that replaces a caller", async () => {
+        const { error } = await run(() => new Example({ who: "eve" }), await deployFirst());
+        const allowLockout = /allowLockout: "(.+?)"/.exec(error)?.[1];
+        expect(await skipRecord({}, { who: "eve", allowLockout })).toEqual(stopped);
+    });
+
+    test("lets a run go on that only adds, or that has only left the record out", async () => {
+        expect(await skipRecord({}, { late: Promise.resolve("new") })).toBe("");
+        expect(await skipRecord({ late: Promise.resolve("old") }, {}, true)).toBe("");
+    });
+});
+
+test("an update refuses a verdict that depends on an unknown value, and no other", async () => {
+    const [first, unknown] = [await deployFirst(), pulumi.output(pulumi.unknown) as pulumi.Output<string>];
+    const refused = await run(() => new Example({ who: unknown }), first);
+    expect(refused.error).toMatch(/might lock everybody out of it: it depends on who/);
+    expect(refused.find("example-grant")).toBeUndefined();
+    const { error } = await run(() => new Example({ who: "eve" }), first);
+    const allowLockout = /allowLockout: "(.+?)"/.exec(error)?.[1];
+    const confirmed = { who: "eve", allowLockout, protect: [unknown] };
+    expect((await run(() => new Example(confirmed), first)).error).toContain("an item of `protect`");
+    expect((await run(() => new Example({ protect: [unknown] }), first)).error).not.toContain("might lock");
+});
+
+test.each<[Kind, object, object, string, string[]]>([
+    [
+        "FederatedCredentials",
+        withDeployRole({ inlinePolicies: { a: ALLOW } }),
+        withDeployRole({
+            inlinePolicies: { a: ALLOW, b: ALLOW },
+            managedPolicies: { ...ADMIN.managedPolicies, ...READER.managedPolicies },
+        }),
+        "gate-deploy-a-policy",
+        ["gate-deploy-b-policy", "gate-deploy-read"],
+    ],
+    [
+        "SshKeyRotation",
+        {},
+        { readers: { master: "other", next: "cluster-master" }, protect: [] },
+        "gate-reader-master",
+        ["gate-reader-next"],
+    ],
+    [
+        "SshCertificates",
+        {},
+        { callers: { oncall: "other", next: "oncall" }, protect: [] },
+        "gate-caller-oncall",
+        ["gate-caller-next"],
+    ],
+])("a deployed grant of %s waits for the new ones, once", async (kind, first, next, grant, added) => {
+    const changed = await run(declareGate(kind, next), {
+        before: (await run(declareGate(kind, first))).state,
+    });
+    const again = await run(declareGate(kind, next), { before: changed.state });
+    const listAdded = ({ listDependencies }: typeof again) =>
+        listDependencies(grant)?.filter((name = "") => added.includes(name));
+    expect([changed.error, listAdded(changed), listAdded(again)]).toEqual(["", added, []]);
+});
+
+test("a component that the engine has skipped says why the update stops", async () => {
+    const program = () => {
+        const monitor = pulumi.runtime.getMonitor() as unknown as Record<string, Method>;
+        const { invoke } = monitor;
+        monitor.invoke = (request, reply) => {
+            if (JSON.stringify(request.getArgs().toJavaScript()).includes("urn"))
+                reply(new Error("unknown resource"));
+            else invoke?.(request, reply);
+        };
+        return new Example();
+    };
+    expect((await run(program, await deployFirst())).error).toContain("Pulumi has skipped this component");
+});
+
+test("an anchor registers no outputs, on which `refresh --run-program` would fail", async () => {
+    const { state } = await run(declareGate("FederatedCredentials"));
+    const resources = state.resources.map((each) =>
+        each.name === "gate-anchor" ? { ...each, outputs: { isOld: true } } : each,
+    );
+    const { find } = await run(declareGate("FederatedCredentials"), { before: { ...state, resources } });
+    expect(find("gate-anchor")?.outputs).toEqual({ isOld: true });
+});
 
 test("a further objection stops a change that has passed, but not a confirmed lock-out", async () => {
     const [first, objection] = [await deployFirst(), "The path changes."];

@@ -3,6 +3,10 @@ import { setTimeout } from "node:timers/promises";
 import { expect, test } from "@jest/globals";
 import { Policy } from "@pulumi/aws/iam/policy";
 import * as pulumi from "@pulumi/pulumi";
+import {
+    addDeployedRights,
+    describeRights,
+} from "../../../../../components/aws/federated-credentials/rights";
 import { FederatedCredentials } from "../../../../../sdk/aws";
 import { deploy } from "../../../../../sdk/testing";
 import {
@@ -25,6 +29,7 @@ const toPolicy = (Effect: string, ...Action: string[]) => ({
     Statement: [{ Effect, Action, Resource: "*" }],
 });
 const inline = (inlinePolicies: object) => ({ managedPolicies: {}, inlinePolicies });
+const DENY_ALL = "arn:aws:iam::aws:policy/AWSDenyAll";
 const own = toPolicy("Allow", "s3:GetObject", "s3:PutObject");
 
 test.each<[string, object, string, string[]]>([
@@ -43,11 +48,21 @@ test.each<[string, object, string, string[]]>([
         ["- role deploy: s3:PutObject on *"],
     ],
     [
-        "overruled",
-        inline({ own, stop: toPolicy("Deny", "*") }),
+        "partly overruled",
+        inline({ own, stop: toPolicy("Deny", "s3:*") }),
         "warned",
-        ["- role deploy: limited by a denial of * on *"],
+        ["- role deploy: limited by a denial of s3:* on *"],
     ],
+    ["overruled", inline({ own, stop: toPolicy("Deny", "*") }), "refused", []],
+    ["overruled for all services", inline({ own, stop: toPolicy("Deny", "s3:*", "*:*") }), "refused", []],
+    [
+        "overruled by a managed policy",
+        { ...inline({ own }), managedPolicies: { stop: DENY_ALL } },
+        "refused",
+        [],
+    ],
+    ["overruled by a boundary", { ...inline({ own }), permissionsBoundary: DENY_ALL }, "refused", []],
+    ["overruled by an output", inline({ own, stop: Promise.resolve(toPolicy("Deny", "*")) }), "refused", []],
     [
         "bounded",
         { ...inline({ own }), permissionsBoundary: READER.managedPolicies.read },
@@ -61,6 +76,56 @@ test.each<[string, object, string, string[]]>([
         role(() => after),
     );
     expect([outcome.verdict, outcome.text.match(/^[-+] .*/gm) ?? []]).toEqual([verdict, rows]);
+});
+
+test.each([
+    { Condition: { Bool: { "aws:SecureTransport": "false" } } },
+    { NotAction: "iam:*" },
+    { NotResource: "a" },
+])("a denial with %j is only a limit", async (proviso) => {
+    const stop = { Statement: { Effect: "Deny", ...proviso } };
+    const { verdict } = await tryPullRequest(
+        role(() => inline({ own })),
+        role(() => inline({ own, stop })),
+    );
+    expect(verdict).toBe("warned");
+});
+
+test("a record of 0.4.0 with the rights of a role that is denied everything compares as equal to today's", () => {
+    const denied = { managed: { ...ADMIN.managedPolicies, stop: DENY_ALL } };
+    const entry = {
+        who: "ada",
+        how: "",
+        conditions: {},
+        rights: [ADMIN.managedPolicies.all],
+        limits: [DENY_ALL],
+        hasAllRights: true,
+    };
+    const [gate] = addDeployedRights([{ id: "", title: "", fix: "", recovery: "", entries: [entry] }], []);
+    expect(gate?.entries).toEqual([{ ...entry, ...describeRights(denied), rights: [], hasAllRights: false }]);
+});
+
+test.each([
+    ["a plain ARN", (arn: string) => arn],
+    ["an output", (arn: string) => pulumi.output(arn)],
+])("%s that changes under its label is attached before the old one is detached", async (_title, wrap) => {
+    const attach = (arn: string) =>
+        role(() => ({
+            managedPolicies: { all: wrap(arn), "all#2": "arn:aws:iam::aws:policy/SecurityAudit" },
+        }));
+    const [admin, reader] = [attach(ADMIN.managedPolicies.all), attach(READER.managedPolicies.read)];
+    const stack = await deploy(admin);
+    const listSteps = async (program: () => void) => {
+        const { changes, warnings } = await stack.preview(program);
+        expect(warnings.join()).not.toContain("did not finish");
+        return changes
+            .filter(({ type }) => type.includes("Attachment"))
+            .map(({ operation, name }) => `${operation} ${name}`);
+    };
+    expect(await listSteps(reader)).toEqual(["create gate-deploy-all#3", "delete gate-deploy-all"]);
+    await stack.update(reader);
+    expect(await listSteps(reader)).toEqual([]);
+    expect(await listSteps(admin)).toEqual(["create gate-deploy-all", "delete gate-deploy-all#3"]);
 });
 
 test("the component's boundary limits its roles", async () => {

@@ -1,6 +1,5 @@
-/** What excuses a lock-out and what does not, and which changes that are no lock-out get a warning. */
+/** What confirms a lock-out and what does not, and which changes that are no lock-out get a warning. */
 import { expect, test } from "@jest/globals";
-import { digestGate } from "../../../../../provider/shared/access/confirmation";
 import type { Entry, Gate } from "../../../../../provider/shared/access/gate";
 import { reviewAccess, type AccessChange } from "../../../../../provider/shared/access/review";
 import { reviewSettings, type Setting } from "../../../../../provider/shared/access/unchecked";
@@ -46,21 +45,6 @@ test("the value of allowLockout is tied to the gate, to what remains of a range,
 });
 
 test.each<[string, Entry[], Entry[], Partial<AccessChange>, boolean]>([
-    ["a return", [office], [moved], { previous: { main: digestGate(toGate([moved])) } }, false],
-    [
-        "a return to an expired credential",
-        [office],
-        [{ ...moved, notAfter: "2027-01-01" }],
-        { previous: { main: digestGate(toGate([moved])) } },
-        true,
-    ],
-    [
-        "a return that drops a protected caller",
-        [office],
-        [{ ...moved, who: "lab" }],
-        { previous: { main: digestGate(toGate([moved])) }, protect: ["office"] },
-        true,
-    ],
     ["a change that an earlier review has confirmed", [office], [moved], { wasConfirmed: true }, false],
     [
         "keeping only who an unfinished update was adding",

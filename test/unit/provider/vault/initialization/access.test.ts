@@ -4,6 +4,7 @@ import { UNKNOWN } from "../../../../../provider/engine/resource";
 import { describeInitializationAccess } from "../../../../../provider/vault/initialization/access";
 import {
     isHandoverConfirmed,
+    rememberAdministrator,
     verifyAccess,
 } from "../../../../../provider/vault/initialization/access-review";
 import { vaultInitialization } from "../../../../../provider/vault/initialization/initialization";
@@ -45,10 +46,12 @@ const deploy = (administrators: Administrators, more: object = {}): State => ({
     drifted: [],
 });
 
-/** Returns what a preview prints, signed in as ada. Throws its refusal. */
-function preview(state: State, inputs: object, hasProgram = true): string {
+const signIn = (person: keyof typeof people | "nobody") =>
+    contextOf(person === "nobody" ? undefined : { ...people[person], certificate: "", privateKey: "" });
+
+/** Returns what a preview prints. Throws its refusal. */
+function preview(state: State, inputs: object, hasProgram = true, context = signIn("ada")): string {
     const lines: string[] = [];
-    const context = contextOf({ ...people.ada, certificate: "", privateKey: "" });
     context.declared.hasProgram = hasProgram;
     const checked = vaultInitialization.check(inputs, new Date(), state);
     expect(checked.failures).toEqual([]);
@@ -87,7 +90,9 @@ describe("a change of administrators", () => {
         const more = { protect: ["ada", "ada@example.org"] };
         const both: Administrators = { ada: "ada", "ada-next": "nextAda" };
         expect(preview(deploy({ ada: "ada" }), given(both, more))).toMatch(/\+ ada-next/);
-        expect(preview(deploy(both), given({ ada: "nextAda" }, more))).toMatch(/- ada: /);
+        expect(preview(deploy(both), given({ ada: "nextAda" }, more), true, signIn("nextAda"))).toMatch(
+            /- ada: /,
+        );
     });
 
     test("does not swap a protected administrator's certificate, even for one that works", () => {
@@ -95,13 +100,48 @@ describe("a change of administrators", () => {
         expect(() => preview(deploy({ ada: "ada", bob: "bob" }), inputs)).toThrow(/lock out ada/);
     });
 
-    test("warns if Pulumi's own certificate is removed, and only then", () => {
+    test("wants a confirmation if Pulumi's own certificate is removed, and only then", async () => {
         const state = deploy({ ada: "ada", bob: "bob" });
-        expect(preview(state, given({ bob: "bob" }))).toMatch(
+        const refusal = await Promise.resolve()
+            .then(() => preview(state, given({ bob: "bob" })))
+            .catch(String);
+        expect(refusal).toMatch(/lock out ada.*Pulumi itself gets in this way/s);
+        const [allowLockout] = /from-\w+/.exec(refusal) ?? [];
+        expect(preview(state, given({ bob: "bob" }, { allowLockout }))).toMatch(
             /warning: Pulumi signs in as the administrator "ada"/,
         );
         expect(preview(state, given({ ada: "ada" }))).not.toMatch(/Pulumi signs in/);
         expect(preview(state, given({ ada: "ada", bob: "bob" }))).toBe("");
+    });
+
+    test("protects Pulumi's name among those of an authority", () => {
+        const team = (...commonNames: string[]) => ({
+            administrators: [{ name: "team", authorityPem: authority.certificatePem, commonNames }],
+        });
+        const state = deploy({}, team("ada@example.org", "bob"));
+        expect(() => preview(state, given({}, team("bob")))).toThrow(/lock out team/);
+        expect(preview(state, given({}, team("ada@example.org")))).not.toMatch(/warning/);
+    });
+
+    const both: Administrators = { ada: "ada", bob: "bob" };
+    const renewing: Administrators = { ada: "ada", "ada-next": "nextAda" };
+    test.each<
+        [string, Administrators, Administrators, Administrators, Parameters<typeof signIn>[0], boolean]
+    >([
+        ["removed in a preview without a certificate", both, both, { bob: "bob" }, "nobody", true],
+        ["removed by another administrator", both, both, { bob: "bob" }, "bob", false],
+        ["given another certificate by one", both, both, { ada: "nextAda", bob: "bob" }, "bob", true],
+        ["removed after a successor was added", { ada: "ada" }, both, { bob: "bob" }, "nobody", false],
+        ["renewed in two steps", { ada: "ada" }, renewing, { ada: "nextAda" }, "nobody", false],
+    ])("has the administrator of the last update %s", (_title, first, last, next, person, isRefused) => {
+        const state = {
+            ...deploy(last),
+            ...rememberAdministrator(deploy(first), deploy(last), signIn("ada")),
+        };
+        expect(JSON.stringify(state.lastDeployer)).not.toMatch(/"ada|"bob/);
+        const review = () => preview(state, given(next), true, signIn(person));
+        if (isRefused) expect(review).toThrow(/ada: the last update got in this way/);
+        else expect(review()).toMatch(/- ada/);
     });
 
     test("names a certificate that is not known yet", () => {

@@ -1,0 +1,97 @@
+/**
+ * Attaches managed policies to a role. Pulumi replaces an attachment by detaching first, which leaves the role without
+ * the policy, and for good if the new one cannot be attached. So another ARN under a label gets another resource name.
+ */
+import type { Role } from "@pulumi/aws/iam/role";
+import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
+import type { GrantOrder } from "../../shared/access/completion";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
+import { createLabelAliases } from "../../shared/labels";
+import type { DeployedChild } from "../../shared/state/find-deployment";
+import { aws } from "./aws";
+import type { FederationContext } from "./context";
+
+export interface PolicyOwner {
+    readonly role: Role;
+    readonly roleName: string;
+    /** Resolves once the role's policies may change. */
+    readonly nameInput: pulumi.Output<string>;
+    readonly order: GrantOrder;
+}
+
+type Arns = Readonly<Record<string, pulumi.Input<string>>>;
+
+export function attachManagedPolicies(
+    context: FederationContext,
+    owner: PolicyOwner,
+    arnsByLabel: Arns,
+): Promise<readonly pulumi.Resource[]> {
+    const arns = Object.entries(arnsByLabel).map(
+        ([label, arn]) => [`${owner.roleName}-${label}`, arn] as const,
+    );
+    if (!canRunProviders())
+        return Promise.resolve(declareAttachments(context, owner, Object.fromEntries(arns)));
+    const children = context.readChildren(true);
+    const labelled = new Set(arns.map(([suffix]) => suffix));
+    // An output may depend on the role, and so on the check, which therefore cannot wait for it.
+    context.expectGrants(
+        children.then((deployed) =>
+            arns.map(([suffix, arn]) => chooseSuffix(deployed, labelled, suffix, arn)),
+        ),
+    );
+    const named = arns.map(async ([suffix, arn]) => {
+        const value = typeof arn === "string" ? arn : await valueIfKnown(pulumi.output(arn));
+        return [chooseSuffix(await children, labelled, suffix, value), arn] as const;
+    });
+    return Promise.all(named).then((entries) =>
+        declareAttachments(context, owner, Object.fromEntries(entries)),
+    );
+}
+
+/**
+ * Returns the label's deployed attachment with this ARN, or else a free name. An unknown ARN counts as unchanged.
+ * @param labelled the first suffix of each label, which may itself end in a number
+ */
+function chooseSuffix(
+    children: readonly DeployedChild[],
+    labelled: ReadonlySet<string>,
+    first: string,
+    arn: unknown,
+): string {
+    const own = children.filter(
+        ({ suffix }) => suffix === first || (suffix.startsWith(`${first}#`) && !labelled.has(suffix)),
+    );
+    if (own.length === 0) return first;
+    const same = own.find(({ outputs }) => typeof arn !== "string" || outputs.policyArn === arn);
+    const isTaken = (name: string): boolean =>
+        own.some(({ suffix }) => suffix === name) || (name !== first && labelled.has(name));
+    let free = first;
+    for (let number = 2; isTaken(free); number += 1) free = `${first}#${number}`;
+    return same?.suffix ?? free;
+}
+
+function declareAttachments(
+    context: FederationContext,
+    { role, roleName, nameInput, order }: PolicyOwner,
+    arnsBySuffix: Arns,
+): readonly pulumi.Resource[] {
+    // If the user renames a key of `managedPolicies`, an alias keeps the attachment from being replaced.
+    const findAliases = createLabelAliases(context, {
+        property: `roles["${roleName}"].managedPolicies`,
+        values: arnsBySuffix,
+        readValue: ({ suffix, outputs }) =>
+            outputs.role === roleName && suffix.startsWith(`${roleName}-`) ? outputs.policyArn : undefined,
+        isExact: true,
+    });
+    return Object.entries(arnsBySuffix).map(([suffix, policyArn]) =>
+        order.add(
+            suffix,
+            new (aws("iam/rolePolicyAttachment").RolePolicyAttachment)(
+                `${context.name}-${suffix}`,
+                { role: nameInput, policyArn },
+                { parent: role, aliases: findAliases(suffix) },
+            ),
+        ),
+    );
+}
