@@ -104,14 +104,15 @@ export function isInSuite(path: string, ...suites: readonly Step[]): boolean {
  * second pool of workers would starve its clusters, which use the processor for as long as they run.
  */
 export function isMostlyWaiting(path: string): boolean {
-    return /^test\/(integration|rehearsal)\/|-life\.test\.ts$/.test(path);
+    return /^test\/(integration|rehearsal)\/|(-life|failed-updates)\.test\.ts$/.test(path);
 }
 
-/** Starts the longest files first: the Vault platforms, the explorers, the lives, the releases, then Vault's rehearsal. */
+/** Starts the longest files first: the Vault platforms, the failed updates, the explorers, the lives, the releases, then Vault's rehearsal. */
 export function sortLongestFirst(paths: readonly string[]): readonly string[] {
     const getRank = (path: string): number =>
         [
             "/platform",
+            "/failed-updates",
             "/explore/",
             "-life.",
             "/existing-vault",

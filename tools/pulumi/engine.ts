@@ -39,6 +39,8 @@ interface RunOptions {
     readonly continueOnError?: boolean;
     /** Also runs the stack's program during a refresh or a destroy. The `program` option does not apply then. */
     readonly runProgram?: boolean;
+    /** The number of steps that the engine takes concurrently. By default the engine decides. */
+    readonly parallel?: number;
     /** Extra environment variables for the engine and its plugins in this run. An inline program does not see them. */
     readonly environment?: Readonly<Record<string, string>>;
 }
@@ -64,8 +66,6 @@ export interface UpOptions extends ProgramRunOptions {
 interface RefreshOptions extends RunOptions {
     /** Removes interrupted creates from the pending operations. Every refresh removes the other pending operations. */
     readonly clearPendingCreates?: boolean;
-    /** The number of resources that the engine reads concurrently. By default the engine decides. */
-    readonly parallel?: number;
 }
 
 export interface RunResult extends Readonly<Report> {
@@ -151,12 +151,11 @@ class LocalStack implements EngineStack {
     }
 
     refresh(options: RefreshOptions = {}): Promise<RunResult> {
-        const { clearPendingCreates = false, parallel } = options;
+        const { clearPendingCreates = false } = options;
         return this.execute("refresh", options, (runOptions) =>
             this.folder.stack.refresh({
                 ...runOptions,
                 clearPendingCreates,
-                ...(parallel !== undefined && { parallel }),
             }),
         );
     }
@@ -308,6 +307,7 @@ function buildUpdateFlags(options: ProgramRunOptions) {
         ...(expectNoChanges !== undefined && { expectNoChanges }),
         ...(continueOnError !== undefined && { continueOnError }),
         ...(runProgram !== undefined && { runProgram }),
+        ...(options.parallel !== undefined && { parallel: options.parallel }),
     };
 }
 

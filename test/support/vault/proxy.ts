@@ -10,10 +10,10 @@ import { listen, type Listening } from "../../../emulators/shared/listening";
 import { findFreePorts } from "../../../tools/services/shared/server";
 import type { Pair } from "../shared/holders";
 
-/** What becomes of a call: HTTP 500, no answer at all, an answer made of the server's, or the server's own where undefined. */
+/** What becomes of a call: HTTP 500, HTTP 403, no answer at all, an answer made of the server's, or the server's own where undefined. */
 export type Interceptor = (
     incoming: IncomingMessage,
-) => "refuse" | "cut" | ((answer: IncomingMessage, outgoing: ServerResponse) => void) | undefined;
+) => "refuse" | "deny" | "cut" | ((answer: IncomingMessage, outgoing: ServerResponse) => void) | undefined;
 
 export interface ProxyOptions {
     /** Its certificate; plain HTTP unless given. */
@@ -77,9 +77,9 @@ export class InterceptingProxy {
 
     #pass(incoming: IncomingMessage, outgoing: ServerResponse): void {
         const change = this.#interceptor?.(incoming);
-        if (change === "refuse") {
+        if (change === "refuse" || change === "deny") {
             incoming.resume();
-            outgoing.writeHead(500).end();
+            outgoing.writeHead(change === "deny" ? 403 : 500).end();
             return;
         }
         if (change === "cut") {

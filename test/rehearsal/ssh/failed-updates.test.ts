@@ -1,0 +1,5 @@
+/** Lets every write of ordinary changes fail in turn, at both gates of SSH. */
+import { CERTIFICATES, KEY_ROTATION } from "../../support/shared/failed-updates/aws-gates";
+import { describeSweep } from "../../support/shared/failed-updates/suite";
+
+for (const gate of [KEY_ROTATION, CERTIFICATES]) describeSweep(gate);

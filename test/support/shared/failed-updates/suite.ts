@@ -1,0 +1,198 @@
+/** Checks the promise of every gate on the real engine: between any two calls, everyone protected still gets in. */
+import assert from "node:assert/strict";
+import { after, before, describe, it } from "mocha";
+import { z } from "zod";
+import { parseUrn } from "../../../../provider/engine/engine-names";
+import type { EngineStack, UpOptions } from "../../../../tools/pulumi/engine";
+import { changesOf, OPENING } from "../deployment";
+import type { Skippable } from "../skip";
+import { repairState } from "../state-repair";
+import { WatchedCalls, type Fault } from "./calls";
+
+export interface Surroundings {
+    readonly calls: WatchedCalls;
+    readonly hook: Skippable;
+    readonly onEnd: (close: () => unknown) => void;
+}
+
+export interface RunningGate<Change extends string> {
+    readonly stack: EngineStack;
+    /** Without a change, it declares the first version. */
+    declare(change: Change | undefined, confirmation: { readonly allowLockout?: string }): void;
+    /** Asks the service who of the protected callers has no whole way in. */
+    listLockedOut(): Promise<readonly string[]>;
+}
+
+export interface GateCase<Change extends string = string> {
+    readonly gate: string;
+    readonly changes: readonly Change[];
+    /** The changes that CI tries, each with the name of the write that fails. */
+    readonly samples: Readonly<Partial<Record<Change, string>>>;
+    open(surroundings: Surroundings): Promise<RunningGate<Change>>;
+}
+
+/** @param checks whether each caller gets in */
+export function listMissing(checks: Readonly<Record<string, boolean>>): string[] {
+    return Object.keys(checks).filter((who) => checks[who] !== true);
+}
+
+const stateSchema = z.object({
+    pending_operations: z.array(z.object({ type: z.string() })).default([]),
+});
+
+/** Runs programs as a user does who follows the printed steps. */
+class Operator {
+    /** The value of `allowLockout` that was last printed for each program. */
+    readonly #confirmations = new Map<string | undefined, string>();
+
+    constructor(
+        private readonly gate: RunningGate<string>,
+        private readonly calls: WatchedCalls,
+    ) {}
+
+    /** Runs `up`, and again with the `allowLockout` that a refusal prints. Resolves to the error, or to "". */
+    async tryUp(change: string | undefined, options: UpOptions = {}): Promise<string> {
+        const allowLockout = this.#confirmations.get(change);
+        const program = this.buildProgram(change, allowLockout);
+        const error = await this.gate.stack
+            .up({ ...options, program, outputs: false })
+            .then(() => "", String);
+        await this.calls.settle();
+        assert.deepEqual(this.calls.lockouts.splice(0), [], error);
+        const printed = /allowLockout:\s+"(.+?)"/.exec(error)?.[1];
+        if (printed === undefined || printed === allowLockout || this.calls.hasStruck) return error;
+        await repairState(this.gate.stack);
+        this.#confirmations.set(change, printed);
+        return this.tryUp(change, options);
+    }
+
+    buildProgram(change: string | undefined, allowLockout?: string): () => Promise<void> {
+        return () => {
+            this.gate.declare(change, allowLockout === undefined ? {} : { allowLockout });
+            return Promise.resolve();
+        };
+    }
+
+    async deploy(change?: string): Promise<void> {
+        this.calls.reset();
+        assert.equal(await this.tryUp(change), "");
+        assert.deepEqual(await this.gate.listLockedOut(), []);
+    }
+
+    /** Runs a change that the fault interrupts, and takes the manual's steps for after a crash. */
+    async interrupt(change: string, fault: Fault, options: UpOptions): Promise<string> {
+        const { stack } = this.gate;
+        this.calls.reset(fault);
+        const error = await this.tryUp(change, options);
+        // Pulumi does not delete a target on which an untargeted resource depends.
+        assert.ok(
+            this.calls.hasStruck ||
+                (options.target !== undefined && /^(Delete|Detach|Revoke)/i.test(fault.name)),
+            `${fault.name} was not among ${this.calls.names.join(", ")}. ${error}`,
+        );
+        this.calls.reset();
+        if (fault.kill !== undefined) await stack.cancel();
+        await repairState(stack);
+        const pending = stateSchema.parse((await stack.exportState()).deployment).pending_operations;
+        if (pending.some(({ type }) => type === "creating")) await this.calls.deleteOrphan?.();
+        if (pending.length > 0) await stack.refresh({ clearPendingCreates: true });
+        return error;
+    }
+}
+
+function useGate(
+    gateCase: GateCase,
+): () => { gate: RunningGate<string>; calls: WatchedCalls; user: Operator } {
+    const calls = new WatchedCalls();
+    const closers: (() => unknown)[] = [];
+    let gate: RunningGate<string>;
+    let user: Operator;
+    before(async function () {
+        this.timeout(OPENING);
+        gate = await gateCase.open({ calls, hook: this, onEnd: (close) => void closers.push(close) });
+        user = new Operator(gate, calls);
+        await user.deploy();
+        calls.listLockedOut = () => gate.listLockedOut();
+    });
+    after(async () => {
+        for (const close of closers.reverse()) await close();
+    });
+    return () => ({ gate, calls, user });
+}
+
+/** One failing grant, with `--continue-on-error`. */
+export function describeFailingGrant(gateCase: GateCase): void {
+    describe(`a failed update of ${gateCase.gate}`, function () {
+        this.timeout(600_000);
+        const open = useGate(gateCase);
+        for (const [change, name = ""] of Object.entries(gateCase.samples))
+            it(`keeps the old way in if ${name} fails for ${change}`, async () => {
+                const { user } = open();
+                assert.notEqual(await user.interrupt(change, { name }, { continueOnError: true }), "");
+                await user.deploy();
+            });
+    });
+}
+
+/** Every write of every change fails in turn, in every way of running an update. */
+export function describeSweep(gateCase: GateCase): void {
+    describe(`failed updates of ${gateCase.gate}`, function () {
+        this.timeout(1_800_000);
+        const open = useGate(gateCase);
+        for (const change of gateCase.changes)
+            describe(change, () => {
+                let writes: readonly string[] = [];
+                let targets: readonly string[] = [];
+
+                before("the change deploys, and is undone", async () => {
+                    const { gate, calls, user } = open();
+                    const changed = new Set<string>();
+                    calls.reset();
+                    const onEvent: UpOptions["onEvent"] = ({ operation, urn, type }) => {
+                        if (operation !== "same" && !type.startsWith("pulumi:"))
+                            changed.add(`**::${parseUrn(urn).name}`);
+                    };
+                    assert.equal(await user.tryUp(change, { onEvent }), "");
+                    [writes, targets] = [calls.names, [...changed]];
+                    assert.notDeepEqual(writes, []);
+                    assert.deepEqual(
+                        changesOf(await gate.stack.preview({ program: user.buildProgram(change) })),
+                        {},
+                    );
+                    await user.deploy();
+                });
+
+                const modes: Readonly<Record<string, () => UpOptions>> = {
+                    "a plain `up`": () => ({}),
+                    "`--continue-on-error`": () => ({ continueOnError: true }),
+                    "`--continue-on-error` and `--target`": () => ({
+                        continueOnError: true,
+                        target: [...targets, "**-access", "**-anchor", "**-plan"],
+                    }),
+                    // One step at a time, so that the interrupted create is the one that was struck.
+                    "a kill": () => ({ parallel: 1 }),
+                };
+                for (const [mode, getOptions] of Object.entries(modes))
+                    it(`locks nobody out under ${mode}, and either program deploys afterwards`, async () => {
+                        const { gate, user } = open();
+                        const kill = mode === "a kill" ? () => void gate.stack.kill() : undefined;
+                        for (const name of writes)
+                            for (const next of [change, undefined]) {
+                                await user.interrupt(change, { name, kill }, getOptions());
+                                await user.deploy(next);
+                                if (next !== undefined) await user.deploy();
+                            }
+                    });
+
+                it("locks nobody out if `--target` names only one of its resources", async () => {
+                    const { gate, calls, user } = open();
+                    for (const target of targets) {
+                        calls.reset();
+                        await user.tryUp(change, { target: [target] });
+                        await repairState(gate.stack);
+                        await user.deploy();
+                    }
+                });
+            });
+    });
+}
