@@ -157,7 +157,8 @@ describe("VaultInitialization on OpenBao", function () {
         );
         // As after a state that was lost.
         const again = await vaultInitialization.create(inputs, contextOf(scene.bob));
-        assert.deepEqual(again.state, state);
+        assert.notDeepEqual(again.state.lastDeployer, state.lastDeployer);
+        assert.deepEqual({ ...again.state, lastDeployer: state.lastDeployer }, state);
 
         const foreign = checkedInputs(scene.given(address, { owner: "other/test vault" }));
         await assert.rejects(

@@ -139,7 +139,12 @@ describe("the preview of VaultInitialization, and a real server", function () {
             await vaultInitialization.update(node.server.url, state, inputsOf(change), contextOf(runner));
             const admitted = await listAdmitted();
             const isLockout = !admitted.includes("nodes") || admitted.length === 1;
-            assert.equal(refusal !== undefined, isLockout, `${admitted.join()} sign in. ${refusal ?? ""}`);
+            // The preview runs as alice, who is therefore protected.
+            assert.equal(
+                refusal !== undefined,
+                isLockout || !admitted.includes("alice"),
+                `${admitted.join()} sign in. ${refusal ?? ""}`,
+            );
             // Once confirmed, `protect` only requires that the name is still declared.
             if (!isLockout) assert.deepEqual(kept, admitted);
         });

@@ -1,5 +1,5 @@
 /** Lets every write of ordinary changes fail in turn, at FederatedCredentials. */
-import { FEDERATION } from "../../support/shared/failed-updates/aws-gates";
-import { describeSweep } from "../../support/shared/failed-updates/suite";
+import { FEDERATION } from "../../support/failed-updates/aws-gates";
+import { describeSweep } from "../../support/failed-updates/suite";
 
 describeSweep(FEDERATION);

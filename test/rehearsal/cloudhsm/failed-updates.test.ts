@@ -1,5 +1,5 @@
 /** Lets every write of ordinary changes fail in turn, at HsmCluster. */
-import { HSM } from "../../support/shared/failed-updates/aws-gates";
-import { describeSweep } from "../../support/shared/failed-updates/suite";
+import { HSM } from "../../support/failed-updates/aws-gates";
+import { describeSweep } from "../../support/failed-updates/suite";
 
 describeSweep(HSM);

@@ -1,6 +1,6 @@
 /** Lets every write of ordinary changes fail in turn, at Vault's gates. */
-import { CLUSTER } from "../../../support/shared/failed-updates/aws-gates";
-import { ADMINISTRATION, ISSUER, SIGN_IN } from "../../../support/shared/failed-updates/vault-gates";
-import { describeSweep } from "../../../support/shared/failed-updates/suite";
+import { CLUSTER } from "../../../support/failed-updates/aws-gates";
+import { ADMINISTRATION, ISSUER, SIGN_IN } from "../../../support/failed-updates/vault-gates";
+import { describeSweep } from "../../../support/failed-updates/suite";
 
 for (const gate of [CLUSTER, SIGN_IN, ISSUER, ADMINISTRATION]) describeSweep(gate);

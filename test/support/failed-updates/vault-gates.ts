@@ -2,18 +2,18 @@
 import { resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { Provider } from "@pulumi/vault/provider";
-import { VaultInitialization, VaultPki } from "../../../../sdk/vault";
-import { findPulumi } from "../../../../tools/pulumi/cli";
-import { openStack } from "../../../../tools/pulumi/engine";
-import { findOpenBao } from "../../../../tools/services/vault/programs";
-import { bodyOf, InterceptingProxy } from "../../vault/proxy";
-import { createSigningKey, vaultAccessProgram } from "../../vault/vault-access-program";
-import { VaultApi } from "../../vault/vault-api";
-import { signedIn } from "../../vault/vault-root";
-import { VaultScene } from "../../vault/vault-scene";
-import { openVault, openVaultStack } from "../../vault/vault-stack";
-import { requireProviders } from "../providers";
-import { foundOrSkip } from "../skip";
+import { VaultInitialization, VaultPki } from "../../../sdk/vault";
+import { findPulumi } from "../../../tools/pulumi/cli";
+import { openStack } from "../../../tools/pulumi/engine";
+import { findOpenBao } from "../../../tools/services/vault/programs";
+import { bodyOf, InterceptingProxy } from "../vault/proxy";
+import { createSigningKey, vaultAccessProgram } from "../vault/vault-access-program";
+import { VaultApi } from "../vault/vault-api";
+import { signedIn } from "../vault/vault-root";
+import { VaultScene } from "../vault/vault-scene";
+import { openVault, openVaultStack } from "../vault/vault-stack";
+import { requireProviders } from "../shared/providers";
+import { foundOrSkip } from "../shared/skip";
 import type { WatchedCalls } from "./calls";
 import { listMissing, type GateCase, type Surroundings } from "./suite";
 
@@ -144,7 +144,7 @@ export const ADMINISTRATION: GateCase<"another key"> = {
             stack: "prod",
             program: () => Promise.resolve(),
             directory: `${directory}/stack`,
-            workDir: resolve(__dirname, "../../../.."),
+            workDir: resolve(__dirname, "../../.."),
             cli: await findPulumi(),
             environment: {
                 VAULT_CLIENT_CERT: alice.certificate,

@@ -3,32 +3,32 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { FederatedCredentials, SshCertificates, SshKeyRotation } from "../../../../sdk/aws";
-import { HsmCluster } from "../../../../sdk/cloudhsm";
-import { VaultCluster } from "../../../../sdk/vault";
-import { findPulumi } from "../../../../tools/pulumi/cli";
-import { openStack, type EngineStack } from "../../../../tools/pulumi/engine";
-import { choosePlugins } from "../../../../tools/pulumi/plugins";
-import { startAwsMock, type AwsMock } from "../../../../tools/services/aws/mock";
+import { FederatedCredentials, SshCertificates, SshKeyRotation } from "../../../sdk/aws";
+import { HsmCluster } from "../../../sdk/cloudhsm";
+import { VaultCluster } from "../../../sdk/vault";
+import { findPulumi } from "../../../tools/pulumi/cli";
+import { openStack, type EngineStack } from "../../../tools/pulumi/engine";
+import { choosePlugins } from "../../../tools/pulumi/plugins";
+import { startAwsMock, type AwsMock } from "../../../tools/services/aws/mock";
 import {
     errorResponse,
     findElementContent,
     type AwsCall,
     type Handler,
-} from "../../../../tools/services/aws/mock/calls";
-import { createCloudHsm } from "../../../../tools/services/aws/mock/cloudhsm";
-import { NETWORK } from "../../../../tools/services/aws/mock/network";
-import { findMoto } from "../../../../tools/services/aws/moto";
-import { callEc2 } from "../../../../tools/services/aws/moto-calls";
-import { callIam, declareGroup, declareRole, listElements, listGrants } from "../../aws/lives/account";
-import { hsmRequest } from "../../cloudhsm/hsm-control-plane";
-import { clusterArgs, tlsFiles } from "../../vault/cluster/cluster-arguments";
-import { carryOutRefreshes } from "../../vault/cluster/mock-refreshes";
-import { requireProviders } from "../providers";
-import { foundOrSkip } from "../skip";
+} from "../../../tools/services/aws/mock/calls";
+import { createCloudHsm } from "../../../tools/services/aws/mock/cloudhsm";
+import { NETWORK } from "../../../tools/services/aws/mock/network";
+import { findMoto } from "../../../tools/services/aws/moto";
+import { callEc2 } from "../../../tools/services/aws/moto-calls";
+import { callIam, declareGroup, declareRole, listElements, listGrants } from "../aws/lives/account";
+import { hsmRequest } from "../cloudhsm/hsm-control-plane";
+import { clusterArgs, tlsFiles } from "../vault/cluster/cluster-arguments";
+import { carryOutRefreshes } from "../vault/cluster/mock-refreshes";
+import { requireProviders } from "../shared/providers";
+import { foundOrSkip } from "../shared/skip";
 import { listMissing, type GateCase, type Surroundings } from "./suite";
 
-const ROOT = resolve(__dirname, "../../../..");
+const ROOT = resolve(__dirname, "../../..");
 /** The parameters that tell two writes of one change apart, and that are the same in every run. */
 const NAMING = /^(RoleName|PolicyArn|GroupName|IpPermissions\.1\.IpRanges\.1\.CidrIp)$/;
 

@@ -1,9 +1,9 @@
 /** The gate at OUTSCALE, on the emulator, which says whom its rules admit. */
 import { X509Certificate } from "node:crypto";
-import { AccountMfa } from "../../../../sdk";
-import { ACCOUNT, EC, OFFICE } from "../../outscale/account-program";
-import { holdersIn, type Holder } from "../../outscale/gate";
-import { openDeployment, OUTSIDE } from "../deployment";
+import { AccountMfa } from "../../../sdk";
+import { ACCOUNT, EC, OFFICE } from "../outscale/account-program";
+import { holdersIn, type Holder } from "../outscale/gate";
+import { openDeployment, OUTSIDE } from "../shared/deployment";
 import { listMissing, type GateCase } from "./suite";
 
 export const OUTSCALE: GateCase<"another backup address"> = {

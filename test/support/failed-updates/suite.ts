@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
-import { parseUrn } from "../../../../provider/engine/engine-names";
-import type { EngineStack, UpOptions } from "../../../../tools/pulumi/engine";
-import { changesOf, OPENING } from "../deployment";
-import type { Skippable } from "../skip";
-import { repairState } from "../state-repair";
+import { parseUrn } from "../../../provider/engine/engine-names";
+import type { EngineStack, UpOptions } from "../../../tools/pulumi/engine";
+import { changesOf, OPENING } from "../shared/deployment";
+import type { Skippable } from "../shared/skip";
+import { repairState } from "../shared/state-repair";
 import { WatchedCalls, type Fault } from "./calls";
 
 export interface Surroundings {
