@@ -54,22 +54,31 @@ describe("changes to a deployed FederatedCredentials", function () {
         assert.deepEqual([...new Set(changed)], ["sso-access"]);
     });
 
-    it("refuses to exchange two labels, which would detach both policies", async () => {
-        const managedPolicies = { view: BILLING, bills: READ };
-        assert.match(
-            await refusalOf({ reader: { managedPolicies } }),
-            /rename it to a label that is not in use/,
+    it("exchanges two labels of policies, and changes no attachment", async () => {
+        const other = await open(
+            run({ reader: { managedPolicies: { view: READ, bills: BILLING } } }).program,
         );
+        await other.up();
+        const exchanged = run({ reader: { managedPolicies: { view: BILLING, bills: READ } } });
+        assert.deepEqual(changesOf(await other.up(exchanged)), {});
+        assert.deepEqual(changesOf(await other.preview(exchanged)), {});
     });
 
-    it("ends with that refusal under `--target` too, and shows no secret", async () => {
-        const managedPolicies = { view: BILLING, bills: pulumi.secret(READ) };
-        const target = ["**::sso-reader-view"];
+    it("refuses exchanged labels of the guard's targets under `--target` too, and shows no secret", async () => {
+        const [first, second] = ["111111111111", "222222222222"];
+        const guarded = (targets: Record<string, pulumi.Input<string>>) => () => {
+            const guard = { breakGlass: ["arn:aws:iam::*:role/rescue"], targets };
+            new FederatedCredentials("sso", { saml: { metadata }, roles: { reader: {} }, guard });
+            return Promise.resolve();
+        };
+        const other = await open(guarded({ dev: first, prod: second }));
+        await other.up();
+        const program = guarded({ dev: second, prod: pulumi.secret(first) });
         const { message } = await failureOf(
-            stack.preview({ ...run({ reader: { managedPolicies } }), target, timeoutMs: 60_000 }),
+            other.preview({ program, target: ["**::sso-guard-dev"], timeoutMs: 60_000 }),
         );
         assert.match(message, /rename it to a label that is not in use/);
-        assert.doesNotMatch(message, /ReadOnlyAccess/);
+        assert.doesNotMatch(message, /111111111111/);
     });
 
     it("drops a label whose policy was listed twice, by the printed command", async () => {
