@@ -1,59 +1,57 @@
 /** Holds the state that all OUTSCALE resources share during one Pulumi run, in the provider process. */
 import type { Declarations } from "../engine/declarations";
 import type { ExportedResource } from "../engine/exported-state";
+import { Latch } from "../shared/latch";
+import { memoizeWeak } from "../shared/memo";
 import type { ClientCertificate } from "./api/client";
 import type { Evidence } from "./binding/evidence";
 import type { RecordedRule } from "./rule/recorded-rule";
 
-export interface RunState {
-    /** More client certificates to try if a call is refused, collected from resources' inputs and states. */
-    readonly certificates: ClientCertificate[];
-    /** The certificate for Pulumi's configured key that AccountMfa's rules admit. It may be newer than the configured one. */
+/** Each group of fields has one writer. */
+export class RunState {
+    /** From mfa/component-run.ts: the certificates that Pulumi presented in AccountMfa's last deployment. */
+    readonly savedCertificates: ClientCertificate[] = [];
+    /** The ids of the account and its objects in that deployment. */
+    readonly evidence: Evidence[] = [];
+    /** The default rules that each AccountMfa has deleted and will restore on destroy, by component name. */
+    readonly retiredRules = new Map<string, readonly RecordedRule[]>();
+
+    /** From mfa/plan.ts: the certificates in the plans' inputs and states. */
+    readonly planCertificates: ClientCertificate[] = [];
+    /** The certificate for Pulumi's configured key that the rules admit. It may be newer than the configured one. */
     ownCertificate?: ClientCertificate;
-    /** Ids of the account and its objects in the last deployment, used to detect another account's credentials. */
-    readonly evidence: Evidence[];
-    /** The default access rules that each AccountMfa has deleted and will restore on destroy, by component name. */
-    readonly retiredRules: Map<string, readonly RecordedRule[]>;
-    /** The id of the account that the credentials belong to, once it has been looked up. */
-    accountId: string | undefined;
-    /** The run's profile, if none is named and octl has marked one. */
-    profile?: string | undefined;
-    /** The search for `profile`, which all resources share. */
+    /** Whether rule changes that would lock out Pulumi itself are refused. */
+    preventsSelfLockout = false;
+
+    /** From binding/verify-account.ts: the credentials' account, and whether that is known to be the stack's. */
+    accountId?: string;
+    readonly verified = new Latch();
+
+    /** From binding/stack-records.ts: the exported stack, and the certificates of plans that the run leaves out. */
+    stackState?: Promise<readonly ExportedResource[] | undefined>;
+    readonly stackCertificates: ClientCertificate[] = [];
+
+    /** From binding/stack-profile.ts: the run's profile, if none is named and octl has marked one. */
     profileChoice?: Promise<string | undefined>;
-    /** Whether the credentials are known to belong to the stack's account. */
-    isVerified: boolean;
-    /** Whether a preview failed to reach the account. If so, the preview makes no more API calls. */
-    isOffline: boolean;
-    /** Whether rule changes that would lock out Pulumi itself are refused. The AccountMfa component turns this on. */
-    preventsSelfLockout: boolean;
-    /** The stack's exported resources, cached after the first export. */
-    stackState: Promise<readonly ExportedResource[] | undefined> | undefined;
+    profile?: string;
+
+    /** From binding/online.ts: whether a preview has failed to reach the account, and so makes no more calls. */
+    isOffline = false;
 }
 
 /** `declared` lists the program's resources. Each run has one such object, so the object identifies the run. */
 export type RunContext = Readonly<{ declared: Declarations }>;
 
-const runStates = new WeakMap<Declarations, RunState>();
+const getState = memoizeWeak<Declarations, RunState>(() => new RunState());
+export const getRunState = ({ declared }: RunContext): RunState => getState(declared);
 
-export function getRunState({ declared }: RunContext): RunState {
-    const state = runStates.get(declared) ?? {
-        certificates: [],
-        evidence: [],
-        retiredRules: new Map(),
-        accountId: undefined,
-        isVerified: false,
-        isOffline: false,
-        preventsSelfLockout: false,
-        stackState: undefined,
-    };
-    runStates.set(declared, state);
-    return state;
+/** Lists the certificates to try if a call is refused, besides those in checked inputs. */
+export function listRunCertificates(context: RunContext): ClientCertificate[] {
+    const { savedCertificates, planCertificates, stackCertificates, ownCertificate } = getRunState(context);
+    return savedCertificates.concat(planCertificates, stackCertificates, ownCertificate ?? []);
 }
 
 /** Returns the default rules that the named AccountMfa component has deleted in finished deployments. */
-export function findRetiredRules(
-    componentName: string | undefined,
-    context: RunContext,
-): readonly RecordedRule[] {
-    return getRunState(context).retiredRules.get(componentName ?? "") ?? [];
+export function findRetiredRules(name: string | undefined, context: RunContext): readonly RecordedRule[] {
+    return getRunState(context).retiredRules.get(name ?? "") ?? [];
 }

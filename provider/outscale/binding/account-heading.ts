@@ -4,7 +4,7 @@ import { withFallbackCertificates, type ApiContext } from "../lockout/account-ac
 import type { ClientCertificate } from "../api/client";
 import { getRunState } from "../run-state";
 import { connectIfPossible, isServiceFailure, runIfOnline } from "./online";
-import { identifyAccount, isRealAccountId } from "./verify-account";
+import { isRealAccountId, readAccountId } from "./verify-account";
 
 /** Describes the account as far as this run knows it. Returns undefined for a new stack without credentials. */
 export function describeAccount(context: ApiContext): string | undefined {
@@ -23,10 +23,8 @@ export async function lookUpAccount(
 ): Promise<void> {
     await runIfOnline(context, async ({ client }) => {
         const api = withFallbackCertificates(client, { clientCertificates: [...clientCertificates] });
-        try {
-            getRunState(context).accountId ??= await identifyAccount(api);
-        } catch (error) {
+        await readAccountId(api, context).catch((error: unknown) => {
             if (!isServiceFailure(error)) throw error;
-        }
+        });
     });
 }

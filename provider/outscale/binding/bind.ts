@@ -6,12 +6,13 @@ import type { OutscaleApi } from "../api/client";
 import { listPlanCertificates, getResourceApi } from "../lockout/fallback-certificates";
 import { getRunState } from "../run-state";
 import type { ProtectionOrPlanInputs } from "../schemas";
-import { extractAccountEvidence, NO_EVIDENCE } from "./evidence";
+import { extractAccountEvidence } from "./evidence";
 import { isServiceFailure, runIfOnline } from "./online";
 import { assertProviderCanChange, prepareDeletion } from "./provider-change";
 import { loadStackCertificates } from "./stack-records";
 import {
     areDifferentAccounts,
+    bindRun,
     chooseAccountIdToRecord,
     isAdoptingAccount,
     verifyAccount,
@@ -125,11 +126,8 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
 function withAccountCheck(context: ApiContext, state?: object): ApiContext {
     let isVerified = false;
     const verify = async (api: OutscaleApi): Promise<void> => {
-        if (isVerified) return;
-        const evidence = state ? extractAccountEvidence(state) : NO_EVIDENCE;
-        await verifyAccount(api, evidence, state !== undefined, context);
-        // Mark the whole run as verified too. A new stack thereby becomes bound to the account of these credentials.
-        isVerified = getRunState(context).isVerified = true;
+        if (!isVerified) await bindRun(api, context, state);
+        isVerified = true;
     };
     return withLazyClient(context, () => withVerification(context.client, verify));
 }

@@ -45,7 +45,7 @@ export async function loadStackCertificates(context: RunContext, hasPlan = true)
     // The cached export hides secrets, so export again to get the certificates' private keys.
     const plans = selectPlans(await exportStack(stack, { showSecrets: true }));
     const planStates = parsePlans(plans.map(({ outputs }) => outputs));
-    getRunState(context).certificates.push(
+    getRunState(context).stackCertificates.push(
         ...planStates.flatMap((plan) => [...plan.clientCertificates, ...plan.formerCertificates]),
     );
 }

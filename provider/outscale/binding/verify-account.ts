@@ -21,8 +21,6 @@ export const ADOPT_VARIABLE = "PORTCULLIS_ADOPT_ACCOUNT";
 /** The prefix of a substitute account id, used if the access key has no permission to read the real id. */
 const SUBSTITUTE_ID_PREFIX = "key-";
 const CACHE_OPTIONS = { maxAgeMs: READ_CACHE_MS };
-/** How many times, 20 ms apart, a refresh checks whether another resource has verified the account. */
-const MAX_POLLS = 50;
 
 type RunContext = Pick<Context<unknown>, "declared" | "sleep">;
 
@@ -36,25 +34,32 @@ export async function verifyAccount(
     isExistingResource: boolean,
     context: RunContext,
 ): Promise<void> {
-    const runState = getRunState(context);
-    const evidenceFromRun = [resourceEvidence, ...runState.evidence];
-    runState.accountId ??= await identifyAccount(api).catch(async (error: unknown) => {
+    const { evidence, verified } = getRunState(context);
+    const evidenceFromRun = [resourceEvidence, ...evidence];
+    const liveId = await readAccountId(api, context).catch(async (error: unknown) => {
         if (!isRefusedByRules(error)) throw error;
         throw notAdmittedError(api, [...evidenceFromRun, ...(await readStackEvidence(context))], error);
     });
-    const liveId = runState.accountId;
-    runState.isVerified ||= isAdoptingAccount(liveId, context);
-    if (!isAdoptingAccount(liveId, context)) refuseOtherAccount(api, liveId, evidenceFromRun);
-    if (runState.isVerified || (await matchesLiveAccount(api, liveId, evidenceFromRun))) {
-        runState.isVerified = true;
-        return;
+    if (isAdoptingAccount(liveId, context)) verified.set();
+    else refuseOtherAccount(api, liveId, evidenceFromRun);
+    if (!verified.isSet && !(await matchesLiveAccount(api, liveId, evidenceFromRun))) {
+        const allEvidence = [...evidenceFromRun, ...(await readStackEvidence(context))];
+        refuseOtherAccount(api, liveId, allEvidence);
+        if (!isExistingResource && !allEvidence.some(isConclusive)) return;
+        if (!(await matchesLiveAccount(api, liveId, allEvidence)) && !(await waitForVerification(context)))
+            throw unverifiedAccountError(api, liveId, allEvidence);
     }
-    const allEvidence = [...evidenceFromRun, ...(await readStackEvidence(context))];
-    refuseOtherAccount(api, liveId, allEvidence);
-    if (!isExistingResource && !allEvidence.some(isConclusive)) return;
-    if (!(await matchesLiveAccount(api, liveId, allEvidence)) && !(await waitForVerification(context)))
-        throw unverifiedAccountError(api, liveId, allEvidence);
-    runState.isVerified = true;
+    verified.set();
+}
+
+/** Verifies the account before a resource's first call. A new stack thereby becomes bound to it. */
+export async function bindRun(api: OutscaleApi, context: RunContext, state?: object): Promise<void> {
+    await verifyAccount(api, extractAccountEvidence(state ?? {}), state !== undefined, context);
+    getRunState(context).verified.set();
+}
+
+export async function readAccountId(api: OutscaleApi, context: RunContext): Promise<string> {
+    return (getRunState(context).accountId ??= await identifyAccount(api));
 }
 
 /**
@@ -72,8 +77,8 @@ export function chooseAccountIdToRecord(
     recordedId: string | undefined,
     context: RunContext,
 ): string | undefined {
-    const { accountId: liveId, isVerified } = getRunState(context);
-    if (!isVerified) return recordedId;
+    const { accountId: liveId, verified } = getRunState(context);
+    if (!verified.isSet) return recordedId;
     return isAdoptingAccount(liveId, context) || !isRealAccountId(recordedId)
         ? (liveId ?? recordedId)
         : recordedId;
@@ -149,10 +154,8 @@ async function matchesLiveAccount(
 
 /** In a refresh, a deleted object cannot identify the account, so this waits for another resource to verify it. */
 async function waitForVerification(context: RunContext): Promise<boolean> {
-    const runState = getRunState(context);
-    for (let poll = 0; poll < MAX_POLLS && !runState.isVerified && !context.declared.hasProgram; poll += 1)
-        await context.sleep(20);
-    return runState.isVerified;
+    const { verified } = getRunState(context);
+    return context.declared.hasProgram ? verified.isSet : verified.wait(context.sleep);
 }
 
 function ignorePermissionDenied<T>(call: Promise<T>): Promise<T | undefined> {

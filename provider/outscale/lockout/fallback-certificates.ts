@@ -6,7 +6,7 @@
 import { withFallbackCertificates, type ApiContext } from "./account-access";
 import type { ClientCertificate, OutscaleApi } from "../api/client";
 import { loadStackCertificates } from "../binding/stack-records";
-import { getRunState, type RunContext } from "../run-state";
+import { getRunState, listRunCertificates, type RunContext } from "../run-state";
 import { PLAN_TOKEN, PROOF_TOKEN, parsePlans } from "../plan/plan-inputs";
 import type { ProtectionOrPlanInputs } from "../schemas";
 
@@ -62,7 +62,6 @@ export function listPlanCertificates({ declared }: RunContext): ClientCertificat
     return [
         ...plans.flatMap(({ clientCertificates }) => clientCertificates),
         ...plans.flatMap(({ formerCertificates }) => formerCertificates),
-        // These include the certificates that `loadStackCertificates` has read.
-        ...getRunState({ declared }).certificates,
+        ...listRunCertificates({ declared }),
     ];
 }

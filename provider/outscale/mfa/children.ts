@@ -5,10 +5,9 @@ import type { ResourceType, UncheckedInputs } from "../../engine/resource";
 import { asArray } from "../plan/api-access-plan";
 import type { OutscaleApi } from "../api/client";
 import { planExcludedError } from "../lockout/protected-identities";
-import { getRunState } from "../run-state";
 import { getComponentRun, initComponentRun, type ComponentRun } from "./component-run";
 import { readHints, type Hints } from "./hints";
-import { keepPreviousOperator, parseClientCertificates } from "./operator";
+import { keepPreviousOperator } from "./operator";
 
 /**
  * Extends `check` for resources with hints: extra inputs that only AccountMfa sets. `hints.part` is the name of the
@@ -22,15 +21,16 @@ export function asAccountMfaChild<Inputs extends object, State extends Inputs>(
         async checkInRun(rawInputs, oldInputs, context) {
             const hints = readHints(rawInputs);
             if (hints === undefined) return type.check(rawInputs, context.now(), oldInputs);
-            const failures = await initComponentRun(hints, context);
+            const failures = await initComponentRun(
+                hints,
+                context,
+                rawInputs.plan === undefined ? oldInputs : {},
+            );
             const componentRun = getComponentRun(hints.component, context);
             if (hints.part !== undefined) componentRun.checkedRules.add(hints.part);
             const effectiveInputs = keepLegacyRule(rawInputs, oldInputs, hints, componentRun);
             // The operator is the client whose certificate Pulumi presents to the API.
             const inputs = keepPreviousOperator(effectiveInputs, oldInputs, hints);
-            // No plan supplies this child's certificates, so keep its old ones to try if a call is refused.
-            if (rawInputs.plan === undefined)
-                getRunState(context).certificates.push(...parseClientCertificates(oldInputs));
             const result = type.check(inputs, context.now(), oldInputs);
             // If `--target` excludes the ApiAccessPlan, no lock-out check has run, so refuse to change a rule.
             const isPlanExcluded = hints.part !== undefined && componentRun.planSnapshot === undefined;
@@ -50,7 +50,7 @@ export function withRuleIdTracking<
         ...type,
         async verify(state, inputs, context) {
             if (typeof inputs.plan === "string")
-                getComponentRun(inputs.plan, context).ruleIds.add(state.ruleId);
+                getComponentRun(inputs.plan, context).diffedRuleIds.add(state.ruleId);
             await type.verify?.(state, inputs, context);
         },
     };

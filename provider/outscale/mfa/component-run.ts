@@ -1,68 +1,70 @@
 /** Holds the state that one AccountMfa component's children share during one Pulumi preview or deployment. */
 import { toEngineTypes } from "../../engine/engine-names";
 import { parseResourceName, type ExportedResource } from "../../engine/exported-state";
-import type { CheckFailure } from "../../engine/resource";
+import type { CheckFailure, UncheckedInputs } from "../../engine/resource";
+import { memoize, memoizeWeak } from "../../shared/memo";
 import { isInLiveAccount } from "../binding/provider-change";
 import { readStack, readStackRecords } from "../binding/stack-records";
 import type { ApiContext } from "../lockout/account-access";
-import { getRunState, type RunContext, type RunState } from "../run-state";
+import { getRunState, type RunContext } from "../run-state";
 import { PLAN_TOKEN } from "../plan/plan-inputs";
 import type { PlanSnapshot } from "./access-change";
 import type { Hints } from "./hints";
+import { parseClientCertificates } from "./operator";
 import { getAccountEvidence, parseSavedOutputs, type SavedOutputs } from "./saved-outputs";
 
-export interface ComponentRun {
-    /** The outputs that the component saved in its last finished deployment. */
-    savedOutputs: SavedOutputs | undefined;
-    /** What the child ApiAccessPlan ("the plan") found when it checked the rules; undefined if it is not in the run. */
-    planSnapshot: PlanSnapshot | undefined;
-    /** The names of the access rules that this run includes, including the account's default rules. */
-    readonly checkedRules: Set<string>;
-    /** Whether older releases' rules may keep accepting any certificate common name. Set by the plan's check. */
-    keepsLegacyRules: boolean | undefined;
+/** Each group of fields has one writer. */
+export class ComponentRun {
+    /** From this file: the outputs that the component saved in its last finished deployment. */
+    savedOutputs?: SavedOutputs;
+
+    /** From plan.ts: what its check found, unless the run leaves the plan out. */
+    planSnapshot?: PlanSnapshot;
+    keepsLegacyRules?: boolean;
+
+    /** From children.ts: the names of this run's rules, the default rules among them. */
+    readonly checkedRules = new Set<string>();
     /** The names of the rules that keep accepting any common name. */
-    readonly legacyRules: Set<string>;
-    /** The ids of the rules that the component manages, or used to. */
-    readonly ruleIds: Set<string>;
-    /** The table of who has access, to print once the deployment's last lock-out check has passed. */
-    report: string | undefined;
+    readonly legacyRules = new Set<string>();
+    readonly diffedRuleIds = new Set<string>();
+
+    /** From final-proof.ts: the ids of the rules that the proofs list, or used to. */
+    readonly listedRuleIds = new Set<string>();
+    /** The table of who has access, to print once the final proof has passed. */
+    report?: string;
 }
 
-const componentRuns = new WeakMap<RunState, Map<string, ComponentRun>>();
+const getRunsByName = memoizeWeak(() => memoize(() => new ComponentRun(), Infinity));
 
 export function getComponentRun(name: string, context: RunContext): ComponentRun {
-    const runState = getRunState(context);
-    const byName = componentRuns.get(runState) ?? new Map<string, ComponentRun>();
-    componentRuns.set(runState, byName);
-    const componentRun = byName.get(name) ?? {
-        savedOutputs: undefined,
-        planSnapshot: undefined,
-        checkedRules: new Set(),
-        keepsLegacyRules: undefined,
-        legacyRules: new Set(),
-        ruleIds: new Set(),
-        report: undefined,
-    };
-    byName.set(name, componentRun);
-    return componentRun;
+    return getRunsByName(getRunState(context))(name);
+}
+
+/** Lists the ids of the rules that the component manages, or used to. */
+export function listRuleIds({ savedOutputs, diffedRuleIds, listedRuleIds }: ComponentRun): Set<string> {
+    return new Set([...Object.values(savedOutputs?.ruleIds ?? {}), ...diffedRuleIds, ...listedRuleIds]);
 }
 
 /**
- * Loads the saved outputs from `hints`, the facts that the component adds to its children's inputs. Returns a failure
- * if the component was renamed or moved without an alias. `hints.newcomer` is only set if no outputs are saved.
+ * Loads the last deployment from a child's hints. Fails if the component was renamed or moved without an alias.
+ * @param oldInputs the last inputs of a child whose certificates no plan supplies
  */
-export async function initComponentRun(hints: Hints, context: ApiContext): Promise<readonly CheckFailure[]> {
+export async function initComponentRun(
+    hints: Hints,
+    context: ApiContext,
+    oldInputs: UncheckedInputs = {},
+): Promise<readonly CheckFailure[]> {
+    const runState = getRunState(context);
     const componentRun = getComponentRun(hints.component, context);
     const savedOutputs =
         componentRun.savedOutputs === undefined ? parseSavedOutputs(hints.memory) : undefined;
     if (savedOutputs !== undefined) {
-        const runState = getRunState(context);
         componentRun.savedOutputs = savedOutputs;
         runState.evidence.push(getAccountEvidence(savedOutputs));
-        runState.certificates.push(...(savedOutputs.lastDeployment?.clientCertificates ?? []));
+        runState.savedCertificates.push(...(savedOutputs.lastDeployment?.clientCertificates ?? []));
         runState.retiredRules.set(hints.component, savedOutputs.lastDeployment?.restores ?? []);
-        for (const id of Object.values(savedOutputs.ruleIds)) componentRun.ruleIds.add(id);
     }
+    runState.savedCertificates.push(...parseClientCertificates(oldInputs));
     return hints.newcomer === undefined ? [] : findRenameFailures(hints.component, hints.newcomer, context);
 }
 

@@ -29,7 +29,7 @@ import { READ_CACHE_MS } from "../read-cache";
 import { restoreRules } from "../rule/retired-api-access-rule";
 import { classifyRules } from "../plan/classify-rules";
 import { describeAccessChange } from "./access-change";
-import { getComponentRun, type ComponentRun } from "./component-run";
+import { getComponentRun, listRuleIds, type ComponentRun } from "./component-run";
 import { readHints, type Hints } from "./hints";
 import { keepPreviousOperator } from "./operator";
 import { formatHandoverNotice } from "../certificates/handover";
@@ -119,7 +119,7 @@ function checkFinalProof(
     if (result.failures.length > 0) return result;
     recordRuleIds(component, inputs, oldInputs);
     const { planSnapshot } = component;
-    const change = planSnapshot && describeAccessChange(planSnapshot, component.ruleIds);
+    const change = planSnapshot && describeAccessChange(planSnapshot, listRuleIds(component));
     const { isDeployment } = context.declared;
     // A partial preview lists who gains access. A partial deployment does not: ApiAccessPlan has printed that.
     const table = isCompleteRun(component)
@@ -136,11 +136,12 @@ function checkFinalProof(
 }
 
 /** Records the ids of current and former (`leftRules`) rules, except kept default rules, which are not managed. */
-function recordRuleIds({ ruleIds }: ComponentRun, inputs: UncheckedInputs, oldInputs: UncheckedInputs): void {
+function recordRuleIds(run: ComponentRun, inputs: UncheckedInputs, oldInputs: UncheckedInputs): void {
     const former = parseValidItems(ruleIdSchema, asArray(oldInputs.leftRules).map(Object));
     const rules = [...parseRules(inputs.rules), ...parseRules(oldInputs.rules)];
     const managed = rules.filter(({ isKept }) => isKept !== true);
-    for (const { ruleId } of [...managed, ...former]) if (typeof ruleId === "string") ruleIds.add(ruleId);
+    for (const { ruleId } of [...managed, ...former])
+        if (typeof ruleId === "string") run.listedRuleIds.add(ruleId);
 }
 
 /** Adds the rules in the saved outputs to `leftRules` (formerly declared rules). A re-created proof lacks them. */
@@ -170,11 +171,12 @@ function isCompleteRun({ planSnapshot, checkedRules }: ComponentRun): boolean {
 /** Returns the ids of the component's former rules that are still on the account and are no longer needed. */
 async function findDroppedRules(
     inputs: ProofInputs,
-    { ruleIds }: ComponentRun,
+    component: ComponentRun,
     context: ApiContext,
 ): Promise<readonly string[]> {
     const api = getResourceApi(context, inputs);
     const liveRules = await readRules(api, { maxAgeMs: READ_CACHE_MS });
+    const ruleIds = listRuleIds(component);
     const declaredIds = inputs.rules.map(({ ruleId }) => ruleId);
     const idsToKeep = new Set([...declaredIds, ...(inputs.knownRules ?? []), ...api.claimedIds]);
     // A resource outside the component may have adopted one of the rules.

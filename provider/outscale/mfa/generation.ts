@@ -15,7 +15,7 @@ import type { OutscaleApi } from "../api/client";
 import { NO_EVIDENCE } from "../binding/evidence";
 import { isServiceFailure, runIfOnline } from "../binding/online";
 import { verifyAccount } from "../binding/verify-account";
-import { getRunState } from "../run-state";
+import { listRunCertificates } from "../run-state";
 import { getComponentRun, initComponentRun } from "./component-run";
 import { readHints } from "./hints";
 import { findGenerationPem } from "./saved-outputs";
@@ -77,7 +77,7 @@ export const authorityGeneration: ResourceType<
 /** Checks whether the authority is still uploaded, as `destroy --target` may delete it. True if unreachable. */
 async function isOnAccount(pem: string, context: Context<OutscaleApi>): Promise<boolean> {
     const isUploaded = await runIfOnline(context, async (onlineContext) => {
-        const clientCertificates = getRunState(onlineContext).certificates;
+        const clientCertificates = listRunCertificates(onlineContext);
         const api = withFallbackCertificates(onlineContext.client, { clientCertificates });
         // Throws if the credentials belong to another account than the stack's.
         await verifyAccount(api, NO_EVIDENCE, false, onlineContext);

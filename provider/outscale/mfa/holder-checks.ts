@@ -1,11 +1,5 @@
-/**
- * Checks AccountMfa's planned access rules against the client certificates already in use. Clients ("holders") who stay
- * must keep access, and removed clients must lose it. The `protect` input lists the identities that must never be
- * locked out. `savedOutputs` are the component's outputs from the last finished deployment. `hints.isMade` is true if
- * the component creates the certificate authority itself.
- */
+/** Checks AccountMfa's planned rules against the certificates in use: who stays keeps access, and who leaves loses it. */
 import { z } from "zod";
-import { readCommonName } from "../../pki/x509/chain";
 import { formatUnprotectedWarning, markWarnings } from "../../shared/access/text";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { UNKNOWN, type CheckFailure, type UncheckedInputs } from "../../engine/resource";
@@ -14,48 +8,16 @@ import { asArray, type CheckedPlan } from "../plan/api-access-plan";
 import { toCheckFailures, parsePlannedRule } from "../lockout/planned-access";
 import { LockoutError, findLockouts } from "../lockout/protection";
 import type { Lockout, RefusedChange } from "../lockout/refusal-text";
-import { holderSchema, type Holder } from "../plan/access-summary";
-import type { PlanSnapshot } from "./access-change";
+import { parseHolders, parseIdentities, type PlanFacts } from "./plan-facts";
 import type { PlanHints } from "./hints";
 import { hasSameKey, type SavedOutputs } from "./saved-outputs";
 
-const identitySchema = z.object({
-    name: z.string(),
-    certificatePem: z.unknown().optional(),
-    sourceIp: z.unknown().optional(),
-});
-const parseIdentities = (list: unknown) =>
-    asArray(list).flatMap((item) => identitySchema.safeParse(item).data ?? []);
-const parseHolders = (list: unknown): readonly Holder[] =>
-    asArray(list).flatMap((item) => holderSchema.safeParse(item).data ?? []);
-
-/** Finds the holders that this deployment removes. If the old inputs have no `holders`, compares `protect` instead. */
-export function findRemovedHolders(
-    inputs: UncheckedInputs,
-    oldInputs: UncheckedInputs,
-    savedOutputs: SavedOutputs | undefined,
-): readonly Holder[] {
-    const holders = parseHolders(inputs.holders);
-    const isRemoved = ({ name }: Holder) => !holders.some((current) => current.name === name);
-    if (oldInputs.holders !== undefined) return parseHolders(oldInputs.holders).filter(isRemoved);
-    const currentNames = new Set([...holders, ...parseIdentities(inputs.protect)].map(({ name }) => name));
-    const oldIdentities = parseIdentities(oldInputs.protect ?? savedOutputs?.lastDeployment?.protect);
-    return oldIdentities.flatMap(({ name, certificatePem }) => {
-        if (typeof certificatePem !== "string" || currentNames.has(name)) return [];
-        return [{ name, commonName: readCommonName(certificatePem) ?? "" }];
-    });
-}
-
 /** Fails if a rule still lists the common name of a removed holder. */
-export function checkRemovedHolders(
-    planned: CheckedPlan,
-    removedHolders: readonly Holder[],
-    hints: PlanHints,
-): readonly CheckFailure[] {
+export function checkRemovedHolders({ checked, removedHolders, hints }: PlanFacts): readonly CheckFailure[] {
     if (!hints.isMade || hints.onlyClients === false) return [];
-    const currentCommonNames = new Set(parseHolders(planned.holders).map(({ commonName }) => commonName));
+    const currentCommonNames = new Set(parseHolders(checked.holders).map(({ commonName }) => commonName));
     const ruleSchema = z.object({ cns: z.array(z.unknown()) });
-    const ruleCns = asArray(planned.rules).flatMap((rule) => ruleSchema.safeParse(rule).data?.cns ?? []);
+    const ruleCns = asArray(checked.rules).flatMap((rule) => ruleSchema.safeParse(rule).data?.cns ?? []);
     const names = removedHolders
         .filter(({ commonName }) => !currentCommonNames.has(commonName) && ruleCns.includes(commonName))
         .map(({ name }) => name);
@@ -72,11 +34,8 @@ export function checkRemovedHolders(
  * Fails if the planned rules refuse the certificate that a client in `protect` got in the last finished deployment. The
  * client receives a new certificate only when this deployment ends.
  */
-export function checkPreviousCertificates(
-    planned: CheckedPlan,
-    { savedOutputs, live, hints, now }: Pick<PlanSnapshot, "savedOutputs" | "live" | "hints" | "now">,
-    oldInputs: UncheckedInputs,
-): readonly CheckFailure[] {
+export function checkPreviousCertificates(facts: PlanFacts): readonly CheckFailure[] {
+    const { renewed: planned, savedOutputs, live, hints, oldInputs, now } = facts;
     if (savedOutputs === undefined) return [];
     const remaining = listRemainingRules(planned, hints);
     const ruleStillExists = (id: string | undefined): boolean =>
@@ -118,26 +77,16 @@ function listRemainingRules({ rules }: CheckedPlan, { isMade }: PlanHints): read
 }
 
 /** Warns about those who leave `protect`, and whom the planned rules admit from fewer addresses, or not at all. */
-export function warnAboutUnprotected(
-    planned: CheckedPlan,
-    { savedOutputs, hints, now }: Pick<PlanSnapshot, "savedOutputs" | "hints" | "now">,
-): readonly string[] {
+export function warnAboutUnprotected(facts: PlanFacts): readonly string[] {
+    const { renewed: planned, savedOutputs, hints, now } = facts;
     const last = savedOutputs?.lastDeployment;
     if (last === undefined || hints.setsProtect !== true || planned.protect === UNKNOWN) return [];
     const names = new Set(parseIdentities(planned.protect).map(({ name }) => name));
     const leavers = last.protect.filter(({ name }) => !names.has(name));
-    const lockouts = findLockouts(
-        last.rules.map(parsePlannedRule),
-        listRemainingRules(planned, hints),
-        leavers,
-        now,
-    );
-    return markWarnings(
-        formatUnprotectedWarning(
-            lockouts.map(({ identity }) => identity.name),
-            "the account",
-        ),
-    );
+    const remaining = listRemainingRules(planned, hints);
+    const lockouts = findLockouts(last.rules.map(parsePlannedRule), remaining, leavers, now);
+    const losers = lockouts.map(({ identity }) => identity.name);
+    return markWarnings(formatUnprotectedWarning(losers, "the account"));
 }
 
 function listPreviousIdentities({ protect }: CheckedPlan, { lastDeployment }: SavedOutputs) {

@@ -6,7 +6,6 @@ import { listReplaced } from "../../pki/clients/client-run";
 import type { CertificateList } from "../../pki/clients/history";
 import type { ApiContext } from "../lockout/account-access";
 import type { ApiAccessPlanInputs, ApiAccessPlanState } from "../plan/api-access-plan";
-import { getRunState } from "../run-state";
 import { getComponentRun } from "./component-run";
 import { filterNeededKeys } from "./former-keys";
 
@@ -62,7 +61,6 @@ export function completePlanState(
         )
         .map(({ certificatePem, privateKeyPem }) => ({ certificatePem, privateKeyPem }));
     const needed = filterNeededKeys([...replaced, ...formerCertificates], operator, snapshot);
-    getRunState(context).certificates.push(...needed);
     const refused = (next.certificateList ?? []).filter(({ isRefused }) => isRefused === true);
     const times = refused.map(
         ({ serialNumber }) =>

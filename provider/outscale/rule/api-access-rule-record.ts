@@ -20,7 +20,7 @@ import {
 } from "./recorded-rule";
 import { criteriaComparators } from "./rule-equality";
 import { getResourceApi } from "../lockout/fallback-certificates";
-import { findRetiredRules, getRunState } from "../run-state";
+import { findRetiredRules, listRunCertificates } from "../run-state";
 import { protectionOrPlanFields, type ProtectionOrPlanInputs } from "../schemas";
 import type { ApiRule } from "../lockout/account-access";
 import type { OutscaleApi } from "../api/client";
@@ -66,9 +66,7 @@ export const apiAccessRuleRecord: ResourceType<RecordInputs, RecordState, Outsca
 
     async create(inputs, context) {
         // AccountMfa records a kept rule before the account admits a new certificate, so try its last one too.
-        const api = getResourceApi(context, inputs, {
-            clientCertificates: getRunState(context).certificates,
-        });
+        const api = getResourceApi(context, inputs, { clientCertificates: listRunCertificates(context) });
         const { ApiAccessRules } = await api.call("ReadApiAccessRules", {});
         const { knownRules = [] } = inputs;
         const undeclared = filterUndeclaredRules(ApiAccessRules, context.declared);
