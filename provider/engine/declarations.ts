@@ -1,5 +1,7 @@
 /** Records the resources that a provider process has seen in this run, so that one resource can look up others. */
 import type { z } from "zod";
+import { Latch } from "../shared/latch";
+import { memoize } from "../shared/memo";
 import { STACK_PROVIDER_NAME } from "./engine-names";
 
 /** A resource that the running program declares. */
@@ -16,6 +18,8 @@ export interface Declaration {
 export class Declarations {
     readonly #byToken = new Map<string, Declaration[]>();
     readonly #states = new Map<string, { readonly state: object; readonly isDeleted: boolean }[]>();
+    /** Returns the latch that is set once a resource of this type is declared, read or deleted. */
+    public readonly getArrival = memoize(() => new Latch());
     /** The values of secret arguments, which are masked in every note, refusal and error. */
     public readonly secrets = new Set<string>();
     /** The warnings of checks that have been printed. */
@@ -43,6 +47,7 @@ export class Declarations {
 
     public add(token: string, declaration: Declaration): void {
         this.#byToken.set(token, [...this.list(token), declaration]);
+        this.getArrival(token).set();
     }
 
     /** Returns the declared resources of a type. Empty if no program runs, as in a destroy. */
@@ -57,6 +62,7 @@ export class Declarations {
     /** Records the state of a resource that is about to be read or deleted. */
     public recordState(token: string, state: object, isDeleted = false): void {
         this.#states.set(token, [...(this.#states.get(token) ?? []), { state, isDeleted }]);
+        this.getArrival(token).set();
     }
 
     public listStates(token: string): readonly object[] {

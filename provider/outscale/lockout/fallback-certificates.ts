@@ -10,9 +10,6 @@ import { getRunState, listRunCertificates, type RunContext } from "../run-state"
 import { PLAN_TOKEN, PROOF_TOKEN, parsePlans } from "../plan/plan-inputs";
 import type { ProtectionOrPlanInputs } from "../schemas";
 
-/** A refresh reads resources in parallel, so a resource may have to wait for its plan. Polls are 20 ms apart. */
-const MAX_POLLS = 50;
-
 type ApiInputs = Pick<ProtectionOrPlanInputs, "clientCertificates" | "plan">;
 
 /** Returns an API client that falls back on the plan's certificates, then on those in `inputs`, in order. */
@@ -25,12 +22,8 @@ export function getResourceApi(context: ApiContext, ...inputs: readonly ApiInput
 
 /** Returns the API client for a refresh. No program runs then, so the certificates come from the plan's state. */
 export async function getApiForRefresh(context: ApiContext, state: ApiInputs): Promise<OutscaleApi> {
-    const { declared, sleep } = context;
     if (state.plan === undefined) return getResourceApi(context, state);
-    // `declared` holds the resources that Pulumi has passed to this provider so far.
-    const isPlanMissing = () =>
-        declared.listStates(PLAN_TOKEN).length + declared.list(PLAN_TOKEN).length === 0;
-    for (let poll = 0; poll < MAX_POLLS && isPlanMissing(); poll += 1) await sleep(20);
+    await context.declared.getArrival(PLAN_TOKEN).wait(context.sleep);
     // With `--target`, Pulumi may never pass the plan. Read its certificates from the exported stack instead.
     if (listPlanCertificates(context).length === 0) await loadStackCertificates(context);
     return getResourceApi(context, state);

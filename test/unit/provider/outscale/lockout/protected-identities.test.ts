@@ -79,14 +79,12 @@ describe("what a call presents", () => {
     test("in a refresh waits for the plan's state, and a second at most", async () => {
         const process = startProcess(account);
         const { declared } = process.context;
-        let steps = 0;
-        const sleep = (): Promise<void> => {
-            steps += 1;
-            if (steps === 3) declared.recordState(PLAN_TOKEN, saying([], [holders.bob]).inputs);
-            return Promise.resolve();
-        };
+        // This sleep never ends, so only the plan's arrival can end the wait.
+        const sleep = () => new Promise<void>(() => undefined);
+        setImmediate(() => {
+            declared.recordState(PLAN_TOKEN, saying([], [holders.bob]).inputs);
+        });
         const api = await getApiForRefresh({ ...process.context, sleep }, leftToPlan);
-        expect(steps).toBe(3);
         expect((await reads(api)).ApiAccessRules).toHaveLength(1);
 
         const alone = startProcess(account);
