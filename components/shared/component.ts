@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import { canRunProviders } from "../../provider/engine/classes/engine";
+import { readStackState } from "../../provider/engine/classes/stack-state";
 import { IDENTITY_OUTPUT, parseUrn } from "../../provider/engine/engine-names";
 import { waitForCheck } from "./chain";
 import { createClusterCheck } from "./cluster/existing-objects";
@@ -11,7 +12,7 @@ import type { DeployedContext } from "./labels";
 import { withRevocableGrants } from "./revocable-grants";
 import type { DeployedChild } from "./state/find-deployment";
 import { createDeploymentReader, type DeploymentReader } from "./state/last-deployment";
-import { readStackState, resolveUrn } from "./state/read-state";
+import { resolveUrn } from "./state/read-state";
 import { withTransformation } from "./transformations";
 import { parseArgs } from "./arguments/parse-args";
 import type { WithDefaults } from "./arguments/schema";

@@ -3,6 +3,17 @@ import type { z } from "zod";
 import { Latch } from "../shared/latch";
 import { memoize } from "../shared/memo";
 import { STACK_PROVIDER_NAME } from "./engine-names";
+import type { ExportedResource } from "./exported-state";
+
+/** What the program has read of the stack's OUTSCALE resources. The engine does not tell it which provider has which. */
+export interface DeployedAccounts {
+    /** Some resources of each type and account, with only the outputs that show the account. */
+    readonly resources: readonly Pick<ExportedResource, "type" | "name" | "outputs">[];
+    /** The names of the deployed providers, with "" for those that use the stack's own settings. */
+    readonly providers: readonly string[];
+    /** Whether all OUTSCALE resources that the program has declared so far have the same provider. */
+    readonly isOnlyProvider: boolean;
+}
 
 /** A resource that the running program declares. */
 export interface Declaration {
@@ -30,6 +41,8 @@ export class Declarations {
     public isDeployment = false;
     /** The stack's name for the Pulumi CLI; undefined if neither the program nor the engine has supplied it. */
     public stack: string | undefined;
+    /** Undefined without a program, for a single resource in another language, and if 0.4.0 or earlier declares it. */
+    public accounts: DeployedAccounts | undefined;
     /** The name of the provider resource that this process serves; undefined for Pulumi's default provider. */
     public provider: string | undefined;
     /** Whether this process is the plugin, rather than Pulumi's process for dynamic providers. */

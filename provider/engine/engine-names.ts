@@ -25,6 +25,12 @@ export const DEPLOYING_INPUT = "__deploying";
 /** The internal input that names the running stack: `<organization>/<project>/<stack>`. It is never stored. */
 export const STACK_INPUT = "__stack";
 
+/** The internal input with the stack's `DeployedAccounts`, as JSON. It is never stored. */
+export const ACCOUNTS_INPUT = "__accounts";
+
+/** The variable that lets one run go on although the state cannot be read. */
+export const WITHOUT_STATE = "PORTCULLIS_WITHOUT_STATE";
+
 /** The internal input in which a component passes details about itself to a child's provider. It is never stored. */
 export const HINTS_INPUT = "__component";
 

@@ -2,8 +2,9 @@
 import type { z } from "zod";
 import { cancellableSleep } from "./cancellation";
 import { canonicalJson } from "../shared/canonical-json";
-import { Declarations, explicitProviderName } from "./declarations";
+import { Declarations, explicitProviderName, type DeployedAccounts } from "./declarations";
 import {
+    ACCOUNTS_INPUT,
     DEPLOYING_INPUT,
     HINTS_INPUT,
     PROVIDER_NAME_SETTING,
@@ -282,15 +283,17 @@ async function runChecks<Inputs extends object, State extends Inputs, Client>(
 
 /**
  * Returns the program's inputs, including any hints (facts that the parent component passes to this resource's check).
- * The program also sends the stack's name, a deployment flag and secret values as hidden inputs, for `declared`.
+ * The program also sends the stack's name and accounts, a deployment flag and secret values, for `declared`.
  */
 function readProgramInputs(news: unknown, declared: Declarations): Props {
     const { [DEPLOYING_INPUT]: isDeploying, [STACK_INPUT]: stack, [HINTS_INPUT]: hints } = news as Props;
-    const { [MASKED_VALUES_INPUT]: secrets } = news as Props;
+    const { [MASKED_VALUES_INPUT]: secrets, [ACCOUNTS_INPUT]: accounts } = news as Props;
     if (Array.isArray(secrets)) for (const secret of secrets) declared.secrets.add(String(secret));
     declared.hasProgram = true;
     if (isDeploying !== undefined) declared.markDeployment();
     if (typeof stack === "string") declared.stack = stack;
+    // The cast is safe: only `describeAccounts` sets this input.
+    if (typeof accounts === "string") declared.accounts = JSON.parse(accounts) as DeployedAccounts;
     const inputs = fromEngine(news) as Props;
     return hints === undefined ? inputs : { ...inputs, [HINTS_INPUT]: fromEngine(hints) };
 }

@@ -1,27 +1,36 @@
-/** Reads the running stack's state with the Pulumi CLI, because the engine shows a provider one resource at a time. */
+/** Reads the stack's state with the Pulumi CLI, where no program can hand it to the provider (docs/adr/0075). */
 import { execFile } from "node:child_process";
+import { homedir } from "node:os";
+import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { z } from "zod";
 import { toExportedState, type ExportedResource } from "./exported-state";
+import { errorCode } from "../shared/error-code";
+import { PortcullisError } from "../shared/errors";
 import { tryParseJson } from "../shared/json";
-import { listStackNames, parseUrn, toEngineTypes } from "./engine-names";
+import { toShortLine } from "../shared/text/one-line";
+import { listStackNames, parseUrn, toEngineTypes, WITHOUT_STATE } from "./engine-names";
+import type { Context } from "./resource";
 
 const EXEC_LIMITS = { timeout: 60_000, maxBuffer: 512 * 1024 * 1024 };
 const stackListSchema = z.array(z.object({ name: z.string() })).catch([]);
 
+type RunContext = Pick<Context<unknown>, "declared" | "log">;
+type Resources = readonly ExportedResource[];
+
 /**
- * Returns a stack's custom resources, or undefined if the CLI is not on PATH or cannot read the stack.
- * @param stack `<organization>/<project>/<stack>`, or only `<stack>`
+ * Returns the stack's custom resources. Returns none in a dynamic provider's refresh or destroy, which names no stack.
+ * @param isOwn tells the running stack from its namesakes in other organizations
+ * @throws PortcullisError `InvalidConfiguration` with the CLI's reason, if the state cannot be read
  */
 export function exportStack(
-    stack: string,
-    { showSecrets = false } = {},
-): Promise<readonly ExportedResource[] | undefined> {
-    return readExport(
-        stack,
-        showSecrets ? ["--show-secrets"] : [],
-        (json, name) => toExportedState(json, name).resources,
-    );
+    context: RunContext,
+    { showSecrets = false, isOwn }: { showSecrets?: boolean; isOwn?: (resources: Resources) => boolean } = {},
+): Promise<Resources> {
+    return readExport(context, showSecrets ? ["--show-secrets"] : [], (json) => {
+        const { resources } = toExportedState(json, "Its output");
+        return isOwn?.(resources) === false ? undefined : resources;
+    });
 }
 
 const nodeSchema = z.object({
@@ -31,45 +40,67 @@ const nodeSchema = z.object({
 });
 const graphSchema = z.object({
     deployment: z.object({
-        resources: z.array(nodeSchema),
-        pending_operations: z.array(z.object({ type: z.string(), resource: nodeSchema })),
+        resources: z.array(nodeSchema).default([]),
+        pending_operations: z.array(z.object({ type: z.string(), resource: nodeSchema })).nullish(),
     }),
 });
 
-/**
- * Names the resources that still depend on a resource of this type that the running update is deleting. Returns none
- * if the checkpoint cannot be read, or does not show the deletion.
- */
-export async function listDependentsOfDeleted(stack: string, token: string): Promise<readonly string[]> {
-    const { resources = [], pending_operations: operations = [] } =
-        (await readExport(stack, [], (json) => graphSchema.parse(json).deployment)) ?? {};
-    const deleted = operations
-        .filter(({ type, resource }) => type === "deleting" && toEngineTypes(token).includes(resource.type))
-        .map(({ resource }) => resource.urn);
-    return resources
-        .filter(({ dependencies }) => (dependencies ?? []).some((urn) => deleted.includes(urn)))
-        .map(({ urn }) => parseUrn(urn).name);
+/** Names the resources that still depend on a resource of this type that the running update is deleting. */
+export function listDependentsOfDeleted(token: string, context: RunContext): Promise<readonly string[]> {
+    return readExport(context, [], (json) => {
+        const { resources, pending_operations: operations } = graphSchema.parse(json).deployment;
+        const deleted = (operations ?? [])
+            .filter(
+                ({ type, resource }) => type === "deleting" && toEngineTypes(token).includes(resource.type),
+            )
+            .map(({ resource }) => resource.urn);
+        return resources
+            .filter(({ dependencies }) => (dependencies ?? []).some((urn) => deleted.includes(urn)))
+            .map(({ urn }) => parseUrn(urn).name);
+    });
 }
 
+/** @param parse returns undefined for the state of another stack */
 async function readExport<T>(
-    stack: string,
+    { declared, log }: RunContext,
     flags: readonly string[],
-    parse: (json: unknown, name: string) => T,
-): Promise<T | undefined> {
-    for (const name of listStackNames(stack)) {
-        const result = await runPulumi(["stack", "export", `--stack=${name}`, "--non-interactive", ...flags])
-            .then((json) => parse(json, name))
-            .catch(() => undefined);
-        if (result !== undefined) return result;
+    parse: (json: unknown) => readonly T[] | undefined,
+): Promise<readonly T[]> {
+    const stack = declared.stack ?? (await declared.findRunningStack());
+    if (stack === undefined) return [];
+    let cause: string | undefined;
+    for await (const name of listCandidates(stack)) {
+        try {
+            const result = parse(await runPulumi(["stack", "export", `--stack=${name}`, ...flags]));
+            if (result !== undefined) return result;
+        } catch (error) {
+            cause ??= describeFailure(error);
+        }
     }
-    return undefined;
+    if (cause === undefined) return [];
+    const problem = `This change cannot be checked against the stack's state, because \`${["pulumi stack export", ...flags].join(" ")}\` failed: ${cause}`;
+    if (process.env[WITHOUT_STATE] !== "1")
+        throw new PortcullisError({
+            code: "InvalidConfiguration",
+            problem: `${problem}\nThis change was not made.`,
+            remedy: `Put \`pulumi\` on PATH, make sure that this command runs without a prompt, and try again. To skip the check, set ${WITHOUT_STATE}=1 for one run.`,
+        });
+    log?.(`warning: ${problem} ${WITHOUT_STATE} is set, so the run goes on.`);
+    return [];
+}
+
+/** Never quotes the command's output, which may hold secrets. */
+function describeFailure(error: unknown): string {
+    if (errorCode(error) === "ENOENT") return "`pulumi` is not on PATH.";
+    const stderr = z.object({ stderr: z.string() }).safeParse(error).data?.stderr ?? "";
+    return toShortLine(/^error: [^]*/m.exec(stderr)?.[0] ?? stderr) || "it printed no state.";
 }
 
 /** Yields the name, and then its namesakes in other organizations, since a bare name only means the default one. */
-export async function* listQualifiedNames(stack: string): AsyncGenerator<string> {
-    yield stack;
+async function* listCandidates(stack: string): AsyncGenerator<string> {
+    yield* listStackNames(stack);
     if (stack.includes("/")) return;
-    const stacks = await runPulumi(["stack", "ls", "--json", "--non-interactive"]).catch(() => []);
+    const stacks = await runPulumi(["stack", "ls", "--json"]).catch(() => []);
     for (const { name } of stackListSchema.parse(stacks)) if (name.endsWith(`/${stack}`)) yield name;
 }
 
@@ -77,11 +108,13 @@ const runningCommands = new Map<string, Promise<unknown>>();
 
 /** Returns a command's JSON output. Pulumi deletes many resources at once, so equal commands share one process. */
 function runPulumi(args: readonly string[]): Promise<unknown> {
-    const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "1" };
+    // Scripts often call the CLI in its installer's folder, without adding that to PATH.
+    const PATH = [process.env.PATH, join(homedir(), ".pulumi", "bin")].filter(Boolean).join(delimiter);
+    const env = { ...process.env, PATH, PULUMI_SKIP_UPDATE_CHECK: "1" };
     const key = args.join(" ");
     const output =
         runningCommands.get(key) ??
-        promisify(execFile)("pulumi", args, { ...EXEC_LIMITS, env })
+        promisify(execFile)("pulumi", [...args, "--non-interactive"], { ...EXEC_LIMITS, env })
             .then(({ stdout }) => tryParseJson(stdout))
             .finally(() => runningCommands.delete(key));
     runningCommands.set(key, output);

@@ -28,7 +28,7 @@ export class RunState {
     readonly verified = new Latch();
 
     /** From binding/stack-records.ts: the exported stack, and the certificates of plans that the run leaves out. */
-    stackState?: Promise<readonly ExportedResource[] | undefined>;
+    stackState?: Promise<readonly ExportedResource[]>;
     readonly stackCertificates: ClientCertificate[] = [];
 
     /** From binding/stack-profile.ts: the run's profile, if none is named and octl has marked one. */

@@ -48,10 +48,9 @@ export const trustRecord: ResourceType<RecordedTrust, RecordedTrust, undefined> 
     ...storeInputs<RecordedTrust>("trust", PROPERTIES),
 
     /** With `--continue-on-error`, Pulumi would delete the record of a resource that it has skipped. */
-    async delete(_id, _state, { declared }) {
-        const running = await declared.findRunningStack();
-        if (running === undefined) return;
-        const skipped = await listDependentsOfDeleted(declared.stack ?? running, trustRecord.token);
+    async delete(_id, _state, context) {
+        if ((await context.declared.findRunningStack()) === undefined) return;
+        const skipped = await listDependentsOfDeleted(trustRecord.token, context);
         if (skipped.length > 0)
             throw new PortcullisError({
                 code: "InvalidConfiguration",

@@ -1,6 +1,8 @@
 /** Carries out one mocked deployment or preview: passes each resource to its provider, and stops at the first failure. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { DYNAMIC_PACKAGE } from "../../provider/engine/engine-names";
+import { parseTypeToken } from "./resource-types";
 import { DeploymentError } from "./deployment-error";
 import type { Providers } from "./providers/contract";
 import type { Registration, StackState, StoredResource } from "./state";
@@ -74,7 +76,11 @@ export class Run {
             const entries = this.before.resources.map(
                 ({ urn, type, outputs }) => [urn, { type, outputs }] as const,
             );
-            return { outputs: Object.fromEntries(entries) };
+            // The engine also stores a default provider, once a resource has used it.
+            const type = `pulumi:providers:${DYNAMIC_PACKAGE}`;
+            const isUsed = this.before.resources.some((each) => parseTypeToken(each.type) && !each.provider);
+            const provider = { [`urn:pulumi:stack::project::${type}::default`]: { type } };
+            return { outputs: { ...Object.fromEntries(entries), ...(isUsed && provider) } };
         }
         const reason = "No mock answers this function. Return its result from `call` in the option `mocks`.";
         return (await this.providers.call(args)) ?? this.fail(new DeploymentError(args.token, reason));

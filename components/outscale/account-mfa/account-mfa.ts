@@ -74,16 +74,13 @@ export class AccountMfa extends Component {
     constructor(name: string, args: AccountMfaArgs, opts: pulumi.ComponentResourceOptions = {}) {
         // The children inherit the option, except those that a change of the arguments may remove.
         if (isObject(args) && args.deletionProtection === true) opts = { ...opts, protect: true };
-        super(
-            { type: "portcullis:index:AccountMfa", readsChildren: false },
-            name,
-            withMaskedSecrets(args, opts),
-        );
+        super({ type: "portcullis:index:AccountMfa" }, name, withMaskedSecrets(args, opts));
         validateComponentOptions(this, name, opts);
         const settings = this.parseArgs(args, accountSchema);
         // Hints are extra inputs of the child resources. They give the provider the last finished deployment's outputs.
         const savedOutputs = readSavedOutputs(this);
-        const hints = buildSavedOutputHints(this, name, opts, savedOutputs);
+        const context = this.createChildContext();
+        const hints = buildSavedOutputHints(this, context, settings, opts, savedOutputs);
 
         const setup = createCertificates({ name, args: settings, parent: this }, savedOutputs, hints);
         const plan = createPlan(setup, hints);

@@ -3,7 +3,12 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Hints } from "../../../provider/outscale/mfa/hints";
 import { HINTS_INPUT } from "../../../provider/engine/engine-names";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
+import type { DeployedContext } from "../../shared/labels";
+import { resolveUrn } from "../../shared/state/read-state";
 import { registerComponent } from "./aliases";
+import { describeDeployed } from "./outputs/deployed-children";
+import type { RawSavedOutputs } from "./outputs/saved-outputs";
+import type { AccountSettings } from "./schema";
 
 /** Any hint may be an output, or contain outputs. */
 export type HintArgs = Pick<Hints, "component"> & { readonly [Name in keyof Hints]?: pulumi.Input<unknown> };
@@ -20,9 +25,10 @@ export function withHints<Args extends object>(args: Args, hints: HintArgs): Arg
  */
 export function buildSavedOutputHints(
     component: pulumi.Resource,
-    name: string,
+    { name, readChildren }: DeployedContext,
+    args: AccountSettings,
     opts: pulumi.ResourceOptions,
-    savedOutputs: Promise<object | undefined>,
+    savedOutputs: Promise<RawSavedOutputs | undefined>,
 ): HintArgs {
     // Pulumi's unit test mocks have no saved state.
     if (!canRunProviders()) return { component: name };
@@ -30,5 +36,13 @@ export function buildSavedOutputHints(
     const newcomer = savedOutputs.then(async (outputs) =>
         outputs === undefined ? { ...(await getIdentity()), isProtected: opts.protect === true } : undefined,
     );
-    return { component: name, memory: pulumi.secret(savedOutputs), newcomer };
+    const deployed = savedOutputs.then(async (saved) =>
+        describeDeployed(await resolveUrn(component.urn), args, await readChildren(), saved),
+    );
+    return {
+        component: name,
+        memory: pulumi.secret(savedOutputs),
+        deployed: pulumi.secret(deployed),
+        newcomer,
+    };
 }

@@ -1,6 +1,7 @@
 /** Holds each new Kubernetes child of a component back until the cluster shows that its names are free (docs/adr/0061). */
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { readStackState } from "../../../provider/engine/classes/stack-state";
 import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import { getMocks } from "../../../provider/engine/classes/internals";
 import { PortcullisError } from "../../../provider/shared/errors";
@@ -9,7 +10,7 @@ import { formatTruncatedList } from "../../../provider/shared/text/shorten";
 import { resolvePlanned } from "../access/planned-values";
 import { waitForCheck } from "../chain";
 import type { DeployedContext } from "../labels";
-import { readLastOutputs, readStackState } from "../state/read-state";
+import { readLastOutputs } from "../state/read-state";
 import { warn } from "../warn";
 import { listClaims, type Claim } from "./claims";
 import { findConflict, formatObject, type LiveObject } from "./conflicts";

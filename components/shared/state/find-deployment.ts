@@ -2,7 +2,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { IDENTITY_OUTPUT, parseUrn } from "../../../provider/engine/engine-names";
-import type { DeployedResource, StackState, StoredOutputs } from "./read-state";
+import type {
+    DeployedResource,
+    StackState,
+    StoredOutputs,
+} from "../../../provider/engine/classes/stack-state";
 
 export interface DeployedChild extends StoredOutputs {
     readonly urn: string;

@@ -1,7 +1,12 @@
 /** Gives a component its last deployment, and refuses to go on if that cannot be read (docs/adr/0052). */
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
-import { parseUrn, toEngineTypes } from "../../../provider/engine/engine-names";
+import {
+    readStackState,
+    type DeployedResource,
+    type StackState,
+} from "../../../provider/engine/classes/stack-state";
+import { parseUrn, toEngineTypes, WITHOUT_STATE } from "../../../provider/engine/engine-names";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { valueIfKnown } from "../arguments/plain-values";
 import type { Guard } from "../guard";
@@ -13,15 +18,7 @@ import {
     type Identity,
     type ReadChildren,
 } from "./find-deployment";
-import {
-    readLastOutputs,
-    readStackState,
-    resolveUrn,
-    type DeployedResource,
-    type StackState,
-} from "./read-state";
-
-const OVERRIDE_VARIABLE = "PORTCULLIS_WITHOUT_STATE";
+import { readLastOutputs, resolveUrn } from "./read-state";
 
 export interface DeploymentReader {
     readonly readChildren: ReadChildren;
@@ -51,13 +48,13 @@ export function createDeploymentReader(
         if (last.status !== "unreadable") return last.status === "found" ? last.children : [];
         const problem = `The last deployment of "${parseUrn((await getIdentity()).urn).name}" cannot be read from the stack's state: ${last.problem}`;
         const risk = "a renamed label may delete its object, and other checks of the change are incomplete";
-        if (process.env[OVERRIDE_VARIABLE] !== "1")
+        if (process.env[WITHOUT_STATE] !== "1")
             throw new PortcullisError({
                 code: "InvalidConfiguration",
                 problem: `${problem}\nSo this change cannot be checked. Nothing was changed.`,
-                remedy: `${last.remedy} To go on regardless, set ${OVERRIDE_VARIABLE}=1 for one run, and read its preview closely: ${risk}.`,
+                remedy: `${last.remedy} To go on regardless, set ${WITHOUT_STATE}=1 for one run, and read its preview closely: ${risk}.`,
             });
-        warn(`${problem}\n${OVERRIDE_VARIABLE} is set, so ${risk}.`, component);
+        warn(`${problem}\n${WITHOUT_STATE} is set, so ${risk}.`, component);
         return [];
     };
     const readChildren: ReadChildren = async (includeAmbiguous = false) => {

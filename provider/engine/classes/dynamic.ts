@@ -1,6 +1,15 @@
 /** Defines the base class of this package's custom resources. A provider plugin or a dynamic provider serves them. */
 import * as pulumi from "@pulumi/pulumi";
-import { DEPLOYING_INPUT, toDynamicType, PACKAGE, SECRET_INPUTS, STACK_INPUT } from "../engine-names";
+import {
+    ACCOUNTS_INPUT,
+    DEPLOYING_INPUT,
+    HINTS_INPUT,
+    toDynamicType,
+    PACKAGE,
+    SECRET_INPUTS,
+    STACK_INPUT,
+} from "../engine-names";
+import { describeAccounts } from "./deployed-accounts";
 import { canRunProviders, getFullStackName } from "./engine";
 import { findForeignProvider, TIMEOUT_OPTIONS, validateOptions, type UnsupportedOptions } from "./options";
 import { chooseProvider } from "./plugin";
@@ -71,6 +80,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         const limitInputs = Object.entries(args)
             .filter(([key]) => limits.includes(key) && canRunProviders())
             .map(([key, value]): [string, unknown] => [key, markMissingOutputs(value)]);
+        const usesAccount = isOutscale || (declaration.uses === "outscale" && HINTS_INPUT in args);
         const props = {
             ...outputPlaceholders,
             ...args,
@@ -78,6 +88,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             ...(!isPlugin && { __provider: source }),
             ...(!pulumi.runtime.isDryRun() && { [DEPLOYING_INPUT]: true }),
             ...(canRunProviders() && { [STACK_INPUT]: getFullStackName() }),
+            ...(usesAccount && canRunProviders() && { [ACCOUNTS_INPUT]: describeAccounts(options.provider) }),
             ...(printed && canRunProviders() && { [SECRET_INPUTS]: listSecretInputs(args, printed) }),
         };
         const type = isPlugin ? `${PACKAGE}:${token}` : toDynamicType(token);

@@ -4,7 +4,9 @@ import { DYNAMIC_PACKAGE, PACKAGE, PROVIDER_NAME_SETTING } from "../engine-names
 import { PortcullisError } from "../../shared/errors";
 import { suggestName } from "../../shared/text/suggest-name";
 import { PLUGIN_SETTINGS } from "../plugin-settings";
+import { canRunProviders } from "./engine";
 import { DYNAMIC_PROVIDER, usesPlugin } from "./plugin";
+import { readStackState } from "./stack-state";
 
 /** The provider's settings. Omitted ones come from the environment or the profile files, never from the stack. */
 export interface ProviderArgs {
@@ -43,7 +45,9 @@ export class Provider extends pulumi.ProviderResource {
         const isPlugin = usesPlugin();
         const settings = toSettings(name, args, isPlugin);
         const inputs = isPlugin ? settings : { ...settings, [PROVIDER_NAME_SETTING]: name };
-        super(isPlugin ? PACKAGE : DYNAMIC_PACKAGE, name, inputs, opts);
+        // A new provider must not be saved before the state is read, or it would seem to own deployed resources.
+        const dependsOn = canRunProviders() ? readStackState().then(() => []) : [];
+        super(isPlugin ? PACKAGE : DYNAMIC_PACKAGE, name, inputs, pulumi.mergeOptions(opts, { dependsOn }));
         if (isPlugin) return;
         // Pulumi requires a dynamic resource's provider to report DYNAMIC_PACKAGE, so store a view of `this` that does.
         const dynamicView: unknown = Object.create(this, { getPackage: { value: () => DYNAMIC_PACKAGE } });

@@ -4,10 +4,10 @@
  */
 import { z } from "zod";
 import { isSameJson } from "../../engine/changes";
-import { PACKAGE } from "../../engine/engine-names";
+import { PACKAGE, parseUrn } from "../../engine/engine-names";
 import type { ExportedResource } from "../../engine/exported-state";
 import { fromEngine } from "../../engine/serve";
-import { exportStack, listQualifiedNames } from "../../engine/stack-export";
+import { exportStack } from "../../engine/stack-export";
 import { filterByToken, findOwner } from "../../engine/stored-resources";
 import { PortcullisError } from "../../shared/errors";
 import type { OutscaleApi } from "../api/client";
@@ -21,7 +21,7 @@ import type { ProtectionOrPlanInputs } from "../schemas";
 import { storedCertificates } from "../stored-certificates";
 import { extractAccountEvidence, type Evidence } from "./evidence";
 import { runIfOnline } from "./online";
-import { ACCOUNT_TOKENS, filterByCurrentProvider, readStack } from "./stack-records";
+import { ACCOUNT_TOKENS, filterByCurrentProvider, readStack, readStackRecords } from "./stack-records";
 import { ADOPT_VARIABLE, areDifferentAccounts, isLiveAccount } from "./verify-account";
 
 type Resources = readonly ExportedResource[];
@@ -42,36 +42,37 @@ export async function prepareDeletion(
     context: ApiContext,
 ): Promise<ApiContext | undefined> {
     const { token, id, state } = deletion;
-    if (parsePlans(context.declared.listInputs(PLAN_TOKEN)).some(({ name }) => name === state.plan))
-        return context;
+    const plans = parsePlans(context.declared.listInputs(PLAN_TOKEN));
+    // Deleting a record makes no call.
+    if (plans.some(({ name }) => name === state.plan) || token.endsWith("Record")) return context;
     const checkpoint = await readCheckpoint(deletion, context);
     if (checkpoint === undefined) return context;
-    const { stack, own, resources } = checkpoint;
+    const { own, resources } = checkpoint;
     if (hasMovedToOtherAccount(own, resources, context)) return undefined;
     if (groupByOtherProviders(own, resources).length === 0) return context;
 
-    const revealed = await exportStack(stack, { showSecrets: true });
-    if (revealed === undefined) throw unreadableSecretsError(stack);
+    const isOwn = (stack: Resources): boolean =>
+        stack.some(({ providerId }) => providerId === own.providerId);
+    const revealed = await exportStack(context, { showSecrets: true, isOwn });
     const groups = groupByOtherProviders(own, revealed);
     const others = await filterByLiveAccount(groups, getApiForDeletion(context, state));
     const isReused = REUSABLE_TOKENS.includes(token) && others.some((other) => other.id === id);
     return isReused ? undefined : declareResources(others, revealed, own, context);
 }
 
-/** Checks whether a component that another provider has deployed is in this provider's account, if that is reachable. */
-export async function isInLiveAccount(componentUrn: string, context: ApiContext): Promise<boolean> {
-    const { stack } = context.declared;
-    if (stack === undefined) return false;
-    const found = await runIfOnline(context, async ({ client }) => {
-        const resources = (await exportStack(stack, { showSecrets: true })) ?? [];
-        const children = resources.filter(({ parent }) => parent === componentUrn);
-        return filterByLiveAccount([children], client).catch((error: unknown) => {
+/** Checks whether a deployed component's children are in this provider's account. Throws if nothing can tell. */
+export async function isInOwnAccount(children: Resources, context: ApiContext): Promise<boolean> {
+    const names = children.map(({ urn }) => parseUrn(urn).name);
+    const hasChild = async () => (await readStackRecords(context)).some(({ name }) => names.includes(name));
+    if (await hasChild().catch(() => false)) return true;
+    const found = await runIfOnline(context, ({ client }) =>
+        filterByLiveAccount([children], client).catch((error: unknown) => {
             // The component's own account would admit its certificate.
             if (isRefusedByRules(error)) return [];
             throw error;
-        });
-    });
-    return found !== undefined && found.length > 0;
+        }),
+    );
+    return found === undefined ? hasChild() : found.length > 0;
 }
 
 /** Returns the resources of the groups that are in the client's account, which may admit only their certificates. */
@@ -85,17 +86,17 @@ async function filterByLiveAccount(groups: readonly Resources[], client: Outscal
 
 /** Reads the state as the running update has saved it so far. Returns undefined if no program runs. */
 async function readCheckpoint({ token, id }: Deletion, context: RunContext) {
-    const running = await context.declared.findRunningStack();
-    if (running === undefined) return undefined;
-    for await (const stack of listQualifiedNames(context.declared.stack ?? running)) {
-        const resources = (await exportStack(stack)) ?? [];
-        // Pulumi lists what it has yet to delete after everything that the program has declared.
-        const own = filterByToken(filterByCurrentProvider(resources, context), token)
-            .filter((resource) => resource.id === id)
-            .at(-1);
-        if (own !== undefined) return { stack, own, resources };
-    }
-    return undefined;
+    if ((await context.declared.findRunningStack()) === undefined) return undefined;
+    // Pulumi lists what it has yet to delete after everything that the program has declared.
+    const findOwn = (stack: Resources) =>
+        filterByToken(filterByCurrentProvider(stack, context), token).findLast((each) => each.id === id);
+    const isOwn = (stack: Resources): boolean => findOwn(stack) !== undefined;
+    const resources = await exportStack(context, { isOwn }).catch((error: unknown) => {
+        if (context.declared.accounts?.isOnlyProvider === true) return [];
+        throw error;
+    });
+    const own = findOwn(resources);
+    return own && { own, resources };
 }
 
 /** Returns the OUTSCALE resources of each other provider, unless they have recorded another account. */
@@ -189,7 +190,8 @@ export async function assertProviderCanChange(
 ): Promise<void> {
     if (!/^(1|true)$/i.test(process.env.PULUMI_SKIP_CHECKPOINTS ?? "")) return;
     const evidence = extractAccountEvidence(state);
-    const stored = filterByToken(await readStack(context), token).filter(({ outputs }) =>
+    // If the CLI cannot read the state, the former provider refuses to delete.
+    const stored = filterByToken(await readStack(context).catch(() => []), token).filter(({ outputs }) =>
         isSameJson(extractAccountEvidence(outputs), evidence),
     );
     const { isPlugin, provider: name } = context.declared;
@@ -202,13 +204,5 @@ export async function assertProviderCanChange(
         problem:
             "This update changes the resource's provider, and the former one needs Pulumi's checkpoints to delete anything safely.",
         remedy: "Run this one update without PULUMI_SKIP_CHECKPOINTS.",
-    });
-}
-
-function unreadableSecretsError(stack: string): PortcullisError {
-    return new PortcullisError({
-        code: "InvalidConfiguration",
-        problem: `Another provider of this stack may now manage the account, and \`pulumi stack export --show-secrets --stack ${stack}\` failed.`,
-        remedy: "Let that command run without a prompt, for example with PULUMI_CONFIG_PASSPHRASE, and run `pulumi up` again. This change was not made.",
     });
 }

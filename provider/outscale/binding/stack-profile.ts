@@ -41,6 +41,8 @@ export async function applyStackProfile(
     const isBound = BOUND_TOKENS.includes(token);
     // In a refresh or destroy the other types call no account, and their states do not show it.
     if (!isBound && !context.declared.hasProgram) return config;
+    // Only the CA of an AccountMfa calls the account.
+    if (token.startsWith("pki:") && context.declared.accounts === undefined) return config;
     const runState = getRunState(context);
     const own = isBound && Object.keys(stored).length > 0 ? [stored] : [];
     try {
@@ -59,7 +61,8 @@ async function chooseStackProfile(
     context: Context<unknown>,
 ): Promise<string | undefined> {
     if (!hasProfileMarks(args)) return undefined;
-    const records = await readStackRecords(context);
+    // A wrong choice does no harm: `verifyAccount` refuses it.
+    const records = await readStackRecords(context).catch(() => context.declared.accounts?.resources ?? []);
     const others = BOUND_TOKENS.flatMap((token) => filterByToken(records, token));
     const states = [...ownStates, ...others.map(({ outputs }) => outputs)];
     if (states.length === 0) return loadDefaultProfile(args);

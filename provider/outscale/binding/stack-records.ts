@@ -1,5 +1,5 @@
-/** Reads the stack's exported state, for OUTSCALE resources that need data from the state of other resources. */
-import { explicitProviderName } from "../../engine/declarations";
+/** Gives a resource the state of others: as the program has read it or, failing that, from the CLI (docs/adr/0075). */
+import { explicitProviderName, type DeployedAccounts } from "../../engine/declarations";
 import { toEngineTypes } from "../../engine/engine-names";
 import type { ExportedResource } from "../../engine/exported-state";
 import type { Context } from "../../engine/resource";
@@ -9,7 +9,7 @@ import { filterByToken } from "../../engine/stored-resources";
 import { getRunState } from "../run-state";
 import { PLAN_TOKEN, parsePlans } from "../plan/plan-inputs";
 
-type RunContext = Pick<Context<unknown>, "declared">;
+type RunContext = Pick<Context<unknown>, "declared" | "log">;
 
 /** The types of resources in an OUTSCALE account. SdkProfile is excluded because it is a local file. */
 export const ACCOUNT_TOKENS = Object.keys(RESOURCE_TYPES).filter(
@@ -17,46 +17,41 @@ export const ACCOUNT_TOKENS = Object.keys(RESOURCE_TYPES).filter(
 );
 const ACCOUNT_RESOURCE_TYPES = new Set(ACCOUNT_TOKENS.flatMap(toEngineTypes));
 
-/** Returns the stack's OUTSCALE resources that use this process's provider, or none if the state is unreadable. */
-export async function readStackRecords(context: RunContext): Promise<readonly ExportedResource[]> {
+/** Returns the OUTSCALE resources of this process's provider, or enough to show its account. Throws like `readStack`. */
+export async function readStackRecords(context: RunContext): Promise<DeployedAccounts["resources"]> {
+    const { accounts, provider } = context.declared;
+    if (accounts?.providers.includes(explicitProviderName(provider) ?? "") === false) return [];
+    if (accounts?.providers.length === 1 || accounts?.resources.length === 0) return accounts.resources;
     return filterByCurrentProvider(await readStack(context), context);
 }
 
-/** Returns all custom resources of the stack. The state is exported once per run, and then cached. */
-export async function readStack(context: RunContext): Promise<readonly ExportedResource[]> {
-    const { stack } = context.declared;
-    const runState = getRunState(context);
-    if (stack !== undefined) runState.stackState ??= exportStack(stack);
-    return (await runState.stackState) ?? [];
+/** Exports the state once in a run. Throws if it cannot be read. */
+export function readStack(context: RunContext): Promise<readonly ExportedResource[]> {
+    return (getRunState(context).stackState ??= exportStack(context));
 }
 
 /**
- * Loads the client certificates of the ApiAccessPlans in state, which Pulumi skips on `--target` and imports.
+ * Loads the certificates of the plans that `--target` or an import skips. If that fails, a closed account refuses.
  * @param hasPlan whether the resource names a plan. After an unfinished change of provider, another provider has it.
  */
 export async function loadStackCertificates(context: RunContext, hasPlan = true): Promise<void> {
-    const stack = (context.declared.stack ??= await context.declared.findRunningStack());
-    const selectPlans = (resources: readonly ExportedResource[] = []): readonly ExportedResource[] => {
-        const all = filterByToken(resources, PLAN_TOKEN);
+    const selectPlans = async (state: Promise<readonly ExportedResource[]>) => {
+        const all = filterByToken(await state.catch(() => []), PLAN_TOKEN);
         const own = filterByCurrentProvider(all, context);
         return hasPlan && own.length === 0 ? all : own;
     };
-    if (stack === undefined || selectPlans(await readStack(context)).length === 0) return;
-    // The cached export hides secrets, so export again to get the certificates' private keys.
-    const plans = selectPlans(await exportStack(stack, { showSecrets: true }));
-    const planStates = parsePlans(plans.map(({ outputs }) => outputs));
-    getRunState(context).stackCertificates.push(
-        ...planStates.flatMap((plan) => [...plan.clientCertificates, ...plan.formerCertificates]),
-    );
+    if ((await selectPlans(readStack(context))).length > 0)
+        addStackCertificates(await selectPlans(exportStack(context, { showSecrets: true })), context);
 }
 
-export function filterByCurrentProvider(
-    resources: readonly ExportedResource[] | undefined,
-    { declared }: RunContext,
-): readonly ExportedResource[] {
-    return (resources ?? []).filter(
-        ({ type, provider }) =>
-            ACCOUNT_RESOURCE_TYPES.has(type) &&
-            explicitProviderName(provider) === explicitProviderName(declared.provider),
+export function addStackCertificates(resources: readonly ExportedResource[], context: RunContext): void {
+    for (const plan of parsePlans(filterByToken(resources, PLAN_TOKEN).map(({ outputs }) => outputs)))
+        getRunState(context).stackCertificates.push(...plan.clientCertificates, ...plan.formerCertificates);
+}
+
+export function filterByCurrentProvider(resources: readonly ExportedResource[], { declared }: RunContext) {
+    const own = explicitProviderName(declared.provider);
+    return resources.filter(
+        ({ type, provider }) => ACCOUNT_RESOURCE_TYPES.has(type) && explicitProviderName(provider) === own,
     );
 }

@@ -22,7 +22,7 @@ export const ADOPT_VARIABLE = "PORTCULLIS_ADOPT_ACCOUNT";
 const SUBSTITUTE_ID_PREFIX = "key-";
 const CACHE_OPTIONS = { maxAgeMs: READ_CACHE_MS };
 
-type RunContext = Pick<Context<unknown>, "declared" | "sleep">;
+type RunContext = Pick<Context<unknown>, "declared" | "sleep" | "log">;
 
 /**
  * Throws `InvalidConfiguration` unless the evidence shows that the credentials belong to the stack's account. If the
@@ -38,12 +38,13 @@ export async function verifyAccount(
     const evidenceFromRun = [resourceEvidence, ...evidence];
     const liveId = await readAccountId(api, context).catch(async (error: unknown) => {
         if (!isRefusedByRules(error)) throw error;
-        throw notAdmittedError(api, [...evidenceFromRun, ...(await readStackEvidence(context))], error);
+        const stored = await readStackEvidence(context).catch(() => []);
+        throw notAdmittedError(api, [...evidenceFromRun, ...stored], error);
     });
     if (isAdoptingAccount(liveId, context)) verified.set();
     else refuseOtherAccount(api, liveId, evidenceFromRun);
     if (!verified.isSet && !(await matchesLiveAccount(api, liveId, evidenceFromRun))) {
-        const allEvidence = [...evidenceFromRun, ...(await readStackEvidence(context))];
+        const allEvidence = [...evidenceFromRun, ...(await readStackEvidence(context, liveId))];
         refuseOtherAccount(api, liveId, allEvidence);
         if (!isExistingResource && !allEvidence.some(isConclusive)) return;
         if (!(await matchesLiveAccount(api, liveId, allEvidence)) && !(await waitForVerification(context)))
@@ -104,8 +105,15 @@ export async function identifyAccount(api: OutscaleApi): Promise<string> {
     return response?.Accounts[0]?.AccountId ?? `${SUBSTITUTE_ID_PREFIX}${digest.slice(0, 16)}`;
 }
 
-async function readStackEvidence(context: RunContext): Promise<readonly Evidence[]> {
-    return (await readStackRecords(context)).map(({ outputs }) => extractAccountEvidence(outputs));
+async function readStackEvidence(context: RunContext, liveId?: string): Promise<readonly Evidence[]> {
+    const all = context.declared.accounts?.resources.map(({ outputs }) => extractAccountEvidence(outputs));
+    // If the whole stack is in this account, it does not matter which provider has what.
+    if (all?.filter(isConclusive).every(({ accountId = "" }) => accountId === liveId)) return all;
+    const records = await readStackRecords(context).catch(async (error: unknown) => {
+        if (await getRunState(context).verified.wait(context.sleep)) return [];
+        throw error;
+    });
+    return records.map(({ outputs }) => extractAccountEvidence(outputs));
 }
 
 function refuseOtherAccount(api: OutscaleApi, liveId: string, evidence: readonly Evidence[]): void {

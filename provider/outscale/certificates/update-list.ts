@@ -1,6 +1,7 @@
 /** Brings AccountMfa's list of certificates up to date, during the check of its plan. */
 import { z } from "zod";
 import { UNKNOWN, type UncheckedInputs } from "../../engine/resource";
+import type { ExportedResource } from "../../engine/exported-state";
 import { findOwner } from "../../engine/stored-resources";
 import { findClientInRun } from "../../pki/clients/client-run";
 import { describePending } from "../../pki/clients/earlier";
@@ -55,6 +56,7 @@ export function toCertificateRules(rules: unknown, isMade = false): readonly Cer
 export interface ListSources {
     readonly component: string;
     readonly clients: unknown;
+    readonly deployed: readonly ExportedResource[] | undefined;
     readonly inUse: unknown;
     readonly isMade: boolean;
     /** The planned rules, starting with one of the issuing authority. */
@@ -160,20 +162,21 @@ function followRenames(known: CertificateList, clients: Histories): CertificateL
 async function completeFromState(
     previous: CertificateList,
     leavers: CertificateList,
-    { component, oldInputs, authorityPems }: ListSources & { readonly authorityPems: readonly string[] },
+    { component, oldInputs, deployed, authorityPems }: ListSources & { authorityPems: readonly string[] },
     context: ApiContext,
 ): Promise<CertificateList> {
     const hasList = oldInputs.certificateList !== undefined;
     if (hasList && leavers.length === 0) return previous;
-    const own = (await readStack(context)).filter((resource) => {
-        const { type, name } = findOwner(resource);
-        return type === "AccountMfa" && name === component;
-    });
+    const own = filterChildren(deployed ?? (await readStack(context)), component);
     const { list } = readStoredList(own, readIssuedCertificates(own).clients, authorityPems);
     if (!hasList)
         return [...list, ...subtractCertificates(previous, list)].filter(({ notAfter }) => notAfter !== "");
     const missing = subtractCertificates(list, previous);
     return [...previous, ...missing.filter((item) => leavers.some(({ holder }) => holder === item.holder))];
+}
+
+export function filterChildren(resources: readonly ExportedResource[], name: string): ExportedResource[] {
+    return resources.filter((each) => findOwner(each).type === "AccountMfa" && findOwner(each).name === name);
 }
 
 /** Returns the latest start of a certificate. It replaces the clock, on which a saved plan's inputs must not depend. */

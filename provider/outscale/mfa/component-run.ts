@@ -1,10 +1,10 @@
 /** Holds the state that one AccountMfa component's children share during one Pulumi preview or deployment. */
-import { toEngineTypes } from "../../engine/engine-names";
 import { parseResourceName, type ExportedResource } from "../../engine/exported-state";
 import type { CheckFailure, UncheckedInputs } from "../../engine/resource";
+import { filterByToken } from "../../engine/stored-resources";
 import { memoize, memoizeWeak } from "../../shared/memo";
-import { isInLiveAccount } from "../binding/provider-change";
-import { readStack, readStackRecords } from "../binding/stack-records";
+import { isInOwnAccount } from "../binding/provider-change";
+import { readStack } from "../binding/stack-records";
 import type { ApiContext } from "../lockout/account-access";
 import { getRunState, type RunContext } from "../run-state";
 import { PLAN_TOKEN } from "../plan/plan-inputs";
@@ -65,29 +65,28 @@ export async function initComponentRun(
         runState.retiredRules.set(hints.component, savedOutputs.lastDeployment?.restores ?? []);
     }
     runState.savedCertificates.push(...parseClientCertificates(oldInputs));
-    return hints.newcomer === undefined ? [] : findRenameFailures(hints.component, hints.newcomer, context);
+    return hints.newcomer === undefined ? [] : findRenameFailures(hints, hints.newcomer, context);
 }
 
 async function findRenameFailures(
-    name: string,
+    { component: name, deployed }: Hints,
     { urns, otherNames, isProtected }: NonNullable<Hints["newcomer"]>,
     context: ApiContext,
 ): Promise<readonly CheckFailure[]> {
-    const planParents = listParentUrns(PLAN_TOKEN, await readStackRecords(context));
-    const resources = await readStack(context);
+    const resources = deployed ?? (await readStack(context));
+    const planParents = listParentUrns(PLAN_TOKEN, resources);
     // An interrupted rename leaves the plan under one component name, and the CA under the other.
-    const allPlanParents = listParentUrns(PLAN_TOKEN, resources);
-    const authorityParents = listParentUrns("pki:CertificateAuthority", resources);
-    const hasOwnPlan = planParents.some((urn) => urns.includes(urn));
-    const halfRenamedUrns = hasOwnPlan ? authorityParents.filter((urn) => !allPlanParents.includes(urn)) : [];
+    const halfRenamedUrns = planParents.some((urn) => urns.includes(urn))
+        ? listParentUrns("pki:CertificateAuthority", resources).filter((urn) => !planParents.includes(urn))
+        : [];
     const isUndeclared = (urn: string): boolean =>
         urn.includes("portcullis:index:AccountMfa::") &&
         !urns.includes(urn) &&
         !otherNames.includes(parseResourceName(urn));
-    let oldUrn = [...planParents, ...halfRenamedUrns].find(isUndeclared);
-    // The same update may have changed the provider too.
-    for (const urn of allPlanParents.filter(isUndeclared))
-        if (oldUrn === undefined && (await isInLiveAccount(urn, context))) oldUrn = urn;
+    const listChildren = (urn: string) => resources.filter(({ parent }) => parent === urn);
+    let oldUrn = halfRenamedUrns.find(isUndeclared);
+    for (const urn of planParents.filter(isUndeclared))
+        if (await isInOwnAccount(listChildren(urn), context)) oldUrn = urn;
     if (oldUrn === undefined) return [];
     // The third part of a URN holds the types of the resource's parents.
     const isMoved = urns[0]?.split("::")[2] !== oldUrn.split("::")[2];
@@ -101,14 +100,14 @@ async function findRenameFailures(
         "  To start over:         remove the old one in one deployment, and add the new one in the next",
         // If the preview was skipped, Pulumi has already saved the new component as protected.
         ...(isProtected && context.declared.isDeployment
-            ? [`  Before either:         pulumi state delete --force '${urns[0] ?? ""}'`]
+            ? [
+                  `  Before either:         pulumi state delete --force '${urns[0]?.replaceAll("'", "'\\''") ?? ""}'`,
+              ]
             : []),
     ].join("\n");
     return [{ property: "aliases", reason }];
 }
 
 function listParentUrns(token: string, resources: readonly ExportedResource[]): readonly string[] {
-    return resources
-        .filter(({ type }) => toEngineTypes(token).includes(type))
-        .map(({ parent = "" }) => parent);
+    return filterByToken(resources, token).map(({ parent = "" }) => parent);
 }

@@ -1,6 +1,7 @@
 /** Parses hints: facts about an AccountMfa component that it adds to its children's inputs. They are never stored. */
 import { z } from "zod";
 import { HINTS_INPUT } from "../../engine/engine-names";
+import type { ExportedResource } from "../../engine/exported-state";
 import type { UncheckedInputs } from "../../engine/resource";
 import { searchCriteriaSchema } from "../rule/recorded-rule";
 
@@ -41,6 +42,9 @@ const planHintsSchema = z.object({
 });
 export type PlanHints = z.output<typeof planHintsSchema>;
 
+// The cast is safe: only `describeDeployed` sets this hint.
+const parseChildren = (json: string) => JSON.parse(json) as readonly ExportedResource[];
+
 const hintsSchema = z.object({
     /** The component's name, which is also the name of its ApiAccessPlan. */
     component: z.string(),
@@ -48,6 +52,8 @@ const hintsSchema = z.object({
     part: z.string().optional(),
     /** The component's outputs from its last finished deployment. Only sent to children that have no dependencies. */
     memory: z.unknown().optional(),
+    /** The deployed children that the checks need, as JSON. Programs of 0.4.0 and earlier do not send them. */
+    deployed: z.string().transform(parseChildren).optional(),
     /** Data to detect that the component was renamed without an alias. Only sent if `memory` is absent. */
     newcomer: z
         .object({ urns: z.array(z.string()), otherNames: z.array(z.string()), isProtected: z.boolean() })

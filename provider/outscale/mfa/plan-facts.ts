@@ -34,8 +34,8 @@ import {
 } from "./own-certificate";
 import { explainExpiredAuthority } from "../certificates/expired-authority";
 import { findUnconfirmedLosses } from "../certificates/handover";
-import { toCertificateRules, updateCertificateList } from "../certificates/update-list";
-import { loadStackCertificates } from "../binding/stack-records";
+import { filterChildren, toCertificateRules, updateCertificateList } from "../certificates/update-list";
+import { addStackCertificates, loadStackCertificates } from "../binding/stack-records";
 
 /** What the program declares, compared with the plan's last inputs. */
 export interface DeclaredPlan {
@@ -47,6 +47,7 @@ export interface DeclaredPlan {
     readonly checked: CheckedPlan;
     readonly failures: readonly CheckFailure[];
     readonly clients: unknown;
+    readonly deployed: Hints["deployed"];
     readonly removedHolders: readonly Holder[];
     /** Whether the rules stay without common names, as 0.1.0 and 0.2.0 made them. Removing a client ends that. */
     readonly keepsLegacyRules: boolean;
@@ -65,7 +66,7 @@ export function parseDeclaredPlan(
     { savedOutputs }: ComponentRun,
     now: Date,
 ): DeclaredPlan {
-    const { component, plan } = hints;
+    const { component, plan, deployed } = hints;
     const removedHolders = findRemovedHolders(given, oldInputs, savedOutputs);
     const hasLegacyRules = Object.keys(oldInputs).length > 0 && oldInputs.onlyClients === undefined;
     const isOnlyClientsByDefault = plan.isMade && plan.onlyClients === undefined;
@@ -73,7 +74,7 @@ export function parseDeclaredPlan(
     const effective = keepsLegacyRules ? withoutClientNames(given, plan) : given;
     const inputs = keepPreviousOperator(effective, oldInputs, hints);
     const { inputs: checked, failures } = validatePlan(inputs, now);
-    const changes = { clients, removedHolders, keepsLegacyRules };
+    const changes = { clients, deployed, removedHolders, keepsLegacyRules };
     return { component, hints: plan, inputs, oldInputs, checked, failures, ...changes };
 }
 
@@ -87,7 +88,10 @@ export async function gatherFacts(
     const last = savedOutputs?.lastDeployment;
     const now = context.now();
     // Until a deployment has saved its outputs, only the plan's state has a replaced key that Pulumi may need.
-    if (oldInputs.component !== undefined && last === undefined) await loadStackCertificates(context);
+    if (oldInputs.component !== undefined && last === undefined) {
+        if (plan.deployed === undefined) await loadStackCertificates(context);
+        else addStackCertificates(filterChildren(plan.deployed, plan.component), context);
+    }
     const own = findOwnCertificates(hints, context);
     const live = await readAccount(plan, own, savedOutputs, context);
     const renewed = assumeRenewals(checked, hints, savedOutputs);

@@ -1,0 +1,49 @@
+/** Selects what the provider's checks need of the deployed children of AccountMfa components (docs/adr/0075). */
+import { readStackState } from "../../../../provider/engine/classes/stack-state";
+import { parseResourceName, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { findDeployment, type DeployedChild } from "../../../shared/state/find-deployment";
+import type { AccountSettings } from "../schema";
+import type { RawSavedOutputs } from "./saved-outputs";
+
+/** The only secrets that the checks need. Any other could reach a message, or the plain list of certificates. */
+const PULUMI_CERTIFICATES = ["clientCertificates", "formerCertificates"];
+
+/** Returns the hint `deployed`. It is an empty list in the usual run, in which the plan's last inputs say it all. */
+export async function describeDeployed(
+    urn: string,
+    { clients }: AccountSettings,
+    children: readonly DeployedChild[],
+    saved: RawSavedOutputs | undefined,
+): Promise<string> {
+    const suffixes = new Set(Object.keys(clients).map((name) => `client-${name}`));
+    const hasLeaver = children.some(({ suffix }) => suffix.startsWith("client-") && !suffixes.has(suffix));
+    const hasList = children.some(({ outputs }) => outputs.certificateList !== undefined);
+    const own = saved?.lastDeployment !== undefined && hasList && !hasLeaver ? [] : children;
+    const others = saved === undefined ? await listOtherChildren(urn) : [];
+    const strangers = others.filter((other) => !own.some((child) => child.urn === other.urn));
+    return JSON.stringify([...own.map((child) => toResource(child, urn)), ...strangers]);
+}
+
+/** A component that is new may be one of these under another name. */
+async function listOtherChildren(ownUrn: string): Promise<readonly ExportedResource[]> {
+    const state = await readStackState();
+    return ("resources" in state ? state.resources : [])
+        .filter(({ type, urn }) => type === "portcullis:index:AccountMfa" && urn !== ownUrn)
+        .flatMap(({ urn, outputs }) => {
+            const last = findDeployment(state, { urn, outputs, aliasUrns: [] });
+            return (last.status === "found" ? last.children : [])
+                .filter(({ suffix, isAmbiguous }) => !isAmbiguous && !suffix.startsWith("client-"))
+                .map((child) => toResource(child, urn));
+        });
+}
+
+function toResource(
+    { urn, type, suffix, outputs, secretNames = [] }: DeployedChild,
+    parent: string,
+): ExportedResource {
+    const shown = Object.entries(outputs).filter(
+        ([name]) => !secretNames.includes(name) || PULUMI_CERTIFICATES.includes(name),
+    );
+    const name = `${parseResourceName(parent)}-${suffix}`;
+    return { urn, type, name, parent, outputs: Object.fromEntries(shown), isPendingDelete: false };
+}

@@ -1,0 +1,83 @@
+/** Reads the state of the running stack through the engine (docs/adr/0052). */
+import { setTimeout as sleep } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { isPlainObject } from "../../shared/text/mask-arguments";
+import { listStackNames, parseUrn } from "../engine-names";
+import { getFullStackName } from "./engine";
+import { fetchStackResources } from "./internals";
+
+export interface StoredOutputs {
+    /** The outputs, with secrets in plaintext. */
+    readonly outputs: Readonly<Record<string, unknown>>;
+    /** The names of the outputs that contain a secret. Default: none. */
+    readonly secretNames?: readonly string[];
+}
+
+export interface DeployedResource extends StoredOutputs {
+    readonly urn: string;
+    readonly type: string;
+    /** The types of its parents and its own, joined by `$`. */
+    readonly types: string;
+    readonly name: string;
+}
+
+/** The stack's resources, or why they cannot be read. */
+export type StackState = { readonly resources: readonly DeployedResource[] } | { readonly problem: string };
+
+const RETRY_DELAY_MS = 1_000;
+const stateSchema = z.object({
+    outputs: z.record(z.string(), z.object({ type: z.string(), outputs: z.unknown().optional() })),
+});
+
+/** The key is the run's root resource, because one process may run several programs. The plugin has only a monitor. */
+const stateByRun = new WeakMap<object, Promise<StackState>>();
+
+/** Reads the state once in a run. Never rejects. */
+export function readStackState(): Promise<StackState> {
+    const root = pulumi.runtime.getStackResource() ?? pulumi.runtime.getMonitor();
+    const state =
+        (root && stateByRun.get(root)) ??
+        fetchState()
+            .catch(() => sleep(RETRY_DELAY_MS).then(fetchState))
+            .catch((error: unknown) => ({ problem: error instanceof Error ? error.message : String(error) }));
+    if (root !== undefined) stateByRun.set(root, state);
+    return state;
+}
+
+async function fetchState(): Promise<StackState> {
+    const errors: unknown[] = [];
+    for (const stackName of listStackNames(getFullStackName())) {
+        try {
+            const state = stateSchema.safeParse(await fetchStackResources(stackName)).data;
+            if (state === undefined) throw new Error("The engine's answer has an unfamiliar form.");
+            const entries = Object.entries(state.outputs);
+            return {
+                resources: entries.map(([urn, { type, outputs }]) => ({
+                    urn,
+                    type,
+                    ...parseUrn(urn),
+                    ...parseOutputs(outputs),
+                })),
+            };
+        } catch (error) {
+            errors.push(error);
+        }
+    }
+    throw errors[0];
+}
+
+export function parseOutputs(stored: unknown): StoredOutputs {
+    const secretNames = new Set<string>();
+    const unwrap = (value: unknown, output?: string): unknown => {
+        const plain: unknown = pulumi.runtime.unwrapRpcSecret(value);
+        if (plain !== value && output !== undefined) secretNames.add(output);
+        if (Array.isArray(plain)) return plain.map((item) => unwrap(item, output));
+        if (!isPlainObject(plain)) return plain;
+        return Object.fromEntries(
+            Object.entries(plain).map(([name, part]) => [name, unwrap(part, output ?? name)]),
+        );
+    };
+    const outputs = unwrap(stored);
+    return { outputs: isPlainObject(outputs) ? outputs : {}, secretNames: [...secretNames] };
+}
