@@ -92,9 +92,9 @@ export class Declarations {
     }
 }
 
-/** Parses each item with the schema, and skips the invalid ones. */
-export function parseValidItems<T>(schema: z.ZodType<T>, items: readonly object[]): readonly T[] {
-    return items.flatMap((item) => {
+/** Parses each item of a list with the schema, and skips the invalid ones. Anything but a list has no items. */
+export function parseValidItems<T>(schema: z.ZodType<T>, items: unknown): readonly T[] {
+    return (Array.isArray(items) ? items : []).flatMap((item) => {
         const { success, data } = schema.safeParse(item);
         return success ? [data] : [];
     });

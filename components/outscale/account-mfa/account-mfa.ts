@@ -83,7 +83,7 @@ export class AccountMfa extends Component {
         const hints = buildSavedOutputHints(this, context, settings, opts, savedOutputs);
 
         const setup = createCertificates({ name, args: settings, parent: this }, savedOutputs, hints);
-        const plan = createPlan(setup, hints);
+        const plan = createPlan(setup, hints, context.readChildren);
         const { caIds, rules } = createAccessRules(setup, plan);
         const sessionBaseline = prepareTrustedSession(setup, plan);
         const accessKeys = createAccessKeys(setup, plan, sessionBaseline);

@@ -9,7 +9,7 @@ import { ApiAccessProof } from "../../../provider/outscale/classes/api-access-pr
 import { ApiAccessRule } from "../../../provider/outscale/classes/api-access-rule";
 import { Ca } from "../../../provider/outscale/classes/ca";
 import { RetiredApiAccessRule } from "../../../provider/outscale/classes/retired-api-access-rule";
-import { UNPROTECTED } from "./options";
+import { HIDE_DIFFS, UNPROTECTED } from "./options";
 import { withHints } from "./hints";
 import { SAVED_PROPERTY_ARGS } from "./outputs/saved-outputs";
 import type { Plan } from "./plan";
@@ -59,7 +59,7 @@ export function createAccessRules(
 export function createFirstProof({ name }: Setup, plan: Plan, rules: readonly CreatedRule[]): ApiAccessProof {
     const allRules = [...rules.map((rule) => ({ name: rule.name, ruleId: rule.ruleId })), ...plan.keptRules];
     const inputs = { rules: allRules, protectPrevious: false, plan: name };
-    return new ApiAccessProof(`${name}-proof`, inputs, plan.childOpts);
+    return new ApiAccessProof(`${name}-proof`, inputs, { ...plan.childOpts, ...HIDE_DIFFS });
 }
 
 export function retireDefaultRules(
@@ -71,6 +71,7 @@ export function retireDefaultRules(
     const opts = {
         ...childOpts,
         ...UNPROTECTED,
+        ...HIDE_DIFFS,
         // Depend on the keys, so that destroy restores the rules first and can delete the keys without a certificate.
         dependsOn: [...childOpts.dependsOn, ...accessKeys.values()],
     };
@@ -112,7 +113,7 @@ export function createFinalProof(
     };
     const namesClientsByDefault = isOnlyClientsByDefault(args);
     const hints = { component: name, operators: operator.alternatives, namesClientsByDefault };
-    const opts = { parent, dependsOn: [firstProof, ...retired] };
+    const opts = { parent, dependsOn: [firstProof, ...retired], ...HIDE_DIFFS };
     return new ApiAccessProof(`${name}-settled`, withHints(inputs, hints), opts);
 }
 

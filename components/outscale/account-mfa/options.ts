@@ -13,6 +13,9 @@ import {
  */
 export const UNPROTECTED = { protect: false } as const;
 
+/** For the children that only check or record. Under `--diff`, their properties would bury the table of who gets in. */
+export const HIDE_DIFFS = { hideDiffs: ["*"] };
+
 const NOT_INHERITED_REMEDY = "Pulumi does not pass this option on to a component's resources. Remove it.";
 const ROTATE_REMEDY = "Remove it. For new keys and certificates, raise `authority.generation`.";
 const VERSION_REMEDY = "The installed version of the package is used. Remove it.";

@@ -4,7 +4,10 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { ApiAccessPlan } from "../../../provider/outscale/classes/api-access-plan";
 import type { DeclaredRuleArgs } from "../../../provider/outscale/classes/api-access-proof";
 import type { ProtectedIdentityArgs, SharedArgs } from "../../../provider/outscale/classes/shared";
+import type { ReadChildren } from "../../shared/state/find-deployment";
+import { describePendingSession } from "./outputs/pending-session";
 import { buildProtectedIdentities } from "./clients";
+import { HIDE_DIFFS } from "./options";
 import { withHints, type HintArgs } from "./hints";
 import {
     listDefaultRules,
@@ -36,7 +39,7 @@ export interface Plan {
 }
 
 /** Declares the plan. Other resources find it by name, and read its protected identities and client certificates. */
-export function createPlan(setup: Setup, componentHints: HintArgs): Plan {
+export function createPlan(setup: Setup, componentHints: HintArgs, readChildren: ReadChildren): Plan {
     const { name, args, parent, authorities, clients, operator } = setup;
     // The operator is the client that Pulumi authenticates as.
     const { credentials } = operator;
@@ -81,8 +84,14 @@ export function createPlan(setup: Setup, componentHints: HintArgs): Plan {
         credentials === undefined
             ? clients.map(({ commonName, certificatePem }) => ({ commonName, certificatePem }))
             : undefined;
-    const planHints = { ...hints, plan: { ...buildPlanHints(args, managedRules), keylessClients } };
-    const resource = new ApiAccessPlan(`${name}-plan`, withHints(inputs, planHints), { parent });
+    const session = canRunProviders()
+        ? readChildren().then((children) => describePendingSession(args, children))
+        : undefined;
+    const planHints = { ...hints, plan: { ...buildPlanHints(args, managedRules), keylessClients, session } };
+    const resource = new ApiAccessPlan(`${name}-plan`, withHints(inputs, planHints), {
+        parent,
+        ...HIDE_DIFFS,
+    });
     const childOpts = { parent, dependsOn: [resource] };
     return {
         managedRules,

@@ -208,7 +208,7 @@ function checkTrustedSession(args: Values, refuse: Refuse): void {
     if (addressRule !== undefined)
         refuse(
             addressRule,
-            `\`${addressRule}\` requires a rule that only checks the address, but in a trusted session every rule must name an authority. Remove \`${addressRule}\` and deploy, then add \`trustedSession\` in the next deployment.`,
+            `\`${addressRule}\` requires a rule that only checks the address, but in a trusted session every rule must name an authority. Remove \`${addressRule}\`.`,
         );
     const maximum = ifKnown(session, "maxAccessKeyExpiration");
     const audit = {

@@ -1,5 +1,5 @@
 /** Prints AccountMfa's warnings about settings, wide address ranges, unmanaged rules and keys. */
-import { hasTestingMocks } from "../../../provider/engine/classes/engine";
+import { hasTestingMocks, isInlineProgram } from "../../../provider/engine/classes/engine";
 import { readStackSetting } from "../../../provider/engine/classes/plugin";
 import * as pulumi from "@pulumi/pulumi";
 import { filterUnknownRules } from "../../../provider/outscale/lockout/protection";
@@ -25,7 +25,10 @@ export function warnAboutSettings(
     // The stack's settings apply neither to an explicit provider nor to the mocks' account.
     const hasOwnSettings =
         hasTestingMocks() || component.getProvider("portcullis:index:AccountMfa") !== undefined;
-    for (const message of hasOwnSettings ? [] : collectSettingsWarnings(readStackSetting))
+    // An inline program sees neither the environment nor the folder of its providers.
+    for (const message of hasOwnSettings || isInlineProgram()
+        ? []
+        : collectSettingsWarnings(readStackSetting))
         warn(message, component);
     pulumi.output(backupIpRanges).apply(async (ranges) => {
         for (const message of findRangeWarnings("backupIpRanges", ranges))

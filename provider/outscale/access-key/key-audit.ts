@@ -235,10 +235,10 @@ async function applyKeyChanges(
  * Returns the expiration date for each key in `expire`. The date that was set last time is kept, unless the key's entry
  * in `expire` has changed or the key is due for extension.
  */
-function planExpirationDates(
+export function planExpirationDates(
     api: OutscaleApi,
     keys: readonly OwnedKey[],
-    { expire }: KeyAuditInputs,
+    { expire }: Pick<KeyAuditInputs, "expire">,
     lastState: Pick<KeyAuditState, "dates" | "expire">,
     now: Date,
 ): readonly { readonly key: OwnedKey; readonly requested: string; readonly date: string }[] {

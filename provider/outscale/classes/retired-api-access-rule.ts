@@ -90,12 +90,8 @@ export class RetiredApiAccessRule extends DynamicResource {
             ...criteria
         } = allArgs;
         const knownRulesArg = knownRules === undefined ? {} : { knownRules };
-        const { parent, dependsOn, provider } = opts ?? {};
-        const recordOptions = {
-            ...(provider === undefined ? {} : { provider }),
-            ...(parent === undefined ? {} : { parent }),
-            ...(dependsOn === undefined ? {} : { dependsOn }),
-        };
+        const { parent, dependsOn, provider, hideDiffs } = opts ?? {};
+        const recordOptions = { parent, dependsOn, provider, hideDiffs };
         const certificatesArg = clientCertificates === undefined ? {} : { clientCertificates };
         // `plan` names an ApiAccessPlan, which supplies its own client certificates.
         const planOrCertificates = plan === undefined ? certificatesArg : { plan };

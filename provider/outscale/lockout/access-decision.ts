@@ -43,6 +43,8 @@ export interface Identity {
     readonly sourceIp?: string | undefined;
     /** The client certificate that the caller presents. Default: none. */
     readonly certificatePem?: string | undefined;
+    /** @internal The common name of a certificate that is still to be issued, and is taken on trust. "" matches any. */
+    readonly plannedName?: string;
 }
 
 /** `undetermined` means that a rule, or the certificate of an authority, is unknown. */
@@ -135,6 +137,9 @@ function evaluateRule(rule: AccessRule, identity: Identity, source: AddressRange
         ? `from ${rule.ipRanges.join(", ")} only`
         : "from every address of the identity";
     if (rule.authorities.length === 0) return conclude("admitted", addressText);
+    const { plannedName: cn } = identity;
+    if (cn !== undefined && (cn === "" || rule.cns.length === 0 || rule.cns.includes(cn)))
+        return conclude("admitted", addressText);
     if (identity.certificatePem === undefined) return conclude("refused", "it requires a client certificate");
     return evaluateCertificate(rule, identity.certificatePem, at, addressText, conclude);
 }

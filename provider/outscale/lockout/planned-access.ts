@@ -7,6 +7,8 @@ import {
     type PlannedInputs,
     type Unknown,
 } from "../../engine/resource";
+import { parseValidItems } from "../../engine/declarations";
+import { holderSchema } from "../plan/access-summary";
 import { decideAccess, type AccessRule } from "./access-decision";
 import { declaredRuleSchema, type DeclaredRule } from "../plan/declared-rule";
 import { withPreviousCertificates, LockoutError, findLockouts, type ProtectedIdentity } from "./protection";
@@ -33,18 +35,18 @@ export type PreviousAccess = { readonly [Key in keyof PlannedAccess]?: PlannedAc
  * @param assurance a sentence for the error, such as "Nothing was changed."
  */
 export function findPlannedLockout(
-    planned: PlannedInputs<PlannedAccess>,
+    planned: PlannedInputs<PlannedAccess> & { readonly holders?: unknown },
     previous: PreviousAccess,
     now: Date,
     assurance: string,
 ): LockoutError | undefined {
     if (planned.rules === UNKNOWN || planned.protect === UNKNOWN) return undefined;
     const rules = planned.rules.map(parsePlannedRule);
-    const identities = planned.protect.flatMap((identity) => identitySchema.safeParse(identity).data ?? []);
-    const currentLockouts = identities.flatMap((identity): Lockout[] => {
-        const after = decideAccess(rules, identity, now);
-        return after.verdict === "refused" ? [{ identity, after }] : [];
-    });
+    const identities = parseValidItems(identitySchema, planned.protect);
+    const currentLockouts = [
+        ...identities.map((identity) => ({ identity, after: decideAccess(rules, identity, now) })),
+        ...decideUnissued(planned.protect, planned.holders, rules, now),
+    ].filter(({ after }) => after.verdict === "refused");
     const refusedNames = new Set(currentLockouts.map(({ identity }) => identity.name));
     const { protect: oldProtect = [], rules: oldRules = [] } = previous;
     const oldIdentities = [
@@ -58,6 +60,21 @@ export function findPlannedLockout(
     const lockedOut = [...currentLockouts, ...previousLockouts];
     if (lockedOut.length === 0) return undefined;
     return new LockoutError({ lockouts: lockedOut, previousLockouts, remaining: rules, assurance });
+}
+
+const unissuedSchema = z.object({
+    name: z.string(),
+    certificatePem: unknownSchema,
+    sourceIp: z.string().optional(),
+});
+
+/** Decides for those whose certificates are still to be issued, by common name and address alone. */
+function decideUnissued(protect: unknown, holders: unknown, rules: AccessRule[], now: Date): Lockout[] {
+    const names = new Map(parseValidItems(holderSchema, holders).map((each) => [each.name, each.commonName]));
+    return parseValidItems(unissuedSchema, protect).flatMap(({ name, sourceIp }) => {
+        const identity = { name, sourceIp, plannedName: names.get(name) };
+        return names.has(name) ? { identity, after: decideAccess(rules, identity, now) } : [];
+    });
 }
 
 /** The planned rules, and the probe: the certificate that Pulumi will present in later runs. */

@@ -5,7 +5,7 @@
 import { toAccessRule, type ApiRule } from "../lockout/account-access";
 import { getAuthorityNames, joinNotes, toRuleSummary } from "../plan/api-access-plan";
 import { insertAccountLine } from "../../shared/access/account-line";
-import { formatSection } from "../../shared/access/table";
+import { EVERYBODY, formatSection } from "../../shared/access/table";
 import { describeRule, filterUnknownRules } from "../lockout/protection";
 import { toApiRule, matchesCriteria } from "../rule/recorded-rule";
 import { isSameApiRule } from "../rule/rule-criteria";
@@ -64,8 +64,8 @@ export interface AccessChange {
 
 /** The access that exists before the change. */
 interface Baseline {
-    /** The component's rules and authorities, if deployed. `stays` lists the callers that default rules admit. */
-    readonly managed: Pick<PlanSnapshot["planned"], "rules" | "authorities" | "stays"> | undefined;
+    /** The component's rules and authorities, if deployed. */
+    readonly managed: Pick<PlanSnapshot["planned"], "rules" | "authorities"> | undefined;
     /** The callers that the default rules (those that an account comes with) admit before and after the change. */
     readonly defaultCallers: { readonly before: readonly string[]; readonly after: readonly string[] };
     readonly unmanagedRules: readonly RuleSummary[];
@@ -79,20 +79,22 @@ export function describeAccessChange(snapshot: PlanSnapshot, managedIds: Readonl
     const baseline = live ? getLiveBaseline(snapshot, live, managedIds) : getOfflineBaseline(snapshot);
     const { defaultCallers, unmanagedRules, unknownDescriptions } = baseline;
     const after = summarizeAccess({ ...planned, stays: defaultCallers.after }, undefined, now);
-    const before = summarizeBaseline(baseline, snapshot, after);
+    const wasOpen = defaultCallers.before.includes(EVERYBODY);
+    const closes = wasOpen && !defaultCallers.after.includes(EVERYBODY);
+    // Cockpit, without a rule of its own, has been getting in like everybody else.
+    const ruleless = snapshot.hints.defaultRules
+        .filter(({ criteria = {} }) => closes && !live?.rules.some((rule) => matchesCriteria(rule, criteria)))
+        .map(({ who }) => who);
+    const callers = [...defaultCallers.before, ...ruleless];
+    const before = summarizeBaseline(baseline, callers, snapshot, after);
     const earlier = describeEarlier(snapshot, unmanagedRules);
     const unmanaged: UnmanagedAccess = { rules: unmanagedRules, unknownRules: unknownDescriptions, earlier };
-    const lostCallers = defaultCallers.before.filter((who) => !defaultCallers.after.includes(who));
+    const lostCallers = callers.filter((who) => !defaultCallers.after.includes(who));
     const table = formatAccessTable(after, before, planned.rules, lostCallers, unmanaged);
-    const additions = formatSection("This update opens the account to:", findAddedAccess(after, before));
+    const heading = wasOpen ? "This update adds rules for:" : "This update opens the account to:";
+    const additions = formatSection(heading, findAddedAccess(after, before));
     return {
-        table:
-            table &&
-            joinNotes(
-                insertAccountLine(table, snapshot.accountLine),
-
-                snapshot.footnote,
-            ),
+        table: table && joinNotes(insertAccountLine(table, snapshot.accountLine), snapshot.footnote),
         additions: insertAccountLine(joinNotes(...additions), snapshot.accountLine),
     };
 }
@@ -140,7 +142,12 @@ function findFormerHolders(snapshot: PlanSnapshot, summaries: readonly RuleSumma
         .map(({ holder, commonName }) => ({ name: holder, commonName }));
 }
 
-function summarizeBaseline({ managed }: Baseline, snapshot: PlanSnapshot, after: AccessSummary) {
+function summarizeBaseline(
+    { managed }: Baseline,
+    stays: string[],
+    snapshot: PlanSnapshot,
+    after: AccessSummary,
+) {
     const { storedSummary, savedOutputs, live, renewals, now } = snapshot;
     // Older releases saved no rules in the outputs, so offline the stored summary is the best source.
     if (live === undefined && savedOutputs !== undefined && savedOutputs.lastDeployment === undefined)
@@ -148,7 +155,7 @@ function summarizeBaseline({ managed }: Baseline, snapshot: PlanSnapshot, after:
     if (managed === undefined) return undefined;
     const rules = managed.rules.map((rule) => withRenewedIssuers(rule, snapshot));
     const holders = [...(storedSummary?.holders ?? after.holders), ...findFormerHolders(snapshot, rules)];
-    return applyRenewals(summarizeAccess({ ...managed, rules, holders }, undefined, now), renewals);
+    return applyRenewals(summarizeAccess({ ...managed, rules, holders, stays }, undefined, now), renewals);
 }
 
 function getOfflineBaseline({ hints, planned, savedOutputs }: PlanSnapshot): Baseline {
@@ -160,7 +167,7 @@ function getOfflineBaseline({ hints, planned, savedOutputs }: PlanSnapshot): Bas
     const keptCallers = hints.defaultRules.filter(wasKept).map(({ who }) => who);
     const authorities = getAuthorityNames(managedRules);
     return {
-        managed: rules && { rules: managedRules.map(toRuleSummary), authorities, stays: keptCallers },
+        managed: rules && { rules: managedRules.map(toRuleSummary), authorities },
         defaultCallers: { before: savedOutputs ? keptCallers : allDefaultCallers, after: planned.stays },
         unmanagedRules: [],
         unknownDescriptions: filterUnknownRules(savedOutputs?.otherRules ?? [], hints.knownRules),
@@ -206,7 +213,7 @@ function getLiveBaseline(snapshot: PlanSnapshot, live: LiveAccount, ruleIds: Rea
     const before = defaults.filter(({ matches }) => matches.length > 0).map(({ who }) => who);
     const isNew = savedOutputs === undefined && managedRules.length === 0;
     return {
-        managed: isNew ? undefined : { rules, authorities: Object.fromEntries(accepted), stays: before },
+        managed: isNew ? undefined : { rules, authorities: Object.fromEntries(accepted) },
         defaultCallers: {
             before,
             after: defaults.filter(({ stays }) => stays).map(({ who }) => who),

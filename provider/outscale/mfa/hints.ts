@@ -3,7 +3,20 @@ import { z } from "zod";
 import { HINTS_INPUT } from "../../engine/engine-names";
 import type { ExportedResource } from "../../engine/exported-state";
 import type { UncheckedInputs } from "../../engine/resource";
+import { accessKeySchema } from "../access-key/inputs";
+import { keyAuditSchema } from "../access-key/key-audit-inputs";
 import { searchCriteriaSchema } from "../rule/recorded-rule";
+
+/** A key that exists has its id in `adoptId`, or else is found by its tag. */
+export const plannedKeySchema = accessKeySchema.extend({ since: z.string().optional() });
+const { expire } = keyAuditSchema.shape;
+const sessionSchema = keyAuditSchema.extend({
+    keys: z.array(plannedKeySchema),
+    lastAudit: z.object({ expire, dates: expire }),
+    /** The rules that the proofs have listed, also in a deployment that failed. */
+    ruleIds: z.array(z.string()),
+});
+export type SessionHints = z.output<typeof sessionSchema>;
 
 /** The hints for the component's ApiAccessPlan, the child that checks the intended rules before any is changed. */
 const planHintsSchema = z.object({
@@ -39,6 +52,8 @@ const planHintsSchema = z.object({
         .optional(),
     /** The component's `inUse` argument. In a preview, it may be unknown. */
     inUse: z.unknown().optional(),
+    /** The trusted session that this update turns on, unless a part of it is unknown. */
+    session: sessionSchema.optional().catch(undefined),
 });
 export type PlanHints = z.output<typeof planHintsSchema>;
 

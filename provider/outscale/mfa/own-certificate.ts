@@ -10,12 +10,10 @@ import { findCertificateBlocks } from "../../pki/x509/pem";
 import { isRefusedByRules, type ClientCertificate } from "../api/client";
 import { connectIfPossible, runIfOnline } from "../binding/online";
 import { decideAccess, type AccessRule } from "../lockout/access-decision";
-import { toAccessRule, type ApiContext } from "../lockout/account-access";
+import { toAccessRule, type ApiContext, type ApiRule } from "../lockout/account-access";
 import { parsePlannedRule } from "../lockout/planned-access";
 import { asArray, type CheckedPlan } from "../plan/api-access-plan";
-import { matchesCriteria } from "../rule/recorded-rule";
 import { pemSchema } from "../schemas";
-import type { LiveAccount } from "./access-change";
 import type { PlanHints } from "./hints";
 
 /** What Pulumi can present with the key in its settings. */
@@ -63,30 +61,11 @@ export function findOwnCertificates(
     };
 }
 
-/** Lists the rules outside the component that the account has after the update. Undefined if they are not known. */
-export function listOtherRules(
-    live: LiveAccount | undefined,
-    { defaultRules, knownRules }: PlanHints,
-    managedIds: ReadonlySet<string>,
-    { declared }: ApiContext,
-): readonly AccessRule[] | undefined {
-    // The component's own rules wait for this check, so a rule that is declared already is somebody else's.
-    if (declared.list("outscale:ApiAccessRule").length > 0) return undefined;
-    const retired = defaultRules.flatMap(({ isKept, criteria }) => (isKept ? [] : (criteria ?? [])));
-    return live?.rules
-        .filter((rule) => {
-            if (knownRules.includes(rule.ApiAccessRuleId)) return true;
-            const isRetired = retired.some((criteria) => matchesCriteria(rule, criteria));
-            return !isRetired && !managedIds.has(rule.ApiAccessRuleId);
-        })
-        .map((rule) => toAccessRule(rule, (id) => ({ id })));
-}
-
 /** Fails only if no rule can admit Pulumi. Its address is not known, so a rule for an address leads to a warning. */
 export function checkOwnAccess(
     { hasSettings, certificates, mayBeRenewed }: OwnCertificates,
     plan: CheckedPlan,
-    otherRules: readonly AccessRule[] | undefined,
+    otherRules: readonly ApiRule[] | undefined,
     now: Date,
 ): OwnAccess {
     if (!hasSettings) {
@@ -108,7 +87,8 @@ export function checkOwnAccess(
         const warning = `${problem} This update tries the stack's newest certificate for the same key. Afterwards, save that one from the output \`certificates\` in its place.`;
         return { ...(probe && { probe }), warning };
     }
-    if (otherRules === undefined || mayAdmit([...rules, ...otherRules], configured)) {
+    const others = otherRules?.map((rule) => toAccessRule(rule, (id) => ({ id })));
+    if (others === undefined || mayAdmit([...rules, ...others], configured)) {
         return {
             warning: `${problem} Once the account is closed, Pulumi only works where another rule admits it, such as from \`backupIpRanges\`. To deploy from elsewhere, ${SET_CERTIFICATE}. On a new stack, set \`keepDefaultRule: true\` until you have these files. ${GUIDE}`,
         };

@@ -1,14 +1,17 @@
 /** Lists the checks that can refuse AccountMfa's plan. None does any I/O. */
+import { z } from "zod";
 import { hasUnknown } from "../../engine/inputs";
 import type { CheckFailure } from "../../engine/resource";
 import { formatUnconfirmedLosses } from "../certificates/handover";
+import { asArray, validatePlan } from "../plan/api-access-plan";
+import { matchesCriteria } from "../rule/recorded-rule";
 import { checkPreviousCertificates, checkRemovedHolders } from "./holder-checks";
 import { listAuthorityPems, type DeclaredPlan, type PlanFacts } from "./plan-facts";
 
 type Failures = readonly CheckFailure[];
 
 /** Only the first check that fails is reported, since the later ones may just follow from it. */
-const CHECKS = [checkHolders, checkPulumiAccess, checkHandovers];
+const CHECKS = [checkKeptRules, checkHolders, checkPulumiAccess, checkHandovers, checkTrustedSession];
 
 export function runChecks(facts: PlanFacts): Failures {
     return CHECKS.map((check) => check(facts)).find((failures) => failures.length > 0) ?? [];
@@ -20,6 +23,21 @@ export function checkProgram({ inputs, hints, failures }: DeclaredPlan, isDeploy
     const reason =
         "This run leaves out the new generation, which the rules need. Run `pulumi up` without `--target` and `--exclude`.";
     return isDeployment && hints.isMade && lacksAuthority ? [{ property: "authority", reason }] : failures;
+}
+
+/** Repeats the check of `protect` for a default rule that is newly kept: a preview knows it only from the account. */
+function checkKeptRules({ checked, hints, live, oldInputs, now }: PlanFacts): Failures {
+    const unknownRule = z.object({ name: z.string(), ipRanges: z.symbol() });
+    const rules = asArray(checked.rules).map((rule) => {
+        const name = unknownRule.safeParse(rule).data?.name;
+        const criteria = hints.defaultRules.find((each) => each.name === name)?.criteria;
+        if (criteria === undefined || live === undefined) return rule;
+        const found = live.rules.find((each) => matchesCriteria(each, criteria));
+        // An earlier deployment may have deleted the rule, which this one would restore.
+        return found || Object.keys(oldInputs).length === 0 ? { name, ipRanges: found?.IpRanges } : rule;
+    });
+    const isSame = rules.every((rule, index) => rule === asArray(checked.rules)[index]);
+    return isSame ? [] : validatePlan({ ...checked, rules }, now).failures;
 }
 
 function checkHolders(facts: PlanFacts): Failures {
@@ -34,4 +52,10 @@ function checkHandovers({ unconfirmed, hints: { inUse } }: PlanFacts): Failures 
     // A program without `inUse` has no way to confirm a hand-over, and must keep working.
     if (unconfirmed.length === 0 || inUse === undefined || hasUnknown(inUse)) return [];
     return [{ property: "inUse", reason: formatUnconfirmedLosses(unconfirmed, true) }];
+}
+
+function checkTrustedSession({ sessionObstacles }: PlanFacts): Failures {
+    const headline = "Refused to require a trusted session. The account was not changed.";
+    const reason = [headline, ...sessionObstacles].join("\n  ");
+    return sessionObstacles.length === 0 ? [] : [{ property: "trustedSession", reason }];
 }

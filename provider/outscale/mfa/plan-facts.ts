@@ -4,7 +4,7 @@ import { readCommonName } from "../../pki/x509/chain";
 import { fingerprintSha1 } from "../../pki/x509/pem";
 import { hasUnknown } from "../../engine/inputs";
 import type { CheckFailure, UncheckedInputs } from "../../engine/resource";
-import { withFallbackCertificates, type ApiContext } from "../lockout/account-access";
+import { withFallbackCertificates, type ApiContext, type ApiRule } from "../lockout/account-access";
 import {
     formatOperatorNote,
     asArray,
@@ -13,7 +13,7 @@ import {
     type CheckedPlan,
 } from "../plan/api-access-plan";
 import { describeAccount } from "../binding/account-heading";
-import { isRefusedByRules } from "../api/client";
+import { isRefusedByRules, type OutscaleApi } from "../api/client";
 import { NO_EVIDENCE } from "../binding/evidence";
 import { runIfOnline } from "../binding/online";
 import { verifyAccount } from "../binding/verify-account";
@@ -25,13 +25,9 @@ import { listRuleIds, type ComponentRun } from "./component-run";
 import type { Hints, PlanHints } from "./hints";
 import { findGenerationPem, hasSameKey, type SavedOutputs } from "./saved-outputs";
 import { keepPreviousOperator } from "./operator";
-import {
-    checkOwnAccess,
-    findOwnCertificates,
-    listOtherRules,
-    type OwnAccess,
-    type OwnCertificates,
-} from "./own-certificate";
+import { checkOwnAccess, findOwnCertificates, type OwnAccess, type OwnCertificates } from "./own-certificate";
+import { matchesCriteria } from "../rule/recorded-rule";
+import { findSessionObstacles } from "./session-obstacles";
 import { explainExpiredAuthority } from "../certificates/expired-authority";
 import { findUnconfirmedLosses } from "../certificates/handover";
 import { filterChildren, toCertificateRules, updateCertificateList } from "../certificates/update-list";
@@ -57,6 +53,7 @@ export interface PlanFacts extends DeclaredPlan, PlanSnapshot {
     /** `checked`, with the last certificate of each CA that is being renewed. */
     readonly renewed: CheckedPlan;
     readonly ownAccess: OwnAccess;
+    readonly sessionObstacles: readonly string[];
 }
 
 export function parseDeclaredPlan(
@@ -95,7 +92,10 @@ export async function gatherFacts(
     const own = findOwnCertificates(hints, context);
     const live = await readAccount(plan, own, savedOutputs, context);
     const renewed = assumeRenewals(checked, hints, savedOutputs);
-    const otherRules = listOtherRules(live, hints, listRuleIds(run), context);
+    const ruleIds = new Set([...listRuleIds(run), ...(hints.session?.ruleIds ?? [])]);
+    const otherRules = live?.rules.filter((rule) => isLeftAlone(rule, hints, ruleIds));
+    // The component's own rules wait for this check, so a rule that is declared already is somebody else's.
+    const hasDeclaredRules = context.declared.list("outscale:ApiAccessRule").length > 0;
     const sources = { ...plan, inUse: hints.inUse, isMade: hints.isMade, rules: renewed.rules, savedOutputs };
     const certificates = await updateCertificateList(sources, context);
     // Releases before 0.3.0 saved only the authorities.
@@ -105,7 +105,11 @@ export async function gatherFacts(
     return {
         ...plan,
         renewed,
-        ownAccess: own ? checkOwnAccess(own, renewed, otherRules, now) : {},
+        ownAccess: own ? checkOwnAccess(own, renewed, hasDeclaredRules ? undefined : otherRules, now) : {},
+        sessionObstacles:
+            hints.session && live && otherRules
+                ? await findSessionObstacles(hints.session, otherRules, { ...context, client: live.api })
+                : [],
         planned: getAccessSources(renewed),
         storedSummary: summary && applyRenewals(summary, renewals),
         savedOutputs,
@@ -119,6 +123,13 @@ export async function gatherFacts(
     };
 }
 
+function isLeftAlone(rule: ApiRule, { defaultRules, knownRules }: PlanHints, ownIds: Set<string>): boolean {
+    const isRetired = defaultRules.some(
+        (each) => !each.isKept && each.criteria && matchesCriteria(rule, each.criteria),
+    );
+    return knownRules.includes(rule.ApiAccessRuleId) || (!isRetired && !ownIds.has(rule.ApiAccessRuleId));
+}
+
 /**
  * Reads the account's rules and certificate authorities. Returns undefined if the account is unreachable. If the rules
  * refuse the call, a preview fails, unless the deployment may present a renewed certificate.
@@ -128,9 +139,9 @@ function readAccount(
     own: OwnCertificates | undefined,
     savedOutputs: SavedOutputs | undefined,
     context: ApiContext,
-): Promise<LiveAccount | undefined> {
+): Promise<(LiveAccount & { readonly api: OutscaleApi }) | undefined> {
     const accountId = typeof oldInputs.accountId === "string" ? oldInputs.accountId : undefined;
-    const read = async (online: ApiContext): Promise<LiveAccount | undefined> => {
+    const read = async (online: ApiContext) => {
         const clientCertificates = [...listRunCertificates(online), ...(own?.certificates ?? [])];
         const api = withFallbackCertificates(online.client, { clientCertificates });
         try {
@@ -139,7 +150,7 @@ function readAccount(
             const { ApiAccessRules } = await api.call("ReadApiAccessRules", {}, options);
             const { Cas } = await api.call("ReadCas", {}, options);
             const fingerprints = new Map(Cas.map((ca) => [ca.CaId, ca.CaFingerprint]));
-            return { rules: ApiAccessRules, fingerprints };
+            return { rules: ApiAccessRules, fingerprints, api };
         } catch (error) {
             const expired = explainExpiredAuthority(error, savedOutputs, online.now());
             if (expired !== undefined) throw expired;

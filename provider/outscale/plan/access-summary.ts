@@ -188,7 +188,9 @@ export const LEAVERS_TITLE = "and still, although the program no longer names th
 export const OTHER_RULES_TITLE = "and everyone admitted by these rules, which this program does not manage:";
 
 export function findAddedAccess(next: AccessSummary, previous: AccessSummary | undefined): AccessEntry[] {
-    return next.opens.filter((entry) => !includesEntry(previous?.opens ?? [], entry));
+    // The default rules that a first deployment keeps were there before it.
+    const before = previous?.opens ?? next.opens.filter(({ how }) => how === BY_KEY_ALONE);
+    return next.opens.filter((entry) => !includesEntry(before, entry));
 }
 
 /** Checks the holder's common name and issuer against the rule. Unknown values count as a match. */

@@ -27,7 +27,9 @@ export interface Tables extends Readonly<Record<Section | "opens" | "noLonger", 
 }
 
 export function parseTables(printed: string): Tables {
-    const output = printed.replaceAll(/\n +\(account .*\)$/gm, "");
+    const output = printed
+        .replaceAll(/\n +\(account .*\)$/gm, "")
+        .replaceAll("This update adds rules for:", HEADINGS.opening);
     const lines = output.split("\n");
     const table = [...output.matchAll(/Who gets in at the account: .*((?:\n[-+ ] .*)*)/g)].flatMap(
         ([, rows = ""]) => rows.split("\n"),

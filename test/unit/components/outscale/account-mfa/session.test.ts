@@ -133,7 +133,7 @@ describe("a trusted session", () => {
         await expect(refused).rejects.toMatchObject({
             code: "InvalidInput",
             problem: expect.stringContaining(
-                `${property}: \`${property}\` requires a rule that only checks the address, but in a trusted session every rule must name an authority. Remove \`${property}\` and deploy, then add \`trustedSession\` in the next deployment.`,
+                `${property}: \`${property}\` requires a rule that only checks the address, but in a trusted session every rule must name an authority. Remove \`${property}\`.`,
             ),
         });
     });
