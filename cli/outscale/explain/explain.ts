@@ -11,7 +11,7 @@ import type { ApiAccessPolicy, Ca } from "../../../provider/outscale/api/objects
 import { describeRule, type ProtectedIdentity } from "../../../provider/outscale/lockout/protection";
 import { explainKeys } from "./keys";
 import type { OwnedKey } from "../../../provider/outscale/access-key/account-keys";
-import { findLosses, findLossesByRule, evaluateIdentityAccess } from "./losses";
+import { findLosses, findLossesByRule, evaluateAccess } from "./losses";
 import type { AccessReport, AccessSource, CertificateSummary } from "./report";
 import { explainPolicy } from "./trusted-session";
 
@@ -44,7 +44,7 @@ export function explainAccess(snapshot: AccountSnapshot, query: AccessQuery, at:
     const { identities } = query;
     const pems = [...query.authorityPems, ...identities.flatMap(({ authorityPems }) => authorityPems)];
     const { rules, getAuthority } = toAccountAccess(snapshot.rules, snapshot.cas, pems);
-    const accessByIdentity = identities.map((identity) => evaluateIdentityAccess(rules, identity, at));
+    const { accesses: accessByIdentity, verdicts } = evaluateAccess(rules, identities, at);
     const lossesByRuleId = findLossesByRule(accessByIdentity);
     const keys = snapshot.keys && explainKeys(snapshot.keys, snapshot.callingKey, at);
     const unknownCas = snapshot.cas.filter(
@@ -69,7 +69,7 @@ export function explainAccess(snapshot: AccountSnapshot, query: AccessQuery, at:
             cns: rule.cns,
             ipRanges: rule.ipRanges,
             summary: describeRule(rule),
-            verdicts: accessByIdentity.flatMap((access) => access.verdicts[index] ?? []),
+            verdicts: verdicts[index] ?? [],
             without: lossesByRuleId.get(rule.id) ?? [],
             // A stack's state may lack some of the account's rules, so it cannot prove that only one rule exists.
             isLast: snapshot.source.kind === "account" && rules.length === 1,

@@ -3,9 +3,11 @@
  * An access decision has two sets of addresses. From `admitted` addresses, access is certain. `possible` adds the
  * addresses from which access depends on an unknown CA.
  */
+import { memoizeWeak } from "../../../provider/shared/memo";
 import { coversAllRanges, containsRange, type AddressRange } from "../../../provider/shared/ranges";
 import {
-    evaluateRules,
+    evaluateRule,
+    listRanges,
     combineEvaluations,
     type AccessDecision,
     type AccessRule,
@@ -18,8 +20,6 @@ import type { Loss, RuleReport } from "./report";
 export interface IdentityAccess {
     readonly identity: Identity;
     readonly decision: Omit<AccessDecision, "rules">;
-    /** Each rule's verdict on the identity, in rule order. */
-    readonly verdicts: RuleReport["verdicts"];
     /** The rules that admit the identity, or may admit it. Only a change to one of these can reduce its access. */
     readonly matchingRules: readonly MatchingRule[];
 }
@@ -29,21 +29,34 @@ interface MatchingRule {
     readonly evaluation: RuleEvaluation;
 }
 
-export function evaluateIdentityAccess(
+/** Returns each identity's access, and each rule's verdicts. It goes rule by rule, the order in which a report is read. */
+export function evaluateAccess(
     rules: readonly AccessRule[],
-    identity: Identity,
+    identities: readonly Identity[],
     at: Date,
-): IdentityAccess {
-    const evaluations = evaluateRules(rules, identity, at);
-    return {
-        identity,
-        decision: combineEvaluations(evaluations, identity),
-        verdicts: evaluations.map(({ verdict, reason }) => ({ identity: identity.name, verdict, reason })),
-        matchingRules: rules.flatMap((rule, index) => {
-            const evaluation = evaluations[index];
-            return evaluation === undefined || evaluation.verdict === "refused" ? [] : { rule, evaluation };
-        }),
-    };
+): { readonly accesses: readonly IdentityAccess[]; readonly verdicts: readonly RuleReport["verdicts"][] } {
+    const matches = identities.map((identity) => ({ identity, matchingRules: new Array<MatchingRule>() }));
+    const verdicts = rules.map((rule) => {
+        // A rule without a CA treats all who may call from anywhere alike.
+        const shared = rule.authorities.length === 0 && {
+            rule,
+            evaluation: evaluateRule(rule, { name: "" }, at),
+        };
+        return matches.map(({ identity, matchingRules }) => {
+            const match = (identity.sourceIp === undefined && shared) || {
+                rule,
+                evaluation: evaluateRule(rule, identity, at),
+            };
+            const { verdict, reason } = match.evaluation;
+            if (verdict !== "refused") matchingRules.push(match);
+            return { identity: identity.name, verdict, reason };
+        });
+    });
+    const accesses = matches.map(({ identity, matchingRules }) => {
+        const evaluations = matchingRules.map(({ evaluation }) => evaluation);
+        return { identity, matchingRules, decision: combineEvaluations(evaluations, identity) };
+    });
+    return { accesses, verdicts };
 }
 
 /**
@@ -55,14 +68,16 @@ export function findLosses(
     change: (rule: AccessRule) => AccessRule | undefined,
     at: Date,
 ): readonly Loss[] {
+    const changeOnce = memoizeWeak(change);
     return accesses.flatMap(({ identity, decision: before, matchingRules }) => {
-        const changedRules = matchingRules.map(({ rule }) => change(rule));
+        const changedRules = matchingRules.map(({ rule }) => changeOnce(rule));
         if (changedRules.every((rule, index) => rule === matchingRules[index]?.rule)) return [];
-        const evaluationsAfter = matchingRules.flatMap(({ rule, evaluation }, index) => {
-            const changedRule = changedRules[index];
-            if (changedRule === undefined) return [];
-            return changedRule === rule ? evaluation : evaluateRules([changedRule], identity, at);
-        });
+        const evaluationsAfter = matchingRules
+            .map(({ rule, evaluation }, index) => {
+                const changed = changedRules[index];
+                return changed === rule ? evaluation : changed && evaluateRule(changed, identity, at);
+            })
+            .filter((evaluation) => evaluation !== undefined);
         const after = combineEvaluations(evaluationsAfter, identity);
         if (coversAllRanges(after.admitted, before.possible)) return [];
         const isCertain = !coversAllRanges(after.possible, before.admitted);
@@ -105,7 +120,7 @@ function classifyLoss(isCertain: boolean, hasAccessLeft: boolean): Loss["effect"
 
 /** Returns the id of each rule that covers an address that no other rule covers. */
 function findIndispensableRules(evaluations: readonly RuleEvaluation[]): ReadonlySet<string> {
-    const allRanges = evaluations.flatMap(({ ranges }) => ranges);
+    const allRanges = listRanges(evaluations);
     const rulesCoveringAll = evaluations.filter(({ ranges }) =>
         ranges.some((range) => allRanges.every((other) => containsRange(range, other))),
     );

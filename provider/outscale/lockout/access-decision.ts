@@ -1,5 +1,6 @@
 /** Decides, without calling the API, whether a set of OUTSCALE access rules admits a caller. */
 import { verifyClientCertificate, readCommonName } from "../../pki/x509/chain";
+import { memoizeWeak } from "../../shared/memo";
 import {
     ANY_IPV4,
     coversRange,
@@ -87,15 +88,9 @@ export interface AccessDecision {
  * identity's `certificatePem` is set but is not exactly one certificate
  */
 export function decideAccess(rules: readonly AccessRule[], identity: Identity, at: Date): AccessDecision {
-    const evaluations = evaluateRules(rules, identity, at);
+    const evaluations = rules.map((rule) => evaluateRule(rule, identity, at));
     const verdicts = evaluations.map(({ ranges: _ranges, ...ruleVerdict }) => ruleVerdict);
     return { ...combineEvaluations(evaluations, identity), rules: verdicts };
-}
-
-/** Evaluates each rule separately; see `decideAccess`. */
-export function evaluateRules(rules: readonly AccessRule[], identity: Identity, at: Date): RuleEvaluation[] {
-    const source = parseRange(identity.sourceIp ?? ANY_IPV4);
-    return rules.map((rule) => evaluateRule(rule, identity, source, at));
 }
 
 export function combineEvaluations(
@@ -105,11 +100,17 @@ export function combineEvaluations(
     const source = parseRange(identity.sourceIp ?? ANY_IPV4);
     const notRefusing = evaluations.filter((entry) => entry.verdict !== "refused");
     const admitting = notRefusing.filter((entry) => entry.verdict === "admitted");
-    const admitted = admitting.flatMap((entry) => entry.ranges);
-    const possible = notRefusing.flatMap((entry) => entry.ranges);
+    const [admitted, possible] = [listRanges(admitting), listRanges(notRefusing)];
     const verdictIfNotAdmitted = coversRange(possible, source) ? "undetermined" : "refused";
     const verdict = coversRange(admitted, source) ? "admitted" : verdictIfNotAdmitted;
     return { verdict, admitted, possible, by: admitting.map((entry) => entry.ruleId) };
+}
+
+/** `flatMap` takes many times longer, which shows in the report on a large account. */
+export function listRanges(evaluations: readonly RuleEvaluation[]): AddressRange[] {
+    const all: AddressRange[] = [];
+    for (const { ranges } of evaluations) for (const range of ranges) all.push(range);
+    return all;
 }
 
 export interface RuleEvaluation extends RuleVerdict {
@@ -117,7 +118,8 @@ export interface RuleEvaluation extends RuleVerdict {
     readonly ranges: readonly AddressRange[];
 }
 
-function evaluateRule(rule: AccessRule, identity: Identity, source: AddressRange, at: Date): RuleEvaluation {
+export function evaluateRule(rule: AccessRule, identity: Identity, at: Date): RuleEvaluation {
+    const source = parseRange(identity.sourceIp ?? ANY_IPV4);
     const ranges = rule.ipRanges.length === 0 ? [source] : [];
     for (const text of rule.ipRanges) {
         const range = parseRange(text);
@@ -141,17 +143,20 @@ function evaluateRule(rule: AccessRule, identity: Identity, source: AddressRange
     if (cn !== undefined && (cn === "" || rule.cns.length === 0 || rule.cns.includes(cn)))
         return conclude("admitted", addressText);
     if (identity.certificatePem === undefined) return conclude("refused", "it requires a client certificate");
-    return evaluateCertificate(rule, identity.certificatePem, at, addressText, conclude);
+    return evaluateCertificate(rule, identity, at, addressText, conclude);
 }
+
+const readIdentityName = memoizeWeak(({ certificatePem = "" }: Identity) => readCommonName(certificatePem));
 
 function evaluateCertificate(
     rule: AccessRule,
-    certificatePem: string,
+    identity: Identity,
     at: Date,
     addressText: string,
     conclude: (verdict: Verdict, reason: string) => RuleEvaluation,
 ): RuleEvaluation {
-    const commonName = readCommonName(certificatePem);
+    const { certificatePem = "" } = identity;
+    const commonName = readIdentityName(identity);
     if (rule.cns.length > 0 && (commonName === undefined || !rule.cns.includes(commonName))) {
         const reason = `the certificate's CN ${commonName ?? "(none)"} is not among ${rule.cns.join(", ")}`;
         return conclude("refused", reason);

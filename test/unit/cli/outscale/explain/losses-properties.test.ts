@@ -6,11 +6,7 @@ import {
     type AccessRule,
     type Identity,
 } from "../../../../../provider/outscale/lockout/access-decision";
-import {
-    findLosses,
-    findLossesByRule,
-    evaluateIdentityAccess,
-} from "../../../../../cli/outscale/explain/losses";
+import { findLosses, findLossesByRule, evaluateAccess } from "../../../../../cli/outscale/explain/losses";
 import type { Loss } from "../../../../../cli/outscale/explain/report";
 import { withoutAuthority, withoutRule } from "../../../../../provider/outscale/lockout/account-access";
 import { findLockouts } from "../../../../../provider/outscale/lockout/protection";
@@ -72,7 +68,7 @@ interface Change {
 
 /** Every change that a report speaks of, and the losses that it names. */
 function changes(rules: readonly AccessRule[], identities: readonly Identity[]): readonly Change[] {
-    const standings = identities.map((identity) => evaluateIdentityAccess(rules, identity, NOW));
+    const standings = evaluateAccess(rules, identities, NOW).accesses;
     const byRule = findLossesByRule(standings);
     const certified = rules.filter(({ authorities }) => authorities.length > 0);
     return [
