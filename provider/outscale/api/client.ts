@@ -2,13 +2,14 @@
  * Implements the OUTSCALE API client, with signed calls, safe retries, cached reads and fallback certificates. An
  * "identity" is the client certificate that a call presents, or the absence of one.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { AccountOrigin } from "../../shared/access/account-line";
 import { describeKeySource } from "../settings/key-source";
 import type { OutscaleSettings } from "../settings/settings";
 import { AccountSession, getSharedSession } from "./account-session";
 import { classifyCall, type CallName, type Calls } from "./calls";
 import { deliverCall, type DeliveryOptions } from "./delivery";
-import { EndpointUnreachable, isRefusedByRules, sleepFor } from "./errors";
+import { EndpointUnreachable, isRefusedByRules } from "./errors";
 import { createHttpsTransport } from "./https-transport";
 import { createTlsIdentity, type ClientCertificate, type TlsIdentity } from "./identity";
 import { DEFAULT_RETRY_POLICY, type RetryPolicy } from "./retry";
@@ -99,7 +100,7 @@ export function createOutscaleApi(settings: OutscaleSettings, options: OutscaleA
     const delivery: DeliveryOptions = {
         transport: options.transport ?? defaultTransport,
         now: options.now ?? (() => new Date()),
-        sleep: options.sleep ?? sleepFor,
+        sleep: options.sleep ?? sleep,
         random: options.random ?? Math.random,
         retry: { ...DEFAULT_RETRY_POLICY, ...options.retry },
         timeoutMs: options.timeoutMs ?? 30_000,

@@ -9,7 +9,7 @@ import type { ClientCertificate } from "./identity";
 import { decideNextStep, type AttemptFailure, type RetryPolicy } from "./retry";
 import { buildSignedHeaders } from "./signature";
 import type { Transport, TransportResponse } from "./transport";
-import { unreachableError, describeConnectionFailure } from "./unreachable";
+import { unreachableError, explainConnectionFailure } from "./unreachable";
 
 export interface DeliveryOptions {
     readonly transport: Transport;
@@ -36,7 +36,7 @@ export async function deliverCall<Name extends CallName>(
     const host = new URL(settings.endpoint).host;
     let mayHaveExecuted = false;
     for (let attempt = 0; ; attempt += 1) {
-        const outcome: Outcome<Calls[Name]["response"]> = await attemptCall(
+        const outcome: Outcome<Name> = await attemptCall(
             call,
             body,
             certificate,
@@ -61,7 +61,7 @@ export async function deliverCall<Name extends CallName>(
     }
 }
 
-type Outcome<Response> = { readonly response: Response } | FailedAttempt;
+type Outcome<Name extends CallName> = { readonly response: Calls[Name]["response"] } | FailedAttempt;
 
 interface FailedAttempt extends AttemptFailure {
     readonly error: Error;
@@ -77,7 +77,7 @@ async function attemptCall<Name extends CallName>(
     settings: OutscaleSettings,
     options: DeliveryOptions,
     afterLostAnswer: boolean,
-): Promise<Outcome<Calls[Name]["response"]>> {
+): Promise<Outcome<Name>> {
     let response: TransportResponse;
     try {
         response = await signAndSend(call, body, certificate, settings, options);
@@ -94,7 +94,7 @@ async function attemptCall<Name extends CallName>(
         };
         return {
             error: unreachableError(error, connection),
-            why: describeConnectionFailure(error, connection),
+            why: explainConnectionFailure(error, connection).why,
             hasResponse: false,
             mayHaveExecuted: error.mayHaveSent,
             isRetryable: isTransient(error),

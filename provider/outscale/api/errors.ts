@@ -149,10 +149,6 @@ export class AnswerLost extends PortcullisError {
     }
 }
 
-export function sleepFor(ms: number): Promise<void> {
-    return new Promise((resolve) => setTimeout(resolve, ms));
-}
-
 /** Checks whether the account's API access rules refused the caller. They may admit another client certificate. */
 export function isRefusedByRules(error: unknown): error is OutscaleError {
     return error instanceof OutscaleError && classifyRefusal(error) === "noMatchingRule";

@@ -3,18 +3,11 @@ import { z } from "zod";
 
 // The specification marks every property as optional. These schemas require the properties that this package needs, so
 // an incomplete response is rejected early. Other missing strings and lists become empty or undefined.
-const stringOrEmpty = z
-    .string()
-    .nullish()
-    .transform((value) => value ?? "");
-const listOrEmpty = z
-    .array(z.string())
-    .nullish()
-    .transform((value): readonly string[] => value ?? []);
-export const optionalString = z
-    .string()
-    .nullish()
-    .transform((value) => value ?? undefined);
+export const withDefault = <T>(schema: z.ZodType<T>, fallback: T): z.ZodType<T> =>
+    schema.nullish().transform((value) => value ?? fallback);
+const stringOrEmpty = withDefault(z.string(), "");
+const listOrEmpty = withDefault<readonly string[]>(z.array(z.string()), []);
+export const optionalString = withDefault(z.string().optional(), undefined);
 
 /** A certificate authority. The API never returns its certificate, only the SHA-1 of the DER encoding. */
 export const caSchema = z.object({
@@ -49,7 +42,6 @@ export const accessKeySchema = z.object({
     State: z.string(),
     ExpirationDate: optionalString,
     CreationDate: optionalString,
-    LastModificationDate: optionalString,
     Tag: optionalString,
 });
 export type AccessKey = Readonly<z.output<typeof accessKeySchema>>;
@@ -59,18 +51,7 @@ export const accessKeySecretKeySchema = accessKeySchema.extend({ SecretKey: z.st
 export type AccessKeySecretKey = Readonly<z.output<typeof accessKeySecretKeySchema>>;
 
 /** A user of EIM, OUTSCALE's identity and access management. */
-export const userSchema = z.object({
-    UserId: z.string(),
-    UserName: z.string(),
-    Path: optionalString,
-    UserEmail: optionalString,
-    CreationDate: optionalString,
-    LastModificationDate: optionalString,
-    OutscaleLoginAllowed: z
-        .boolean()
-        .nullish()
-        .transform((value) => value ?? undefined),
-});
+export const userSchema = z.object({ UserId: z.string(), UserName: z.string() });
 export type User = Readonly<z.output<typeof userSchema>>;
 
 /** An entry of the API log, reduced to the fields that this package uses. It never shows a client certificate. */
@@ -83,12 +64,3 @@ export const apiLogSchema = z.object({
     QueryUserAgent: stringOrEmpty,
 });
 export type ApiLog = Readonly<z.output<typeof apiLogSchema>>;
-
-/** A virtual machine, reduced to the fields that this package uses. */
-export const vmSchema = z.object({
-    VmId: z.string(),
-    State: optionalString,
-    PublicIp: optionalString,
-    PrivateIp: optionalString,
-});
-export type Vm = Readonly<z.output<typeof vmSchema>>;

@@ -53,13 +53,10 @@ function chooseRemedyByCode({ apiCode, status }: RefusalContext): string {
             );
         case "20":
             return "Change the expired password of the account or user in Cockpit, then run again.";
-        case "6":
-        case "24":
-        case "25":
-            return "Wait, then run again, with fewer parallel operations (`--parallel`) if it keeps happening.";
         case undefined:
         default:
-            return chooseRemedyByStatus(status);
+            // These codes mean throttling, whatever the status.
+            return chooseRemedyByStatus(["6", "24", "25"].includes(apiCode ?? "") ? 429 : status);
     }
 }
 

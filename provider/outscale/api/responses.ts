@@ -1,6 +1,7 @@
 /** Parses an HTTP response of the OUTSCALE API into a validated result or a classified error. */
 import { z } from "zod";
 import type { ProxyName } from "../../shared/https/proxy";
+import { tryParseJson } from "../../shared/json";
 import { responseSchemas, type CallName, type Calls } from "./calls";
 import { OutscaleError, UnusableAnswer } from "./errors";
 import { summariseCertificate, type ClientCertificate } from "./identity";
@@ -55,7 +56,7 @@ function parseSuccess<Name extends CallName>(
         error: new UnusableAnswer(call, response.status, problem),
         canRetry: false,
     });
-    const json = parseJson(response.body);
+    const json = tryParseJson(response.body);
     if (json === undefined) return unusableResponse("it is not JSON");
     const parsed = responseSchemas[call].safeParse(json);
     if (parsed.success) return { kind: "done", response: deepFreeze(parsed.data) };
@@ -128,7 +129,7 @@ interface ErrorFields {
 }
 
 function extractErrorFields(response: TransportResponse): ErrorFields {
-    const json = parseJson(response.body);
+    const json = tryParseJson(response.body);
     const nativeError = nativeErrorSchema.safeParse(json);
     if (nativeError.success) {
         const { Errors: errors, ResponseContext: context } = nativeError.data;
@@ -152,14 +153,6 @@ function extractErrorFields(response: TransportResponse): ErrorFields {
         details: detail,
         requestId: instance ?? response.headers?.["x-request-id"],
     };
-}
-
-function parseJson(text: string): unknown {
-    try {
-        return JSON.parse(text);
-    } catch {
-        return undefined;
-    }
 }
 
 /** Returns the Retry-After header (RFC 9110, section 10.2.3) in ms, or 0. The API always sends seconds, not a date. */

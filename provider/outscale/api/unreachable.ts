@@ -15,12 +15,7 @@ export interface ConnectionAttempt {
     readonly isPinned: boolean;
 }
 
-/** Returns the cause of the failure as a clause for an error message. */
-export function describeConnectionFailure(failure: TransportFailure, attempt: ConnectionAttempt): string {
-    return explainConnectionFailure(failure, attempt).why;
-}
-
-function explainConnectionFailure(failure: TransportFailure, attempt: ConnectionAttempt): Explanation {
+export function explainConnectionFailure(failure: TransportFailure, attempt: ConnectionAttempt): Explanation {
     return explainFailure(failure, attempt.host, (reason) => ({
         why: describeReason(reason, attempt),
         remedy: chooseConnectionRemedy(reason, attempt),

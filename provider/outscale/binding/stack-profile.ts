@@ -1,12 +1,14 @@
 /** Keeps a deployed stack that names no profile with its account, wherever octl's mark is (docs/adr/0059). */
 import { z } from "zod";
 import type { Context, ReadConfig } from "../../engine/resource";
+import { parseValidItems } from "../../engine/declarations";
 import { filterByToken } from "../../engine/stored-resources";
 import { PortcullisError } from "../../shared/errors";
 import { createOutscaleApi, type OutscaleApi } from "../api/client";
 import { withFallbackCertificates } from "../lockout/account-access";
 import { getApiForRefresh, listPlanCertificates } from "../lockout/fallback-certificates";
-import { parsePlans, PLAN_TOKEN } from "../plan/plan-inputs";
+import { PLAN_TOKEN } from "../plan/plan-inputs";
+import { protectionFields } from "../schemas";
 import { getRunState } from "../run-state";
 import {
     hasProfileMarks,
@@ -23,6 +25,7 @@ import { isLiveAccount } from "./verify-account";
 
 /** The types that exist only once an account has been called. A plan can be created without credentials. */
 const BOUND_TOKENS = ACCOUNT_TOKENS.filter((token) => token !== PLAN_TOKEN);
+const certificatesSchema = z.object({ clientCertificates: protectionFields.clientCertificates });
 const stateSchema = z.object({
     markedProfile: z.string().optional().catch(undefined),
     plan: z.string().optional().catch(undefined),
@@ -75,20 +78,11 @@ async function chooseStackProfile(
         const api = declared.hasProgram
             ? client
             : await getApiForRefresh({ client, declared, now, sleep }, state);
-        const certificates = { clientCertificates: listPlanCertificates(context) };
-        const certified = withFallbackCertificates(
-            api,
-            certificates,
-            ...ownStates.flatMap(parseCertificates),
-        );
+        const stored = parseValidItems(certificatesSchema, ownStates);
+        const clientCertificates = listPlanCertificates(context);
+        const certified = withFallbackCertificates(api, { clientCertificates }, ...stored);
         return declared.hasProgram && !declared.isDeployment ? certified.withoutRetries() : certified;
     });
-}
-
-function parseCertificates(state: object) {
-    return "clientCertificates" in state
-        ? parsePlans([{ clientCertificates: state.clientCertificates }])
-        : [];
 }
 
 /**

@@ -44,7 +44,7 @@ export function toAccountAccess(
     return { getAuthority, rules: rules.map((rule) => toAccessRule(rule, getAuthority)) };
 }
 
-export function toAccessRule(rule: ApiRule, getAuthority: (id: string) => Authority): AccessRule {
+export function toAccessRule(rule: ApiRule, getAuthority = (id: string): Authority => ({ id })): AccessRule {
     const { ApiAccessRuleId: id, Description: description, CaIds, Cns: cns, IpRanges: ipRanges } = rule;
     return { id, description, authorities: CaIds.map(getAuthority), cns, ipRanges };
 }

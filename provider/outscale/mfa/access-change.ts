@@ -3,6 +3,7 @@
  * account or, offline, with the outputs that the component saved in its last finished deployment.
  */
 import { toAccessRule, type ApiRule } from "../lockout/account-access";
+import type { Ca } from "../api/objects";
 import { getAuthorityNames, joinNotes, toRuleSummary } from "../plan/api-access-plan";
 import { insertAccountLine } from "../../shared/access/account-line";
 import { EVERYBODY, formatSection } from "../../shared/access/table";
@@ -31,8 +32,7 @@ import { acceptsCertificate, type CertificateRule } from "../certificates/admiss
 /** The account before the run has changed anything. */
 export interface LiveAccount {
     readonly rules: readonly ApiRule[];
-    /** Fingerprints by authority id. */
-    readonly fingerprints: ReadonlyMap<string, string>;
+    readonly cas: readonly Ca[];
 }
 
 /** Data from the check of ApiAccessPlan, the child resource that validates the rules before any is changed. */
@@ -195,29 +195,24 @@ function getLiveBaseline(snapshot: PlanSnapshot, live: LiveAccount, ruleIds: Rea
         return { who, matches, stays: isKept && (matches.length > 0 || wasDeleted) };
     });
     const unmanaged = otherRules.filter((rule) => !defaults.some(({ matches }) => matches.includes(rule)));
+    const describeApiRule = (rule: ApiRule): string => describeRule(toAccessRule(rule));
     const summarizeRule = (rule: ApiRule): RuleSummary => ({
         // Only rules that admit by IP address are shown by name, and "backup" is the component's only such rule.
         name: "backup",
         asksForCertificate: rule.CaIds.length > 0,
-        issuers: rule.CaIds.map((id) => live.fingerprints.get(id) ?? id),
+        issuers: rule.CaIds.map((id) => live.cas.find(({ CaId }) => CaId === id)?.CaFingerprint ?? id),
         cns: [...rule.Cns],
         ipRanges: [...rule.IpRanges],
     });
     const rules = managedRules.map(summarizeRule);
     const savedNames = getAuthorityNames([{ authorityPems: savedOutputs?.authorityPems }]);
     const isAccepted = ([id]: [string, string]) => rules.some(({ issuers }) => issuers.includes(id));
-    const accepted = Object.entries({
-        ...savedNames,
-        ...storedSummary?.authorities,
-    }).filter(isAccepted);
+    const accepted = Object.entries({ ...savedNames, ...storedSummary?.authorities }).filter(isAccepted);
     const before = defaults.filter(({ matches }) => matches.length > 0).map(({ who }) => who);
     const isNew = savedOutputs === undefined && managedRules.length === 0;
     return {
         managed: isNew ? undefined : { rules, authorities: Object.fromEntries(accepted) },
-        defaultCallers: {
-            before,
-            after: defaults.filter(({ stays }) => stays).map(({ who }) => who),
-        },
+        defaultCallers: { before, after: defaults.filter(({ stays }) => stays).map(({ who }) => who) },
         unmanagedRules: unmanaged.map((rule) => withRenewedIssuers(summarizeRule(rule), snapshot)),
         unknownDescriptions: unmanaged.filter((rule) => !isKnown(rule)).map(describeApiRule),
     };
@@ -225,8 +220,4 @@ function getLiveBaseline(snapshot: PlanSnapshot, live: LiveAccount, ruleIds: Rea
 
 function withRenewedIssuers(rule: RuleSummary, { renewals }: PlanSnapshot): RuleSummary {
     return { ...rule, issuers: rule.issuers.map((id) => renewals.get(id) ?? id) };
-}
-
-function describeApiRule(rule: ApiRule): string {
-    return describeRule(toAccessRule(rule, (id) => ({ id })));
 }

@@ -85,7 +85,7 @@ const ruleSchema = z.looseObject({
     cns: z.unknown().optional(),
 });
 const ruleIdSchema = z.object({ ruleId: z.string() });
-const parseRules = (list: unknown) => asArray(list).flatMap((rule) => ruleSchema.safeParse(rule).data ?? []);
+const parseRules = (list: unknown) => parseValidItems(ruleSchema, list);
 
 function checkProof(
     inputs: UncheckedInputs,
@@ -137,7 +137,7 @@ function checkFinalProof(
 
 /** Records the ids of current and former (`leftRules`) rules, except kept default rules, which are not managed. */
 function recordRuleIds(run: ComponentRun, inputs: UncheckedInputs, oldInputs: UncheckedInputs): void {
-    const former = parseValidItems(ruleIdSchema, asArray(oldInputs.leftRules).map(Object));
+    const former = parseValidItems(ruleIdSchema, oldInputs.leftRules);
     const rules = [...parseRules(inputs.rules), ...parseRules(oldInputs.rules)];
     const managed = rules.filter(({ isKept }) => isKept !== true);
     for (const { ruleId } of [...managed, ...former])
@@ -149,9 +149,7 @@ function addSavedFormerRules(
     { rules, leftRules = [] }: CheckResult<ProofInputs>["inputs"],
     { savedOutputs }: ComponentRun,
 ): readonly FormerRule[] | typeof UNKNOWN | undefined {
-    const listedIds = [...parseRules(rules), ...asArray(leftRules)].map(
-        (rule) => z.object({ ruleId: z.unknown() }).safeParse(rule).data?.ruleId,
-    );
+    const listedIds = parseValidItems(ruleIdSchema, [rules, leftRules].flat()).map(({ ruleId }) => ruleId);
     const missingIds = Object.values(savedOutputs?.ruleIds ?? {}).filter((id) => !listedIds.includes(id));
     if (missingIds.length === 0) return undefined;
     if (hasUnknown([rules, leftRules])) return UNKNOWN;

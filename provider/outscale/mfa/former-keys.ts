@@ -20,24 +20,15 @@ export function filterNeededKeys<Key extends ClientCertificate>(
     );
     if (current === undefined || live === undefined || savedOutputs?.lastDeployment === undefined)
         return unexpired;
-    const cas = [...live.fingerprints].map(([CaId, CaFingerprint]) => ({
-        CaId,
-        CaFingerprint,
-        Description: "",
-    }));
-    const { rules } = toAccountAccess(live.rules, cas, savedOutputs.authorityPems);
+    const { rules } = toAccountAccess(live.rules, live.cas, savedOutputs.authorityPems);
     const decide = ({ certificatePem }: ClientCertificate) =>
         decideAccess(rules, { name: "Pulumi", certificatePem }, now);
     const hasWorked =
         savedOutputs.lastDeployment.clientCertificates[0]?.certificatePem === current.certificatePem;
     const { admitted } = decide(current);
-    if (hasWorked && admitted.length > 0 && isAsDeployed(live, savedOutputs.ruleIds)) return [];
+    const isAsDeployed = Object.values(savedOutputs.ruleIds).every((own) =>
+        rules.some(({ id }) => id === own),
+    );
+    if (hasWorked && admitted.length > 0 && isAsDeployed) return [];
     return unexpired.filter((key) => !coversAllRanges(admitted, decide(key).possible));
-}
-
-function isAsDeployed(
-    { rules }: NonNullable<PlanSnapshot["live"]>,
-    ruleIds: Readonly<Record<string, string>>,
-): boolean {
-    return Object.values(ruleIds).every((id) => rules.some(({ ApiAccessRuleId }) => ApiAccessRuleId === id));
 }

@@ -3,6 +3,7 @@
  * certificate Pulumi presents. Older releases chose it by the order of `clients`, and did not save the choice.
  */
 import { z } from "zod";
+import { parseValidItems } from "../../engine/declarations";
 import { hasUnknown } from "../../engine/inputs";
 import { UNKNOWN, type UncheckedInputs } from "../../engine/resource";
 import type { ClientCertificate } from "../api/client";
@@ -11,9 +12,8 @@ import type { Hints } from "./hints";
 const certificateSchema = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
 
 /** Returns the entries of `clientCertificates` whose values are known. */
-export function parseClientCertificates({ clientCertificates }: UncheckedInputs): ClientCertificate[] {
-    const items: readonly unknown[] = Array.isArray(clientCertificates) ? clientCertificates : [];
-    return items.flatMap((item) => certificateSchema.safeParse(item).data ?? []);
+export function parseClientCertificates(inputs: UncheckedInputs): readonly ClientCertificate[] {
+    return parseValidItems(certificateSchema, inputs.clientCertificates);
 }
 
 /** Restores the previous operator's certificates in the inputs, if that client is still a candidate for operator. */

@@ -87,7 +87,7 @@ export function checkOwnAccess(
         const warning = `${problem} This update tries the stack's newest certificate for the same key. Afterwards, save that one from the output \`certificates\` in its place.`;
         return { ...(probe && { probe }), warning };
     }
-    const others = otherRules?.map((rule) => toAccessRule(rule, (id) => ({ id })));
+    const others = otherRules?.map((rule) => toAccessRule(rule));
     if (others === undefined || mayAdmit([...rules, ...others], configured)) {
         return {
             warning: `${problem} Once the account is closed, Pulumi only works where another rule admits it, such as from \`backupIpRanges\`. To deploy from elsewhere, ${SET_CERTIFICATE}. On a new stack, set \`keepDefaultRule: true\` until you have these files. ${GUIDE}`,

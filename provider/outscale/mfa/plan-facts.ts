@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { readCommonName } from "../../pki/x509/chain";
 import { fingerprintSha1 } from "../../pki/x509/pem";
+import { parseValidItems } from "../../engine/declarations";
 import { hasUnknown } from "../../engine/inputs";
 import type { CheckFailure, UncheckedInputs } from "../../engine/resource";
 import { withFallbackCertificates, type ApiContext, type ApiRule } from "../lockout/account-access";
@@ -149,8 +150,7 @@ function readAccount(
             const options = { maxAgeMs: READ_CACHE_MS };
             const { ApiAccessRules } = await api.call("ReadApiAccessRules", {}, options);
             const { Cas } = await api.call("ReadCas", {}, options);
-            const fingerprints = new Map(Cas.map((ca) => [ca.CaId, ca.CaFingerprint]));
-            return { rules: ApiAccessRules, fingerprints, api };
+            return { rules: ApiAccessRules, cas: Cas, api };
         } catch (error) {
             const expired = explainExpiredAuthority(error, savedOutputs, online.now());
             if (expired !== undefined) throw expired;
@@ -169,10 +169,8 @@ const identitySchema = z.object({
     certificatePem: z.unknown().optional(),
     sourceIp: z.unknown().optional(),
 });
-export const parseIdentities = (list: unknown) =>
-    asArray(list).flatMap((item) => identitySchema.safeParse(item).data ?? []);
-export const parseHolders = (list: unknown): readonly Holder[] =>
-    asArray(list).flatMap((item) => holderSchema.safeParse(item).data ?? []);
+export const parseIdentities = (list: unknown) => parseValidItems(identitySchema, list);
+export const parseHolders = (list: unknown) => parseValidItems(holderSchema, list);
 
 /** Finds the holders that this deployment removes. If the old inputs have no `holders`, compares `protect` instead. */
 function findRemovedHolders(

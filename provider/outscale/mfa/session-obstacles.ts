@@ -1,32 +1,23 @@
 /** Finds what would prevent AccountMfa's trusted session, which an update can only turn on after closing the account. */
 import { parseValidItems } from "../../engine/declarations";
-import {
-    findProviderKeyExpiryProblem,
-    hasKeyExpired,
-    listAllKeys,
-    refuseIfProviderKey,
-    type OwnedKey,
-} from "../access-key/account-keys";
+import { hasKeyExpired, listAllKeys, refuseIfProviderKey, type OwnedKey } from "../access-key/account-keys";
 import { planExpirationDates } from "../access-key/key-audit";
 import { keyAuditSchema } from "../access-key/key-audit-inputs";
 import { computeExpirationDate } from "../access-key/timing";
 import { PortcullisError } from "../../shared/errors";
 import { toAccessRule, type ApiContext, type ApiRule } from "../lockout/account-access";
+import { refuseDuplicatePolicies } from "../policy/api-access-policy";
 import { toMaxExpirationSeconds } from "../policy/inputs";
-import {
-    describeBlockingKey,
-    describeBlockingRule,
-    findBlockingKeys,
-    findBlockingRules,
-} from "../policy/trusted-session";
+import { describeObstacles } from "../policy/trusted-session";
 import { recordedRuleSchema, toApiRule, toRecordedRule } from "../rule/recorded-rule";
 import { findRetirements } from "../rule/retired-api-access-rule";
 import { plannedKeySchema, type SessionHints } from "./hints";
 
-const KEY_REMEDY =
-    "Give each such key an earlier end in `trustedSession.expire`, or list it in `trustedSession.remove`. For a key that the program declares, change its own `lifetime` or `expirationDate`.";
-const RULE_REMEDY = "Delete each such rule, or add a CA to it, before you set `trustedSession`.";
-const OWN_KEY_REMEDY = "Extend it in `trustedSession.expire`, or deploy with another key of the root user.";
+const REMEDIES = {
+    keys: "Give each such key a lifetime in `trustedSession.expire`, or delete it with `trustedSession.remove`. For a key that the program declares, first shorten its own `lifetime` or `expirationDate`.",
+    ownKey: "Extend it in `trustedSession.expire`, or deploy with another key of the root user.",
+    rules: "Delete each such rule, or add a CA to it, before you set `trustedSession`.",
+};
 
 /** Returns the obstacles, each kind followed by its remedy. `otherRules` are those that the component leaves alone. */
 export async function findSessionObstacles(
@@ -34,24 +25,20 @@ export async function findSessionObstacles(
     otherRules: readonly ApiRule[],
     context: ApiContext,
 ): Promise<readonly string[]> {
-    const { client, declared, now } = context;
-    const live = await listAllKeys(client).catch((error: unknown) => {
+    refuseDuplicatePolicies(context, 1);
+    const live = await listAllKeys(context.client).catch((error: unknown) => {
         // Previews often run with a key that has fewer rights.
-        if (declared.isDeployment || !(error instanceof PortcullisError)) throw error;
+        if (context.declared.isDeployment || !(error instanceof PortcullisError)) throw error;
         context.log?.(
             `warning: The access keys were not checked for the trusted session. \`pulumi up\` does that first, and needs a key of the root user. ${error.problem}`,
         );
     });
     const keys = live ? predictKeys(live, session, context) : [];
-    const blocking = findBlockingKeys(keys, toMaxExpirationSeconds(session.maxAccessKeyExpiration), now());
-    const rules = predictRules(otherRules, context).map((rule) => toAccessRule(rule, (id) => ({ id })));
-    const withRemedy = (problems: string[], remedy: string) =>
-        problems.length > 0 ? [...problems, remedy] : [];
-    return [
-        ...withRemedy(blocking.map(describeBlockingKey), KEY_REMEDY),
-        ...withRemedy([findProviderKeyExpiryProblem(client, keys, now()) ?? []].flat(), OWN_KEY_REMEDY),
-        ...withRemedy(findBlockingRules(rules).map(describeBlockingRule), RULE_REMEDY),
-    ];
+    const rules = predictRules(otherRules, context).map((rule) => toAccessRule(rule));
+    const maxSeconds = toMaxExpirationSeconds(session.maxAccessKeyExpiration);
+    const found = describeObstacles(keys, rules, maxSeconds, context);
+    const kinds = (["keys", "ownKey", "rules"] as const).filter((kind) => found[kind].length > 0);
+    return kinds.flatMap((kind) => [...found[kind], `  ${REMEDIES[kind]}`]);
 }
 
 /** Returns the keys as the update's AccessKey and KeyAudit resources will leave them. Throws what the audit would. */

@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import { parseValidItems } from "../../engine/declarations";
+import { memoizeWeak } from "../../shared/memo";
 import { pemSchema, protectionFields } from "../schemas";
 
 export const PLAN_TOKEN = "outscale:ApiAccessPlan";
@@ -24,13 +25,9 @@ const planSchema = z.object({
 export type PlanInputs = z.output<typeof planSchema>;
 
 /** Many resources parse the same objects, and parsing certificates and keys is slow. */
-const cache = new WeakMap<object, readonly PlanInputs[]>();
+const parsePlan = memoizeWeak((source: object) => parseValidItems(planSchema, [source]));
 
 /** Parses the inputs or states of plans and proofs, and skips those that are invalid. */
 export function parsePlans(sources: readonly object[]): readonly PlanInputs[] {
-    return sources.flatMap((source) => {
-        const plans = cache.get(source) ?? parseValidItems(planSchema, [source]);
-        cache.set(source, plans);
-        return plans;
-    });
+    return sources.flatMap(parsePlan);
 }

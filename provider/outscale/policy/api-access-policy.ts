@@ -16,7 +16,7 @@ import {
     type PlannedInputs,
     type ResourceType,
 } from "../../engine/resource";
-import { listAllKeys, findProviderKeyExpiryProblem } from "../access-key/account-keys";
+import { listAllKeys } from "../access-key/account-keys";
 import { readAccess } from "../lockout/account-access";
 import { accountRecordSchema, readPolicy } from "./account-record";
 import type { OutscaleApi } from "../api/client";
@@ -27,8 +27,7 @@ import { probeAccess } from "../lockout/probe";
 import { READ_CACHE_MS } from "../read-cache";
 import { clientCertificateSchema, protectionOrPlanFields } from "../schemas";
 import {
-    findBlockingKeys,
-    findBlockingRules,
+    describeObstacles,
     describeBlockingKey,
     describeBlockingRule,
     isStricter,
@@ -141,8 +140,8 @@ function listEnforcingPolicies({ declared }: Context<OutscaleApi>): readonly Api
     return policies.filter(({ onlyRelax }) => !onlyRelax);
 }
 
-function refuseDuplicatePolicies(context: Context<OutscaleApi>): void {
-    if (listEnforcingPolicies(context).length < 2) return;
+export function refuseDuplicatePolicies(context: Context<OutscaleApi>, stillToDeclare = 0): void {
+    if (listEnforcingPolicies(context).length + stillToDeclare < 2) return;
     throw new PortcullisError({
         code: "AmbiguousMatch",
         problem: "The program declares the API access policy more than once, but an account has only one.",
@@ -175,10 +174,8 @@ function applyPolicy(
         const current = await readPolicy(api);
         const desired = onlyRelax ? combineLoosest(requested, current) : requested;
         if (isSamePolicy(desired, current)) return;
-        if (isStricter(desired, current)) {
-            const obstacles = await findLiveObstacles(desired, { probe }, api, context);
-            if (obstacles.length > 0) throw blockedError(desired, current, obstacles);
-        }
+        if (isStricter(desired, current))
+            await refuseObstacles(desired, current, probe, { ...context, client: api });
         await writePolicy(api, desired);
         if (!desired.requireTrustedEnv || probe === undefined) return;
         const probeApi = api.withOnlyCertificate(probe);
@@ -202,34 +199,30 @@ async function writePolicy(api: OutscaleApi, policy: Policy): Promise<void> {
     });
 }
 
-/** A key, rule or certificate problem that blocks a stricter policy, with the remedy for that kind of problem. */
-interface Obstacle {
-    readonly problem: string;
-    readonly remedy: string;
-}
-
-/** Returns every obstacle on the live account, so that the user can fix them all before the next run. */
-async function findLiveObstacles(
+/** Throws one error for all obstacles on the live account, so that the user can fix them before the next run. */
+async function refuseObstacles(
     desired: Policy,
-    { probe }: ApplyOptions,
-    api: OutscaleApi,
+    current: Policy,
+    probe: ApplyOptions["probe"],
     context: Context<OutscaleApi>,
-): Promise<readonly Obstacle[]> {
-    const { maxAccessKeyExpirationSeconds: maxLifetimeSeconds } = desired;
-    const obstacles: Obstacle[] = [];
-    // A maximum of 0 means no limit.
-    const keys = maxLifetimeSeconds === 0 ? [] : await listAllKeys(api);
-    const providerKeyProblem = findProviderKeyExpiryProblem(api, keys, context.now());
-    for (const key of findBlockingKeys(keys, maxLifetimeSeconds, context.now()))
-        obstacles.push({ problem: describeBlockingKey(key), remedy: `For a key: ${KEY_REMEDY}` });
-    if (providerKeyProblem !== undefined)
-        obstacles.push({ problem: providerKeyProblem, remedy: PROVIDER_KEY_REMEDY });
-    if (!desired.requireTrustedEnv) return obstacles;
-    const rulesWithoutCa = findBlockingRules((await readAccess(api, [])).rules);
-    for (const rule of rulesWithoutCa)
-        obstacles.push({ problem: describeBlockingRule(rule), remedy: `For a rule: ${RULE_REMEDY}` });
-    const problem = await findCertificateProblem(probe, rulesWithoutCa.length === 0, api, context);
-    return problem === undefined ? obstacles : [...obstacles, { problem, remedy: CERTIFICATE_REMEDY }];
+): Promise<void> {
+    const { maxAccessKeyExpirationSeconds: maxSeconds, requireTrustedEnv: isTrusted } = desired;
+    const keys = maxSeconds === 0 ? [] : await listAllKeys(context.client);
+    const rules = isTrusted ? (await readAccess(context.client, [])).rules : [];
+    const found = describeObstacles(keys, rules, maxSeconds, context);
+    const certificate = isTrusted && (await findCertificateProblem(probe, found.rules.length === 0, context));
+    const obstacles = [
+        { problems: found.keys, remedy: `For a key: ${KEY_REMEDY}` },
+        { problems: found.ownKey, remedy: PROVIDER_KEY_REMEDY },
+        { problems: found.rules, remedy: `For a rule: ${RULE_REMEDY}` },
+        { problems: certificate ? [certificate] : [], remedy: CERTIFICATE_REMEDY },
+    ].filter(({ problems }) => problems.length > 0);
+    if (obstacles.length === 0) return;
+    throw new PortcullisError({
+        code: "Lockout",
+        problem: `Refused to ${describeChange(desired, current)}: ${obstacles.flatMap(({ problems }) => problems).join(" ")}`,
+        remedy: `${obstacles.map(({ remedy }) => remedy).join(" ")} The policy was not changed.`,
+    });
 }
 
 /**
@@ -239,25 +232,15 @@ async function findLiveObstacles(
 async function findCertificateProblem(
     probe: ApplyOptions["probe"],
     allRulesRequireCertificate: boolean,
-    api: OutscaleApi,
-    context: Context<OutscaleApi>,
+    { client: api, sleep }: Context<OutscaleApi>,
 ): Promise<string | undefined> {
     if (probe === undefined) {
         // If every rule requires a certificate, the provider's earlier calls can only have succeeded with one.
         if (allRulesRequireCertificate || api.hasCertificate) return undefined;
         return "There is no client certificate to call with.";
     }
-    if ((await probeAccess(api.withOnlyCertificate(probe), context)) === undefined) return undefined;
+    if ((await probeAccess(api.withOnlyCertificate(probe), { sleep })) === undefined) return undefined;
     return "A call with the client certificate (`probe`) was refused by the access rules.";
-}
-
-function blockedError(desired: Policy, current: Policy, obstacles: readonly Obstacle[]): PortcullisError {
-    const remedies = [...new Set(obstacles.map(({ remedy }) => remedy))];
-    return new PortcullisError({
-        code: "Lockout",
-        problem: `Refused to ${describeChange(desired, current)}: ${obstacles.map(({ problem }) => problem).join(" ")}`,
-        remedy: `${remedies.join(" ")} The policy was not changed.`,
-    });
 }
 
 function describeChange(desired: Policy, current: Policy): string {

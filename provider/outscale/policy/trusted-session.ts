@@ -2,7 +2,8 @@
  * Compares OUTSCALE API access policies, and finds the keys and rules that block a stricter one. A policy sets a
  * maximum key lifetime, and may require a trusted session, which needs a CA in every access rule.
  */
-import type { OwnedKey } from "../access-key/account-keys";
+import type { ApiContext } from "../lockout/account-access";
+import { findProviderKeyExpiryProblem, type OwnedKey } from "../access-key/account-keys";
 import type { AccessRule } from "../lockout/access-decision";
 import { describeRule } from "../lockout/protection";
 
@@ -79,6 +80,20 @@ export function findBlockingRules(rules: readonly AccessRule[]): readonly string
 
 export function describeBlockingRule(rule: string): string {
     return `The access rule ${rule} names no authority.`;
+}
+
+/** Describes what prevents a policy, in sentences, by the kind of remedy. */
+export function describeObstacles(
+    keys: readonly OwnedKey[],
+    rules: readonly AccessRule[],
+    maxSeconds: number,
+    { client, now }: ApiContext,
+): Readonly<Record<"keys" | "ownKey" | "rules", readonly string[]>> {
+    return {
+        keys: findBlockingKeys(keys, maxSeconds, now()).map(describeBlockingKey),
+        ownKey: [findProviderKeyExpiryProblem(client, keys, now()) ?? []].flat(),
+        rules: findBlockingRules(rules).map(describeBlockingRule),
+    };
 }
 
 /** Checks whether `policy` is stricter than `other` in at least one field. */

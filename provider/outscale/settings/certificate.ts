@@ -11,8 +11,8 @@ import type { Layer, PemSetting } from "./layers";
 import type { SettingSources } from "./settings";
 import { readSettingCertificates } from "../../pki/setting-certificates";
 
-const PRIVATE_KEY_BLOCKS =
-    /-----BEGIN (?:[A-Z]+ )*PRIVATE KEY-----[\s\S]*?-----END (?:[A-Z]+ )*PRIVATE KEY-----/g;
+const PRIVATE_KEY_BLOCK =
+    /-----BEGIN (?:[A-Z]+ )*PRIVATE KEY-----[\s\S]*?-----END (?:[A-Z]+ )*PRIVATE KEY-----/;
 
 /** A setting's PEM text, with the path of its file if it came from one. */
 interface PemText extends NamedSetting {
@@ -35,7 +35,7 @@ export function loadClientCertificate(layer: Layer, sources: SettingSources): Cl
         "client",
         certificate.file,
     );
-    const [privateKeyPem = ""] = extractPemBlocks(privateKey.value, PRIVATE_KEY_BLOCKS);
+    const privateKeyPem = `${PRIVATE_KEY_BLOCK.exec(privateKey.value)?.[0].replaceAll("\r", "") ?? ""}\n`;
     const leaf = new X509Certificate(certificatePem);
     const key = parseKey(privateKeyPem, privateKey);
     if (!leaf.checkPrivateKey(key)) {
@@ -86,10 +86,6 @@ function decodeBase64({ name, value }: NamedSetting): string {
         rejectSetting(name, `${name} is not base64.`, "Encode the whole PEM file in base64.");
     }
     return decodeBytes(Buffer.from(compact, "base64"));
-}
-
-function extractPemBlocks(text: string, pattern: RegExp): readonly string[] {
-    return [...text.matchAll(pattern)].map(([block]) => `${block.replaceAll("\r", "")}\n`);
 }
 
 function parseKey(pem: string, { name, value, file }: PemText): KeyObject {

@@ -42,7 +42,7 @@ export function buildDefaultEndpoint(region: string): string {
 export function resolveEndpoint(setting: NamedSetting | undefined, region: string): string {
     if (setting === undefined) return buildDefaultEndpoint(region);
     const text = setting.value.replaceAll("{region}", region);
-    const url = parseUrl(withScheme(text));
+    const url = parseUrl(text);
     if (url?.protocol === "http:") {
         rejectSetting(
             setting.name,
@@ -62,7 +62,7 @@ export function resolveEndpoint(setting: NamedSetting | undefined, region: strin
 
 /** Adds a missing scheme and `/api/v1`. Returns undefined if the URL is not HTTPS, or has a user, query or hash. */
 export function normalizeEndpoint(text: string): string | undefined {
-    const url = parseUrl(withScheme(text));
+    const url = parseUrl(text);
     const forbiddenParts = [url?.username, url?.password, url?.search, url?.hash].join("");
     if (url?.protocol !== "https:" || forbiddenParts !== "") return undefined;
     // `/api/latest` is the same API as `/api/v1`.
@@ -70,14 +70,7 @@ export function normalizeEndpoint(text: string): string | undefined {
     return `https://${url.host}${path}${API_PATH}`;
 }
 
-function withScheme(text: string): string {
-    return /^[a-z][a-z0-9+.-]*:\/\//i.test(text) ? text : `https://${text}`;
-}
-
 function parseUrl(text: string): URL | undefined {
-    try {
-        return new URL(text);
-    } catch {
-        return undefined;
-    }
+    const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(text) ? text : `https://${text}`;
+    return URL.parse(url) ?? undefined;
 }

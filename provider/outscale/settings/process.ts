@@ -64,13 +64,10 @@ export function loadAccountLocation(
 }
 
 /** Returns a warning for each problem in the settings that a preview can detect without an API call. */
-export function collectSettingsWarnings(
-    config: ReadConfig,
-    environment: SettingSources["environment"] = process.env,
-): readonly string[] {
-    return findSettingsWarnings(buildSources(readStackSettings(config), environment));
+export function collectSettingsWarnings(config: ReadConfig): readonly string[] {
+    return findSettingsWarnings(buildSources(readStackSettings(config)));
 }
 
-function buildSources(args: ArgumentSettings, environment = process.env): SettingSources {
-    return { arguments: args, environment, home: homedir(), readFile: readFileText };
+function buildSources(args: ArgumentSettings): SettingSources {
+    return { arguments: args, environment: process.env, home: homedir(), readFile: readFileText };
 }

@@ -196,14 +196,7 @@ function parseProfileValues(profile: unknown, label: string): Readonly<Record<st
         const remedy = "Use the format in OUTSCALE's documentation.";
         return rejectSetting(name, `The value of ${name} has the wrong type.`, remedy);
     }
-    const {
-        endpoints,
-        client_certificate: cliCertificate,
-        https,
-        protocol,
-        host,
-        ...otherValues
-    } = parsed.data;
+    const { endpoints, client_certificate: _files, https, protocol, host, ...otherValues } = parsed.data;
     if (https === false || protocol?.toLowerCase() === "http") {
         const name = `${https === false ? "https" : "protocol"} of ${label}`;
         rejectSetting(name, `${name} disables TLS.`, "Remove it: calls are only made over HTTPS.");
@@ -213,7 +206,7 @@ function parseProfileValues(profile: unknown, label: string): Readonly<Record<st
         "endpoints.api": endpoints?.api,
         // osc-cli's `host` is only the domain, to which the service and the region are prepended.
         host: typeof host === "string" && host.trim() !== "" ? `api.{region}.${host.trim()}` : undefined,
-        ...convertCliCertificate(parsed.data, cliCertificate),
+        ...convertCliCertificate(parsed.data),
     };
     return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, value ?? undefined]));
 }
@@ -222,19 +215,10 @@ function parseProfileValues(profile: unknown, label: string): Readonly<Record<st
  * Converts osc-cli's `client_certificate` to the `x509_*` fields, unless one of those fields is already set.
  * `client_certificate` is either one file with both certificate and key, or a pair of files.
  */
-function convertCliCertificate(
-    values: ProfileValues,
-    cliCertificate: ProfileValues["client_certificate"],
-): Readonly<Record<string, string>> {
+function convertCliCertificate(values: ProfileValues): Readonly<Record<string, string | undefined>> {
     const { x509_client_cert, x509_client_cert_b64, x509_client_key, x509_client_key_b64 } = values;
     const x509Values = [x509_client_cert, x509_client_cert_b64, x509_client_key, x509_client_key_b64];
-    if (
-        cliCertificate === undefined ||
-        cliCertificate === null ||
-        x509Values.some((value) => typeof value === "string")
-    )
-        return {};
-    const [certificate, key] =
-        typeof cliCertificate === "string" ? [cliCertificate, cliCertificate] : cliCertificate;
+    const [certificate, key = certificate] = [values.client_certificate ?? []].flat();
+    if (certificate === undefined || x509Values.some((value) => typeof value === "string")) return {};
     return { x509_client_cert: certificate, x509_client_key: key };
 }

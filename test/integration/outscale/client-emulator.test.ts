@@ -83,12 +83,11 @@ describe("the OUTSCALE client and the emulator", () => {
         const { ApiAccessPolicy: same } = await api.call("UpdateApiAccessPolicy", policy);
         assert.deepEqual(same, policy);
 
-        await api.call("CreateUser", { UserName: "eve" });
-        await api.call("UpdateUser", { UserName: "eve", NewUserEmail: "eve@example.com" });
+        emulator.account.execute("CreateUser", { UserName: "eve" }, { sourceAddress: "192.0.2.1" });
         const { Users } = await api.call("ReadUsers", {});
         assert.deepEqual(
-            Users.map(({ UserName, UserEmail }) => [UserName, UserEmail]),
-            [["eve", "eve@example.com"]],
+            Users.map(({ UserName }) => UserName),
+            ["eve"],
         );
         const UserName = "eve";
         const { AccessKey } = await api.call("CreateAccessKey", { UserName });
@@ -101,9 +100,7 @@ describe("the OUTSCALE client and the emulator", () => {
             [[AccessKeyId, "INACTIVE"]],
         );
         await api.call("DeleteAccessKey", { AccessKeyId, UserName });
-        await api.call("DeleteUser", { UserName });
-        await api.call("ReadVms", {});
-        assert.equal(new Set(emulator.calls.map(({ name }) => name)).size, 19);
+        assert.equal(new Set(emulator.calls.map(({ name }) => name)).size, 15);
     });
 
     it("is refused once for a wrong secret key, and does not try again", async () => {
@@ -128,7 +125,7 @@ describe("the OUTSCALE client and the emulator", () => {
         await Promise.all(Array.from({ length: 8 }, (_, index) => refused(index)));
         await refused(8);
         await assert.rejects(
-            createOutscaleApi(unknown).withFallbackCertificate(alice).call("ReadVms", {}),
+            createOutscaleApi(unknown).withFallbackCertificate(alice).call("ReadUsers", {}),
             said,
         );
         assert.deepEqual(

@@ -71,7 +71,7 @@ describe("fails", () => {
     });
 });
 
-test.each(["CreateCa", "CreateApiAccessRule", "CreateAccessKey", "CreateUser"] as const)(
+test.each(["CreateCa", "CreateApiAccessRule", "CreateAccessKey"] as const)(
     "%s is sent once where its answer is lost",
     async (call) => {
         const on = bench(script(reset));

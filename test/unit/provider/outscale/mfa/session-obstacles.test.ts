@@ -117,6 +117,13 @@ describe("is refused", () => {
         );
     });
 
+    it("beside another policy", async () => {
+        const stack = new AccountStack();
+        const program = () =>
+            session(stack, {}, {}, { dependsOn: new outscale.ApiAccessPolicy("policy", {}) })();
+        expect(await stack.expectRefusal(program)).toMatch(/^account-plan.*more than once/);
+    });
+
     it("for a key of its own that would only be deleted afterwards, or overlap its successor", async () => {
         const stack = new AccountStack();
         await stack.up(mfa({ keepDefaultRule: true, accessKeys: { ci: {} } }));
