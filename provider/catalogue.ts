@@ -30,6 +30,8 @@ export interface TypeDeclaration extends Entry {
     readonly limits?: readonly string[];
     /** The input that marks a cloud object as owned by this stack. It defaults to `<project>/<stack> <name>`. */
     readonly labelInput?: string;
+    /** Whether AccountMfa hides its diffs. If all of a detailed diff is hidden, Pulumi prints the old inputs instead. */
+    readonly omitsDetailedDiff?: true;
     /** The outputs that an in-place update leaves unchanged, unless its diff names them. Default: none. */
     readonly stable?: readonly string[];
 }
@@ -97,16 +99,18 @@ export const RESOURCE_TYPES = {
         stable: ["ruleId", "caIds", "cns", "ipRanges"],
         limits: [...OUTSCALE_ACCESS.limits, "caIds", "cns", "holders", "ipRanges"],
     },
-    "outscale:ApiAccessRuleRecord": { ...OUTSCALE, outputs: ["found"] },
-    "outscale:RetiredApiAccessRule": { ...OUTSCALE_ACCESS, outputs: ["restores"] },
+    "outscale:ApiAccessRuleRecord": { ...OUTSCALE, outputs: ["found"], omitsDetailedDiff: true },
+    "outscale:RetiredApiAccessRule": { ...OUTSCALE_ACCESS, outputs: ["restores"], omitsDetailedDiff: true },
     "outscale:ApiAccessPlan": {
         ...OUTSCALE_ACCESS,
         outputs: [],
+        omitsDetailedDiff: true,
         secrets: [...OUTSCALE.secrets, "formerCertificates"],
     },
     "outscale:ApiAccessProof": {
         ...OUTSCALE_ACCESS,
         outputs: ["provenAt", "conclusive", "otherRules"],
+        omitsDetailedDiff: true,
         secrets: ["probe", ...OUTSCALE.secrets],
     },
     "outscale:AccessKey": {

@@ -15,7 +15,7 @@ const SMALL_COUNT = 250;
 const CERTIFICATE_COUNT = 50;
 const ROUNDS = 3;
 /** The CPU time limit for the large account. */
-const MAX_CPU_SECONDS = 5;
+const MAX_CPU_SECONDS = 2;
 
 export const accessExplain: Benchmark = {
     name: "access-explain-1000",

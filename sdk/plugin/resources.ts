@@ -58,7 +58,7 @@ export function createResourceHandlers(
         }),
 
         diff: unaryHandler(async (request: messages.DiffRequest) => {
-            const { provider } = await resolveResource(request.getUrn());
+            const { declaration, provider } = await resolveResource(request.getUrn());
             const [state, inputs] = [decode(request.getOlds()).values, decode(request.getNews()).values];
             const diff = await provider.diff(request.getId(), { ...state }, { ...inputs });
             const { changed, replaces, deleteBeforeReplace } = diff;
@@ -69,7 +69,8 @@ export function createResourceHandlers(
                 .setReplacesList(replaces)
                 .setDiffsList(changed)
                 .setDeletebeforereplace(deleteBeforeReplace)
-                .setHasdetaileddiff(true);
+                .setHasdetaileddiff(!declaration.omitsDetailedDiff);
+            if (declaration.omitsDetailedDiff) return response;
             for (const name of changed) {
                 const kind = getDiffKind(name in state, name in inputs, replaces.includes(name));
                 response.getDetaileddiffMap().set(name, new messages.PropertyDiff().setKind(kind));

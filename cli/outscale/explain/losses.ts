@@ -35,18 +35,20 @@ export function evaluateAccess(
     identities: readonly Identity[],
     at: Date,
 ): { readonly accesses: readonly IdentityAccess[]; readonly verdicts: readonly RuleReport["verdicts"][] } {
-    const matches = identities.map((identity) => ({ identity, matchingRules: new Array<MatchingRule>() }));
+    const matches = identities.map((identity) => ({
+        identity,
+        isAnywhere: identity.sourceIp === undefined,
+        matchingRules: new Array<MatchingRule>(),
+    }));
     const verdicts = rules.map((rule) => {
         // A rule without a CA treats all who may call from anywhere alike.
         const shared = rule.authorities.length === 0 && {
             rule,
             evaluation: evaluateRule(rule, { name: "" }, at),
         };
-        return matches.map(({ identity, matchingRules }) => {
-            const match = (identity.sourceIp === undefined && shared) || {
-                rule,
-                evaluation: evaluateRule(rule, identity, at),
-            };
+        return matches.map(({ identity, isAnywhere, matchingRules }) => {
+            const match =
+                isAnywhere && shared ? shared : { rule, evaluation: evaluateRule(rule, identity, at) };
             const { verdict, reason } = match.evaluation;
             if (verdict !== "refused") matchingRules.push(match);
             return { identity: identity.name, verdict, reason };

@@ -80,7 +80,7 @@ export class AccountMfa extends Component {
         // Hints are extra inputs of the child resources. They give the provider the last finished deployment's outputs.
         const savedOutputs = readSavedOutputs(this);
         const context = this.createChildContext();
-        const hints = buildSavedOutputHints(this, context, settings, opts, savedOutputs);
+        const hints = buildSavedOutputHints(this, context, Object.keys(settings.clients), opts, savedOutputs);
 
         const setup = createCertificates({ name, args: settings, parent: this }, savedOutputs, hints);
         const plan = createPlan(setup, hints, context.readChildren);

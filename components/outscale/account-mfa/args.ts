@@ -248,11 +248,11 @@ export interface AccountMfaArgs {
     /** PKCS#12 bundles to create, by the name of the client, whose private key must be available. Default: none. */
     bundles?: Record<string, BundleArgs>;
     /**
-     * Turns on the trusted session, as the last step. If keys or rules prevent that, they are listed, and all earlier
-     * steps still take effect. Cannot be combined with `backupIpRanges`, `keepDefaultRule` or `keepCockpitRule`: remove
-     * those in an earlier deployment. Destroy relaxes the policy first. Removing this argument relaxes the policy at
-     * the end of that deployment, so wait for the next deployment to add rules without a certificate, or keys that
-     * never expire. Default: off.
+     * Turns on the trusted session, as the last step. If keys or rules would prevent that, they are listed before the
+     * account is changed, and already by a preview with credentials. Cannot be combined with `backupIpRanges`,
+     * `keepDefaultRule` or `keepCockpitRule`: remove those in the same change. Destroy relaxes the policy first.
+     * Removing this argument relaxes the policy at the end of that deployment, so wait for the next deployment to add
+     * rules without a certificate, or keys that never expire. Default: off.
      *
      * @eventual
      */

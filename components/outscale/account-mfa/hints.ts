@@ -3,12 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Hints } from "../../../provider/outscale/mfa/hints";
 import { HINTS_INPUT } from "../../../provider/engine/engine-names";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
+import type { StoredOutputs } from "../../../provider/engine/classes/stack-state";
 import type { DeployedContext } from "../../shared/labels";
 import { resolveUrn } from "../../shared/state/read-state";
 import { registerComponent } from "./aliases";
 import { describeDeployed } from "./outputs/deployed-children";
-import type { RawSavedOutputs } from "./outputs/saved-outputs";
-import type { AccountSettings } from "./schema";
 
 /** Any hint may be an output, or contain outputs. */
 export type HintArgs = Pick<Hints, "component"> & { readonly [Name in keyof Hints]?: pulumi.Input<unknown> };
@@ -26,9 +25,9 @@ export function withHints<Args extends object>(args: Args, hints: HintArgs): Arg
 export function buildSavedOutputHints(
     component: pulumi.Resource,
     { name, readChildren }: DeployedContext,
-    args: AccountSettings,
+    clientNames: readonly string[],
     opts: pulumi.ResourceOptions,
-    savedOutputs: Promise<RawSavedOutputs | undefined>,
+    savedOutputs: Promise<StoredOutputs["outputs"] | undefined>,
 ): HintArgs {
     // Pulumi's unit test mocks have no saved state.
     if (!canRunProviders()) return { component: name };
@@ -37,7 +36,7 @@ export function buildSavedOutputHints(
         outputs === undefined ? { ...(await getIdentity()), isProtected: opts.protect === true } : undefined,
     );
     const deployed = savedOutputs.then(async (saved) =>
-        describeDeployed(await resolveUrn(component.urn), args, await readChildren(), saved),
+        describeDeployed(await resolveUrn(component.urn), clientNames, await readChildren(), saved),
     );
     return {
         component: name,

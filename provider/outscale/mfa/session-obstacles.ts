@@ -14,7 +14,7 @@ import { findRetirements } from "../rule/retired-api-access-rule";
 import { plannedKeySchema, type SessionHints } from "./hints";
 
 const REMEDIES = {
-    keys: "Give each such key a lifetime in `trustedSession.expire`, or delete it with `trustedSession.remove`. For a key that the program declares, first shorten its own `lifetime` or `expirationDate`.",
+    keys: "Set an expiration date below the maximum, or remove the key: put its id in `expire` or `remove` of `trustedSession`. For a key that the program declares, first try a shorter `lifetime` or `expirationDate`.",
     ownKey: "Extend it in `trustedSession.expire`, or deploy with another key of the root user.",
     rules: "Delete each such rule, or add a CA to it, before you set `trustedSession`.",
 };

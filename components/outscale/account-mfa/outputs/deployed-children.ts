@@ -1,9 +1,7 @@
 /** Selects what the provider's checks need of the deployed children of AccountMfa components (docs/adr/0075). */
-import { readStackState } from "../../../../provider/engine/classes/stack-state";
+import { readStackState, type StoredOutputs } from "../../../../provider/engine/classes/stack-state";
 import { parseResourceName, type ExportedResource } from "../../../../provider/engine/exported-state";
 import { findDeployment, type DeployedChild } from "../../../shared/state/find-deployment";
-import type { AccountSettings } from "../schema";
-import type { RawSavedOutputs } from "./saved-outputs";
 
 /** The only secrets that the checks need. Any other could reach a message, or the plain list of certificates. */
 const PULUMI_CERTIFICATES = ["clientCertificates", "formerCertificates"];
@@ -11,11 +9,11 @@ const PULUMI_CERTIFICATES = ["clientCertificates", "formerCertificates"];
 /** Returns the hint `deployed`. It is an empty list in the usual run, in which the plan's last inputs say it all. */
 export async function describeDeployed(
     urn: string,
-    { clients }: AccountSettings,
+    clientNames: readonly string[],
     children: readonly DeployedChild[],
-    saved: RawSavedOutputs | undefined,
+    saved: StoredOutputs["outputs"] | undefined,
 ): Promise<string> {
-    const suffixes = new Set(Object.keys(clients).map((name) => `client-${name}`));
+    const suffixes = new Set(clientNames.map((name) => `client-${name}`));
     const hasLeaver = children.some(({ suffix }) => suffix.startsWith("client-") && !suffixes.has(suffix));
     const hasList = children.some(({ outputs }) => outputs.certificateList !== undefined);
     const own = saved?.lastDeployment !== undefined && hasList && !hasLeaver ? [] : children;
