@@ -90,8 +90,8 @@ export class AccountMfa extends Component {
         const firstProof = createFirstProof(setup, plan, rules);
         const retiredRules = retireDefaultRules(setup, plan, firstProof, accessKeys);
         const finalProof = createFinalProof(setup, plan, rules, firstProof, retiredRules);
-        requireTrustedSession(setup, plan, sessionBaseline, accessKeys, finalProof);
-        createProfiles(setup, accessKeys, finalProof);
+        const policy = requireTrustedSession(setup, plan, sessionBaseline, accessKeys, finalProof);
+        createProfiles(setup, accessKeys, policy ?? finalProof);
         this.bundles = createBundles(setup);
 
         this.authorityPems = pulumi.output(setup.authorities.accepted.map((ca) => ca.certificatePem));

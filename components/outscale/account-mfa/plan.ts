@@ -19,6 +19,7 @@ import {
     type ManagedRule,
 } from "./rules";
 import { readQuotableValues } from "./secrets";
+import { warnAboutSession } from "./warnings";
 import type { Setup } from "./setup";
 import type { AccountSettings } from "./schema";
 
@@ -85,7 +86,10 @@ export function createPlan(setup: Setup, componentHints: HintArgs, readChildren:
             ? clients.map(({ commonName, certificatePem }) => ({ commonName, certificatePem }))
             : undefined;
     const session = canRunProviders()
-        ? readChildren().then((children) => describePendingSession(args, children))
+        ? readChildren().then((children) => {
+              warnAboutSession(setup, children);
+              return describePendingSession(args, children);
+          })
         : undefined;
     const planHints = { ...hints, plan: { ...buildPlanHints(args, managedRules), keylessClients, session } };
     const resource = new ApiAccessPlan(`${name}-plan`, withHints(inputs, planHints), {
@@ -103,6 +107,10 @@ export function createPlan(setup: Setup, componentHints: HintArgs, readChildren:
     };
 }
 
+const SESSION_FOOTNOTE =
+    "In the trusted session, only calls that manage access need a certificate.\n" +
+    "For all others, any access key is enough, from the addresses above.";
+
 function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRule[]): object {
     return {
         // Whether the component creates the certificate authority itself.
@@ -118,5 +126,6 @@ function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRul
         defaultRules: listDefaultRules(args).map(({ suffix, ...rule }) => ({ name: suffix, ...rule })),
         knownRules: args.knownRules,
         inUse: args.inUse,
+        footnote: args.trustedSession && SESSION_FOOTNOTE,
     };
 }

@@ -8,14 +8,14 @@ import { findAccessKey, findClientWithKey } from "./references";
 import { UNPROTECTED } from "./options";
 import type { Setup } from "./setup";
 
-/** Writes the profiles after `finalProof`, the deployment's last lock-out check, has passed. */
+/** Writes the profiles last, so that a file's error cannot stop the update between closing and the trusted session. */
 export function createProfiles(
     { name, args, parent, clients }: Setup,
     keys: ReadonlyMap<string, AccessKey>,
-    finalProof: pulumi.Resource,
+    lastStep: pulumi.Resource,
 ): void {
     // Do not inherit Pulumi's `protect` option, so that a profile can be removed.
-    const opts = { parent, dependsOn: finalProof, ...UNPROTECTED };
+    const opts = { parent, dependsOn: lastStep, ...UNPROTECTED };
     for (const [profile, { holder, accessKey, ...profileArgs }] of Object.entries(args.profiles)) {
         const argPath = `profiles["${profile}"]`;
         const { certificatePem, privateKeyPem } = findClientWithKey(holder, clients, argPath);

@@ -61,8 +61,8 @@ export function requireTrustedSession(
     baseline: SessionBaseline | undefined,
     keys: ReadonlyMap<string, AccessKey>,
     lockoutCheck: pulumi.Resource,
-): void {
-    if (args.trustedSession === undefined || baseline === undefined) return;
+): ApiAccessPolicy | undefined {
+    if (args.trustedSession === undefined || baseline === undefined) return undefined;
     const { maxAccessKeyExpiration, expire, remove } = args.trustedSession;
     // A destroy deletes the audit and the policy while the account still requires a client certificate. Both resources
     // therefore store a copy of the certificates that Pulumi presents.
@@ -89,5 +89,8 @@ export function requireTrustedSession(
         plan: name,
         ...certificates,
     };
-    new ApiAccessPolicy(`${name}-policy`, policyArgs, { ...childOpts, dependsOn: [...dependsOn, audit] });
+    return new ApiAccessPolicy(`${name}-policy`, policyArgs, {
+        ...childOpts,
+        dependsOn: [...dependsOn, audit],
+    });
 }

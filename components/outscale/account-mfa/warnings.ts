@@ -9,8 +9,10 @@ import { tryParseCertificate } from "../../../provider/pki/x509/parsed-certifica
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { maskArguments } from "../../../provider/shared/text/mask-arguments";
 import { listResolvedSecrets } from "../../shared/arguments/secret-values";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import { warn } from "../../shared/warn";
 import type { AccountMfaArgs } from "./args";
+import { isSessionDeployed } from "./outputs/pending-session";
 import type { RawSavedOutputs } from "./outputs/saved-outputs";
 import { isAuthorityManaged } from "./rules";
 import type { AccountSettings } from "./schema";
@@ -46,6 +48,17 @@ export function warnAboutOperator(
     pulumi.output(savedOutputs.then((outputs) => outputs === undefined)).apply((isNew) => {
         if (isNew) warn(message, parent);
     });
+}
+
+/** Warns in previews that a deployed stack's trusted session begins or ends. No rule changes, so no table shows that. */
+export function warnAboutSession({ args, parent }: Setup, children: readonly DeployedChild[]): void {
+    const isDeclared = args.trustedSession !== undefined;
+    if (!pulumi.runtime.isDryRun() || children.length === 0 || isDeclared === isSessionDeployed(children))
+        return;
+    const message = isDeclared
+        ? "This change turns the trusted session on. An access key alone, even a stolen one, is then enough for every call that does not manage access."
+        : "This change turns the trusted session off, so callers without a certificate lose access. OUTSCALE refuses rules without a CA until it is off: add `backupIpRanges`, `keepDefaultRule` or `keepCockpitRule` only in the next deployment.";
+    warn(message, parent);
 }
 
 /** Warns about API access rules that the program does not manage, except those in `knownRules`. */

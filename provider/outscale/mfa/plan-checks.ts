@@ -55,7 +55,7 @@ function checkHandovers({ unconfirmed, hints: { inUse } }: PlanFacts): Failures 
 }
 
 function checkTrustedSession({ sessionObstacles }: PlanFacts): Failures {
-    const headline = "Refused to require a trusted session. The policy was not changed. Nor was any rule.";
+    const headline = "Refused to require a trusted session. The policy was not changed. Nothing was closed.";
     const reason = [headline, ...sessionObstacles].join("\n  ");
     return sessionObstacles.length === 0 ? [] : [{ property: "trustedSession", reason }];
 }

@@ -9,6 +9,7 @@ import { withFallbackCertificates, type ApiContext, type ApiRule } from "../lock
 import {
     formatOperatorNote,
     asArray,
+    joinNotes,
     getAccessSources,
     validatePlan,
     type CheckedPlan,
@@ -119,7 +120,7 @@ export async function gatherFacts(
         certificates,
         unconfirmed: findUnconfirmedLosses(certificates, lastRules, checked.protect, now),
         accountLine: describeAccount(context),
-        footnote: formatOperatorNote(checked, now),
+        footnote: joinNotes(formatOperatorNote(checked, now), hints.footnote),
         now,
     };
 }
@@ -154,8 +155,7 @@ function readAccount(
         } catch (error) {
             const expired = explainExpiredAuthority(error, savedOutputs, online.now());
             if (expired !== undefined) throw expired;
-            // The rules refuse a new stack if the account already requires other certificates. A later resource reports
-            // that error, so the deployment continues here.
+            // If the account already requires other certificates, the upload of the CA explains that.
             if (isRefusedByRules(error) && online.declared.isDeployment) return undefined;
             throw error;
         }
@@ -215,10 +215,7 @@ function withoutClientNames(inputs: UncheckedInputs, hints: PlanHints): Unchecke
     );
 }
 
-/**
- * In a preview, the certificate of an authority that is being renewed is unknown. Substitutes the authority's previous
- * certificate, which is equivalent because a renewal keeps the key.
- */
+/** A preview does not know the new certificate of a renewed CA. Its last one has the same key, and so stands in. */
 function assumeRenewals(
     planned: CheckedPlan,
     hints: PlanHints,

@@ -47,6 +47,10 @@ test("without any of it, the component is what it was", async () => {
 });
 
 describe("a trusted session", () => {
+    test("is on before a profile is written, whose failure would leave the account closed without it", async () => {
+        expect(ancestors(await graph(whole), "account-profile-own")).toContain("account-policy");
+    });
+
     test("is what the arguments say, judged by what the audit has found, with what was there kept from before", async () => {
         const nodes = await graph(whole);
         expect(node(nodes, "account-keys-found").inputs).toEqual({ maxAccessKeyExpiration: "90d", plan });

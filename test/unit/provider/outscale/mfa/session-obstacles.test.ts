@@ -1,6 +1,7 @@
 /** What would prevent a trusted session is refused before the account is closed, and already by the preview. */
 import { describe, expect, it } from "@jest/globals";
 import { outscale, type AccountMfaArgs } from "../../../../../sdk";
+import { deploy } from "../../../../../sdk/testing";
 import { OFFICE } from "../../../../support/outscale/account-program";
 import { OUTSIDE, startProcess } from "../../../../support/outscale/outscale";
 import { allow } from "../../../../support/outscale/rights";
@@ -184,5 +185,30 @@ describe("passes", () => {
         await stack.up(session(stack));
         await stack.up(session(stack));
         expect(stack.calls).not.toContain("ReadUsers");
+    });
+});
+
+it("is named below the table, which would otherwise say that a key alone is useless", async () => {
+    const stack = new AccountStack();
+    expect(await stack.up(session(stack))).toMatch(/^- everybody[^]*any access key is enough/m);
+});
+
+describe("in a user's unit test", () => {
+    const off = mfa({ backupIpRanges: undefined });
+    const on = (expire = {}) =>
+        mfa({ backupIpRanges: undefined, trustedSession: { maxAccessKeyExpiration: "90d", expire } });
+
+    it("passes a preview, which announces it, although the account's key never expires", async () => {
+        const stack = await deploy(off);
+        expect((await stack.preview(on())).warnings).toEqual([expect.stringContaining("session on")]);
+    });
+
+    it("is announced again only by the preview that turns it off", async () => {
+        const stack = await deploy(off);
+        const refusal = await stack.update(on()).then(() => "", String);
+        const program = on({ [/\b[A-Z0-9]{20}\b/.exec(refusal)?.[0] ?? ""]: "80d" });
+        await stack.update(program);
+        expect((await stack.preview(program)).warnings).toEqual([]);
+        expect((await stack.preview(off)).warnings).toEqual([expect.stringContaining("session off")]);
     });
 });
