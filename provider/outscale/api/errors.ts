@@ -4,7 +4,8 @@ import type { CallName } from "./calls";
 import { classifyRefusal } from "./refusal-kind";
 
 export interface OutscaleErrorFields {
-    readonly call: CallName;
+    /** The last four are never called, but programs of 0.4.0 and earlier may name them. */
+    readonly call: CallName | "CreateUser" | "DeleteUser" | "ReadVms" | "UpdateUser";
     /** The HTTP status. */
     readonly status: number;
     /** The service's own code, for example `14`. */
@@ -22,7 +23,7 @@ export interface OutscaleErrorFields {
 
 /** The service answered with an error. */
 export class OutscaleError extends PortcullisError {
-    public readonly call: CallName;
+    public readonly call: OutscaleErrorFields["call"];
     public readonly status: number;
     public readonly apiCode: string | undefined;
     public readonly apiType: string | undefined;
