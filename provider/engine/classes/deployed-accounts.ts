@@ -33,6 +33,8 @@ function summarizeState(resources: readonly DeployedResource[]): Omit<DeployedAc
     const groups = new Map<string, DeployedAccounts["resources"]>();
     for (const { type, name, outputs, secretNames = [] } of resources) {
         if (!TYPE_PREFIXES.some((prefix) => type.startsWith(prefix))) continue;
+        // A profile is a local file, and its key may be any account's.
+        if (type.endsWith(":SdkProfile")) continue;
         const names = ACCOUNT_OUTPUTS.filter((output) => !secretNames.includes(output));
         const shown = Object.fromEntries(names.map((output) => [output, outputs[output]]));
         const key = JSON.stringify([type, shown.accountId, shown.markedProfile]);

@@ -77,6 +77,21 @@ describe("a new resource", () => {
         expect(await createRule(stack, stack.account)).toEqual(CREATED);
     });
 
+    it("does not take a profile's key for a sign of the stack's account", async () => {
+        const [stack, other] = [await openWithRule(), new OutscaleAccount()];
+        stack.omitProperties("accountId");
+        const office = stack.find("office");
+        const rename = (text: string) => text.replace("ApiAccessRule", "SdkProfile");
+        const profile = {
+            ...office,
+            urn: rename(office.urn),
+            type: rename(office.type),
+            outputs: { accessKeyId: other.accessKey },
+        };
+        stack.resources = [...stack.resources, profile];
+        expect(await createRule(stack, other)).toEqual(refused(/none of its objects/));
+    });
+
     it("needs the CLI only if the stack has another account, and several providers that may own it", async () => {
         const stack = new AccountStack();
         await stack.up(() => [rule("office"), new Provider("shop")]);
