@@ -75,7 +75,8 @@ const UPDATE_PHRASES: readonly Phrase[] = [
 ];
 
 /** The tables of who gets in: a heading, and rows that are indented or marked. */
-const TABLE = /^(?:This update (?:opens|adds rules)|Who gets in|and still|and the earlier).*(?:\n[ +~-].*)*/gm;
+const TABLE =
+    /^(?:This update (?:opens|adds rules)|Who gets in|and still|and the earlier).*(?:\n[ +~-].*)*/gm;
 /** The sections of `status` that ask for nothing. */
 const INFORMATION = /^(?:project\/stack|Expires in more than|Replaced, but|The OUTSCALE account|In order)/;
 
