@@ -40,8 +40,8 @@ export async function openCluster(keySourceId: string, flags: KeySourceFlags): P
                 worker.status === "starting" ? await waitUntilReady(worker, connectMs, signal) : worker;
             const { login } = readyWorker;
             if (login === undefined) throw missingLoginError(readyWorker);
-            const logInWith = ({ privateKey, certificates }: LoginKey): Promise<Session> =>
-                openSession(login, privateKey, { ...options, ...(certificates && { certificates }) });
+            const logInWith = ({ privateKey, certificates, fallback }: LoginKey): Promise<Session> =>
+                openSession(login, privateKey, { ...options, certificates, fallback });
             const { privateKey } = key;
             try {
                 return await logInWith(key);

@@ -6,7 +6,7 @@ import { tryParseJson } from "../../../provider/shared/json";
 import { toShortLine } from "../../../provider/shared/text/one-line";
 import { buildAwsClientOptions } from "../../../workloads/ssh/lambda/client-options";
 import { signerResponseSchema } from "../../../workloads/ssh/certificates/signer-response";
-import { generateKeyPair } from "../../../workloads/ssh/login/key-pair";
+import { createCertifiedKey } from "../../../workloads/ssh/certificates/certified-key";
 import type { KeySource } from "./secret";
 import { SIGN_IN_REMEDIES } from "./sign-in-remedies";
 
@@ -55,20 +55,24 @@ export async function openLambdaSigner(arn: string): Promise<KeySource> {
     return {
         region,
         readRotation: () => Promise.resolve(undefined),
-        read: async () => {
-            const { publicKey, privateKey } = await generateKeyPair("ed25519");
-            const response = await requestCertificates(publicKey);
-            const signed = signerResponseSchema.safeParse(response);
-            if (!signed.success) {
-                const failure = functionErrorSchema.safeParse(response).data;
-                const why = toShortLine(failure?.errorMessage ?? "its response contains no certificate");
-                throw signingError(arn, why, "Check the function's log. Right after `pulumi up`, try again.");
-            }
-            // `workers` is the name of the DynamoDB table of SSH hosts. Hosts are looked up there by the key that they
-            // trust. With certificates, that key is the CA's, so `publicKey` is not the public half of `privateKey`.
-            const { authority, certificates, workers } = signed.data;
-            return { publicKey: authority, privateKey, certificates, workers };
-        },
+        read: () =>
+            createCertifiedKey(async (publicKey) => {
+                const response = await requestCertificates(publicKey);
+                const signed = signerResponseSchema.safeParse(response);
+                if (!signed.success) {
+                    const failure = functionErrorSchema.safeParse(response).data;
+                    const why = toShortLine(failure?.errorMessage ?? "its response contains no certificate");
+                    throw signingError(
+                        arn,
+                        why,
+                        "Check the function's log. Right after `pulumi up`, try again.",
+                    );
+                }
+                // `workers` is the name of the DynamoDB table of SSH hosts. Hosts are looked up there by the key that they
+                // trust. With certificates, that key is the CA's, so `publicKey` is not the public half of `privateKey`.
+                const { authority, certificates, workers } = signed.data;
+                return { publicKey: authority, certificates, workers };
+            }),
     };
 }
 

@@ -1,15 +1,13 @@
 /** Reads a rotated SSH key from AWS Secrets Manager, using the AWS SDK's default credentials. */
 import { PortcullisError } from "../../../provider/shared/errors";
 import { describeAwsError, explainAwsFailure } from "../../../provider/shared/https/aws-client";
+import type { CertifiedKey } from "../../../workloads/ssh/certificates/certified-key";
 import { buildAwsClientOptions } from "../../../workloads/ssh/lambda/client-options";
 import { parseRotatedKey, type RotatedKey } from "../../../workloads/ssh/login/rotated-key";
 import { SIGN_IN_REMEDIES } from "./sign-in-remedies";
 
 /** The SSH key for logging in to the workers (the machines that accept the key). It is never written to disk. */
-export interface LoginKey extends RotatedKey {
-    /** The key's certificates, if the workers accept only certificates. */
-    readonly certificates?: readonly string[];
-}
+export type LoginKey = RotatedKey & Partial<CertifiedKey>;
 
 /** A source of login keys: a Secrets Manager secret, or a signer that issues certificates. */
 export interface KeySource {

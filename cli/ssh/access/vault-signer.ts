@@ -12,7 +12,7 @@ import {
     buildSignPath,
     type VaultSigner,
 } from "../../../workloads/ssh/certificates/vault-signer";
-import { generateKeyPair } from "../../../workloads/ssh/login/key-pair";
+import { createCertifiedKey } from "../../../workloads/ssh/certificates/certified-key";
 import type { KeyRecord } from "../../../workloads/ssh/workers/records";
 import { createVaultClient } from "../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../provider/vault/client/errors";
@@ -40,11 +40,10 @@ export function openVaultSigner(
             const target = readVaultTarget(flags, environment);
             const token = readVaultToken(environment);
             const { names, newest } = listAuthorities((await readWorkerRecords(tableName, region)).keys);
-            const { publicKey, privateKey } = await generateKeyPair("ed25519");
             const vault = createVaultClient(target, undefined);
-            const certificates: string[] = [];
-            const refusals = new Map<string, PortcullisError>();
-            try {
+            const { newestRefusal, ...key } = await createCertifiedKey(async (publicKey) => {
+                const certificates: string[] = [];
+                const refusals = new Map<string, PortcullisError>();
                 for (const name of names) {
                     const path = [...splitNamespace(environment), buildSignPath(mounts, name)].join("/");
                     try {
@@ -55,16 +54,17 @@ export function openVaultSigner(
                         refusals.set(name, signingError(path, error));
                     }
                 }
-            } finally {
+                const refusal = refusals.get(getAuthorityName(newest));
+                if (refusal !== undefined && certificates.length === 0) throw refusal;
+                return { certificates, newestRefusal: refusal };
+            }).finally(() => {
                 vault.close();
-            }
-            const newestRefusal = refusals.get(getAuthorityName(newest));
-            if (newestRefusal !== undefined && certificates.length === 0) throw newestRefusal;
+            });
             // If only the newest authority refused, the older certificates still work, so just warn. Skip the warning
             // while that authority is new: `pulumi up` records an authority before Vault can sign with it.
             if (newestRefusal !== undefined && Date.now() - Date.parse(newest.since) > MAX_ROLLOUT_MS)
                 process.stderr.write(`${newestRefusal.message}\n`);
-            return { publicKey: newest.publicKey, privateKey, certificates, workers: tableName };
+            return { ...key, publicKey: newest.publicKey, workers: tableName };
         },
     };
 }

@@ -3,30 +3,31 @@ import { createPrivateKey, generateKeyPairSync, sign } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { generateKeyPair, type KeyPair } from "../../../workloads/ssh/login/key-pair";
+import { formatPublicKey, generateKeyPair, type KeyPair } from "../../../workloads/ssh/login/key-pair";
 import { openSession } from "../../../workloads/ssh/login/login";
 import { LoginFailed } from "../../../workloads/ssh/login/login-failed";
 import {
+    encodeSignature,
     signCertificate,
     type Authority,
     type CertificateContent,
 } from "../../../workloads/ssh/certificates/certificate";
 import { spkiToSshPublicKey } from "../../../workloads/ssh/certificates/kms-authority";
 import type { KmsAuthoritySettings } from "../../../workloads/ssh/certificates/settings";
-import { encodeStrings } from "../../../provider/ssh/wire";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { callJson } from "../../../tools/services/aws/moto-calls";
 import type { SshWorker } from "../../../tools/services/ssh/sshd";
 
-/** An authority of type ssh-ed25519 whose key is in this process. */
-export function localAuthority(): Authority {
-    const { privateKey, publicKey } = generateKeyPairSync("ed25519");
+/** An authority whose key is in this process. The components' are ECDSA. */
+export function localAuthority(type: "ed25519" | "ecdsa" = "ed25519"): Authority {
+    const { privateKey } =
+        type === "ecdsa"
+            ? generateKeyPairSync("ec", { namedCurve: "P-256" })
+            : generateKeyPairSync("ed25519");
     const key = createPrivateKey(privateKey.export({ format: "pem", type: "pkcs8" }));
-    const point = Buffer.from(publicKey.export({ format: "jwk" }).x ?? "", "base64url");
-    return {
-        publicKey: `ssh-ed25519 ${encodeStrings("ssh-ed25519", point).toString("base64")}`,
-        sign: (data) => Promise.resolve(encodeStrings("ssh-ed25519", sign(null, data, key))),
-    };
+    const publicKey = formatPublicKey(key);
+    const [algorithm = ""] = publicKey.split(" ");
+    return { publicKey, sign: (data) => Promise.resolve(encodeSignature(algorithm, sign(null, data, key))) };
 }
 
 /** An authority in moto's KMS. */

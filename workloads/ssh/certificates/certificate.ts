@@ -1,5 +1,6 @@
 /** Encodes and signs OpenSSH user certificates. Source: OpenSSH's PROTOCOL.certkeys. */
 import { randomBytes } from "node:crypto";
+import { parseChildren } from "../../../provider/pki/x509/der";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { extractSshPublicKey } from "../../../provider/ssh/public-key";
 import { encodeStrings, encodeUint32, encodeUint64, WireReader } from "../../../provider/ssh/wire";
@@ -79,12 +80,20 @@ export async function signCertificate(content: CertificateContent, authority: Au
     return `${certificateType} ${Buffer.concat([body, encodeStrings(signature)]).toString("base64")}`;
 }
 
-/** Returns the length of an ssh-ed25519 certificate's validity period, in milliseconds. */
+/** Converts a signature from OpenSSL's format to SSH's. */
+export function encodeSignature(algorithm: string, signature: Buffer): Buffer {
+    if (!algorithm.startsWith("ecdsa-")) return encodeStrings(algorithm, signature);
+    // The DER integers r and s have the same bytes as SSH's mpints.
+    return encodeStrings(algorithm, encodeStrings(...parseChildren(signature).map(({ content }) => content)));
+}
+
+/** Returns the length of an ECDSA or Ed25519 certificate's validity period, in milliseconds. */
 export function readValidityMs(certificate: string): number {
     const reader = new WireReader(Buffer.from(certificate.split(" ")[1] ?? "", "base64"));
-    // Skip three strings (key type, nonce, key), 12 bytes (serial number, certificate type), and two more strings (key
-    // ID, principals).
-    for (let field = 0; field < 3; field += 1) reader.bytes();
+    // Skip the key type, nonce, ECDSA's curve and the key; 12 bytes (serial number, certificate type); and two more
+    // strings (key ID, principals).
+    if (reader.text().startsWith("ecdsa-")) reader.bytes();
+    for (let field = 0; field < 2; field += 1) reader.bytes();
     reader.raw(12);
     for (let field = 0; field < 2; field += 1) reader.bytes();
     const [validAfter, validBefore] = [reader.raw(8).readBigUInt64BE(), reader.raw(8).readBigUInt64BE()];

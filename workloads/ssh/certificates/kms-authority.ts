@@ -1,11 +1,8 @@
 /** Implements an SSH certificate authority that signs with an ECDSA P-256 key in AWS KMS. */
 import { createPublicKey } from "node:crypto";
 import type { KMS } from "@aws-sdk/client-kms";
-import { parseChildren } from "../../../provider/pki/x509/der";
-import { encodeStrings } from "../../../provider/ssh/wire";
-import type { Authority } from "./certificate";
-
-const KEY_TYPE = "ecdsa-sha2-nistp256";
+import { formatPublicKey } from "../login/key-pair";
+import { encodeSignature, type Authority } from "./certificate";
 
 /** @param publicKey the KMS key's public key, as `<type> <base64>` */
 export function createKmsAuthority(kms: KMS, keyId: string, publicKey: string): Authority {
@@ -19,19 +16,12 @@ export function createKmsAuthority(kms: KMS, keyId: string, publicKey: string): 
                 MessageType: "RAW",
                 SigningAlgorithm: "ECDSA_SHA_256",
             });
-            // KMS returns r and s as DER integers, which have the same bytes as SSH's mpints.
-            const rAndS = parseChildren(Buffer.from(Signature ?? [])).map(({ content }) => content);
-            return encodeStrings(KEY_TYPE, encodeStrings(...rAndS));
+            return encodeSignature("ecdsa-sha2-nistp256", Buffer.from(Signature ?? []));
         },
     };
 }
 
 /** Converts a P-256 key from SubjectPublicKeyInfo, which KMS returns, to `<type> <base64>`. */
 export function spkiToSshPublicKey(spki: Buffer): string {
-    const { x = "", y = "" } = createPublicKey({ key: spki, format: "der", type: "spki" }).export({
-        format: "jwk",
-    });
-    // The leading 4 marks an uncompressed curve point (SEC 1).
-    const point = Buffer.concat([Buffer.from([4]), Buffer.from(x, "base64url"), Buffer.from(y, "base64url")]);
-    return `${KEY_TYPE} ${encodeStrings(KEY_TYPE, "nistp256", point).toString("base64")}`;
+    return formatPublicKey(createPublicKey({ key: spki, format: "der", type: "spki" }));
 }

@@ -5,12 +5,12 @@
 import { KMS } from "@aws-sdk/client-kms";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { buildAwsClientOptions } from "../lambda/client-options";
-import { generateKeyPair } from "../login/key-pair";
 import { serializeRotatedKey } from "../login/rotated-key";
 import { createAwsDependencies, tryLogin } from "../rotation/aws/dependencies";
 import type { RotationSettings } from "../rotation/settings";
 import type { SecretStore, RotationDependencies } from "../rotation/dependencies";
 import { signCertificate } from "./certificate";
+import { createCertifiedKey, type CertifiedKey } from "./certified-key";
 import { createKmsAuthority } from "./kms-authority";
 import { toAuthorityVersionId } from "./authority-name";
 import type { KmsAuthoritySettings, TrustedAuthority, TrustSettings } from "./settings";
@@ -32,15 +32,14 @@ export async function createTrustDependencies(settings: TrustSettings): Promise<
     const { authorities, table: workersTableName } = settings;
     const newest = authorities.at(-1);
     if (newest === undefined) throw new Error("no authority is declared");
-    const testKeyPair = await generateKeyPair("ed25519");
     const deps = await createAwsDependencies(toRotationSettings(settings));
     const { name, keyArn, publicKey } = newest;
-    // The rotation code logs in with the secret's private key, so each CA is stored with the test private key.
+    // The rotation code hands the private key only to `tryLogin`, which has keys of its own here.
     const secret = createReadOnlySecret(authorities, (publicKey) =>
-        serializeRotatedKey({ publicKey, privateKey: testKeyPair.privateKey, workers: workersTableName }),
+        serializeRotatedKey({ publicKey, privateKey: "unused", workers: workersTableName }),
     );
     if (keyArn !== undefined) {
-        const testLogin = createCertificateLogin({ name, keyArn, publicKey }, testKeyPair.publicKey, deps);
+        const testLogin = createCertificateLogin({ name, keyArn, publicKey }, deps);
         return { ...deps, secret, tryLogin: testLogin };
     }
     const untrustedReason = `Its sshd does not list the authority "${name}" as trusted.`;
@@ -49,17 +48,16 @@ export async function createTrustDependencies(settings: TrustSettings): Promise<
     return { ...deps, secret, tryLogin: checkReportedKeys };
 }
 
-/** Returns a `tryLogin` that signs one test certificate per user, and caches it for the rest of the run. */
+/** Returns a `tryLogin` that certifies test keys once per user, and caches them for the rest of the run. */
 function createCertificateLogin(
     authority: KmsAuthoritySettings,
-    testPublicKey: string,
     deps: RotationDependencies,
 ): RotationDependencies["tryLogin"] {
-    const certificates = new Map<string, Promise<string>>();
-    const signTestCertificate = (user: string): Promise<string> =>
+    const keys = new Map<string, Promise<CertifiedKey>>();
+    const signTestCertificate = (user: string, publicKey: string): Promise<string> =>
         signCertificate(
             {
-                publicKey: testPublicKey,
+                publicKey,
                 keyId: `portcullis proof of ${authority.name}`,
                 serial: 0n,
                 principals: [user],
@@ -69,12 +67,17 @@ function createCertificateLogin(
             },
             createKmsAuthority(new KMS(buildAwsClientOptions()), authority.keyArn, authority.publicKey),
         );
-    return async (login, privateKey) => {
-        const certificate = certificates.get(login.user) ?? signTestCertificate(login.user);
-        certificates.set(login.user, certificate);
+    return async (login) => {
+        const pendingKey =
+            keys.get(login.user) ??
+            createCertifiedKey(async (key) => ({
+                certificates: [await signTestCertificate(login.user, key)],
+            }));
+        keys.set(login.user, pendingKey);
         // Do not cache a failure to sign.
-        certificate.catch(() => certificates.delete(login.user));
-        return tryLogin(login, privateKey, [await certificate]);
+        pendingKey.catch(() => keys.delete(login.user));
+        const key = await pendingKey;
+        return tryLogin(login, key.privateKey, key);
     };
 }
 

@@ -17,26 +17,38 @@ const MAGIC = Buffer.from("openssh-key-v1\0");
 const BLOCK_SIZE = 8;
 
 /** Generates a new key pair. RSA takes a second or more. */
-export async function generateKeyPair(type: KeyType): Promise<KeyPair> {
+export async function generateKeyPair(type: KeyType | "ecdsa"): Promise<KeyPair> {
     const { privateKey } = await (type === "ed25519"
         ? promisify(generate)("ed25519")
-        : promisify(generate)("rsa", { modulusLength: 4_096 }));
+        : type === "ecdsa"
+          ? promisify(generate)("ec", { namedCurve: "P-256" })
+          : promisify(generate)("rsa", { modulusLength: 4_096 }));
     const { publicParts, privateParts } = extractKeyParts(privateKey);
-    const publicKey = encodeStrings(...publicParts);
     return {
-        publicKey: `${publicParts[0].toString()} ${publicKey.toString("base64")}`,
-        privateKey: formatPrivateKeyFile(publicKey, encodeStrings(...privateParts)),
+        publicKey: formatPublicKey(privateKey),
+        privateKey: formatPrivateKeyFile(encodeStrings(...publicParts), encodeStrings(...privateParts)),
     };
 }
 
-/** Returns an RSA or Ed25519 key's fields in OpenSSH's order, type first. Source: PROTOCOL.key and RFC 8709. */
+/** Returns `<type> <base64>` for a public or private key. */
+export function formatPublicKey(key: KeyObject): string {
+    const { publicParts } = extractKeyParts(key);
+    return `${publicParts[0].toString()} ${encodeStrings(...publicParts).toString("base64")}`;
+}
+
+/** Returns an RSA, P-256 or Ed25519 key's fields in OpenSSH's order, type first. Source: PROTOCOL.key. */
 function extractKeyParts(key: KeyObject): {
     readonly publicParts: readonly [Buffer, ...Buffer[]];
     readonly privateParts: readonly Buffer[];
 } {
-    const { n, e, d, qi, p, q, x } = key.export({ format: "jwk" });
-    // Only an Ed25519 JWK has `x`, so this is an RSA key.
-    if (x === undefined) {
+    const { n, e, d, qi, p, q, x, y } = key.export({ format: "jwk" });
+    if (key.asymmetricKeyType === "ec") {
+        // The leading 4 marks an uncompressed curve point (SEC 1).
+        const point = Buffer.concat([Buffer.from([4]), fromBase64Url(x), fromBase64Url(y)]);
+        const publicParts = [Buffer.from("ecdsa-sha2-nistp256"), Buffer.from("nistp256"), point] as const;
+        return { publicParts, privateParts: [...publicParts, toMpint(d)] };
+    }
+    if (key.asymmetricKeyType === "rsa") {
         const [type, modulus, exponent] = [Buffer.from("ssh-rsa"), toMpint(n), toMpint(e)];
         const secretNumbers = [toMpint(d), toMpint(qi), toMpint(p), toMpint(q)];
         return {

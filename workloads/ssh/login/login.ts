@@ -7,6 +7,7 @@ import { raceWithAbort } from "../../../provider/shared/abortable";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { toShortLine, sanitizeLine } from "../../../provider/shared/text/one-line";
 import { getSystemCode } from "../../../provider/shared/error-code";
+import type { CertifiedKey } from "../certificates/certified-key";
 import { presentCertificates } from "../certificates/present-certificates";
 import { HostKeyRefused, LoginFailed, hostUnreachableError } from "./login-failed";
 import { watchServer } from "./ssh2-internals";
@@ -21,6 +22,8 @@ export interface SessionOptions {
     readonly limitMs?: number;
     /** Certificates to present instead of the plain public key, each as `<type> <base64>`. One must be accepted. */
     readonly certificates?: readonly string[];
+    /** A second key, whose certificates are presented if those are refused. */
+    readonly fallback?: CertifiedKey;
     /** Aborts the session, and rejects all of its pending requests with the signal's reason. */
     readonly signal?: AbortSignal;
     /** Opens the connection to a worker behind a jump host. Default: a direct TCP connection. */
@@ -55,7 +58,7 @@ const ALGORITHMS_BY_KEY_TYPE: Readonly<Record<string, readonly ServerHostKeyAlgo
 export async function openSession(
     login: WorkerLogin,
     privateKey: string,
-    { connectMs = DEFAULT_CONNECT_MS, limitMs, certificates, signal, tunnel }: SessionOptions = {},
+    { connectMs = DEFAULT_CONNECT_MS, limitMs, certificates, fallback, signal, tunnel }: SessionOptions = {},
 ): Promise<Session> {
     validatePrivateKey(privateKey);
     signal?.throwIfAborted();
@@ -104,12 +107,17 @@ export async function openSession(
     const ready = new Promise<void>((resolve) => {
         client.once("ready", resolve);
     });
+    // One attempt for each certificate, or one for the plain key.
+    const attemptKeys = [
+        ...(certificates ?? [""]).map(() => privateKey),
+        ...(fallback?.certificates.map(() => fallback.privateKey) ?? []),
+    ];
     client.connect({
         sock: socket,
         username: login.user,
         privateKey,
-        // Try "publickey" once per certificate, or once for the plain key. Omit "none", which does not test the key.
-        authHandler: (certificates ?? [""]).map(() => "publickey"),
+        // Omit the method "none", which does not test the key.
+        authHandler: attemptKeys.map((key) => ({ type: "publickey", username: login.user, key })),
         // With compression, a hostile host could exhaust the memory with a few bytes.
         algorithms: { serverHostKey: [...new Set(algorithms)], compress: ["none"] },
         hostVerifier: (blob: Buffer) => {
@@ -122,7 +130,8 @@ export async function openSession(
         readyTimeout: 0,
         keepaliveInterval: KEEPALIVE_MS,
     });
-    if (certificates !== undefined) presentCertificates(client, certificates);
+    if (certificates !== undefined)
+        presentCertificates(client, [...certificates, ...(fallback?.certificates ?? [])]);
     const getServerFacts = watchServer(client);
     await raceWithAbort(lifetime.signal, ready);
     clearTimeout(loginTimer);

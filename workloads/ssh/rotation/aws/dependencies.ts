@@ -1,7 +1,7 @@
 /** Implements the dependencies of SSH key rotation with real SSH logins and the AWS SDK's default configuration. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { generateKeyPair } from "../../login/key-pair";
-import { openSession } from "../../login/login";
+import { openSession, type SessionOptions } from "../../login/login";
 import { LoginFailed } from "../../login/login-failed";
 import type { WorkerLogin } from "../../workers/records";
 import { openRegistry } from "../../workers/registry";
@@ -32,10 +32,10 @@ export async function createAwsDependencies(settings: RotationSettings): Promise
 export async function tryLogin(
     login: WorkerLogin,
     privateKey: string,
-    certificates?: readonly string[],
+    { certificates, fallback }: Pick<SessionOptions, "certificates" | "fallback"> = {},
 ): Promise<string | undefined> {
     try {
-        const options = { connectMs: LOGIN_TIMEOUT_MS, limitMs: SESSION_TIMEOUT_MS, certificates };
+        const options = { connectMs: LOGIN_TIMEOUT_MS, limitMs: SESSION_TIMEOUT_MS, certificates, fallback };
         const session = await openSession(login, privateKey, options);
         try {
             const { code } = await session.run("exit 0");
