@@ -33,6 +33,7 @@ import { PACKAGE_MANAGERS } from "../services/shared/npm-package";
 import { findPythonTool, type PythonTool } from "../services/shared/python";
 import { fetchKeyringPackages } from "../services/shared/secret-service";
 import { findTinyproxy } from "../services/shared/tinyproxy";
+import { findCondaOpenSsh, NEWEST_OPENSSH, OLDEST_OPENSSH } from "../services/ssh/conda-openssh";
 import { findOpenSsh } from "../services/ssh/sshd";
 import { findCloudInit } from "../services/vault/cloud-init";
 import { findHaproxy } from "../services/vault/haproxy";
@@ -128,6 +129,9 @@ const FOR_REHEARSAL: readonly Entry[] = [
     ...SHELLS.map((name) => download(name, () => findShell(name), "shared")),
     fromDebian("golang-cfssl", "pki"),
     fromDebian("busybox", "ssh"),
+    ...[OLDEST_OPENSSH, NEWEST_OPENSSH].map((version) =>
+        download(`OpenSSH ${version}`, () => findCondaOpenSsh(version), "ssh"),
+    ),
     fromPyPi("osc-sdk", "outscale"),
     fromPyPi("osc-sdk-python", "outscale"),
     fromPyPi("cryptography", "pki"),

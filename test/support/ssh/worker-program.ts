@@ -1,8 +1,5 @@
 /** Runs the program that changes keys on a worker, as SSM's agent would, by any shell. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
-import { basename, join } from "node:path";
 import { renderScript, parseDocument } from "../../../tools/services/aws/systems-manager/document";
 import { parseWorkerReport } from "../../../workloads/ssh/workers/worker-report";
 import {
@@ -11,7 +8,6 @@ import {
 } from "../../../workloads/ssh/scripts/document";
 import { runProgram, type ProgramResult } from "../../../tools/pulumi/processes";
 import type { SshWorker } from "../../../tools/services/ssh/sshd";
-import type { Home } from "./worker-home";
 
 export const MARKER = "managed-by=arn:aws:secretsmanager:eu-west-3:123456789012:secret:ops/workers-AbCdEf";
 
@@ -63,33 +59,4 @@ export async function keysAfter(
     const { keys, ...rest } = parseWorkerReport(stdout) ?? assert.fail(`no report: ${stdout}`);
     assert.deepEqual(rest, { user: worker.user, port: worker.port, hostKeys: worker.hostKeys });
     return keys;
-}
-
-const buildKey = (letter: string) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${letter.repeat(43)}`;
-const [MINE, FIRST, SECOND] = [buildKey("M"), buildKey("a"), buildKey("b")];
-
-/**
- * Adds, removes and releases keys with another shell in the place of `sh`.
- * @param tools the other commands that the shell's program stands for
- */
-export async function assertWorksWithShell(
-    home: Home,
-    program: string,
-    tools: readonly string[],
-): Promise<void> {
-    const name = basename(program);
-    const path = join(home.worker.home, "..", `shell-${name}`);
-    mkdirSync(path);
-    execFileSync("install", ["-m", "755", program, join(path, name)]);
-    for (const tool of ["sh", ...tools]) symlinkSync(name, join(path, tool));
-    home.folder(".ssh");
-    home.file(home.keys, `# caf\xe9\r\n${MINE}`);
-    const read = () => readFileSync(home.keys, "utf8");
-    const before = read();
-
-    assert.deepEqual(await keysAfter(home.worker, { add: [FIRST, SECOND] }, { path }), [FIRST, SECOND]);
-    assert.deepEqual(await keysAfter(home.worker, { remove: [FIRST] }, { path }), [SECOND]);
-    assert.equal(read(), managedLine(SECOND) + before);
-    assert.deepEqual(await keysAfter(home.worker, { release: true }, { path }), []);
-    assert.equal(read(), before);
 }

@@ -22,6 +22,17 @@ export async function findCondaProgram(
     return "why" in cached ? { missing: cached.why } : cached;
 }
 
+/** Installs a package with its dependencies. Rejects with a one-line reason on failure. */
+export async function createCondaEnvironment({ name, version }: CondaPackage, prefix: string): Promise<void> {
+    const channel = ["--override-channels", "--channel", "conda-forge"];
+    const args = ["create", "--yes", "--quiet", "--prefix", prefix, ...channel, `${name}=${version}`];
+    const result = await runProgram("micromamba", args, { timeoutMs: TIMEOUT_MS }).catch(() => {
+        throw new Error("micromamba is not installed");
+    });
+    if (result.timedOut) throw new Error(`installing ${name} ${version} from conda-forge took too long`);
+    if (result.code !== 0) throw new Error(`conda-forge's ${name} ${version} cannot be installed`);
+}
+
 /** Copies one program of a conda package into `folder`. Rejects with a one-line reason on failure. */
 export async function installFromConda(
     { name, version }: CondaPackage,
@@ -30,13 +41,7 @@ export async function installFromConda(
 ): Promise<void> {
     const prefix = join(folder, "conda");
     try {
-        const channel = ["--override-channels", "--channel", "conda-forge"];
-        const args = ["create", "--yes", "--quiet", "--prefix", prefix, ...channel, `${name}=${version}`];
-        const result = await runProgram("micromamba", args, { timeoutMs: TIMEOUT_MS }).catch(() => {
-            throw new Error("micromamba is not installed");
-        });
-        if (result.timedOut) throw new Error(`installing ${name} ${version} from conda-forge took too long`);
-        if (result.code !== 0) throw new Error(`conda-forge's ${name} ${version} cannot be installed`);
+        await createCondaEnvironment({ name, version }, prefix);
         // Prefer `bin`, but search everywhere: Terraform providers are installed in Terraform's plugin folder.
         const files = await readdir(prefix, { recursive: true });
         const candidates = files.filter((file) => basename(file) === program);

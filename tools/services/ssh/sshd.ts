@@ -9,6 +9,7 @@ import {
     readFileSync,
     realpathSync,
     rmSync,
+    symlinkSync,
     writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,6 +23,8 @@ export interface OpenSsh {
     readonly sshd: string;
     readonly ssh: string;
     readonly keygen: string;
+    /** sshd-session and sshd-auth, which sshd 10 starts for each connection. */
+    readonly helpers?: readonly string[];
     /** libwrap, which sshd links to, and nss_wrapper, which gives each worker a separate user database. */
     readonly libraries: readonly string[];
 }
@@ -35,6 +38,8 @@ export interface SshWorkersOptions {
     readonly user?: string;
     /** Default: only `ed25519`, which is the fastest to generate. */
     readonly hostKeyTypes?: readonly HostKeyType[];
+    /** A program that is first on the workers' PATH under each of these names, such as `sh`. */
+    readonly shell?: { readonly path: string; readonly names: readonly string[] };
 }
 
 export interface SshWorker {
@@ -98,6 +103,10 @@ export async function startSshWorkers(
     };
     try {
         const programs = copyPrograms(openSsh, directory);
+        const { shell } = options;
+        mkdirSync(join(directory, "bin"), { mode: 0o755 });
+        if (shell !== undefined) copyFileSync(shell.path, join(directory, "shell"));
+        for (const name of shell?.names ?? []) symlinkSync("../shell", join(directory, "bin", name));
         const startOnPort = async (port: number) => {
             const worker = await createWorker(programs, join(directory, randomBytes(6).toString("hex")), {
                 user: options.user ?? "ec2-user",
@@ -144,6 +153,7 @@ function copyPrograms(openSsh: OpenSsh, directory: string): Omit<OpenSsh, "ssh">
     return {
         sshd: copyProgram(openSsh.sshd),
         keygen: copyProgram(openSsh.keygen),
+        helpers: openSsh.helpers?.map(copyProgram),
         libraries: openSsh.libraries.map(copyProgram),
     };
 }
@@ -153,7 +163,7 @@ interface WorkerSettings extends Required<Pick<SshWorkersOptions, "user" | "host
 }
 
 async function createWorker(
-    { sshd, keygen, libraries }: Omit<OpenSsh, "ssh">,
+    { sshd, keygen, helpers = [], libraries }: Omit<OpenSsh, "ssh">,
     folder: string,
     { user, hostKeyTypes, port }: WorkerSettings,
 ): Promise<SshWorker> {
@@ -193,6 +203,9 @@ async function createWorker(
             `ListenAddress 127.0.0.1`,
             `Port ${port}`,
             ...keyFiles.map((key) => `HostKey ${key}`),
+            ...helpers.map((path) => `${basename(path).replace("-", "")}path ${path}`),
+            // All logins of a test come from one address, and many are meant to fail.
+            ...(helpers.length > 0 ? ["PerSourcePenalties no"] : []),
             "UsePAM no",
             `PidFile ${pidFile}`,
             "PasswordAuthentication no",
@@ -226,7 +239,11 @@ async function createWorker(
         owner,
         log,
         hostKeys: keyFiles.map((key) => readFileSync(`${key}.pub`, "utf8").trim()),
-        environment: { ...nssEnv, PATH: `${bin}:${process.env.PATH ?? ""}`, HOME: isRoot ? "/root" : home },
+        environment: {
+            ...nssEnv,
+            PATH: `${bin}:${join(libraryFolder, "bin")}:${process.env.PATH ?? ""}`,
+            HOME: isRoot ? "/root" : home,
+        },
         isRunning: () => server?.isRunning() ?? false,
         start: async () => {
             if (server?.isRunning() === true) return;

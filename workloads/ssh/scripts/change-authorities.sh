@@ -4,16 +4,23 @@
 # sshd reads the file of authorities at each login. Where it has none yet, it is told of one, once, by a file of settings of
 # its own: connections stay as they are then, and new ones wait for some milliseconds.
 
-[ -n "$settings" ] || fail "sshd does not tell its settings, so that nothing was changed: see what sshd -t says"
-folder=$(setting hostkey | sed -n '1s|/[^/]*$||p')
-file=$(setting trustedusercakeys)
-own_file=$folder/portcullis_user_authorities
-own_settings=$folder/sshd_config.d/10-portcullis.conf
+configs=$(setting 'debug2: load_server_config: filename')
+config=$(printf '%s\n' "$configs" | head -n 1)
+# The folders from which sshd includes every *.conf.
+included=$(setting 'debug2: .*: new include' | sed -n 's|/\*\(\.conf\)\{0,1\}$||p')
+drop_ins=$(echo "$included" | grep -m 1 '/sshd_config\.d$' || echo "$included" | head -n 1)
+drop_ins=${drop_ins:-${config%/*}/sshd_config.d}
+own_file=${drop_ins%/*}/portcullis_user_authorities
+own_settings=$drop_ins/10-portcullis.conf
+# No wildcard matches a hidden file.
+hidden_settings=$drop_ins/.portcullis.$$
+named=$(setting trustedusercakeys)
+named=${named:-none}
 pid_file=$(setting pidfile)
 
 # --- The file.
 
-case $file in '' | none) file=$own_file ;; esac
+if [ "$named" = none ]; then file=$own_file; else file=$named; fi
 [ ! -L "$file" ] || file=$(readlink -f "$file")
 edit_authorities() {
     (cd "${file%/*}/" && sh -c "$edit" edit-file "./${file##*/}" "$marker" "" "$1" "$2" false 0)
@@ -22,20 +29,20 @@ edit_authorities() {
 # Of what is named twice, sshd takes the first. Where others have named a file of their own since, it lets nobody in by theirs,
 # so that all authorities move there. Lines that somebody has written into the file here by hand stay, and so does the file.
 if [ "$file" = "$own_file" ] && [ -e "$own_settings" ] && ! grep -Eqv '^[^ ]+ [^ ]+ managed-by=[^ ]+$' "$own_file"; then
-    theirs=$(cat "$folder/sshd_config" "$folder"/sshd_config.d/*.conf 2>/dev/null |
-        sed -n 's/^[[:space:]]*[Tt]rusted[Uu]ser[Cc][Aa][Kk]eys[[:space:]=]*"\{0,1\}\([^"[:space:]]*\).*/\1/p' |
+    theirs=$(printf '%s\n' "$configs" | while read -r each; do cat "$each" && echo; done |
+        sed -n 's/^[[:space:]]*TrustedUserCAKeys[[:space:]=]*"\{0,1\}\([^"[:space:]]*\).*/\1/Ip' |
         grep -Fvx -e "$own_file" -e none | head -n 1)
     if [ -f "$theirs" ]; then
-        mv "$own_settings" "$own_settings.off"
+        mv "$own_settings" "$hidden_settings"
         # It may be for some users alone.
-        if [ "$(settings=$(sshd_settings) && setting trustedusercakeys)" = "$theirs" ] &&
+        if [ "$(read_settings && setting trustedusercakeys)" = "$theirs" ] &&
             while read -r type blob of; do
                 (file=$theirs marker=$of && edit_authorities "$type:$blob" "") >/dev/null || break
             done <"$own_file" && [ -z "$type" ]; then
             file=$theirs
-            rm -f "$own_settings.off"
+            rm -f "$hidden_settings"
         else
-            mv "$own_settings.off" "$own_settings"
+            mv "$hidden_settings" "$own_settings"
         fi
     fi
 fi
@@ -48,51 +55,74 @@ keys=$(edit_authorities "$add" "$remove") || exit 1
 
 # --- The setting.
 
-# Who starts anew with settings that are no good does not come back. Who does writes the file of its id once it listens
-# again, which is waited for: nobody is refused meanwhile who comes after this.
-read_settings_anew() {
-    written() { stat -c '%i %y' "$pid_file" 2>/dev/null; }
-    before=$(written) && sshd -t 2>/dev/null && kill -HUP "$(cat "$pid_file")" || return 1
-    tries=0
-    while now=$(written); [ "${now:-$before}" = "$before" ] && [ "$tries" -lt 50 ]; do
-        tries=$((tries + 1))
+is_sshd() { grep -qsx sshd "/proc/$1/comm"; }
+stat_pid_file() { stat -c '%i %y' "$pid_file" 2>/dev/null; }
+list_sockets() {
+    cat /proc/net/tcp /proc/net/tcp6 2>/dev/null |
+        awk -v port=":$(printf %04X "$port")" '$4 == "0A" && $2 ~ port { print "socket:[" $10 "]" }'
+}
+
+# Prints the ID of the sshd process that listens on the port, if there is one.
+find_listener() {
+    sockets=$(list_sockets)
+    [ -z "$sockets" ] || for each in $(grep -lsx sshd /proc/[0-9]*/comm | cut -d / -f 3); do
+        ! ls -l "/proc/$each/fd" 2>/dev/null | grep -qF "$sockets" || echo "$each"
+    done
+}
+
+# Makes a running sshd reload, and waits until it listens again. One that starts on demand reads its settings then.
+reload_sshd() {
+    pid=$(cat "$pid_file" 2>/dev/null) observe=stat_pid_file
+    is_sshd "$pid" || pid=$(find_listener) observe=list_sockets
+    [ -n "$pid" ] || return 0
+    # sshd exits if it reloads invalid settings.
+    require_settings
+    before=$($observe)
+    kill -HUP $pid || return 1
+    for _ in $(seq 50); do
+        now=$($observe)
+        [ "${now:-$before}" = "$before" ] || return 0
+        # A socket-activated sshd may exit instead. The socket then starts the next one.
+        is_sshd "$pid" || [ -z "$(list_sockets)" ] || return 0
         sleep 0.1
     done
-    [ "${now:-$before}" != "$before" ]
+    return 1
 }
 
-# Only settings older than the pid file count as loaded. If the clock was set back, the two `touch` calls keep that true.
-needs_reload() {
-    [ ! "$own_settings" -nt "$pid_file" ] || return 0
-    [ -e "$own_settings" ] && [ -e "$pid_file" ] && [ ! "$pid_file" -nt "$own_settings" ]
+# Release 0.4.0 and earlier wrote "Made by", and kept the file older than the pid file once sshd had loaded it.
+loaded='# sshd has loaded this file.'
+is_loaded() {
+    grep -qFx "$loaded" "$own_settings" || { grep -q '^# Made by' "$own_settings" && [ "$pid_file" -nt "$own_settings" ]; }
 }
 
-if [ "$file" = "$own_file" ] && [ -n "$keys" ] && [ ! -e "$own_settings" ]; then
-    [ -d "$folder/sshd_config.d" ] || fail "sshd trusts no authority, and there is no $folder/sshd_config.d to tell it so: set TrustedUserCAKeys to $own_file in its settings"
-    { echo "# Made by Portcullis, $marker." && echo "TrustedUserCAKeys $own_file"; } >"$own_settings.new" &&
-        { [ ! "$pid_file" -nt "$own_settings.new" ] || touch -r "$pid_file" "$own_settings.new"; } &&
-        chmod 644 "$own_settings.new" && mv "$own_settings.new" "$own_settings" || fail "$own_settings cannot be written"
-    sshd -t 2>/dev/null && [ "$(settings=$(sshd_settings) && setting trustedusercakeys)" = "$own_file" ] || {
+remedy="add 'TrustedUserCAKeys $own_file' at the top of sshd_config, and restart sshd"
+if [ "$named" = none ] && [ -n "$keys" ] && [ ! -e "$own_settings" ]; then
+    [ -n "$included" ] || fail "sshd includes no sshd_config.d: $remedy"
+    # Audits expect the owner and mode of sshd_config.
+    mkdir -p -m 755 "$drop_ins" && printf '%s\n' "# Written by Portcullis, $marker." "TrustedUserCAKeys $own_file" >"$hidden_settings" &&
+        chown "$(stat -Lc %u:%g "$config")" "$hidden_settings" && chmod "$(stat -Lc %a "$config")" "$hidden_settings" &&
+        mv -f "$hidden_settings" "$own_settings" || fail "$own_settings cannot be written"
+    [ "$(read_settings && setting trustedusercakeys)" = "$own_file" ] || {
         rm -f "$own_settings"
-        fail "sshd does not take $own_settings, which was removed again: set TrustedUserCAKeys to $own_file in its settings"
+        fail "sshd ignores $own_settings: $remedy"
     }
 fi
 if [ -e "$own_settings" ] && [ ! -s "$own_file" ] && [ "$release" = true ]; then
     rm -f "$own_settings"
-    read_settings_anew
+    reload_sshd
     rm -f "$own_file"
-elif needs_reload; then
+elif [ -e "$own_settings" ] && ! is_loaded; then
     # Also where this was cut off the last time.
-    read_settings_anew || fail "sshd did not reload $own_settings: restart sshd"
-    ! needs_reload || touch -d "@$(($(stat -c %Y "$pid_file") - 1))" "$own_settings"
-elif [ "$file" != "$own_file" ] && [ ! -e "$own_settings" ] && [ -e "$own_file" ]; then
-    read_settings_anew || fail "sshd could not be told that its authorities are in $file: have it read its settings anew"
+    reload_sshd || fail "sshd did not reload $own_settings: restart sshd"
+    printf '\n%s\n' "$loaded" >>"$own_settings"
+elif [ ! -e "$own_settings" ] && [ -e "$own_file" ] && [ ! "$file" -ef "$own_file" ]; then
+    reload_sshd || fail "sshd did not reload its settings, which name $file: restart sshd"
     rm -f "$own_file"
 fi
 
 # What is reported counts as trusted: sshd itself has to name that file.
 if [ -n "$keys" ]; then
-    told=$(settings=$(sshd_settings) && setting trustedusercakeys)
+    told=$(read_settings && setting trustedusercakeys)
     [ ! -L "$told" ] || told=$(readlink -f "$told")
     [ "$told" = "$file" ] || fail "sshd takes its authorities from ${told:-nowhere}, and not from $file: see TrustedUserCAKeys in its settings"
 fi

@@ -10,27 +10,34 @@ $entry
 END
 [ -d "$home" ] || fail "the home of $user, $home, is not there"
 
-# --- Which file sshd reads for this user.
+# --- Which files sshd reads for this user.
 
-pattern=$(setting authorizedkeysfile | sed -n 's/ .*//;1p')
-pattern=${pattern:-.ssh/authorized_keys}
-[ "$pattern" != none ] || fail "sshd reads no file of keys for $user: set its AuthorizedKeysFile"
-file=
-while [ "${pattern#*%}" != "$pattern" ]; do
-    file=$file${pattern%%\%*}
-    pattern=${pattern#*%}
-    case $pattern in
-        h*) file=$file$home ;;
-        u*) file=$file$user ;;
-        U*) file=$file$uid ;;
-        %*) file=$file% ;;
-        *) fail "sshd's AuthorizedKeysFile has a part that is not known here: %$pattern" ;;
-    esac
-    pattern=${pattern#?}
-done
-file=$file$pattern
-case $file in /*) ;; *) file=$home/$file ;; esac
-folder=${file%/*}
+# Sets $file and $folder from one word of AuthorizedKeysFile.
+locate_file() {
+    pattern=$1 file=
+    while [ "${pattern#*%}" != "$pattern" ]; do
+        file=$file${pattern%%\%*}
+        pattern=${pattern#*%}
+        case $pattern in
+            h*) file=$file$home ;;
+            u*) file=$file$user ;;
+            U*) file=$file$uid ;;
+            %*) file=$file% ;;
+            *) fail "sshd's AuthorizedKeysFile has a part that is not known here: %$pattern" ;;
+        esac
+        pattern=${pattern#?}
+    done
+    file=$file$pattern
+    case $file in /*) ;; *) file=$home/$file ;; esac
+    folder=${file%/*}
+}
+
+set -f
+patterns=$(setting authorizedkeysfile)
+# For `none`, newer versions print nothing.
+[ "${patterns:-none}" != none ] || fail "sshd reads no file of keys for $user: set its AuthorizedKeysFile"
+# Prefer a file of this user's alone: a key in a common file logs in as any user.
+chosen=$(printf '%s\n' $patterns | grep -v '[*?[]' | grep -E -m 1 '^[^/]|%[huU]') || chosen=${patterns%% *}
 
 # --- With whose rights the file is edited.
 
@@ -52,14 +59,7 @@ is_roots() {
     case $(stat -c %u%A .) in 0d????-??-?) return 0 ;; *) return 1 ;; esac
 }
 
-as_user() {
-    cd / || return 1
-    if command -v setpriv >/dev/null; then
-        setpriv --reuid="$uid" --regid="$gid" --init-groups -- "$@"
-    else
-        runuser -u "$user" -- "$@"
-    fi
-}
+as_user() { cd / && runuser -u "$user" -- "$@"; }
 
 edit_by() {
     rights=$1
@@ -67,18 +67,33 @@ edit_by() {
     $rights sh -c "$edit" edit-file "$1" "$marker" "$options" "$add" "$remove" "$release" "$uid"
 }
 
-if [ "$(id -u)" != 0 ] || [ "$uid" = 0 ]; then
-    keys=$(edit_by "" "$file") || exit 1
-else
-    # A home that is root's takes no new folder from the user.
-    if [ ! -e "$folder" ] && [ "${folder%/*}" = "$home" ] && enter "$home" && is_roots; then
-        mkdir "./${folder##*/}" && chown "$uid:$gid" "./${folder##*/}" || fail "$folder cannot be made"
-    fi
-    if enter "$folder" && is_roots && [ ! -L "./${file##*/}" ]; then
-        keys=$(edit_by "" "./${file##*/}") || exit 1
+edit_file() {
+    if [ "$(id -u)" != 0 ] || [ "$uid" = 0 ]; then
+        edit_by "" "$file"
+    elif enter "$folder" && is_roots && [ ! -L "./${file##*/}" ]; then
+        edit_by "" "./${file##*/}"
     else
-        keys=$(edit_by as_user "$file") || exit 1
+        edit_by as_user "$file"
     fi
+}
+
+locate_file "$chosen"
+# The user cannot create a folder in one of root's.
+if [ ! -e "$folder" ] && enter "${folder%/*}" && is_roots; then
+    if [ "${folder%/*}" = "$home" ]; then
+        mkdir -p "./${folder##*/}" && chown -h "$uid:$gid" "./${folder##*/}"
+    else
+        mkdir -p -m 755 "./${folder##*/}"
+    fi || fail "$folder cannot be made"
 fi
+keys=$(edit_file) || exit 1
+
+# If AuthorizedKeysFile has changed, its other files may still have managed keys, which must be retired too. A failure
+# here does not hold up the rotation: the next run reports the key again.
+add=
+for other in $patterns; do
+    locate_file "$other"
+    [ "$other" = "$chosen" ] || [ ! -f "$file" ] || keys=$({ echo "$keys" && edit_file; } | awk '!seen[$0]++')
+done
 
 report "$keys"

@@ -3,16 +3,18 @@
 # as <type>:<base64> joined by commas; "true" to remove all, where the user has another key to get in by; the user's id.
 #
 # The managed lines come first and the file's own bytes follow, untouched: whatever its last line ends with.
+#
+# Many machines may share the file, and no lock is sure to reach them all. So each run writes a draft of its own, and
+# starts again if another run was faster. See ADR 76.
 
 file=$1 marker=$2 options=$3 release=$6 uid=$7
 
 fail() {
-    echo "portcullis: $1; nothing was changed" >&2
+    printf '%s\n' "portcullis: $1; nothing was changed" >&2
     exit 1
 }
 
 umask 077
-set -f
 # Their words: every process counts, for a change has many machines wait.
 add=$(IFS=, && echo $4)
 remove=$(IFS=, && echo $5)
@@ -24,57 +26,38 @@ case $file in
         folder=${file%/*}
         if [ ! -e "$folder" ]; then
             [ -n "$add" ] || exit 0
-            mkdir "$folder" || fail "$folder cannot be made"
+            error=$(mkdir -p "$folder" 2>&1) || fail "$folder cannot be made (${error##*: })"
             restorecon "$folder" 2>/dev/null
         fi
         # Of a link, what it leads to is edited, and the link stays.
-        path=$(readlink -f "$file") && cd "${path%/*}/" || fail "the folder of $file cannot be entered"
+        cd "$folder/" && path=$(readlink -f "./${file##*/}") && cd "${path%/*}/" || fail "the folder of $file cannot be entered"
         ;;
 esac
 name=./${path##*/}
-new=./.${path##*/}.portcullis
-last=$new.last
-
-# The folder itself is what is locked: no other file is left behind. But whoever may read one of root's could keep its lock.
-if [ "$(id -u)" = 0 ] && [ -w /run ]; then exec 9>/run/portcullis.lock; else exec 9<.; fi
-flock -w 30 9 2>/dev/null
-case $? in
-    0) ;;
-    1) fail "another change of $file has not ended for 30 seconds" ;;
-    *)
-        # NFS locks only what is open for writing, as no folder can be. There, this file stays.
-        exec 9>>"$new.lock"
-        flock -w 30 9 || fail "$file cannot be locked, or another change of it has not ended for 30 seconds"
-        ;;
-esac
-# Who holds the lock may remove what a change that was cut off has left.
-trap 'rm -f "$new" "$last"' EXIT
+prefix=.${path##*/}.portcullis
 
 key='[a-z0-9@.-][a-z0-9@.-]* [A-Za-z0-9+/][A-Za-z0-9+/]*=*'
 managed="$key $(printf %s "$marker" | sed 's/[.]/\\./g')[[:space:]]*\$"
 # A line that begins with # is a comment of the owner's, whatever it says.
 not_comment='/^[[:space:]]*#/!'
 
-managed_lines() { [ ! -e "$name" ] || sed -n "$not_comment{\\|$managed|p;}" "$name"; }
-# The keys in such lines, as <type>:<base64>.
-keys_in() { printf '%s\n' "$1" | sed -n "s|^| |;s|^.* \\($key\\) [^ ]*[[:space:]]*\$|\\1|;s| |:|p"; }
-other_lines() { [ ! -e "$name" ] || sed "$not_comment{\\|$managed|d;}" "$name"; }
+# The keys in managed lines, as <type>:<base64>.
+keys_in() { printf '%s\n' "$1" | sed -n "s|^| |;s|^.*[^a-z0-9@.-]\\($key\\) [^ ]*[[:space:]]*\$|\\1|;s| |:|p"; }
+other_lines() { sed "$not_comment{\\|$managed|d;}" "$1"; }
 
 # A line that runs one command, or trusts an authority, or ends some day, is no way in to count on.
 has_another_key() {
-    other_lines | tr -d '\000' | grep -v '^[[:space:]]*#' | grep -Eiv 'command=|cert-authority|expiry-time=' |
+    other_lines "$1" | tr -d '\000' | grep -v '^[[:space:]]*#' | grep -Eiv 'command=|cert-authority|expiry-time=' |
         grep -Eq '(^|[[:space:]])(ssh|ecdsa|sk)-[a-z0-9@.-]+ +AAAA[A-Za-z0-9+/]+'
 }
 
-state() { [ ! -e "$name" ] || stat -c '%i %s %y|%z' "$name"; }
-
-wanted=
 want() { case " $wanted " in *" $1 "*) ;; *) wanted="$wanted $1" ;; esac; }
 
-change() {
-    before=$(state) && old=$(managed_lines) || fail "$file cannot be read by $(id -un)"
+# Sets $old to the managed lines of a file, $wanted to the keys that it should have, and $lines to their lines.
+plan_lines() {
+    old=$(sed -n "$not_comment{\\|$managed|p;}" "$1") || return 1
     wanted=
-    if [ "$release" != true ] || ! has_another_key; then
+    if [ "$release" != true ] || ! has_another_key "$1"; then
         for each in ${old:+$(keys_in "$old")}; do
             case " $remove " in *" $each "*) ;; *) want "$each" ;; esac
         done
@@ -83,45 +66,76 @@ change() {
     lines=$(for each in $wanted; do
         printf '%s\n' "${options:+$options }${each%%:*} ${each#*:} $marker"
     done)
+}
+
+# Appends the owner's lines that are in $last but not in the file.
+restore_lines() {
+    for _ in 1 2 3; do
+        ln "$last" "$name" 2>/dev/null && return
+        cat "$name" >"$copy" || continue
+        lost=$(grep -aFxv -f "$copy" "$last" | grep -av ' managed-by=[^ ]*$') || return 0
+        { [ -z "$(tail -c 1 "$copy")" ] || echo; printf '%s\n' "$lost"; } >>"$name" && return
+    done
+    trap - EXIT
+    echo "portcullis: $file was changed by someone else meanwhile: compare it with $last beside it" >&2
+    exit 1
+}
+
+replace_file() {
+    # Another run's draft usually has the same change. If that run was killed, the third attempt goes ahead.
+    for other in "$prefix".*.new; do [ ! -e "$other" ] || [ "$tries" -ge 2 ] || return 1; done
+    find . -maxdepth 1 -name "$prefix.??????" -mmin +60 -exec rm -f {} {}.last \; 2>/dev/null
+    copy=$(mktemp "$prefix.XXXXXX") || return 1
+    new=$copy.new last=$copy.last
+    trap 'rm -f "$new" "$last" "$copy"' EXIT
+    cat "$name" >"$copy" && digest=$(sha256sum <"$copy") && plan_lines "$copy" || return 1
     [ "$lines" != "$old" ] || return 0
 
-    rm -f "$new" "$last"
-    { [ -z "$lines" ] || printf '%s\n' "$lines"; } >"$new" && other_lines >>"$new" || fail "$file cannot be written anew"
-    if [ -e "$name" ]; then
-        # Only root can give a file away: the user's own folder then holds the user's own file.
-        chown "$(stat -c %u:%g "$name")" "$new" 2>/dev/null || [ "$(id -u)" != 0 ] || fail "the owner of $file cannot be kept"
-        chcon --reference="$name" "$new" 2>/dev/null
-        mode=$(stat -c %a "$name")
-    elif [ "$file" = "$name" ]; then
-        # It will be root's, and sshd reads it with the user's rights.
-        mode=644
-    else
-        mode=600
-    fi
-    # On the disk before it has the name: a power cut leaves the old file or the new one.
-    dd if=/dev/null of="$new" conv=notrunc,fsync 2>/dev/null || fail "$file cannot be written to the disk"
-    chmod "$mode" "$new" || fail "the mode of $file cannot be kept"
-    # Who edits the file without the lock is not overwritten.
-    [ "$(state)" = "$before" ] || return 1
-    # Nor what comes from now on: the old file keeps a name, where the folder takes links, and is put back if it has changed.
-    [ ! -e "$name" ] || ln "$name" "$last" 2>/dev/null
-    mv -f "$new" "$name" || fail "$file cannot be replaced"
-    [ -e "$last" ] && [ "$(stat -c '%i %s %y' "$last")" != "${before%|*}" ] || return 0
-    mv -f "$last" "$name"
+    # The draft is opened only once, so that it stays deleted if another run deletes it. dd flushes it to the disk.
+    { { [ -z "$lines" ] || printf '%s\n' "$lines"; } && other_lines "$copy" && dd if=/dev/null conv=fsync status=none; } >"$new" || return 1
+    # Only root can give a file away: the user's own folder then holds the user's own file.
+    if [ "$(id -u)" = 0 ]; then chown "$owner:$group" "$new" || return 1; else chown ":$group" "$new" 2>/dev/null; fi
+    chcon --reference="$name" "$new" 2>/dev/null
+    chmod "$mode" "$new" || return 1
+
+    # Without its draft, no other run can replace the file between this comparison and this rename.
+    for other in "$prefix".*.new; do [ "$other" = "$new" ] || rm -f "$other" || return 1; done
+    [ "$(sha256sum <"$name")" = "$digest" ] || return 1
+    # The owner still can write to it, so it keeps a second name. NFS may also remove it in a rename that then fails.
+    ln "$name" "$last" 2>/dev/null || cp "$copy" "$last" || return 1
+    mv -f "$new" "$name" && [ "$(sha256sum <"$last")" = "$digest" ] && return
+    restore_lines
     return 1
 }
 
-if [ -e "$name" ]; then
-    [ -f "$name" ] || fail "$file is no ordinary file"
+change_file() {
+    if [ ! -e "$name" ]; then
+        [ -n "$add" ] || return 0
+        # sshd reads a file of root's with the user's rights.
+        ([ "$file" != "$name" ] || umask 022 && true >>"$name") || return 1
+    fi
+    facts=$(stat -c '%u %g %a %F' "$name") || return 1
+    set -- $facts
+    owner=$1 group=$2 mode=$3
+    [ "$4" = regular ] || fail "$file is no ordinary file"
     # What others have written there must not begin to count because the file is made anew.
-    owner=$(stat -c %u "$name")
     [ "$owner" = 0 ] || [ "$owner" = "$uid" ] || fail "$file belongs to the user of id $owner, so sshd lets nobody in by it"
-fi
+    plan_lines "$name" || return 2
+    [ "$lines" = "$old" ] || replace_file || return 1
+    for each in $wanted; do echo "key ${each%%:*} ${each#*:}"; done >&3
+}
+
+exec 3>&1
 tries=0
-until change; do
+until error=$(change_file 2>&1); do
+    case $?:$error in
+        *'portcullis: '*) printf '%s\n' "$error" >&2 && exit 1 ;;
+        ?: | *'No such file'* | *Stale*) [ "$tries" -lt 15 ] || fail "$file is changed by somebody else all the time" ;;
+        2:*) fail "$file cannot be read by $(id -un) (${error##*: })" ;;
+        *) fail "$file cannot be written (${error##*: })" ;;
+    esac
     tries=$((tries + 1))
-    [ "$tries" -lt 10 ] || fail "$file is changed by somebody else all the time"
-done
-for each in $wanted; do
-    echo "key ${each%%:*} ${each#*:}"
+    # A random pause, which grows to nine seconds.
+    ms=$(($(od -An -N2 -tu2 /dev/urandom) % (tries * tries * 40)))
+    sleep "$((ms / 1000)).$(printf %03d $((ms % 1000)))"
 done

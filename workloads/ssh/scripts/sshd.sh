@@ -2,7 +2,7 @@
 # that sets $user, $add and $remove.
 
 fail() {
-    echo "portcullis: $1" >&2
+    printf '%s\n' "portcullis: $1" >&2
     exit 1
 }
 
@@ -15,19 +15,40 @@ cd / || exit 1
 # Once more what the document's patterns hold: this runs as root.
 case $add$remove in *[!A-Za-z0-9@.:+/=,-]*) fail "Add and Remove are lists of <type>:<base64>, joined by commas" ;; esac
 
-sshd_settings() {
-    program=$(command -v sshd) && "$program" -T -C "user=$user,host=localhost,addr=127.0.0.1" 2>/dev/null
+# Sets $settings to sshd's configuration for a login from this machine's network. A Match block fails unless -C has what
+# it tests, and -dd adds the names of the files that sshd reads.
+read_settings() {
+    settings=$("$sshd" -T -dd -C "user=$user,host=$address,addr=$address,laddr=$address,lport=$port" 2>&1) && return
+    # If a socket starts sshd, this folder exists only while sshd runs.
+    missing=$(setting 'Missing privilege separation directory:')
+    [ -n "$missing" ] && mkdir -m 755 "$missing" 2>/dev/null && read_settings
 }
-# Where a socket starts sshd, the folder that it wants is there only once somebody has logged in.
-settings=$(sshd_settings || { [ "$(id -u)" = 0 ] && mkdir -m 755 /run/sshd 2>/dev/null && sshd_settings; }) || settings=
 
-setting() { printf '%s\n' "$settings" | sed -n "s/^$1 //p"; }
+# OpenSSH prints keywords in lower case before 10.4, and in mixed case since. Its log lines end with CRLF.
+setting() { printf '%s\n' "$settings" | tr -d '\r' | sed -n "s/^$1 //Ip"; }
 
-port=$(setting port)
-port=${port%%[!0-9]*}
+require_settings() {
+    read_settings || fail "sshd -T failed: $(printf '%s\n' "$settings" | tr -d '\r' |
+        grep -Ev '^debug[0-9]:|(Deprecated|Unsupported) option|: terminating, ' | tail -n 2 | tr '\n' ' ')"
+}
+
+sshd=$(command -v sshd) || fail "sshd is not installed, or not on PATH"
+address=127.0.0.1 port=22
+require_settings
+# ListenAddress can have its own port. Prefer one that other machines reach over IPv4.
+listeners=$(setting listenaddress | sed 's/ .*//')
+listener=$(echo "$listeners" | grep -Ev -m 1 '^(127\.|\[)' || echo "$listeners" | head -n 1)
+address=${listener%:*} port=${listener##*:}
+case $address in
+    0.0.0.0 | \[*) address=$(ip -o -4 address show scope global 2>/dev/null | sed -n '1s/.* inet \([0-9.]*\).*/\1/p') ;;
+esac
+address=${address:-127.0.0.1}
+require_settings
+
+# sshd also lists its default host keys where they do not exist.
 host_keys=$(
-    { [ -n "$settings" ] && setting hostkey || ls /etc/ssh/ssh_host_*_key; } | while read -r key; do
-        { ssh-keygen -y -f "$key" </dev/null 2>/dev/null || cat "$key.pub"; } |
+    setting hostkey | while read -r key; do
+        { ssh-keygen -y -f "$key" </dev/null || cat "${key%.pub}.pub"; } 2>/dev/null |
             while read -r type blob _; do echo "hostkey $type $blob"; done
     done
 )
@@ -38,7 +59,7 @@ report() {
     echo "portcullis 1"
     echo "user $user"
     ! command -v getent >/dev/null || getent passwd "$user" >/dev/null || echo nouser
-    echo "port ${port:-22}"
+    echo "port $port"
     printf '%s\n' "$host_keys"
     # They may come from a process of the user's: nothing but keys passes.
     printf '%s\n' "$1" | sed -n '/^key [a-z0-9@.-]* [A-Za-z0-9+/=]*$/p'
