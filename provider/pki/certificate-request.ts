@@ -17,7 +17,7 @@ import { normaliseRange } from "./offline/ip-ranges";
 import { normaliseListFolder } from "./offline/list-address";
 import { createCsr } from "./offline/create-csr";
 import { parseCertificate } from "./x509/parsed-certificate";
-import { readRequestPublicKey } from "./x509/request";
+import { readStoredPublicKey } from "./x509/request";
 import { readSingleCertificate } from "./x509/file-formats";
 
 /** The roles that a CSR can be for: an intermediate CA, an issuing CA below it, or a TLS server. */
@@ -153,7 +153,7 @@ export const certificateRequest: ResourceType<CertificateRequestInputs, Certific
     read: (id, state) => Promise.resolve({ id, state }),
 
     async update(_id, state, inputs) {
-        const publicKey = readRequestPublicKey(state.requestPem, "requestPem");
+        const publicKey = readStoredPublicKey(state.requestPem, "requestPem");
         const needsNewKey = findChangedProperties(state, inputs, KEY_PROPERTIES).length > 0;
         const needsNewRequest =
             needsNewKey || findChangedProperties(state, inputs, CONTENT_PROPERTIES).length > 0;

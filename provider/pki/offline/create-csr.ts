@@ -8,13 +8,14 @@ import {
 } from "../x509/certificates";
 import { readPrivateKey } from "../x509/keys";
 import { buildExtensions, type ExtensionOptions } from "./extensions";
+import { withNamedCurve } from "../x509/key-encoding";
 
 export type CsrContent = ExtensionOptions & { readonly subject: Subject };
 
 /** Creates a CSR in PEM form, signed by the key with SHA-256, or with SHA-384 for P-384. */
 export async function createCsr(content: CsrContent, privateKeyPem: string): Promise<string> {
     const library = await loadX509Library();
-    const key = readPrivateKey(privateKeyPem);
+    const key = withNamedCurve(readPrivateKey(privateKeyPem));
     const { importAlgorithm, signingAlgorithm } = selectWebCryptoAlgorithms(key);
     const { subtle } = webcrypto;
     const pkcs8 = key.export({ type: "pkcs8", format: "der" });

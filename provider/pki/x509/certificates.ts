@@ -5,6 +5,7 @@ import { parseChildren } from "./der";
 import { isSupportedKey, readPrivateKey } from "./keys";
 import { parseCertificate, readSubjectKeyIdentifier, type ParsedCertificate } from "./parsed-certificate";
 import { invalidInput } from "../../shared/errors";
+import { withNamedCurve } from "./key-encoding";
 
 /** How far `notBefore` is backdated, for servers with slow clocks. */
 export const BACKDATE_MS = 5 * 60_000;
@@ -119,7 +120,7 @@ export async function signCertificate(
             serialNumber: generateSerialNumber(),
             notBefore: floorToSecond(template.notBefore),
             notAfter: floorToSecond(template.notAfter),
-            publicKey: template.publicKey.export({ type: "spki", format: "der" }),
+            publicKey: withNamedCurve(template.publicKey).export({ type: "spki", format: "der" }),
             signingKey,
             signingAlgorithm,
         },

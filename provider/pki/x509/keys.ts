@@ -110,7 +110,7 @@ export function decryptPrivateKey(pem: string, passphrase: string, property?: st
         throw invalidInput(
             property,
             "The file does not contain an encrypted PEM private key.",
-            "Encrypt the key first: openssl pkcs8 -topk8 -v2 aes-256-cbc -iter 600000 -in KEY -out FILE.",
+            "Encrypt the key first: openssl pkcs8 -topk8 -v2 aes-256-cbc -iter 600000 -in KEY -out FILE. On macOS, use Homebrew's openssl.",
         );
     }
     const key = tryParseKey(pem, passphrase);

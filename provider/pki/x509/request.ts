@@ -38,6 +38,11 @@ export function readRequestPublicKey(pem: string, property?: string): KeyObject 
     return parseAndVerify(pem, property).publicKey;
 }
 
+/** Returns the key of a CSR in the state. Release 0.4.0 kept the explicit curve parameters of an adopted key. */
+export function readStoredPublicKey(pem: string, property: string): KeyObject {
+    return parseRequest(decodePem(pem, CERTIFICATE_REQUEST, property), property).publicKey;
+}
+
 /** The contents of a CSR. The signer decides whether to use the subject and extensions. */
 export interface RequestedCertificate {
     readonly publicKey: KeyObject;
@@ -75,6 +80,13 @@ function parseAndVerify(pem: string, property: string | undefined): ParsedReques
             "Use RSA of at least 2048 bits, P-256 or P-384.",
         );
     }
+    if (request.hasExplicitCurve) {
+        throw invalidInput(
+            property,
+            "The certificate request's key has explicit curve parameters, as macOS's openssl writes them. TLS servers reject a certificate with those.",
+            "Convert the key: openssl ec -param_enc named_curve -in KEY -out NEW-KEY. Then make the request again: openssl req -new -sha256 -key NEW-KEY -out FILE.",
+        );
+    }
     const digest = SIGNATURE_DIGESTS.get(request.signatureAlgorithm);
     if (digest === undefined) {
         throw invalidInput(
@@ -100,6 +112,8 @@ interface ParsedRequest {
     /** The DER of the signed part (CertificationRequestInfo). */
     readonly signedData: Buffer;
     readonly publicKey: KeyObject;
+    /** Whether the key spells out its curve, in place of naming it by an OID. */
+    readonly hasExplicitCurve: boolean;
     /** The algorithm's OID. */
     readonly signatureAlgorithm: string;
     readonly signature: Buffer;
@@ -110,6 +124,8 @@ function parseRequest(der: Buffer, property: string | undefined): ParsedRequest 
         const [signedData, algorithm, signature] = parseChildren(der);
         const [, subject, publicKey, attributes] = parseChildren(requireElement(signedData).raw);
         const [algorithmId] = parseChildren(requireElement(algorithm).raw);
+        const [keyAlgorithm] = parseChildren(requireElement(publicKey).raw);
+        const [, keyParameters] = parseChildren(requireElement(keyAlgorithm).raw);
         const bits = requireElement(signature);
         // The first byte counts the unused bits, which must be 0 in a signature.
         if (bits.tag !== TAG.bitString || bits.content[0] !== 0) throw new RangeError("no signature");
@@ -118,6 +134,7 @@ function parseRequest(der: Buffer, property: string | undefined): ParsedRequest 
             subject: requireElement(subject).raw,
             attributes: attributes?.raw,
             publicKey: createPublicKey({ key: requireElement(publicKey).raw, format: "der", type: "spki" }),
+            hasExplicitCurve: keyParameters?.tag === TAG.sequence,
             signatureAlgorithm: decodeOid(requireElement(algorithmId).content),
             signature: bits.content.subarray(1),
         };
