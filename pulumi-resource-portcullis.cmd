@@ -1,1 +1,3 @@
+@setlocal
+@set NoDefaultCurrentDirectoryInExePath=1
 @node "%~dp0dist\sdk\plugin\main.js" %*

@@ -19,6 +19,12 @@ import { readPackageVersion } from "./shared/version";
 import { withExamples, withTable } from "./shared/help";
 
 export async function runProgram(): Promise<void> {
+    const [, , name = ""] = process.argv;
+    if (/^(?:(?:log|sign)-?(?:in|out)|auth)$/.test(name)) {
+        throw new Error(
+            `Unknown command '${name}'. \`portcullis credentials\` signs in to AWS, and \`portcullis credentials forget\` deletes its sessions.\nSee \`portcullis credentials --help\`.`,
+        );
+    }
     await runCommandLine(createProgram());
 }
 

@@ -3,6 +3,8 @@
 import { closeSync } from "node:fs";
 
 async function main(): Promise<void> {
+    // Keeps cmd.exe and other programs that this one starts from searching the current folder.
+    if (process.platform === "win32") process.env.NoDefaultCurrentDirectoryInExePath = "1";
     const [, , subcommand, ...args] = process.argv;
     if (subcommand === "status") return (await import("./status/main.js")).runStatusProgram();
     if (subcommand !== "credentials") return (await import("./commands.js")).runProgram();

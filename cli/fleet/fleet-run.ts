@@ -26,6 +26,8 @@ export async function runFleetInWorker(
     file: string,
     flags: RunFlags,
 ): Promise<void> {
+    // On Windows, a detached worker would have no console to print to.
+    if (process.platform === "win32") return runOperation(operation, file, flags);
     if (process.env.PORTCULLIS_FLEET_WORKER === "1" && process.connected) {
         // The worker's child processes must not inherit this variable.
         delete process.env.PORTCULLIS_FLEET_WORKER;
@@ -74,13 +76,16 @@ async function runOperation(operation: FleetOperation, file: string, flags: RunF
         if (stop.signal.aborted) return;
         stop.abort();
         display.note(
-            "Interrupted: running accounts will finish, and no more are started. Interrupt again to stop them too.",
+            process.platform === "win32"
+                ? "Interrupted: running accounts will finish the changes in progress, and no more are started."
+                : "Interrupted: running accounts will finish, and no more are started. Interrupt again to stop them too.",
         );
     };
     process.on("message", (message: WorkerMessage) => {
         if (message === "interrupt") interrupt.abort();
         stopRollout();
     });
+    if (process.platform === "win32") process.on("SIGINT", stopRollout);
     // Stop if the parent process exits, because the user could no longer interrupt the worker.
     process.once("disconnect", stopRollout);
     const report = await driveFleet(fleet, operation, {

@@ -59,6 +59,7 @@ function addWorkerExitCodes(command: Command): Command {
         ["0", "success on every worker"],
         ["1", "nothing was tried"],
         ["2", "failed on some workers, or on all"],
+        ["130", "interrupted before any worker was tried, or twice"],
     ]);
 }
 

@@ -11,6 +11,7 @@ import { tryParseJson } from "../shared/json";
 import { toShortLine } from "../shared/text/one-line";
 import { listStackNames, parseUrn, toEngineTypes, WITHOUT_STATE } from "./engine-names";
 import type { Context } from "./resource";
+import { resolveProgram } from "../shared/files/find-program";
 
 const EXEC_LIMITS = { timeout: 60_000, maxBuffer: 512 * 1024 * 1024 };
 const stackListSchema = z.array(z.object({ name: z.string() })).catch([]);
@@ -114,7 +115,10 @@ function runPulumi(args: readonly string[]): Promise<unknown> {
     const key = args.join(" ");
     const output =
         runningCommands.get(key) ??
-        promisify(execFile)("pulumi", [...args, "--non-interactive"], { ...EXEC_LIMITS, env })
+        promisify(execFile)(resolveProgram("pulumi", PATH), [...args, "--non-interactive"], {
+            ...EXEC_LIMITS,
+            env,
+        })
             .then(({ stdout }) => tryParseJson(stdout))
             .finally(() => runningCommands.delete(key));
     runningCommands.set(key, output);

@@ -5,6 +5,7 @@
 import type { WorkerRequest, WorkerMessage } from "./account-process";
 import { runAccount } from "./engine";
 import { loadProgram } from "./project";
+import { findPulumiCommand } from "./pulumi-command";
 
 const interrupt = new AbortController();
 
@@ -14,10 +15,9 @@ async function handleRequest({
     place: settings,
     limit: timeoutMs,
 }: WorkerRequest): Promise<void> {
-    const { PulumiCommand } = await import("@pulumi/pulumi/automation/index.js");
     const { programPath, pulumiRoot: root, ...sharedSettings } = settings;
     const program = await loadProgram(programPath);
-    const pulumi = await PulumiCommand.get(root === undefined ? {} : { root });
+    const pulumi = await findPulumiCommand(root);
     const onProgress = (done: number): void => void process.send?.({ done } satisfies WorkerMessage);
     const options = { limit: timeoutMs, interrupt: interrupt.signal, onProgress };
     const result = await runAccount(operation, account, { ...sharedSettings, program, pulumi }, options);
@@ -33,6 +33,8 @@ process.on("message", (message: WorkerRequest | "interrupt") => {
             process.exit(1);
         });
 });
+// On Windows, Ctrl-C reaches Pulumi too, which needs the program until the changes in progress have finished.
+if (process.platform === "win32") process.on("SIGINT", () => undefined);
 // If the parent process exits, interrupt Pulumi, which then finishes the changes in progress and starts no others.
 process.once("disconnect", () => {
     interrupt.abort();

@@ -4,13 +4,13 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
 import { runAccountInChildProcess } from "./account-process";
 import { runAccount, type AccountResult, type FleetOperation, type RunAccountOptions } from "./engine";
-import { pulumiNotFoundError } from "./stack-config";
 import type { Fleet, RolloutRules } from "./fleet";
 import { openProject } from "./project";
 import type { Halt } from "./rollout";
 import { runRollout, type JobReport } from "./schedule";
 import { selectAccounts } from "./select";
 import { resolveAccounts, type ResolvedAccount } from "./values";
+import { findPulumiCommand } from "./pulumi-command";
 
 /**
  * A progress event; never contains secrets. `tried` is the attempt's number, `done` counts the finished resources, and
@@ -154,7 +154,6 @@ export function resolveRolloutRules(
 /** Checks that the project and the Pulumi CLI exist, and returns the function that runs one attempt for an account. */
 async function createAttemptRunner(fleet: Fleet, options: DriveOptions) {
     const { workDir, name, program, programPath } = await openProject(fleet.source, options.program);
-    const { PulumiCommand } = await import("@pulumi/pulumi/automation/index.js");
     const { pulumiRoot } = options;
     const settings = {
         workDir,
@@ -165,12 +164,7 @@ async function createAttemptRunner(fleet: Fleet, options: DriveOptions) {
             ...options.environment,
         },
     };
-    const cliOptions = pulumiRoot === undefined ? {} : { root: pulumiRoot };
-    const pulumi = await PulumiCommand.get(cliOptions).catch((error: unknown) => {
-        throw error instanceof Error && error.message.includes("ENOENT")
-            ? pulumiNotFoundError("pulumi")
-            : error;
-    });
+    const pulumi = await findPulumiCommand(pulumiRoot);
     return (operation: FleetOperation, account: ResolvedAccount, runOptions: RunAccountOptions) =>
         programPath === undefined
             ? runAccount(operation, account, { ...settings, program, pulumi }, runOptions)

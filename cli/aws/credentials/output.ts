@@ -11,6 +11,12 @@ const RETRY_PAUSE_MS = 5;
 
 /** Writes all of the text to standard output (1) or standard error (2), retrying while the pipe is full. */
 export function printSync(descriptor: 1 | 2, text: string): void {
+    const tty = process.platform === "win32" ? process.getBuiltinModule("node:tty") : undefined;
+    if (tty?.isatty(descriptor) === true) {
+        // A Windows console would read the bytes in its own code page. This stream sends characters, and blocks.
+        new tty.WriteStream(descriptor).write(text);
+        return;
+    }
     let unwritten = Buffer.from(text);
     for (let waitedMs = 0; unwritten.length > 0;) {
         try {

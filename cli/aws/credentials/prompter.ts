@@ -6,6 +6,7 @@ import { sanitizeLine } from "../../../provider/shared/text/one-line";
 import { errorCode } from "../../../provider/shared/error-code";
 import { askOnTerminal, printOnTerminal } from "../../shared/terminal/terminal";
 import { listPromptMethods, type PromptOptions, type PromptMethod } from "./prompt-methods";
+import { resolveProgram } from "../../../provider/shared/files/find-program";
 
 /** How error messages refer to each kind of question. */
 const QUESTION_NAMES: Readonly<Record<Question["kind"], string>> = {
@@ -51,7 +52,7 @@ function showNotice(methods: readonly PromptMethod[], text: string): Promise<str
     const method = methods.find((candidate) => candidate.kind === "program");
     if (method === undefined) throw noTerminalError(`show the ${QUESTION_NAMES.notice}`);
     const env = { ...process.env, SSH_ASKPASS_PROMPT: "none" };
-    const child = spawn(method.path, [text], { stdio: "ignore", env });
+    const child = spawn(resolveProgram(method.path), [text], { stdio: "ignore", env });
     child.unref();
     process.once("exit", () => child.kill());
     return new Promise((resolve, reject) => {
@@ -96,14 +97,19 @@ function requireAnswer(answer: string | undefined, { kind }: Question): string {
 
 function runAskpass(path: string, question: string): Promise<string | undefined> {
     return new Promise((resolve, reject) => {
-        const child = execFile(path, [question], { timeout: ASKPASS_TIMEOUT_MS }, (error, stdout) => {
-            if (error !== null && typeof error.code === "string") {
-                // A string code means that the program could not run. Omit the error: it may hold secret output.
-                reject(cannotRunError(path, error.code));
-                return;
-            }
-            resolve(error === null ? stdout.replace(/\r?\n$/, "") : undefined);
-        });
+        const child = execFile(
+            resolveProgram(path),
+            [question],
+            { timeout: ASKPASS_TIMEOUT_MS },
+            (error, stdout) => {
+                if (error !== null && typeof error.code === "string") {
+                    // A string code means that the program could not run. Omit the error: it may hold secret output.
+                    reject(cannotRunError(path, error.code));
+                    return;
+                }
+                resolve(error === null ? stdout.replace(/\r?\n$/, "") : undefined);
+            },
+        );
         child.stdin?.end();
     });
 }

@@ -13,6 +13,7 @@ import { raceWithAbort } from "../../../provider/shared/abortable";
 import { errorCode } from "../../../provider/shared/error-code";
 import type { ParsedArgs, ParsedRequest } from "./flags";
 import { isTerminal, printSync } from "./output";
+import { isAlive } from "../../../provider/shared/files/lock";
 
 /** How long to wait silently for another process. */
 const WAIT_NOTICE_AFTER_MS = 2_000;
@@ -98,7 +99,8 @@ export function watchCallerExit(): AbortSignal {
     const controller = new AbortController();
     const parentPid = process.ppid;
     setInterval(() => {
-        if (process.ppid === parentPid) return;
+        // On Windows, a process keeps the ID of a parent that has exited.
+        if (process.platform === "win32" ? isAlive(parentPid) : process.ppid === parentPid) return;
         const problem = "The program that requested the credentials has exited.";
         controller.abort(new SignInFailed("busy", problem, "Run it again."));
     }, PARENT_POLL_MS).unref();

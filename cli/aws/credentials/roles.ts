@@ -2,13 +2,18 @@
 import { resolve } from "node:path";
 import { createSessionFolder } from "../session/cache";
 import { SessionStore } from "../session/store";
-import { formatCommandLine, findWordProblem } from "../../../provider/aws/profile/command-line";
-import { findCliCommand } from "../../../provider/aws/profile/command-path";
+import {
+    formatCommandLine,
+    findQuotingProblem,
+    findWordProblem,
+} from "../../../provider/aws/profile/command-line";
+import { findCliCommand, shortenPath } from "../../../provider/aws/profile/command-path";
 import { SignInFailed } from "../sign-in/failure";
 import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/arn";
 import { parseChoice, usageError, buildRequest, type ParsedArgs } from "./flags";
 import { signInForRoles } from "./sign-in";
 import { watchCallerExit, withSignInTimeout } from "./renew-session";
+import { printSync } from "./output";
 
 /** The ARNs of a role and, with SAML, of the IAM identity provider (`idp`) that the role trusts. */
 interface Role {
@@ -57,7 +62,10 @@ async function buildProfileCommand({ flags, switches }: ParsedArgs): Promise<rea
         .flatMap(([name, value]) => {
             // An `--askpass` program without a slash is looked up in PATH, so it is not a relative path.
             const isBareCommand = name === "askpass" && !/[/\\]/.test(value);
-            return [`--${name}`, PATH_FLAGS.has(name) && !isBareCommand ? resolve(value) : value];
+            return [
+                `--${name}`,
+                PATH_FLAGS.has(name) && !isBareCommand ? shortenPath(resolve(value)) : value,
+            ];
         });
     const storePassword = switches.has("store-password") ? ["--store-password"] : [];
     const words = [...(await findCliCommand(process.cwd())), "credentials", ...options, ...storePassword];
@@ -66,6 +74,8 @@ async function buildProfileCommand({ flags, switches }: ParsedArgs): Promise<rea
         if (problem === undefined) continue;
         throw new SignInFailed("settings", `${JSON.stringify(word)} cannot be used in a profile.`, problem);
     }
+    const problem = findQuotingProblem(formatCommandLine(words));
+    if (problem !== undefined) printSync(2, `portcullis: Each profile ${problem}\n`);
     return words;
 }
 

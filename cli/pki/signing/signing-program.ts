@@ -4,6 +4,7 @@ import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import { toShortLine } from "../../../provider/shared/text/one-line";
 import { withTerminalLock } from "../../shared/terminal/terminal";
+import { resolveProgram } from "../../../provider/shared/files/find-program";
 
 export interface ProgramOptions {
     /** The program's stdin. Default: this process's terminal, if it has one. */
@@ -34,8 +35,8 @@ export function runSigningProgram(
         const defaultStdin = process.stdin.isTTY ? "inherit" : "ignore";
         const child =
             input === undefined
-                ? spawn(program, args, { env, stdio: [defaultStdin, "pipe", "pipe"] })
-                : spawn(program, args, { env });
+                ? spawn(resolveProgram(program), args, { env, stdio: [defaultStdin, "pipe", "pipe"] })
+                : spawn(resolveProgram(program), args, { env });
         // A program that fails early closes its stdin unread. Ignore that error: its stderr gives the reason.
         child.stdin?.on("error", () => undefined).end(input);
         const messages: string[] = [];

@@ -1,6 +1,7 @@
 /** Finds this process's group, and the foreground process group of its terminal. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { resolveProgram } from "../../../provider/shared/files/find-program";
 
 /** Returns both process group IDs. On Windows, which has no process groups, both are 0. */
 export function readProcessGroups(platform = process.platform): { own: number; foreground: number } {
@@ -12,7 +13,9 @@ export function readProcessGroups(platform = process.platform): { own: number; f
         return { own: Number(fields[2]), foreground: Number(fields[5]) };
     }
     const psArgs = ["-o", "pgid=", "-o", "tpgid=", "-p", process.pid.toString()];
-    const [own, foreground] = execFileSync("ps", psArgs, { encoding: "utf8" }).trim().split(/\s+/);
+    const [own, foreground] = execFileSync(resolveProgram("ps"), psArgs, { encoding: "utf8" })
+        .trim()
+        .split(/\s+/);
     return { own: Number(own), foreground: Number(foreground) };
 }
 

@@ -5,14 +5,14 @@ import { askOnTerminal } from "./terminal";
 
 /**
  * Asks a question on the terminal. A hidden answer is not echoed.
- * @param remedy a sentence that tells the user what to do if no answer can be read
+ * @param remedy a sentence that tells the user what to do without a terminal
  * @throws PortcullisError `InvalidConfiguration` if there is no terminal, or the question is not answered
  */
 export async function ask(question: string, isHidden: boolean, remedy: string): Promise<string> {
     const answer = await askOnTerminal(question, isHidden).catch((error: unknown) => {
         throw promptError("There is no terminal to ask in.", remedy, error);
     });
-    if (answer === undefined) throw promptError("The question was not answered.", remedy);
+    if (answer === undefined) throw promptError("The question was not answered.", "Run the command again.");
     return answer;
 }
 

@@ -1,6 +1,6 @@
 /** Prompts and prints on the user's terminal. Opens it directly, so that redirections have no effect. */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { closeSync, constants, openSync, readSync, writeSync } from "node:fs";
+import { closeSync, constants, openSync, readSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { ReadStream, WriteStream } from "node:tty";
@@ -41,7 +41,10 @@ export function withTerminalLock<T>(action: () => Promise<T>): Promise<T> {
     });
 }
 
-/** Returns the answer, or undefined if interrupted. Throws in the background or if there is no terminal. */
+/**
+ * Returns the answer, or undefined at the end of input. Ctrl-C ends the process. Throws in the background or if there
+ * is no terminal.
+ */
 export async function askOnTerminal(question: string, isHidden: boolean): Promise<string | undefined> {
     if (!isInForeground()) throw new Error("This process is in the background.");
     return withTerminalLock(() => readAnswer(question, isHidden));
@@ -50,7 +53,7 @@ export async function askOnTerminal(question: string, isHidden: boolean): Promis
 async function readAnswer(question: string, isHidden: boolean): Promise<string | undefined> {
     // Windows needs read and write access to change a console's mode.
     const input = new ReadStream(openSync(INPUT_DEVICE, IS_WINDOWS ? "r+" : "r"));
-    const output = new WriteStream(openSync(OUTPUT_DEVICE, IS_WINDOWS ? "r+" : "w"));
+    const output = openOutput();
     discardPendingInput(input);
     output.write(question);
     const nullOutput = new Writable({
@@ -61,20 +64,33 @@ async function readAnswer(question: string, isHidden: boolean): Promise<string |
     // In raw mode readline does the echoing, so discarding its output hides the answer.
     const readline = createInterface({ input, output: isHidden ? nullOutput : output, terminal: true });
     const releaseRawMode = holdRawMode();
-    try {
-        return await new Promise((resolve) => {
-            const onInterrupt = (): void => {
-                resolve(undefined);
-            };
-            readline.once("SIGINT", onInterrupt).once("close", onInterrupt).once("line", resolve);
-        });
-    } finally {
-        releaseRawMode();
-        readline.close();
-        output.write(isHidden ? "\n" : "");
-        input.destroy();
-        output.destroy();
-    }
+    const { answer, isInterrupted } = await new Promise<{ answer?: string; isInterrupted?: true }>(
+        (resolve) => {
+            readline
+                .once("line", (line) => {
+                    resolve({ answer: line });
+                })
+                .once("close", () => {
+                    resolve({});
+                })
+                .once("SIGINT", () => {
+                    resolve({ isInterrupted: true });
+                });
+        },
+    );
+    releaseRawMode();
+    readline.close();
+    output.write(isHidden || answer === undefined ? "\n" : "");
+    input.destroy();
+    output.destroy();
+    return isInterrupted ? exitAsInterrupted() : answer;
+}
+
+/** Signals the whole process group, as the terminal does outside raw mode, so that a calling script stops too. */
+function exitAsInterrupted(): never {
+    process.removeAllListeners("SIGINT");
+    if (!IS_WINDOWS) process.kill(0, "SIGINT");
+    process.exit(130);
 }
 
 /**
@@ -110,12 +126,17 @@ function discardPendingInput(input: ReadStream): void {
     }
 }
 
+function openOutput(): WriteStream {
+    return new WriteStream(openSync(OUTPUT_DEVICE, IS_WINDOWS ? "r+" : "w")).on("error", () => undefined);
+}
+
 /** Prints a line on the terminal. Returns false if there is no terminal. */
 export function printOnTerminal(line: string): boolean {
     try {
-        const output = openSync(OUTPUT_DEVICE, IS_WINDOWS ? "r+" : "w");
-        writeSync(output, `${line}\n`);
-        closeSync(output);
+        // Unlike `writeSync`, the stream sends characters to a Windows console, and not UTF-8 bytes.
+        const output = openOutput();
+        output.write(`${line}\n`);
+        output.destroy();
         return true;
     } catch {
         return false;

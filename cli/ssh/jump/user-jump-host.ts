@@ -10,6 +10,7 @@ import type { Tunnel } from "../../../workloads/ssh/login/login";
 import { createPrivateFolder } from "../private-folder";
 import { buildHopArguments } from "./route";
 import { connectThrough, spawnIgnoringInterrupts } from "./streams";
+import { resolveProgram } from "../../../provider/shared/files/find-program";
 
 export interface ConnectOptions {
     readonly connectMs: number;
@@ -36,13 +37,17 @@ export async function openUserJumpHost(
             const destination = `${isIPv6(address) ? `[${address}]` : address}:${port}`;
             // Detach ssh so that Ctrl-C does not kill it. It needs no terminal: the shared connection is logged in.
             const detached = process.platform !== "win32";
-            const child = spawn("ssh", [...args, "-W", destination, ...targetArgs], { detached });
+            const child = spawn(resolveProgram("ssh"), [...args, "-W", destination, ...targetArgs], {
+                detached,
+            });
             return Promise.resolve(connectThrough(child, `The connection through ${jumpHost}`, sessionEnded));
         };
     };
     const runControlCommand = (...args: readonly string[]): boolean =>
-        spawnSync("ssh", [...args, ...targetArgs], { stdio: "ignore", timeout: CONTROL_TIMEOUT_MS })
-            .status === 0;
+        spawnSync(resolveProgram("ssh"), [...args, ...targetArgs], {
+            stdio: "ignore",
+            timeout: CONTROL_TIMEOUT_MS,
+        }).status === 0;
     // On Windows, ssh cannot share a connection. Elsewhere, reuse the user's shared connection if one exists.
     if (process.platform === "win32" || runControlCommand("-O", "check"))
         return { tunnel: createTunnel([]), close: () => undefined };
@@ -72,7 +77,7 @@ async function startMaster(args: readonly string[], host: string, options: Conne
         `ConnectTimeout=${Math.ceil(options.connectMs / 1_000)}`,
     ].flatMap((setting) => ["-o", setting]);
     // ssh prompts on the terminal. Standard input is reserved for the remote commands.
-    const command = ["ssh", "-f", "-N", ...settings, ...args];
+    const command = [resolveProgram("ssh"), "-f", "-N", ...settings, ...args];
     const child = spawnIgnoringInterrupts(command, ["ignore", "ignore", "inherit"]);
     await raceWithAbort(options.signal, once(child, "exit")).catch(() => child.kill());
     if (child.exitCode === 0) return;

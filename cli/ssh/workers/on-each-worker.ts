@@ -126,6 +126,11 @@ export async function runOnWorkers(
                 );
         }
         await Promise.all(Array.from({ length: flags.jobs }, () => processQueue(connectedRoute)));
+    } catch (error) {
+        if (route !== undefined || !signal.aborted) throw error;
+        // The login to a jump host was interrupted, perhaps at its prompt.
+        process.exitCode = 130;
+        return;
     } finally {
         route?.close();
         release();

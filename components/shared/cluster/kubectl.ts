@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { getSystemCode } from "../../../provider/shared/error-code";
 import { isObject } from "../arguments/type-guards";
 import { BUNDLE_LABEL, CERTIFICATE_ANNOTATION, type LiveObject } from "./conflicts";
+import { resolveProgram } from "../../../provider/shared/files/find-program";
 
 export interface Connection {
     /** A kubeconfig's text, or its paths. If it is empty, kubectl finds one as the provider does. */
@@ -47,7 +48,7 @@ export async function listObjects(
         if (isText) await writeFile(env.KUBECONFIG, kubeconfig, { mode: 0o600 });
         const flags = [`--context=${context}`, `--cluster=${cluster}`, `--cache-dir=${folder}`];
         const args = ["get", ...query, ...flags, `--output=jsonpath=${TEMPLATE}`];
-        const running = promisify(execFile)("kubectl", args, { ...EXEC_LIMITS, env });
+        const running = promisify(execFile)(resolveProgram("kubectl"), args, { ...EXEC_LIMITS, env });
         running.child.stdin?.end();
         return { objects: (await running).stdout.split("\n").filter(Boolean).map(parseLine) };
     } catch (error) {

@@ -15,14 +15,15 @@ import {
 import { findWriteProblem } from "../../shared/files/writable";
 import { isKnown } from "../../engine/inputs";
 import type { CheckFailure, Context, PlannedInputs, ResourceType } from "../../engine/resource";
-import { formatCommandLine } from "./command-line";
+import { findQuotingProblem, formatCommandLine } from "./command-line";
 import { checkProfile, profileSchema, type CliProfileInputs } from "./inputs";
-import { checkCommandOnMachine, currentMachine } from "./machine";
+import { checkCommandOnMachine } from "./machine";
 import { findConfigFile, listOverridingKeys, refuseIfOverridden } from "./config-file";
-import { findCliCommand } from "./command-path";
+import { findCliCommand, shortenPath } from "./command-path";
 import { hashSettings, listCredentialKeys, openSection, pickOwned } from "./editor";
 import { EMPTY_CONFIG, findSection, type LocatedSection } from "./section";
 import { buildCredentialsFlags } from "./sign-in";
+import { currentMachine } from "../../shared/files/find-program";
 
 export interface CliProfileState extends CliProfileInputs {
     /** The file that contains the profile: `path`, or the default file at the time of creation. */
@@ -132,7 +133,7 @@ async function checkCommand(inputs: PlannedInputs<CliProfileInputs>): Promise<re
         ? signIn.oidc?.clientSecretFile
         : undefined;
     const expand = (path: unknown) =>
-        typeof path === "string" && isKnown<string>(path) ? expandHome(path) : undefined;
+        typeof path === "string" && isKnown<string>(path) ? shortenPath(expandHome(path)) : undefined;
     const files = {
         askpass: expand(askpass),
         caFile: expand(caFile),
@@ -154,11 +155,8 @@ async function checkAndBuildSettings(
         throw new PortcullisError({ code: "InvalidInput", property, problem, remedy });
     }
     const settings = await buildSettings(inputs);
-    if (process.platform === "win32" && settings.credential_process.includes('"')) {
-        log?.(
-            `The profile ${inputs.profile} needs quotes, which Pulumi and Terraform misread on Windows. If you use those tools, choose paths and values without spaces or &.`,
-        );
-    }
+    const problem = findQuotingProblem(settings.credential_process);
+    if (problem !== undefined) log?.(`The profile ${inputs.profile} ${problem}`);
     return settings;
 }
 

@@ -16,7 +16,7 @@ const SAFE_QUOTED = /^[\p{L}\p{M}\p{N} _@%+=:,./~&?*()'-]+$/u;
  */
 const ESCAPING_BACKSLASH = { posix: /\\(?:\\|$)/, windows: /\\$/ };
 /** Windows paths and `DOMAIN\user` names that need no quotes. The Go SDK garbles quotes on Windows. */
-const SAFE_UNQUOTED_ON_WINDOWS = /^[\w@+:./~\\-]+$/;
+export const SAFE_UNQUOTED_ON_WINDOWS = /^[\w@+:./~\\-]+$/;
 /** A percent sign that is not part of a URL escape. The Windows shell could read it as a `%VARIABLE%`. */
 const BARE_PERCENT = /%(?![0-9A-Fa-f]{2})/;
 
@@ -39,6 +39,12 @@ export function findWordProblem(word: string, platform = process.platform): stri
  */
 export function formatCommandLine(words: readonly string[], platform = process.platform): string {
     return words.map((word, index) => (isSafeUnquoted(word, index, platform) ? word : `"${word}"`)).join(" ");
+}
+
+/** Returns a warning if some tools will misread the command line. It continues a sentence about the profile. */
+export function findQuotingProblem(line: string, platform = process.platform): string | undefined {
+    if (platform !== "win32" || !line.includes('"')) return undefined;
+    return "needs quotes, which Pulumi and Terraform misread on Windows. If you use those tools, choose paths and values without spaces or &.";
 }
 
 /** Checks whether a word needs no quotes. A shell would read an unquoted first word with `=` as an assignment. */

@@ -1,8 +1,10 @@
 /** Finds paths to Node.js and the `portcullis` command that stay valid when either is upgraded. */
+import { spawnSync } from "node:child_process";
 import { realpath } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
-import { chooseNodeCommand, currentMachine } from "./machine";
+import { dirname, join, win32 } from "node:path";
+import { currentMachine, findProgram, resolveProgram, type Machine } from "../../shared/files/find-program";
+import { SAFE_UNQUOTED_ON_WINDOWS } from "./command-line";
 
 /** Common symlinks to Node.js. They survive an upgrade, unlike the real path, which contains the version. */
 const NODE_LINKS = [
@@ -13,17 +15,69 @@ const NODE_LINKS = [
 ];
 const PACKAGE = "pulumi-portcullis";
 
-/** Returns the paths of Node.js and of the `portcullis` script, for the Pulumi program in `programFolder`. */
-export async function findCliCommand(programFolder: string): Promise<readonly [node: string, file: string]> {
+/** Returns the words that start `portcullis`, for the Pulumi program in `programFolder`. */
+export async function findCliCommand(programFolder: string): Promise<readonly string[]> {
     const packageFolder = dirname(createRequire(__filename).resolve(`${PACKAGE}/package.json`));
     // Under pnpm, the second link exists if only a library depends on the package.
     const packageLinks = ["node_modules", "node_modules/.pnpm/node_modules"].flatMap((modules) =>
         listAncestors(programFolder).map((ancestor) => join(ancestor, modules, PACKAGE)),
     );
-    return [
-        chooseNodeCommand(await findStablePath(process.execPath, NODE_LINKS), currentMachine()),
-        join(await findStablePath(packageFolder, packageLinks), "dist", "sdk", "cli", "main.js"),
-    ];
+    const node = await findStablePath(process.execPath, NODE_LINKS);
+    const script = join(await findStablePath(packageFolder, packageLinks), "dist", "sdk", "cli", "main.js");
+    return process.platform === "win32"
+        ? chooseWindowsCommand(node, script, currentMachine())
+        : [node, script];
+}
+
+/**
+ * Avoids quotes, which the Go SDK garbles, and accents, which the AWS CLI does. A name on PATH is the last resort, for
+ * drives without short names: those tools look for it in the current folder first.
+ */
+export function chooseWindowsCommand(
+    node: string,
+    script: string,
+    machine: Machine,
+    shorten = shortenPath,
+): readonly string[] {
+    const [shortNode, shortScript] = [shorten(node), shorten(script)];
+    const isSame = (a: string, b = ""): boolean => a.toLowerCase() === b.toLowerCase();
+    const usesName =
+        !SAFE_UNQUOTED_ON_WINDOWS.test(shortNode) && isSame(node, findProgram("node.exe", machine));
+    const words = [usesName ? "node.exe" : shortNode, shortScript];
+    if (words.every((word) => SAFE_UNQUOTED_ON_WINDOWS.test(word))) return words;
+    const shim = findProgram("portcullis.cmd", machine);
+    return shim !== undefined && isSame(script, locateGlobalScript(shim)) ? ["portcullis.cmd"] : words;
+}
+
+/** Returns the script that the `portcullis.cmd` of a global installation starts. */
+export function locateGlobalScript(shim: string): string {
+    return win32.join(shim, `../node_modules/${PACKAGE}/dist/sdk/cli/main.js`);
+}
+
+/** On Windows, replaces each part of an absolute path that would need quotes with its short name, such as PROGRA~1. */
+export function shortenPath(path: string, platform = process.platform, readShort = readShortPath): string {
+    if (platform !== "win32" || !/^[a-z]:[\\/]/i.test(path) || SAFE_UNQUOTED_ON_WINDOWS.test(path))
+        return path;
+    const parts = win32.normalize(path).split("\\");
+    const shortParts = readShort(parts.join("\\")).split("\\");
+    if (shortParts.length !== parts.length) return path;
+    // Other parts keep their names, because a short name can change when npm replaces a folder.
+    return parts
+        .map((part, index) => (SAFE_UNQUOTED_ON_WINDOWS.test(part) ? part : shortParts[index]))
+        .join("\\");
+}
+
+function readShortPath(path: string): string {
+    // Without /u, cmd.exe prints a similar letter in place of one that its code page lacks.
+    const args = ["/d", "/u", "/c", 'for %I in ("%LONG_NAME%") do @echo %~sI'];
+    const options = {
+        cwd: dirname(path),
+        env: { ...process.env, LONG_NAME: win32.basename(path) },
+        windowsVerbatimArguments: true,
+        windowsHide: true,
+    };
+    const { status, stdout } = spawnSync(resolveProgram("cmd"), args, options);
+    return status === 0 ? stdout.toString("utf16le").trim() : path;
 }
 
 /** Returns the first link that resolves to the same file as `path`, or else `path` itself. */

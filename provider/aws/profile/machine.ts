@@ -1,36 +1,14 @@
 /** Checks during preview that an AWS profile's `credential_process` command can run on the deploying machine. */
-import { existsSync } from "node:fs";
-import { win32 } from "node:path";
 import type { CheckFailure } from "../../engine/resource";
 import { findWordProblem } from "./command-line";
-
-export interface Machine {
-    readonly platform: NodeJS.Platform;
-    /** The value of PATH. */
-    readonly path: string;
-    readonly exists: (file: string) => boolean;
-}
+import { findProgram, type Machine } from "../../shared/files/find-program";
+import { locateGlobalScript } from "./command-path";
 
 export interface ProfileCommand {
     /** The program and its first arguments. */
     readonly program: readonly string[];
     /** The file paths in the command, by input name, with `~` expanded. */
     readonly files: Readonly<Record<string, string | undefined>>;
-}
-
-export function currentMachine(): Machine {
-    return { platform: process.platform, path: process.env.PATH ?? "", exists: existsSync };
-}
-
-/**
- * Returns the command for the Node.js at `nodePath`. On Windows, the Go and .NET SDKs cannot start a quoted path, such
- * as one in `C:\Program Files`, so this returns `node.exe` if PATH resolves that name to the same file.
- */
-export function chooseNodeCommand(nodePath: string, machine: Machine): string {
-    if (machine.platform !== "win32" || !nodePath.includes(" ")) return nodePath;
-    return findOnWindowsPath("node.exe", machine)?.toLowerCase() === nodePath.toLowerCase()
-        ? "node.exe"
-        : nodePath;
 }
 
 export function checkCommandOnMachine(
@@ -51,10 +29,10 @@ export function checkCommandOnMachine(
 
 /** Refuses a command that npm installed as `<name>.cmd`. The AWS CLI uses no shell, so it finds only `<name>.exe`. */
 function checkWindowsShim([name = ""]: readonly string[], machine: Machine): readonly CheckFailure[] {
-    if (/[\\/.]/.test(name) || findOnWindowsPath(`${name}.exe`, machine) !== undefined) return [];
-    const shim = findOnWindowsPath(`${name}.cmd`, machine);
+    if (/[\\/.]/.test(name) || findProgram(`${name}.exe`, machine) !== undefined) return [];
+    const shim = findProgram(`${name}.cmd`, machine);
     if (shim === undefined) return [];
-    const cliScript = win32.join(shim, "../node_modules/pulumi-portcullis/dist/sdk/cli/main.js");
+    const cliScript = locateGlobalScript(shim);
     const hint = machine.exists(cliScript) ? `, or set it to ${JSON.stringify(["node.exe", cliScript])}` : "";
     const reason = `On Windows, ${name} is the script ${shim}, which the AWS CLI does not find. Remove \`command\`${hint}.`;
     return [{ property: "command", reason }];
@@ -64,12 +42,4 @@ function checkWindowsAskpass(askpass: string | undefined): readonly CheckFailure
     if (askpass === undefined || !/\.(?:bat|cmd|js|ps1|py|sh)$/i.test(askpass)) return [];
     const reason = "On Windows, a script cannot be the askpass program. Use an .exe file.";
     return [{ property: "askpass", reason }];
-}
-
-function findOnWindowsPath(name: string, { path, exists }: Machine): string | undefined {
-    return path
-        .split(";")
-        .filter((folder) => folder !== "")
-        .map((folder) => win32.join(folder.replaceAll('"', ""), name))
-        .find((file) => exists(file));
 }

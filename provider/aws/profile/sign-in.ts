@@ -4,6 +4,7 @@ import { expandHome } from "../../shared/files/location";
 import { filePathSchema } from "../../shared/files/path";
 import { findWordProblem } from "./command-line";
 import { OKTA_FACTORS } from "./okta-factors";
+import { shortenPath } from "./command-path";
 
 /** A string that is safe to use in a `credential_process` command line. */
 export const commandWordSchema = z.string().superRefine((text, context) => {
@@ -105,7 +106,7 @@ export function buildCredentialsFlags(request: CredentialsRequest): readonly str
         "relying-party": adfs?.relyingParty,
         factor: okta?.factor,
         "client-id": oidc?.clientId,
-        "client-secret-file": oidc?.clientSecretFile && expandHome(oidc.clientSecretFile),
+        "client-secret-file": oidc?.clientSecretFile && shortenPath(expandHome(oidc.clientSecretFile)),
         "client-secret-env": oidc?.clientSecretEnv,
         flow: oidc?.flow,
         port: oidc?.port?.toString(),
@@ -114,8 +115,8 @@ export function buildCredentialsFlags(request: CredentialsRequest): readonly str
         duration: request.duration,
         region: request.region,
         // AWS tools do not expand `~` in the command line.
-        askpass: request.askpass && expandHome(request.askpass),
-        ca: request.caFile && expandHome(request.caFile),
+        askpass: request.askpass && shortenPath(expandHome(request.askpass)),
+        ca: request.caFile && shortenPath(expandHome(request.caFile)),
         cache: request.cache,
         idp: request.providerArn,
         role: request.roleArn,

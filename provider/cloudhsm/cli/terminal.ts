@@ -10,6 +10,7 @@ import {
     cliNotFoundError,
     scriptNotFoundError,
 } from "./errors";
+import { resolveProgram } from "../../shared/files/find-program";
 
 export interface Terminal {
     /** Types a line, and returns the plain-text output once it matches `until`. Throws on an exit or a timeout. */
@@ -40,9 +41,10 @@ export function openTerminal(
 ): Terminal {
     // Only Linux works: the CLI supports just Linux and Windows, and util-linux's `script` does not exist on Windows.
     if (process.platform !== "linux") throw scriptNotFoundError();
+    const words = command.map((word, index) => shellQuote(index === 0 ? resolveProgram(word) : word));
     const child = spawn(
-        "script",
-        ["-q", "-e", "-f", "-c", `exec ${command.map(shellQuote).join(" ")}`, "/dev/null"],
+        resolveProgram("script"),
+        ["-q", "-e", "-f", "-c", `exec ${words.join(" ")}`, "/dev/null"],
         {
             // TERM=dumb keeps the CLI's line editor from redrawing the line.
             env: { ...getInheritedEnvironment(), SHELL: "/bin/sh", TERM: "dumb" },

@@ -126,7 +126,7 @@ function getPidNamespace(): string | undefined {
     }
 }
 
-function isAlive(pid: number): boolean {
+export function isAlive(pid: number): boolean {
     try {
         process.kill(pid, 0);
         return true;

@@ -8,7 +8,7 @@ import { PlainAgent, SecureAgent } from "./agent";
 import { createProcessCredentials, type CredentialSource } from "./aws-credential-process";
 import { explainFailure, type Explanation } from "./explain";
 import { classifyErrorCode, TransportFailure } from "./failure";
-import { readCaBundle, describeSkippedBundles, type CaBundle } from "./trust";
+import { readCaBundle, SYSTEM_STORE_HINT, describeSkippedBundles, type CaBundle } from "./trust";
 import { USER_AGENT } from "./user-agent";
 
 /** Timeouts in milliseconds, named as in the SDK. */
@@ -89,7 +89,7 @@ export function explainAwsFailure(error: unknown): Explanation | undefined {
     const bundleNote = isUnusable ? ` The file in ca_bundle (${path ?? ""}) ${bundle.fault}.` : "";
     return {
         why: `the server's TLS certificate could not be verified (${code})`,
-        remedy: `If a private authority or a proxy signed it, set AWS_CA_BUNDLE to the file with that authority.${describeSkippedBundles()}${bundleNote}`,
+        remedy: `If a private authority or a proxy signed it, set AWS_CA_BUNDLE to the file with that authority.${SYSTEM_STORE_HINT}${describeSkippedBundles()}${bundleNote}`,
     };
 }
 

@@ -1,7 +1,7 @@
 /** Explains the request failures that all HTTP clients share: proxy errors, CA bundles and oversized responses. */
 import { classifyErrorCode, type TransportFailure } from "./failure";
 import { noProxyVariable, type ProxyName } from "./proxy";
-import { describeSkippedBundles } from "./trust";
+import { SYSTEM_STORE_HINT, describeSkippedBundles } from "./trust";
 
 export interface Explanation {
     /** What happened, as a clause that completes a sentence. */
@@ -35,7 +35,7 @@ export function explainFailure(
         return proxy === undefined ? explainForClient("other") : explainProxy(proxy, systemCode, host);
     const { why, remedy, isPinned = false } = explainForClient(reason);
     const isUntrusted = reason === "untrustedServer";
-    const bundleNotes = isUntrusted && !isPinned ? describeSkippedBundles() : "";
+    const bundleNotes = isUntrusted && !isPinned ? SYSTEM_STORE_HINT + describeSkippedBundles() : "";
     if (proxy === undefined) return { why, remedy: remedy + bundleNotes };
     if (reason === "clientCertificateRefused")
         return { why: `${why}, through the proxy ${proxy.origin}`, remedy };
@@ -73,7 +73,7 @@ function explainProxy({ origin, variable }: ProxyName, code: string, host: strin
     if (classifyErrorCode(code) === "untrustedServer") {
         return {
             why: `the TLS certificate of the proxy ${origin} could not be verified (${code})`,
-            remedy: `Set NODE_EXTRA_CA_CERTS to the file with the proxy's CA certificate.${describeSkippedBundles()}`,
+            remedy: `Set NODE_EXTRA_CA_CERTS to the file with the proxy's CA certificate.${SYSTEM_STORE_HINT}${describeSkippedBundles()}`,
         };
     }
     const schemeHint = origin.startsWith("https:") ? ": most proxies use http://" : "";

@@ -2,7 +2,7 @@
 import { describe, expect, jest, test } from "@jest/globals";
 import { FLAGS, SWITCHES, parseFlags, buildRequest } from "../../../cli/aws/credentials/flags";
 import { formatCredentialsHelp } from "../../../cli/aws/credentials/help";
-import { createProgram } from "../../../cli/commands";
+import { createProgram, runProgram } from "../../../cli/commands";
 import {
     flattenCommands,
     renderHelp,
@@ -150,4 +150,12 @@ test("`help` finds commands at any depth", async () => {
     } finally {
         exit.mockRestore();
     }
+});
+
+test("`login` points to `credentials`", async () => {
+    const { argv } = process;
+    process.argv = ["node", "portcullis", "login"];
+    const running = runProgram();
+    process.argv = argv;
+    await expect(running).rejects.toThrow("`portcullis credentials` signs in");
 });

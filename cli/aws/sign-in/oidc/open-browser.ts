@@ -1,5 +1,6 @@
 /** Opens a URL in the user's browser, with the commands in `BROWSER` or else the platform's default opener. */
 import { spawn } from "node:child_process";
+import { resolveProgram } from "../../../../provider/shared/files/find-program";
 
 type Command = readonly string[];
 
@@ -64,7 +65,11 @@ function listPlatformOpeners(platform: NodeJS.Platform, environment: NodeJS.Proc
 function startCommand([program = "", ...args]: Command, env: NodeJS.ProcessEnv): Promise<boolean> {
     return new Promise<boolean>((resolve) => {
         // The child inherits no streams, because this CLI prints AWS credentials on its standard output.
-        const child = spawn(program, args, { stdio: "ignore", detached: true, env });
+        const child = spawn(resolveProgram(program, env.PATH), args, {
+            stdio: "ignore",
+            detached: true,
+            env,
+        });
         const timer = setTimeout(resolve, STARTUP_WAIT_MS, true);
         const finish = (exitCodeOrError: unknown): void => {
             clearTimeout(timer);

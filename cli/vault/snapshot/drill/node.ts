@@ -1,11 +1,10 @@
 /** Runs the temporary Vault server of a drill (a test restore) on loopback, and always removes it and its data. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, statSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { basename, delimiter, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorCode } from "../../../../provider/shared/error-code";
 import { createVaultClient, type VaultTarget } from "../../../../provider/vault/client/client";
@@ -18,6 +17,7 @@ import { buildNodeEnvironment, buildProxyEnvironment, readTrustedCas } from "./n
 import { createNodeLog, type NodeLog } from "./node-log";
 import { listSealSecrets, type SealBlock } from "./seal-block";
 import { preparePlugin, type PluginFile, type SealPlugin } from "./seal-plugin";
+import { resolveProgram } from "../../../../provider/shared/files/find-program";
 
 export interface NodeOptions {
     /** The Vault or OpenBao executable: a path, or a name on PATH. */
@@ -112,7 +112,7 @@ async function launchServer(
     await writeFile(paths.privateKey, privateKeyPem, ownerOnly);
     await writeFile(paths.authorities, readTrustedCas(environment), ownerOnly);
     await writeFile(paths.config, formatNodeConfig({ folder, seal, plugin, ports }), ownerOnly);
-    const executable = locateProgram(program, environment.PATH ?? "");
+    const executable = resolve(resolveProgram(program, environment.PATH));
     const proxyVariables = options.usesProxy === true ? buildProxyEnvironment(environment) : {};
     const child = spawn(executable, ["server", `-config=${paths.config}`], {
         cwd: folder,
@@ -158,13 +158,6 @@ async function launchServer(
             clearTimeout(killTimer);
         },
     };
-}
-
-/** Returns a program's absolute path. A bare name is looked up in the current folder, and then on PATH. */
-function locateProgram(program: string, searchPath: string): string {
-    if (basename(program) !== program) return resolve(program);
-    const candidates = [".", ...searchPath.split(delimiter)].map((folder) => resolve(folder, program));
-    return candidates.find((file) => existsSync(file) && statSync(file).isFile()) ?? resolve(program);
 }
 
 const POLL_INTERVAL_MS = 200;

@@ -209,3 +209,18 @@ test("passes the first Ctrl-C to its worker as a stop, and only the second as an
     // Otherwise the terminal would signal Pulumi itself.
     expect(fork.mock.calls[0]?.[2]).toMatchObject({ detached: true });
 });
+
+test("on Windows, starts no worker, which would have no console, and no Pulumi that is not on PATH", async () => {
+    const fork = jest.spyOn(childProcess, "fork").mockImplementation(() => {
+        throw new Error("forked");
+    });
+    jest.spyOn(process, "on").mockReturnValue(process);
+    setVariable("PATH", ".");
+    const { platform } = process;
+    Object.defineProperty(process, "platform", { value: "win32" });
+    const result = captureCommand(() => runFleetInWorker("up", file, { json: true })).finally(() => {
+        Object.defineProperty(process, "platform", { value: platform });
+    });
+    await expect(result).rejects.toThrow("`pulumi` was not found");
+    expect(fork).not.toHaveBeenCalled();
+});

@@ -255,7 +255,7 @@ describe("the command", () => {
             resolve(__dirname, "../../../../.."),
             join(home, "project/node_modules/pulumi-portcullis"),
         );
-        const [node, file] = await findCliCommand(folder);
+        const [node = "", file] = await findCliCommand(folder);
         expect(realpathSync(node)).toBe(realpathSync(process.execPath));
         expect(file).toBe(join(home, "project/node_modules/pulumi-portcullis/dist/sdk/cli/main.js"));
         const state = await create({ command: undefined });
