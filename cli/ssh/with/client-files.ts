@@ -10,8 +10,6 @@ export interface ClientPaths {
     /** The socket of the SSH agent that holds the workers' key. */
     readonly agent: string;
     readonly knownHosts: string;
-    /** The socket of the user's SSH agent, which is used for all other hosts. */
-    readonly userAgent: string | undefined;
 }
 
 type ReachableWorker = Pick<WorkerRecord, "id"> & { readonly login: WorkerLogin };
@@ -67,8 +65,6 @@ export function buildSshConfig(
         `Host ${["*", ...entries.flatMap(({ names }) => names.map((name) => `!${name}`))].join(" ")}`,
         "Include ~/.ssh/config",
         "Include /etc/ssh/ssh_config",
-        // The workers' key is not offered to other hosts.
-        `IdentityAgent ${paths.userAgent === undefined ? "none" : quotePath(paths.userAgent)}`,
     ].join("\n    ");
     return `${[...workerBlocks, otherHostsBlock].join("\n\n")}\n`;
 }
@@ -96,11 +92,20 @@ export function buildAnsibleInventory(workers: readonly ReachableWorker[]): stri
     return `[workers]\n${workers.map(({ id }) => `${id}\n`).join("")}`;
 }
 
-/** Builds a script that runs `program` with `config`. It restores SSH_AUTH_SOCK, which user settings may need. */
-export function buildWrapperScript(program: string, config: string, userAgent: string | undefined): string {
+/**
+ * Builds a script that runs `program` with `config`. It replaces `commandAgent` with the user's own agent, so that no
+ * other host is offered the workers' key. An agent that the command has started stays.
+ */
+export function buildWrapperScript(
+    program: string,
+    config: string,
+    commandAgent: string,
+    userAgent: string | undefined,
+): string {
     const restoreAgent =
-        userAgent === undefined ? "unset SSH_AUTH_SOCK" : `export SSH_AUTH_SOCK=${shellQuote(userAgent)}`;
-    return `#!/bin/sh\n${restoreAgent}\nexec ${shellQuote(program)} -F ${shellQuote(config)} "$@"\n`;
+        userAgent === undefined ? "unset SSH_AUTH_SOCK" : `SSH_AUTH_SOCK=${shellQuote(userAgent)}`;
+    // `-ef` also recognises a link to the socket, as people make for tmux.
+    return `#!/bin/sh\n[ ! "$SSH_AUTH_SOCK" -ef ${shellQuote(commandAgent)} ] || ${restoreAgent}\nexec ${shellQuote(program)} -F ${shellQuote(config)} "$@"\n`;
 }
 
 function quotePath(path: string): string {

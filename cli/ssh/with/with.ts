@@ -2,13 +2,15 @@
  * Implements `portcullis ssh with`, which runs a command such as ssh, scp, rsync or Ansible with a temporary SSH agent
  * and ssh config. The command can then log in to the workers (the machines that accept the managed key).
  */
-import { spawn } from "node:child_process";
-import { accessSync, constants, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { spawn, spawnSync } from "node:child_process";
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { constants as osConstants } from "node:os";
-import { delimiter, join, resolve as resolvePath } from "node:path";
+import { delimiter, join } from "node:path";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { readValidityMs } from "../../../workloads/ssh/certificates/certificate";
 import { errorCode } from "../../../provider/shared/error-code";
+import { findProgram } from "../../../provider/shared/files/find-program";
+import { shellQuote } from "../../../provider/shared/text/shell-quote";
 import { openCluster, type Cluster } from "../access/cluster";
 import type { SshFlags } from "../workers/on-each-worker";
 import { parseRoute, type Route } from "../jump/route";
@@ -21,21 +23,28 @@ import {
     buildSshConfig,
     buildWrapperScript,
 } from "./client-files";
+import { readFileText } from "../../../provider/shared/input/file-text";
 
 /** How often the key is reloaded. A replaced key keeps working for much longer than this. */
 const RELOAD_INTERVAL_MS = 5 * 60_000;
+
+/** The sockets of two agents. ssh logs in to workers with the first. The second also has the user's own keys. */
+const [WORKER_AGENT, COMMAND_AGENT] = ["workers-agent", "agent"];
 
 export async function runWith(secretId: string, argv: readonly string[], flags: SshFlags): Promise<void> {
     rejectWindows(process.platform);
     const cluster = await openCluster(secretId, flags);
     const route = parseRoute(flags, cluster.workers);
     const folder = createPrivateFolder();
-    const socket = join(folder, "agent");
-    const agent = await startAgent(socket, createKeyLoader(cluster));
+    const getKeys = createKeyLoader(cluster);
+    const agents = [
+        await startAgent(join(folder, WORKER_AGENT), getKeys),
+        await startAgent(join(folder, COMMAND_AGENT), getKeys, process.env.SSH_AUTH_SOCK),
+    ];
     try {
-        process.exitCode = await runCommand(argv, prepareEnv(folder, socket, cluster, route));
+        process.exitCode = await runCommand(argv, prepareEnv(folder, cluster, route));
     } finally {
-        agent.close();
+        for (const agent of agents) agent.close();
         rmSync(folder, { recursive: true, force: true });
     }
 }
@@ -73,52 +82,70 @@ function getReloadIntervalMs({ certificates = [] }: AgentKey): number {
 }
 
 /** Writes the client files into `folder`, and returns the environment for the command. */
-function prepareEnv(folder: string, socket: string, { workers }: Cluster, route: Route): NodeJS.ProcessEnv {
+function prepareEnv(folder: string, { workers }: Cluster, route: Route): NodeJS.ProcessEnv {
     const reachable = filterReachable(workers);
     const reachableIds = new Set(reachable.map(({ id }) => id));
     for (const { id } of workers.filter((worker) => !reachableIds.has(worker.id)))
         process.stderr.write(`${id} is skipped: no usable login is recorded for it yet\n`);
-    const write = (name: string, text: string, mode = 0o600): string => {
-        const path = join(folder, name);
-        writeFileSync(path, text, { mode });
-        return path;
-    };
+    const socket = join(folder, COMMAND_AGENT);
     const { SSH_AUTH_SOCK: userAgentSocket, PATH = "" } = process.env;
-    const knownHosts = write("known_hosts", buildKnownHosts(reachable));
+    const knownHosts = writeFile(folder, "known_hosts", buildKnownHosts(reachable));
     const ssh = join(folder, "bin", "ssh");
-    const paths = { ssh, agent: socket, knownHosts, userAgent: userAgentSocket };
-    const config = write("config", buildSshConfig(reachable, paths, route));
+    const paths = { ssh, agent: join(folder, WORKER_AGENT), knownHosts };
+    const config = writeFile(folder, "config", buildSshConfig(reachable, paths, route));
     mkdirSync(join(folder, "bin"));
     for (const name of ["ssh", "scp", "sftp"]) {
-        const program = findInPath(PATH, name);
+        const program = findProgram(name);
         if (program === undefined) continue;
         // For a ProxyJump in the user's config, ssh runs itself again through a shell, without quoting its own path. If
         // that path has special characters, start ssh through a symlink that has none.
         const needsLink = name === "ssh" && !isSshSafePath(program);
         const executable = needsLink ? join(folder, name) : program;
-        if (needsLink) symlinkSync(resolvePath(program), executable);
-        write(join("bin", name), buildWrapperScript(executable, config, userAgentSocket), 0o700);
+        if (needsLink) symlinkSync(program, executable);
+        writeFile(
+            folder,
+            `bin/${name}`,
+            buildWrapperScript(executable, config, socket, userAgentSocket),
+            0o700,
+        );
     }
     return {
-        ANSIBLE_INVENTORY: write("workers", buildAnsibleInventory(reachable)),
         ...process.env,
+        ...offerInventory(folder, buildAnsibleInventory(reachable)),
         SSH_AUTH_SOCK: socket,
         PATH: `${join(folder, "bin")}${delimiter}${PATH}`,
     };
 }
 
-function findInPath(path: string, name: string): string | undefined {
-    return path
-        .split(delimiter)
-        .map((folder) => join(folder, name))
-        .find((file) => {
-            try {
-                accessSync(file, constants.X_OK);
-                return true;
-            } catch {
-                return false;
-            }
-        });
+/** Writes what gives Ansible this inventory wherever the user has none, and returns the variables for it. */
+export function offerInventory(folder: string, inventory: string): NodeJS.ProcessEnv {
+    const scriptName = "ansible-inventory.sh";
+    const script = writeFile(folder, scriptName, readFileText(join(__dirname, scriptName)));
+    // Ansible runs this file. To other readers, its first line is a comment.
+    const defaultInventory = writeFile(
+        folder,
+        "default-inventory",
+        `#!/bin/sh ${script}\n${inventory}`,
+        0o700,
+    );
+    for (const name of ["ansible", "ansible-playbook", "ansible-inventory", "ansible-console"]) {
+        const program = findProgram(name);
+        if (program === undefined) continue;
+        const words = ["/bin/sh", script, "run", defaultInventory, program].map(shellQuote);
+        writeFile(folder, `bin/${name}`, `#!/bin/sh\nexec ${words.join(" ")} "$@"\n`, 0o700);
+    }
+    const hasNone =
+        process.env.ANSIBLE_INVENTORY === undefined && spawnSync("/bin/sh", [script, "check"]).status !== 0;
+    return {
+        PORTCULLIS_INVENTORY: writeFile(folder, "workers", inventory),
+        ...(hasNone && { ANSIBLE_INVENTORY: defaultInventory }),
+    };
+}
+
+function writeFile(folder: string, name: string, text: string, mode = 0o600): string {
+    const path = join(folder, name);
+    writeFileSync(path, text, { mode });
+    return path;
 }
 
 /** Runs the command on this terminal. Returns its exit code, or 128 plus the signal number, as shells do. */

@@ -8,6 +8,7 @@ import { foundOrSkip } from "../../../support/shared/skip";
 import { SECRET, secretOf, sshScene, type SshScene } from "../../../support/ssh/ssh-scene";
 import { giveSshConfig } from "../../../support/ssh/ssh-user";
 import { Traces } from "../../../support/shared/traces";
+import { startAgent } from "../../../../cli/ssh/with/agent";
 
 describe("portcullis ssh with", function () {
     this.timeout(120_000);
@@ -71,6 +72,17 @@ describe("portcullis ssh with", function () {
         assert.match(err, /Permission denied/);
     });
 
+    it("leaves the command the keys of the user's own agent, as for signing a commit", async () => {
+        const own = await generateKeyPair("ecdsa");
+        const environment = { SSH_AUTH_SOCK: join(scene.home, "own-agent") };
+        const agent = await startAgent(environment.SSH_AUTH_SOCK, () => Promise.resolve([own]));
+        writeFileSync(join(scene.home, "own.pub"), own.publicKey);
+        const script = "ssh-add -T own.pub && ssh i-1 true && ssh-add -L | wc -l";
+        const { out, err } = await scene.run(["with", SECRET, "--", "sh", "-c", script], { environment });
+        agent.close();
+        assert.equal(out, "2\n", err);
+    });
+
     it("ends with the command's own status, and takes its folder along", async () => {
         const { code, out } = await sh(
             'printf %s "$SSH_AUTH_SOCK"; ls -ld "$(dirname "$SSH_AUTH_SOCK")" >&2; exit 41',
@@ -119,7 +131,7 @@ describe("portcullis ssh with", function () {
 
     it("gives the private key to no file, argument or environment", async () => {
         const { code, out, err } = await sh(
-            'tar -C "$(dirname "$SSH_AUTH_SOCK")" --exclude agent -cf all.tar . && ssh-add -L && ssh i-1 "sleep 1; env; ls -la"',
+            'tar -C "$(dirname "$SSH_AUTH_SOCK")" --exclude "*agent" -cf all.tar . && ssh-add -L && ssh i-1 "sleep 1; env; ls -la"',
         );
         assert.equal(code, 0, err);
         assert.ok(out.startsWith(`${scene.key().publicKey} portcullis\n`), out);

@@ -1,4 +1,5 @@
 /** Settings for OpenSSH's client, from what workers say of themselves. */
+import { execFileSync } from "node:child_process";
 import { expect, test } from "@jest/globals";
 import type { WorkerRecord } from "../../../../../workloads/ssh/workers/records";
 import {
@@ -31,24 +32,23 @@ test("no name becomes a setting or an option", () => {
 
 test("an address stands for a worker only where no other has it, and the key is for workers alone", () => {
     const workers = [worker("i-1", "10.0.0.1"), worker("i-2", "10.0.0.1"), worker("i-3", "10.0.0.3")];
-    const places = { ssh: "/s", agent: "/a", knownHosts: "/k", userAgent: undefined };
+    const places = { ssh: "/s", agent: "/a", knownHosts: "/k" };
     const config = buildSshConfig(filterReachable(workers), places);
     expect(config.match(/^Host .*$/gm)).toEqual([
         ...["Host i-1", "Host i-2", "Host i-3 10.0.0.3"],
         "Host * !i-1 !i-2 !i-3 !10.0.0.3",
     ]);
-    expect(config).toMatch(/ IdentityAgent none\n$/);
-    expect(buildSshConfig([], { ...places, userAgent: "/own" })).toMatch(/ IdentityAgent "\/own"\n$/);
+    expect(config.split("Host *")[1]).not.toContain("IdentityAgent");
 });
 
 test("no worker is lent the agent, whatever the user's own settings say", () => {
-    const places = { ssh: "/s", agent: "/a", knownHosts: "/k", userAgent: undefined };
+    const places = { ssh: "/s", agent: "/a", knownHosts: "/k" };
     const [first = ""] = buildSshConfig(filterReachable([worker("i-1", "10.0.0.1")]), places).split("\n\n");
     expect(first).toContain("\n    ForwardAgent no");
 });
 
 test("the command for a jump host survives spaces and percent signs", () => {
-    const places = { ssh: "/a 5%/ssh", agent: "/a 5%/agent", knownHosts: "/k", userAgent: undefined };
+    const places = { ssh: "/a 5%/ssh", agent: "/a 5%/agent", knownHosts: "/k" };
     const route = { userHops: ["ada@gate:23"], proxyCommand: undefined, workerHops: [] };
     const config = buildSshConfig(filterReachable([worker("i-1", "10.0.0.1")]), places, route);
     expect(config).toContain("ProxyCommand '/a 5%%/ssh' -W '[%h]:%p' -p 23 -- ada@gate\n");
@@ -56,9 +56,21 @@ test("the command for a jump host survives spaces and percent signs", () => {
 });
 
 test("a program's path is one word", () => {
-    const run = `exec '/it'\\''s/ssh' -F /c "$@"\n`;
-    expect(buildWrapperScript("/it's/ssh", "/c", undefined)).toBe(`#!/bin/sh\nunset SSH_AUTH_SOCK\n${run}`);
-    expect(buildWrapperScript("/it's/ssh", "/c", "/a b")).toBe(
-        `#!/bin/sh\nexport SSH_AUTH_SOCK='/a b'\n${run}`,
+    expect(buildWrapperScript("/it's/ssh", "/c", "/a", undefined)).toContain(
+        `exec '/it'\\''s/ssh' -F /c "$@"\n`,
+    );
+});
+
+test.each([
+    ["/dev/null", undefined, ""],
+    ["/dev/null", "/a b", "/a b"],
+    ["/started/by/the/command", "/a b", "/started/by/the/command"],
+])("with the agent %s, where the user's was %s, ssh gets %j", (SSH_AUTH_SOCK, userAgent, expected) => {
+    const script = buildWrapperScript("ssh", "/c", "/dev/null", userAgent).replace(
+        /exec .*/,
+        'printf %s "$SSH_AUTH_SOCK"',
+    );
+    expect(execFileSync("/bin/sh", ["-c", script], { env: { SSH_AUTH_SOCK }, encoding: "utf8" })).toBe(
+        expected,
     );
 });
