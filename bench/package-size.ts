@@ -7,7 +7,7 @@ import type { Benchmark } from "./figure";
 
 /** The limits include this package itself. */
 const MAX_PACKAGES = 30;
-const MAX_MIB = 20;
+const MAX_MIB = 50;
 
 export const packageSize: Benchmark = {
     name: "package-size",

@@ -4,7 +4,6 @@ import { build } from "esbuild";
 import {
     appendFileSync,
     chmodSync,
-    copyFileSync,
     existsSync,
     mkdirSync,
     readFileSync,
@@ -13,7 +12,7 @@ import {
     symlinkSync,
     writeFileSync,
 } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import { bundleProgram, dropZodLocales, treeShakeZod } from "./bundle-common.mjs";
 import { bundleFunction } from "./bundle-function.mjs";
 import { formatLicenses, recordLibraries, writeNotices } from "./bundle-licenses.mjs";
@@ -24,7 +23,6 @@ import {
     redirectToVendor,
     requireLibraries,
 } from "./bundle-vendor.mjs";
-import { pruneDist } from "./prune-dist.mjs";
 
 const quiet = process.argv.includes("--quiet");
 const cliEntry = "dist/sdk/cli/main.js";
@@ -50,26 +48,6 @@ function listSources(extension) {
         .map((entry) => join(entry.parentPath, entry.name));
 }
 
-/** The files in dist/vendor/ that have esbuild's CommonJS helpers, by their text. */
-const helperFiles = new Map();
-
-/** Replaces the helpers that esbuild repeats at the top of a thousand files with an import. The rest stays as it is. */
-function shareHelpers(path, text) {
-    const [helpers] = /^var __(create|defProp) = [^]*?^var __toCommonJS = .*\n/m.exec(text) ?? [];
-    if (helpers === undefined) return text;
-    const names = [...helpers.matchAll(/^var (\w+)/gm)].map(([, name]) => name);
-    if (!helperFiles.has(helpers)) {
-        const file = `dist/vendor/esbuild-helpers-${helperFiles.size + 1}.js`;
-        mkdirSync(dirname(file), { recursive: true });
-        writeFileSync(file, `"use strict";\n${helpers}module.exports = { ${names.join(", ")} };\n`);
-        helperFiles.set(helpers, file);
-    }
-    const rest = text.replace(helpers, "");
-    const used = names.filter((name) => rest.includes(`${name}(`));
-    const from = relative(dirname(path), helperFiles.get(helpers)).replaceAll("\\", "/");
-    return text.replace(helpers, `var { ${used.join(", ")} } = require("${from}");\n`);
-}
-
 rmSync("dist", { recursive: true, force: true });
 const startTime = performance.now();
 const { outputFiles } = await build({
@@ -85,7 +63,7 @@ const { outputFiles } = await build({
 });
 for (const { path, text } of outputFiles) {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, shareHelpers(path, requireLibraries(text)));
+    writeFileSync(path, requireLibraries(text));
 }
 // Pulumi's provider process loads sdk/serving.ts in every run, so that module and its imports, including zod, are
 // bundled into one file. Resolving 150 small files takes three times as long as reading the bundle.
@@ -170,7 +148,8 @@ for (const name of ["main", "sign-in"]) {
 }
 for (const file of [".py", ".sh"].flatMap(listSources)) {
     mkdirSync(dirname(join("dist", file)), { recursive: true });
-    copyFileSync(file, join("dist", file));
+    // Git leaves CRLF in files that were checked out before .gitattributes set their line ends.
+    writeFileSync(join("dist", file), readFileSync(file, "utf8").replaceAll("\r\n", "\n"));
 }
 // Without its indentation, Pulumi's schema is much smaller.
 writeFileSync(
@@ -180,7 +159,6 @@ writeFileSync(
 // Emulated CloudHSM clusters that were created by version 0.1.0 still run `cloudhsm-cli` from this path.
 mkdirSync("dist/emulators/cloudhsm-cli", { recursive: true });
 writeFileSync("dist/emulators/cloudhsm-cli/main.js", 'require("../cloudhsm/main.js");\n');
-pruneDist();
 // See provider/engine/installation/inline-host.ts.
 const dynamicHost = "@pulumi/pulumi/cmd/dynamic-provider";
 const fallbackHost = `dist/provider/engine/installation/fallback/${dynamicHost}`;
@@ -188,8 +166,9 @@ mkdirSync(fallbackHost, { recursive: true });
 writeFileSync(`${fallbackHost}/index.js`, `require("${dynamicHost}");\n`);
 if (existsSync(cliEntry)) chmodSync(cliEntry, 0o755);
 // npm links commands at install time, before dist/ exists. This link makes `npx portcullis` work in a clone.
+// Windows lets only administrators create links.
 const commandLink = "node_modules/.bin/portcullis";
-if (existsSync("node_modules/.bin") && !existsSync(commandLink)) {
+if (process.platform !== "win32" && existsSync("node_modules/.bin") && !existsSync(commandLink)) {
     rmSync(commandLink, { force: true });
     symlinkSync(join("..", "..", cliEntry), commandLink);
 }

@@ -1,8 +1,11 @@
 // Provides helpers for the build's esbuild bundles: plugins that shrink zod, and `bundleProgram`.
 import { build } from "esbuild";
 import { appendFileSync, readFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, relative } from "node:path";
 import { formatLicenses } from "./bundle-licenses.mjs";
+
+/** Returns a relative path with forward slashes, which bundlers and `require` use on Windows too. */
+export const toRelativePath = (from, to) => relative(from, to).replaceAll("\\", "/");
 
 /** An esbuild plugin that drops all of zod's fifty locales except English. */
 export const dropZodLocales = {

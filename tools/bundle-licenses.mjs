@@ -1,4 +1,4 @@
-// Checks the licence of each library that the build bundles, and writes the notices and the list of versions.
+// Checks the licence of each library that the build bundles, and writes the notices and the lists of versions.
 import { existsSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -46,7 +46,14 @@ function readLibrary(folder, name) {
         const ownLicense = readText(new URL("../LICENSE", import.meta.url));
         texts.push(ownLicense.split("APPENDIX:")[0]);
     }
-    return { name, id, license, texts, notices: new Set(readMatching(NOTICE_FILE)) };
+    return {
+        name,
+        version: manifest.version,
+        id,
+        license,
+        texts,
+        notices: new Set(readMatching(NOTICE_FILE)),
+    };
 }
 
 /** Names the packages that a library's own bundler put into a file, from the comments and source map that it left. */
@@ -104,10 +111,42 @@ export function formatLicenses(files) {
     return notices.length === 0 ? "" : `/*!\n${notices.join("\n")}*/\n`;
 }
 
+function describeComponent({ name, version, license }) {
+    const purl = `pkg:npm/${name.replace("@", "%40")}@${encodeURIComponent(version)}`;
+    return {
+        type: "library",
+        "bom-ref": purl,
+        name,
+        version,
+        purl,
+        licenses: [{ license: { id: license } }],
+    };
+}
+
+/** Builds a CycloneDX SBOM. It has no timestamp or serial number, so that every build writes the same bytes. */
+function buildSbom(bundled) {
+    const component = describeComponent(JSON.parse(readText(new URL("../package.json", import.meta.url))));
+    const components = bundled.map(describeComponent);
+    const dependencies = [{ ref: component.purl, dependsOn: components.map(({ purl }) => purl) }];
+    return {
+        bomFormat: "CycloneDX",
+        specVersion: "1.5",
+        version: 1,
+        metadata: { component },
+        components,
+        dependencies,
+    };
+}
+
 /** Writes the notices of all recorded libraries, and their versions, which `npm audit` in users' projects cannot see. */
 export function writeNotices() {
     const sorted = [...libraries.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
-    writeFileSync("dist/vendor/versions.txt", `${[...new Set(sorted.map(({ id }) => id))].join("\n")}\n`);
+    const unique = new Map(sorted.map((library) => [library.id, library]));
+    writeFileSync("dist/vendor/versions.txt", `${[...unique.keys()].join("\n")}\n`);
+    writeFileSync(
+        "dist/vendor/sbom.cdx.json",
+        `${JSON.stringify(buildSbom([...unique.values()]), null, 2)}\n`,
+    );
     const pairs = sorted.map(({ id, license, texts, notices }) => [
         `${id} (${license})`,
         [...texts, ...[...notices].sort()].map((text) => text.trim()).join("\n\n"),

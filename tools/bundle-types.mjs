@@ -1,9 +1,10 @@
 // Bundles the type declarations into one file per exported subpath, with only the types that its exports need.
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
-import { join, relative } from "node:path";
+import { isAbsolute, join } from "node:path";
 import { rollup } from "rollup";
 import { dts } from "rollup-plugin-dts";
+import { toRelativePath } from "./bundle-common.mjs";
 import { recordLibraries } from "./bundle-licenses.mjs";
 
 /** Modules that `sdk/index.ts` exports as namespaces. A namespace cannot be inlined, so each gets a separate file. */
@@ -17,7 +18,7 @@ const externalNamespacesPlugin = {
 const TSC_OUTPUT = "dist/declarations";
 
 export async function bundleTypes() {
-    execFileSync("node_modules/.bin/tsc", ["-p", "tsconfig.build.json"], {
+    execFileSync(process.execPath, ["node_modules/typescript/bin/tsc", "-p", "tsconfig.build.json"], {
         stdio: "inherit",
     });
     const { exports } = JSON.parse(readFileSync("package.json", "utf8"));
@@ -26,19 +27,19 @@ export async function bundleTypes() {
     const bundle = await rollup({
         input: Object.fromEntries(
             files.map((file) => {
-                const name = relative("dist", file).replace(/\.d\.ts$/, "");
+                const name = toRelativePath("dist", file).replace(/\.d\.ts$/, "");
                 return [name, join(TSC_OUTPUT, `${name}.d.ts`)];
             }),
         ),
         // Leave imports of packages as they are: bundle only relative and absolute paths.
-        external: /^[^./]/,
+        external: (id) => !id.startsWith(".") && !isAbsolute(id),
         plugins: [externalNamespacesPlugin, dts()],
         onLog(level, log, handle) {
             // This warning is expected: some classes deliberately extend a base class that is not exported.
             if (!log.message.includes("private shared type")) handle(level, log);
         },
     });
-    recordLibraries(bundle.watchFiles.map((file) => relative(".", file)));
+    recordLibraries(bundle.watchFiles.map((file) => toRelativePath(".", file)));
     await bundle.write({
         dir: "dist",
         entryFileNames: "[name].d.ts",

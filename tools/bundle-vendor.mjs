@@ -3,8 +3,7 @@ import { build, transform } from "esbuild";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { builtinModules } from "node:module";
 import { dirname, join, relative } from "node:path";
-import { rollup } from "rollup";
-import { dropZodLocales } from "./bundle-common.mjs";
+import { dropZodLocales, toRelativePath } from "./bundle-common.mjs";
 import { formatLicenses } from "./bundle-licenses.mjs";
 
 const { dependencies, peerDependencies } = JSON.parse(readFileSync("package.json", "utf8"));
@@ -27,12 +26,12 @@ function needsVendoring(specifier) {
     return !runtimePackages.has(first.startsWith("@") ? `${first}/${second}` : first);
 }
 
-const getVendorFile = (library) => join("dist/vendor", `${library.replace("@", "").replaceAll("/", "-")}.js`);
+const getVendorFile = (library) => `dist/vendor/${library.replace("@", "").replaceAll("/", "-")}.js`;
 
 /** Marks a library for bundling, and returns the relative path by which `importer` requires it in dist/. */
 function registerImport(library, importer) {
     importedLibraries.add(library);
-    const path = relative(dirname(join("dist", relative(".", importer))), getVendorFile(library));
+    const path = toRelativePath(dirname(join("dist", relative(".", importer))), getVendorFile(library));
     return path.startsWith(".") ? path : `./${path}`;
 }
 
@@ -80,23 +79,11 @@ function buildEntrySource(library) {
     return `import { ${usedExports} } from ${name}; export default { ${usedExports} };`;
 }
 
-/** Removes dead code that esbuild retains: objects with computed keys, such as the schemas of all EC2 operations. */
-async function treeShakeWithRollup(text) {
-    const bundle = await rollup({
-        input: "chunk",
-        external: (id) => id !== "chunk",
-        makeAbsoluteExternalsRelative: false,
-        plugins: [{ name: "chunk", resolveId: (id) => id, load: () => text }],
-        logLevel: "silent",
-    });
-    return (await bundle.generate({ format: "es" })).output[0].code;
-}
-
 /** Bundles every library that the builds imported. Code that several libraries share goes into shared chunks. */
 export async function bundleVendor() {
     const namespace = "library";
     const { outputFiles, metafile } = await build({
-        entryPoints: [...importedLibraries].map((library) => ({
+        entryPoints: [...importedLibraries].sort().map((library) => ({
             in: `${namespace}:${library}`,
             out: getVendorFile(library).replace(/\.js$/, ""),
         })),
@@ -134,10 +121,9 @@ export async function bundleVendor() {
         legalComments: "none",
     });
     for (const { path, text } of outputFiles) {
-        const file = relative(".", path);
+        const file = toRelativePath(".", path);
         const { entryPoint, inputs } = metafile.outputs[file];
-        const isPartial = Object.keys(PARTIAL_LIBRARIES).some((library) => getVendorFile(library) === file);
-        const { code } = await transform(isPartial ? await treeShakeWithRollup(text) : text, {
+        const { code } = await transform(text, {
             format: "cjs",
             platform: "node",
             target: "node20",

@@ -53,6 +53,8 @@ function release() {
         readFileSync(join(packageFolder, "package.json"), "utf8"),
     );
     writeFileSync(join(packageFolder, "package.json"), `${JSON.stringify(manifest, null, 4)}\n`);
+    // Git for Windows would otherwise change the line ends of the scripts and functions that users deploy.
+    writeFileSync(join(packageFolder, ".gitattributes"), "* -text\n");
 
     // Describe the source checkout, not the repository that GIT_DIR may point to.
     const { GIT_DIR, ...env } = process.env;

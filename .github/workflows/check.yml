@@ -1,4 +1,4 @@
-# Runs .ci/run on each change. See "CI" in CONTRIBUTING.md.
+# Runs .ci/run on each change, and the package on Windows. See "CI" in CONTRIBUTING.md.
 name: Check
 
 on:
@@ -27,3 +27,23 @@ jobs:
         with:
           command: .ci/run
           cache: ci
+
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 20
+    # One command a step: PowerShell reports only the last one's failure.
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci
+      - name: Build and pack
+        run: npm pack
+      - run: npm install --global (Get-Item pulumi-portcullis-*.tgz).FullName
+      - run: portcullis --help
+      - name: Print cached credentials
+        run: node --import tsx tools/check/cached-credentials.ts

@@ -1,4 +1,4 @@
-# Runs each part of the rehearsal, and README's two commands on each supported Node. See "CI" in CONTRIBUTING.md.
+# Runs the rehearsal's parts, README's two commands on each supported Node, and an audit. See "CI" in CONTRIBUTING.md.
 name: Rehearsal
 
 on:
@@ -53,3 +53,18 @@ jobs:
           cache: npm
       - run: npm ci && npm run quickstart
       - run: npm test
+
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci && npm run build
+      - name: Audit the bundled libraries
+        run: go run github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.2.2 scan source --lockfile dist/vendor/sbom.cdx.json

@@ -67,10 +67,43 @@ describe("the package", function () {
                     (name) => `dist/workloads/ssh/scripts/${name}`,
                 ),
                 "dist/THIRD-PARTY-NOTICES.txt",
+                "dist/cli/ssh/with/ansible-inventory.sh",
                 "dist/generated/schema.json",
+                "dist/vendor/sbom.cdx.json",
                 "dist/vendor/versions.txt",
             ].sort(),
         );
+    });
+
+    it("has the same bytes from Git for Windows, in the sources and in a release", () => {
+        const gitDir = join(folder, "release.git");
+        const checkOut = [
+            "-c",
+            "core.autocrlf=true",
+            "cat-file",
+            "--filters",
+            "HEAD:workloads/ssh/scripts/sshd.sh",
+        ];
+        assert.doesNotMatch(execFileSync("git", checkOut, { encoding: "utf8" }), /\r/);
+        execFileSync("git", ["init", "--quiet", "--bare", gitDir]);
+        writeFileSync(join(gitDir, "config"), "[user]\nname = test\nemail = test@example.org\n", {
+            flag: "a",
+        });
+        execFileSync("node", ["tools/release.mjs"], {
+            env: { ...process.env, GIT_DIR: gitDir },
+            stdio: "pipe",
+        });
+        const clone = join(folder, "release");
+        execFileSync("git", [
+            "-c",
+            "core.autocrlf=true",
+            "clone",
+            "--quiet",
+            "--branch=release",
+            gitDir,
+            clone,
+        ]);
+        execFileSync("diff", ["-rq", "dist", join(clone, "dist")]);
     });
 
     it("lists the bundled libraries with their versions", () => {

@@ -47,6 +47,10 @@ test("the notices have the version, licence, NOTICE file and copyright comments,
         "@acme/pad@1.2.3 (MIT)\n\nThe terms.\n\n// Copyright Ann\n\nMade at Acme.\n",
     );
     expect(read("vendor/versions.txt")).toBe("@acme/pad@1.2.3\n");
+    expect(JSON.parse(read("vendor/sbom.cdx.json"))).toMatchObject({
+        bomFormat: "CycloneDX",
+        components: [{ purl: "pkg:npm/%40acme/pad@1.2.3", licenses: [{ license: { id: "MIT" } }] }],
+    });
     expect(read("vendor/program.js")).toContain("/*!\n@acme/pad:\n\nThe terms.\n*/\n");
 });
 
