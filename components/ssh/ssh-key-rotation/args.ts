@@ -64,7 +64,7 @@ export interface SshKeyRotationArgs extends LockoutArgs {
     maxAbsent?: number | string;
     /** How often workers that missed a rotation are updated, from "5m" to "12h". Default: "15m". */
     reconcileEvery?: string;
-    /** Default: "ed25519". Use "rsa-4096" for servers that support nothing else. */
+    /** Default: "ed25519". Use "rsa-4096" for servers that refuse it, as under FIPS rules. */
     keyType?: "ed25519" | "rsa-4096";
     /** Options for `authorized_keys`. A `from=` must also allow the Lambda function. Default: "restrict,pty". */
     keyOptions?: pulumi.Input<string>;
