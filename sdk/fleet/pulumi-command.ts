@@ -1,5 +1,5 @@
 /** Finds the Pulumi CLI for the Automation API. */
-import { dirname } from "node:path";
+import { dirname, isAbsolute } from "node:path";
 import type { PulumiCommand } from "@pulumi/pulumi/automation";
 import { findProgram } from "../../provider/shared/files/find-program";
 import { pulumiNotFoundError } from "./stack-config";
@@ -13,7 +13,10 @@ export async function findPulumiCommand(root: string | undefined): Promise<Pulum
                 ? pulumiNotFoundError("pulumi")
                 : error;
         });
-    if (root !== undefined || process.platform !== "win32") return get();
+    const searchesHere =
+        process.platform === "win32" ||
+        process.env.PATH?.split(":").every((folder) => isAbsolute(folder)) === false;
+    if (root !== undefined || !searchesHere) return get();
     const command = findProgram("pulumi") ?? findProgram("pulumi.cmd");
     if (command === undefined) throw pulumiNotFoundError("pulumi");
     // `get` takes no path, and starts the `pulumi` of the current folder before it returns.

@@ -4,6 +4,7 @@ import { z } from "zod";
 import { PortcullisError } from "../../provider/shared/errors";
 import { errorCode } from "../../provider/shared/error-code";
 import type { ResolvedValue } from "./values";
+import { resolveProgram } from "../../provider/shared/files/find-program";
 
 /** Runs the Pulumi CLI for one stack, with `input` on standard input. Returns its output, or rejects if it fails. */
 export type RunPulumi = (args: readonly string[], input?: string) => Promise<string>;
@@ -28,12 +29,16 @@ export function createPulumiRunner({
 }: PulumiRunnerOptions): RunPulumi {
     return (args, input = "") =>
         new Promise((resolve, reject) => {
-            const child = spawn(command, [...args, "--stack", stack, "--non-interactive"], {
-                cwd: workDir,
-                env: { ...process.env, ...environment },
-                stdio: "pipe",
-                timeout,
-            });
+            const child = spawn(
+                resolveProgram(command, environment.PATH),
+                [...args, "--stack", stack, "--non-interactive"],
+                {
+                    cwd: workDir,
+                    env: { ...process.env, ...environment },
+                    stdio: "pipe",
+                    timeout,
+                },
+            );
             let [stdout, stderr] = ["", ""];
             child.stdout.setEncoding("utf8").on("data", (chunk: string) => (stdout += chunk));
             child.stderr.setEncoding("utf8").on("data", (chunk: string) => (stderr += chunk));

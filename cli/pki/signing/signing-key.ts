@@ -19,6 +19,7 @@ import { readText, invalidFlagError } from "../../shared/files";
 import { openPkcs11Signer } from "./pkcs11";
 import { ask } from "../../shared/terminal/questions";
 import { withWaitIndicator } from "../../shared/terminal/waiting";
+import { withNamedCurve } from "../../../provider/pki/x509/key-encoding";
 
 export interface KeyFlags {
     readonly key?: string;
@@ -106,7 +107,7 @@ function openTokenIfSelected(flags: KeyFlags): Promise<Signer> | undefined {
 function createKeySigner(privateKeyPem: string): Signer {
     const key = createPrivateKey(privateKeyPem);
     return {
-        publicKey: createPublicKey(key),
+        publicKey: withNamedCurve(createPublicKey(key)),
         sign: (data, digest) => Promise.resolve(sign(digest, data, key)),
     };
 }

@@ -73,7 +73,7 @@ async function* readMessages(socket: Socket): AsyncGenerator<Buffer> {
 
 /** Returns another agent's response, or `FAILURE` if there is no such agent. */
 async function askAgent(path: string | undefined, message: Buffer): Promise<Buffer> {
-    if (path === undefined || path === "") return Buffer.from([FAILURE]);
+    if (path === undefined) return Buffer.from([FAILURE]);
     const socket = connect({ path });
     socket.write(encodeStrings(message));
     const response = await readMessages(socket)

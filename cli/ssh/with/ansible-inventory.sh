@@ -4,11 +4,13 @@
 # Succeeds if Ansible has an inventory without that variable. It reads only the first of these files that exists.
 has_own_inventory() {
     named=${ANSIBLE_CONFIG:-.}
-    case $named in '~/'*) named=$HOME/${named#??} ;; esac
+    # Ansible expands variables in it. If that leaves the file unknown here, it may name an inventory.
+    case $named in *'$'* | '~'[!/]*) return 0 ;; '~/'*) named=$HOME/${named#??} ;; esac
     for config in "$named" "$named/ansible.cfg" ansible.cfg "$HOME/.ansible.cfg" /etc/ansible/ansible.cfg; do
         [ -f "$config" ] && [ -r "$config" ] || continue
         ! grep -Eiq '^[[:space:]]*inventory[[:space:]]*[=:]' "$config" || return 0
-        break
+        # Ansible skips the file in a folder that everyone can write to.
+        [ "$config" -ef ansible.cfg ] && [ -n "$(find . -prune -perm -002)" ] || break
     done
     # Packages install this file with nothing but comments.
     [ -d /etc/ansible/hosts ] || grep -Eqs '^[[:space:]]*[^#;[:space:]]' /etc/ansible/hosts
@@ -29,6 +31,7 @@ case $1 in
         hosts=
         if has_own_inventory; then
             echo "portcullis: no host is listed, since you have an inventory of your own here. To use it, unset ANSIBLE_INVENTORY, or start \`portcullis ssh with\` in this folder." >&2
+            : >"${0%/*}/no-hosts"
         else
             hosts=$(sed '1,2d;s/.*/"&"/' "$1" | paste -s -d , -)
         fi

@@ -3,13 +3,13 @@
  * and ssh config. The command can then log in to the workers (the machines that accept the managed key).
  */
 import { spawn, spawnSync } from "node:child_process";
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { constants as osConstants } from "node:os";
 import { delimiter, join } from "node:path";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { readValidityMs } from "../../../workloads/ssh/certificates/certificate";
 import { errorCode } from "../../../provider/shared/error-code";
-import { findProgram } from "../../../provider/shared/files/find-program";
+import { findProgram, resolveProgram } from "../../../provider/shared/files/find-program";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 import { openCluster, type Cluster } from "../access/cluster";
 import type { SshFlags } from "../workers/on-each-worker";
@@ -39,10 +39,12 @@ export async function runWith(secretId: string, argv: readonly string[], flags: 
     const getKeys = createKeyLoader(cluster);
     const agents = [
         await startAgent(join(folder, WORKER_AGENT), getKeys),
-        await startAgent(join(folder, COMMAND_AGENT), getKeys, process.env.SSH_AUTH_SOCK),
+        await startAgent(join(folder, COMMAND_AGENT), getKeys, findUserAgent()),
     ];
     try {
-        process.exitCode = await runCommand(argv, prepareEnv(folder, cluster, route));
+        const code = await runCommand(argv, prepareEnv(folder, cluster, route));
+        // Ansible reports success for a play that the inventory's script gave no hosts.
+        process.exitCode = code === 0 && existsSync(join(folder, "no-hosts")) ? 1 : code;
     } finally {
         for (const agent of agents) agent.close();
         rmSync(folder, { recursive: true, force: true });
@@ -57,6 +59,12 @@ export function rejectWindows(platform: NodeJS.Platform): void {
         problem: "`portcullis ssh with` does not work on Windows: it needs Unix sockets and a POSIX shell.",
         remedy: "Run it in WSL, or use `portcullis ssh exec` and `portcullis ssh copy`.",
     });
+}
+
+/** Follows links, because a shell's setup for tmux may point them at this command's own agent. */
+function findUserAgent(): string | undefined {
+    const { SSH_AUTH_SOCK: path = "" } = process.env;
+    return existsSync(path) ? realpathSync(path) : undefined;
 }
 
 /** Returns a function that lists the keys, newest first. Older keys still work on workers that missed a rotation. */
@@ -88,7 +96,7 @@ function prepareEnv(folder: string, { workers }: Cluster, route: Route): NodeJS.
     for (const { id } of workers.filter((worker) => !reachableIds.has(worker.id)))
         process.stderr.write(`${id} is skipped: no usable login is recorded for it yet\n`);
     const socket = join(folder, COMMAND_AGENT);
-    const { SSH_AUTH_SOCK: userAgentSocket, PATH = "" } = process.env;
+    const { PATH = "" } = process.env;
     const knownHosts = writeFile(folder, "known_hosts", buildKnownHosts(reachable));
     const ssh = join(folder, "bin", "ssh");
     const paths = { ssh, agent: join(folder, WORKER_AGENT), knownHosts };
@@ -105,7 +113,7 @@ function prepareEnv(folder: string, { workers }: Cluster, route: Route): NodeJS.
         writeFile(
             folder,
             `bin/${name}`,
-            buildWrapperScript(executable, config, socket, userAgentSocket),
+            buildWrapperScript(executable, config, socket, findUserAgent()),
             0o700,
         );
     }
@@ -150,7 +158,7 @@ function writeFile(folder: string, name: string, text: string, mode = 0o600): st
 
 /** Runs the command on this terminal. Returns its exit code, or 128 plus the signal number, as shells do. */
 function runCommand([command = "", ...args]: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
-    const child = spawn(command, args, { stdio: "inherit", env });
+    const child = spawn(resolveProgram(command, env.PATH), args, { stdio: "inherit", env });
     const forwardSignal = (signal: NodeJS.Signals): boolean => child.kill(signal);
     // The terminal sends SIGINT to the child too, so it is not forwarded.
     const ignoreSignal = (): void => undefined;

@@ -4,6 +4,7 @@ import { memoizeWeak } from "../../shared/memo";
 import { parseCertificate, type ParsedCertificate } from "./parsed-certificate";
 import { validatePath, describeFault, findDateFault, type Fault } from "../chains/validate";
 import { OUTSCALE_API } from "../chains/profiles";
+import { hasExplicitCurve } from "./key-encoding";
 
 /** The result of a verification. `reason` is a sentence, set only if the certificate is not trusted. */
 export interface ChainVerdict {
@@ -44,6 +45,8 @@ export function verifyClientCertificate(
  */
 export function findAuthorityProblem(pem: string, at?: Date): string | undefined {
     const authority = parseCertificate(pem);
+    if (hasExplicitCurve(authority.publicKey))
+        return "The CA's key has explicit curve parameters, as macOS's openssl writes them, so TLS servers reject what it signs. Convert the key with `openssl ec -param_enc named_curve`, and make its certificate again.";
     return findCaProblem(authority) ?? (at && formatReason(findDateFault(authority, at), "authority"));
 }
 

@@ -1,6 +1,7 @@
 /** Converts keys to the encoding that Go requires. */
 import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { memoizeWeak } from "../../shared/memo";
+import { parseChildren, requireElement, TAG } from "./der";
 
 export function exportPublicKeyPem(key: KeyObject): string {
     const publicKey = key.type === "private" ? createPublicKey(key) : key;
@@ -20,3 +21,10 @@ export const exportSpki = memoizeWeak((key: KeyObject) => key.export({ type: "sp
 export const hasStandardEncoding = memoizeWeak((key: KeyObject) =>
     exportSpki(key).equals(exportSpki(withNamedCurve(key))),
 );
+
+/** Whether a public key spells out its curve, as macOS's openssl does, in place of naming it. OpenSSL and Go reject that. */
+export function hasExplicitCurve(key: KeyObject): boolean {
+    if (key.asymmetricKeyType !== "ec") return false;
+    const [algorithm] = parseChildren(exportSpki(key));
+    return parseChildren(requireElement(algorithm).raw)[1]?.tag === TAG.sequence;
+}

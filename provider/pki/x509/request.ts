@@ -5,6 +5,7 @@ import { isSupportedKey } from "./keys";
 import { readExtensions, type Extension } from "./parsed-certificate";
 import { invalidInput } from "../../shared/errors";
 import { CERTIFICATE_REQUEST, decodePem, encodePem } from "./pem";
+import { hasExplicitCurve } from "./key-encoding";
 
 const RECREATE_REMEDY = "Make the request again, for example: openssl req -new -sha256 -key KEY -out FILE.";
 
@@ -80,11 +81,11 @@ function parseAndVerify(pem: string, property: string | undefined): ParsedReques
             "Use RSA of at least 2048 bits, P-256 or P-384.",
         );
     }
-    if (request.hasExplicitCurve) {
+    if (hasExplicitCurve(request.publicKey)) {
         throw invalidInput(
             property,
             "The certificate request's key has explicit curve parameters, as macOS's openssl writes them. TLS servers reject a certificate with those.",
-            "Convert the key: openssl ec -param_enc named_curve -in KEY -out NEW-KEY. Then make the request again: openssl req -new -sha256 -key NEW-KEY -out FILE.",
+            "Convert the key: openssl ec -param_enc named_curve -in KEY -out NEW-KEY. For a passphrase, add -aes256. Then make the request again: openssl req -new -sha256 -key NEW-KEY -out FILE.",
         );
     }
     const digest = SIGNATURE_DIGESTS.get(request.signatureAlgorithm);
@@ -112,8 +113,6 @@ interface ParsedRequest {
     /** The DER of the signed part (CertificationRequestInfo). */
     readonly signedData: Buffer;
     readonly publicKey: KeyObject;
-    /** Whether the key spells out its curve, in place of naming it by an OID. */
-    readonly hasExplicitCurve: boolean;
     /** The algorithm's OID. */
     readonly signatureAlgorithm: string;
     readonly signature: Buffer;
@@ -124,8 +123,6 @@ function parseRequest(der: Buffer, property: string | undefined): ParsedRequest 
         const [signedData, algorithm, signature] = parseChildren(der);
         const [, subject, publicKey, attributes] = parseChildren(requireElement(signedData).raw);
         const [algorithmId] = parseChildren(requireElement(algorithm).raw);
-        const [keyAlgorithm] = parseChildren(requireElement(publicKey).raw);
-        const [, keyParameters] = parseChildren(requireElement(keyAlgorithm).raw);
         const bits = requireElement(signature);
         // The first byte counts the unused bits, which must be 0 in a signature.
         if (bits.tag !== TAG.bitString || bits.content[0] !== 0) throw new RangeError("no signature");
@@ -134,7 +131,6 @@ function parseRequest(der: Buffer, property: string | undefined): ParsedRequest 
             subject: requireElement(subject).raw,
             attributes: attributes?.raw,
             publicKey: createPublicKey({ key: requireElement(publicKey).raw, format: "der", type: "spki" }),
-            hasExplicitCurve: keyParameters?.tag === TAG.sequence,
             signatureAlgorithm: decodeOid(requireElement(algorithmId).content),
             signature: bits.content.subarray(1),
         };

@@ -35,6 +35,7 @@ export type Tunnel = (login: WorkerLogin, endSignal: AbortSignal) => Promise<Dup
 
 export type { Session };
 
+const TOO_MANY_TRIES = /too many authentication failures/i;
 const DEFAULT_CONNECT_MS = 15_000;
 /** ssh2 disconnects after three unanswered keepalives. */
 const KEEPALIVE_MS = 15_000;
@@ -58,7 +59,21 @@ const ALGORITHMS_BY_KEY_TYPE: Readonly<Record<string, readonly ServerHostKeyAlgo
 export async function openSession(
     login: WorkerLogin,
     privateKey: string,
-    { connectMs = DEFAULT_CONNECT_MS, limitMs, certificates, fallback, signal, tunnel }: SessionOptions = {},
+    options: SessionOptions = {},
+): Promise<Session> {
+    const { fallback, ...others } = options;
+    return logIn(login, privateKey, options).catch((error: unknown) => {
+        // sshd may reach its MaxAuthTries before it has seen the second key.
+        const isCutOff = error instanceof LoginFailed && TOO_MANY_TRIES.test(String(error.cause));
+        if (fallback === undefined || !isCutOff) throw error;
+        return logIn(login, fallback.privateKey, { ...others, certificates: fallback.certificates });
+    });
+}
+
+async function logIn(
+    login: WorkerLogin,
+    privateKey: string,
+    { connectMs = DEFAULT_CONNECT_MS, limitMs, certificates, fallback, signal, tunnel }: SessionOptions,
 ): Promise<Session> {
     validatePrivateKey(privateKey);
     signal?.throwIfAborted();
@@ -168,10 +183,11 @@ function toLoginError(
     if (error instanceof LoginFailed) return error;
     const { message, level } = error;
     if (/no matching host key format/.test(message)) return new HostKeyRefused(host, undefined);
-    if (level === "client-authentication" || /too many authentication failures/i.test(message)) {
+    if (level === "client-authentication" || TOO_MANY_TRIES.test(message)) {
         return new LoginFailed("keyRefused", {
             problem: `${host} rejected the ${credential}.`,
             remedy: REJECTION_REMEDIES[credential],
+            cause: error,
         });
     }
     return hostUnreachableError(host, `cannot be reached (${getSystemCode(error) ?? toShortLine(message)})`);

@@ -4,6 +4,15 @@
 # sshd reads the file of authorities at each login. Where it has none yet, it is told of one, once, by a file of settings of
 # its own: connections stay as they are then, and new ones wait for some milliseconds.
 
+# Several components share the file and the setting, so they take turns. Only root can open, and so lock, a host key.
+for key in $(setting hostkey); do
+    [ -r "$key" ] || continue
+    exec 9<"$key"
+    timeout 60 flock 9 2>/dev/null
+    require_settings
+    break
+done
+
 configs=$(setting 'debug2: load_server_config: filename')
 config=$(printf '%s\n' "$configs" | head -n 1)
 # The folders from which sshd includes every *.conf.
@@ -23,15 +32,20 @@ pid_file=$(setting pidfile)
 if [ "$named" = none ]; then file=$own_file; else file=$named; fi
 [ ! -L "$file" ] || file=$(readlink -f "$file")
 edit_authorities() {
+    [ -d "${file%/*}/" ] || fail "the folder of sshd's TrustedUserCAKeys, $file, does not exist: create it"
     (cd "${file%/*}/" && sh -c "$edit" edit-file "./${file##*/}" "$marker" "" "$1" "$2" false 0)
+}
+
+# Prints every file that sshd's configuration names, also in Match blocks.
+list_named_files() {
+    printf '%s\n' "$configs" | while read -r each; do cat "$each" 2>/dev/null && echo; done |
+        sed -n 's/^[[:space:]]*TrustedUserCAKeys[[:space:]=]*"\{0,1\}\([^"[:space:]]*\).*/\1/Ip'
 }
 
 # Of what is named twice, sshd takes the first. Where others have named a file of their own since, it lets nobody in by theirs,
 # so that all authorities move there. Lines that somebody has written into the file here by hand stay, and so does the file.
 if [ "$file" = "$own_file" ] && [ -e "$own_settings" ] && ! grep -Eqv '^[^ ]+ [^ ]+ managed-by=[^ ]+$' "$own_file"; then
-    theirs=$(printf '%s\n' "$configs" | while read -r each; do cat "$each" && echo; done |
-        sed -n 's/^[[:space:]]*TrustedUserCAKeys[[:space:]=]*"\{0,1\}\([^"[:space:]]*\).*/\1/Ip' |
-        grep -Fvx -e "$own_file" -e none | head -n 1)
+    theirs=$(list_named_files | grep -Fvx -e "$own_file" -e none | head -n 1)
     if [ -f "$theirs" ]; then
         mv "$own_settings" "$hidden_settings"
         # It may be for some users alone.
@@ -115,7 +129,7 @@ elif [ -e "$own_settings" ] && ! is_loaded; then
     # Also where this was cut off the last time.
     reload_sshd || fail "sshd did not reload $own_settings: restart sshd"
     printf '\n%s\n' "$loaded" >>"$own_settings"
-elif [ ! -e "$own_settings" ] && [ -e "$own_file" ] && [ ! "$file" -ef "$own_file" ]; then
+elif [ ! -e "$own_settings" ] && [ -e "$own_file" ] && [ ! "$file" -ef "$own_file" ] && ! list_named_files | grep -qFx "$own_file"; then
     reload_sshd || fail "sshd did not reload its settings, which name $file: restart sshd"
     rm -f "$own_file"
 fi

@@ -26,7 +26,7 @@ case $file in
         folder=${file%/*}
         if [ ! -e "$folder" ]; then
             [ -n "$add" ] || exit 0
-            error=$(mkdir -p "$folder" 2>&1) || fail "$folder cannot be made (${error##*: })"
+            error=$(mkdir -p "$folder" 2>&1) || fail "$folder cannot be made by $(id -un) (${error##*: }): create it"
             restorecon "$folder" 2>/dev/null
         fi
         # Of a link, what it leads to is edited, and the link stays.

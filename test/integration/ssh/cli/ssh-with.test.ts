@@ -1,6 +1,6 @@
 /** `portcullis ssh with`: OpenSSH's own client on real workers, by an agent that alone has the key. */
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";
 import { runProgram } from "../../../../tools/pulumi/processes";
@@ -75,12 +75,22 @@ describe("portcullis ssh with", function () {
     it("leaves the command the keys of the user's own agent, as for signing a commit", async () => {
         const own = await generateKeyPair("ecdsa");
         const environment = { SSH_AUTH_SOCK: join(scene.home, "own-agent") };
-        const agent = await startAgent(environment.SSH_AUTH_SOCK, () => Promise.resolve([own]));
+        symlinkSync("own-socket", environment.SSH_AUTH_SOCK);
+        const agent = await startAgent(join(scene.home, "own-socket"), () => Promise.resolve([own]));
         writeFileSync(join(scene.home, "own.pub"), own.publicKey);
-        const script = "ssh-add -T own.pub && ssh i-1 true && ssh-add -L | wc -l";
+        // The link is replaced as in the usual setup for tmux.
+        const script =
+            "ln -sf $SSH_AUTH_SOCK own-agent; timeout 20 ssh-add -T own.pub && ssh i-1 true && ssh-add -L | wc -l";
         const { out, err } = await scene.run(["with", SECRET, "--", "sh", "-c", script], { environment });
         agent.close();
         assert.equal(out, "2\n", err);
+    });
+
+    it("fails if Ansible got no hosts, because a folder has its own inventory", async () => {
+        const { code, err } = await sh(
+            'mkdir project; cd project; echo inventory=x >ansible.cfg; "$ANSIBLE_INVENTORY" --list',
+        );
+        assert.deepEqual([code, err.includes("no host is listed")], [1, true]);
     });
 
     it("ends with the command's own status, and takes its folder along", async () => {

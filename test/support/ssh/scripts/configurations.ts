@@ -44,7 +44,7 @@ const CONFIGURATIONS = {
     "hardening that refuses ECDSA keys, with options that sshd has retired": prepend(
         `PubkeyAcceptedKeyTypes ${withCertificates("ssh-ed25519", "rsa-sha2-256", "rsa-sha2-512")}`,
         ...[
-            "MaxAuthTries 2",
+            "MaxAuthTries 1",
             "AuthenticationMethods publickey",
             "AllowUsers ec2-user",
             "DisableForwarding yes",

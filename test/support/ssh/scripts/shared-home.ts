@@ -1,12 +1,11 @@
 /** Several workers change one authorized_keys, as on NFS, where `flock` of a folder succeeds on every machine at once. */
 import assert from "node:assert/strict";
-import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { SshWorkers } from "../../../../tools/services/ssh/sshd";
 import { Home } from "../worker-home";
 import { changeKeys, keysAfter, managedLine } from "../worker-program";
-import { interpose, startSystem, type System } from "./systems";
+import { interpose, startSystem, waitForPause, type System } from "./systems";
 
 const key = (letter: string) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${letter.repeat(43)}`;
 const [FIRST, SECOND] = [key("a"), key("b")];
@@ -54,10 +53,7 @@ export function describeSharedHome(system: System): void {
                     [step]: `if once; then ${PAUSE}; fi`,
                 });
                 const stalled = keysAfter(home.worker, { add: [FIRST] }, { path });
-                for (let turn = 0; !existsSync(join(path, "paused")); turn++) {
-                    assert.ok(turn < 3_000);
-                    await sleep(20);
-                }
+                await waitForPause(path);
                 await keysAfter(
                     home.worker,
                     { add: [SECOND] },

@@ -1,7 +1,8 @@
 /** Starts workers with another shell, other tools or another OpenSSH, and replaces single programs on them. */
 import { execFileSync } from "node:child_process";
-import { chmodSync, mkdtempSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Context } from "mocha";
 import { fetchDebianPackages, findPackagedFile } from "../../../../tools/services/shared/debian";
 import { findCondaOpenSsh } from "../../../../tools/services/ssh/conda-openssh";
@@ -56,4 +57,12 @@ export function interpose(worker: SshWorker, programs: Readonly<Record<string, s
         writeFileSync(join(folder, name), `${start}\n${commands}\nexec $real "$@"\n`, { mode: 0o755 });
     }
     return folder;
+}
+
+/** Waits until a program in that folder has created `$here/paused`. */
+export async function waitForPause(folder: string): Promise<void> {
+    for (let turn = 0; !existsSync(join(folder, "paused")); turn++) {
+        if (turn === 3_000) throw new Error("The script did not reach that program.");
+        await sleep(20);
+    }
 }

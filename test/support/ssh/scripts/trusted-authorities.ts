@@ -10,7 +10,7 @@ import type { SshWorker, SshWorkers } from "../../../../tools/services/ssh/sshd"
 import { runOn } from "../run-on-worker";
 import { certified, localAuthority, tryLogin } from "../ssh-authority";
 import { parametersOf, type KeyChange } from "../worker-program";
-import { startSystem, type System } from "./systems";
+import { interpose, waitForPause, startSystem, type System } from "./systems";
 
 const MARKER = "managed-by=arn:aws:dynamodb:eu-west-3:123456789012:table/ssh-workers";
 const DOCUMENT = parseDocument(buildTrustedAuthoritiesDocument({ user: "ec2-user", marker: MARKER }));
@@ -131,6 +131,30 @@ export function describeAuthorities(system: System): void {
             assert.deepEqual([code, keys], [0, [one.publicKey]]);
             assert.equal(readFileSync(file("authorities.pub"), "utf8"), `${other.publicKey}\n`);
             assert.equal(await lets(), "in");
+        });
+
+        it("keeps its file while sshd names it for other users", async () => {
+            const own = file("portcullis_user_authorities");
+            writeFileSync(own, `${other.publicKey} managed-by=another\n`);
+            appendFileSync(
+                file("sshd_config"),
+                `TrustedUserCAKeys ${own}\nMatch User ec2-user\nTrustedUserCAKeys ${file("team")}\n`,
+            );
+            assert.equal((await changeAuthorities(worker, { add: [one.publicKey] })).code, 0);
+            assert.ok(existsSync(own));
+        });
+
+        it("keeps a CA that is added while the last one is being released", async () => {
+            await changeAuthorities(worker, { add: [one.publicKey] });
+            const path = interpose(worker, {
+                rm: "case $2 in *_authorities) : >$here/paused; sleep 2 ;; esac",
+            });
+            const environment = { ...worker.environment, PATH: `${path}:${worker.environment.PATH ?? ""}` };
+            const released = changeAuthorities({ ...worker, environment }, { release: true });
+            await waitForPause(path);
+            await changeAuthorities(worker, { add: [other.publicKey] });
+            await released;
+            assert.deepEqual([await lets(), await lets(other)], ["keyRefused", "in"]);
         });
 
         it("changes no settings where sshd would not start with them", async () => {

@@ -48,6 +48,7 @@ beforeEach(() => {
         setVariable(secret.environment, SECRET);
         return { name, config: { token: secret }, environment: { TOKEN: secret } };
     });
+    setVariable("PATH", "/usr/bin:/bin");
     file = join(folder, "fleet.yaml");
     writeFileSync(
         file,
@@ -223,4 +224,9 @@ test("on Windows, starts no worker, which would have no console, and no Pulumi t
     });
     await expect(result).rejects.toThrow("`pulumi` was not found");
     expect(fork).not.toHaveBeenCalled();
+});
+
+test("takes no Pulumi from a relative folder on PATH", async () => {
+    setVariable("PATH", `:${createFolder()}`);
+    await expect(runFleet("up")).rejects.toThrow("`pulumi` was not found");
 });

@@ -43,9 +43,14 @@ test("ours, if the first configuration names none", () => {
     expect(run("ansible-playbook").stdout).toBe("default-inventory");
 });
 
-test.each(["~/project", "~/project/ansible.cfg"])("none with ANSIBLE_CONFIG=%s", (path) => {
+test.each(["~/project", "~/project/ansible.cfg", "$HOME/project"])("none with ANSIBLE_CONFIG=%s", (path) => {
     setVariable("ANSIBLE_CONFIG", path);
     expect(run('./ansible-playbook; cat "$PORTCULLIS_INVENTORY"').stdout).toBe("[workers]\ni-1\ni-2\n");
+});
+
+test("none if Ansible skips a folder that everyone can write to", () => {
+    const script = "cp project/ansible.cfg .ansible.cfg; mkdir -m 777 open; cd open; touch ansible.cfg";
+    expect(run(`${script}; ansible-playbook`)).toMatchObject({ stdout: "", status: 0 });
 });
 
 test("the user's own variable", () => {

@@ -43,3 +43,15 @@ test("a CA's certificate and a CSR for such a key name the curve", async () => {
     const csr = await createCsr({ subject, tier: "intermediate" }, privateKeyPem);
     expect(hasStandardEncoding(readRequestPublicKey(csr))).toBe(true);
 });
+
+test("AccountMfa issues nothing from a CA whose certificate has them", async () => {
+    const certificates = {
+        a: run("openssl req -x509 -days 999 -key KEY -subj /CN=CA -addext keyUsage=keyCertSign"),
+    };
+    const args = {
+        authority: { certificates, privateKeyPem: run("cat KEY") },
+        clients: { ada: {} },
+        backupIpRanges: ["192.0.2.10/32"],
+    };
+    await expect(preview(() => new AccountMfa("account", args))).rejects.toThrow("explicit curve parameters");
+});
