@@ -167,7 +167,7 @@ describe("what is left of a session of the CloudHSM CLI", () => {
         } finally {
             delete process.env.CLOUDHSM_PIN;
         }
-        assert.match(note("args"), /^script .*program/);
+        assert.match(note("args"), /\/script .*program/);
         assert.match(note("env"), /^TERM=dumb$/m);
         for (const text of [note("args"), note("env")]) {
             assert(!text.includes(PASSWORD));
