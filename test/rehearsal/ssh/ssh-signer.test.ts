@@ -133,7 +133,10 @@ describe("portcullis ssh by a signer", function () {
         ].join(" && ");
         const { code, out, err } = await run("with", "--", "sh", "-c", script);
         assert.equal(code, 0, err);
-        assert.match(out, /^in\ntextssh-ed25519-cert-v01@openssh\.com \S+ portcullis\n$/);
+        assert.match(
+            out,
+            /^in\ntextecdsa-sha2-nistp256-cert-\S+ \S+ portcullis\nssh-ed25519-cert-\S+ \S+ portcullis\n$/,
+        );
     });
 
     it("certifies somebody's own key by the AWS CLI, for ssh without this command", async function () {
@@ -190,7 +193,8 @@ describe("portcullis ssh by a signer", function () {
         const { code, out, err } = await run("with", "--", "sh", "-c", `sleep 32; ssh ${idOf(0)} 'echo in'`);
         validitySeconds = 300;
         assert.deepEqual([code, out], [0, "in\n"], err);
-        assert.equal(signed - before, 2);
+        // Two keys at the start, and two at the renewal.
+        assert.equal(signed - before, 4);
     });
 
     it("tells how workers and authorities stand, also while one takes the other's place", async () => {
