@@ -145,7 +145,7 @@ export function requireAdmin({ role }: SessionUser): void {
 
 /** Validates a new password, and returns the salt and digest to store. */
 function hashPassword(password: string): NonNullable<User["password"]> {
-    if (password.length < 8 || password.length > 32) refuse(REFUSAL.badPassword);
+    if (password.length < 8 || password.length > 32 || password.includes(":")) refuse(REFUSAL.badPassword);
     const salt = randomBytes(16).toString("hex");
     return { salt, digest: computeDigest(password, salt).toString("hex") };
 }

@@ -5,7 +5,8 @@ import type { Context, ResourceType } from "../engine/resource";
 import { SerialQueue } from "../shared/serial-queue";
 import { confirmCluster, getLedgerFingerprint, listRecordedSerials } from "./cluster-identity";
 import type { HsmAccess } from "./connect";
-import { withLedgerLock, appendEntry, readLedgerFile } from "./ledger/ledger-file";
+import { listOperationLines, listStoredOperations } from "./ledger/completion";
+import { withLedgerLock, appendEntry, readLedgerFile, completeLedgerFile } from "./ledger/ledger-file";
 import { readManifest } from "./manifest/manifest";
 import { isSameUser } from "./names";
 import {
@@ -15,6 +16,7 @@ import {
     isSameManifest,
     type ApprovedOperationInputs,
 } from "./operation-inputs";
+import { getTraits } from "./operation/traits";
 import type { ApprovedRequest } from "./runner/checks";
 import { runApprovedOperation } from "./runner/run";
 import type { RunnerDeps } from "./runner/deps";
@@ -29,11 +31,10 @@ export interface ApprovedOperationState extends ApprovedOperationInputs {
      * who signed the manifest.
      */
     readonly approvedBy: readonly string[];
-    /**
-     * The digest of the operation's entry in the ledger (the log of operations). It is kept to detect a truncated
-     * ledger.
-     */
+    /** The digest of the operation's entry in the ledger (the log of operations). It reveals an altered ledger. */
     readonly entry: string;
+    /** What the operation added to the ledger. Absent if 0.4.0 or earlier ran it. */
+    readonly ledgerLines?: string[] | undefined;
     /**
      * The serial numbers of the HSMs that ran the operation. To prove that it is on the same cluster, a later operation
      * must reach one of these HSMs, or an HSM that the QuorumPolicy resource recorded.
@@ -51,10 +52,15 @@ export const approvedOperation: ResourceType<ApprovedOperationInputs, ApprovedOp
 
     check: checkOperationInputs,
 
-    /** Publishes the state's HSM serial numbers, so that new operations in this deployment can identify the cluster. */
-    verify(state, _inputs, { declared }) {
-        declared.recordState(TYPE_TOKEN, state);
-        return Promise.resolve();
+    /** Publishes the state, by which new operations in this deployment identify the cluster and complete the ledger. */
+    async verify(state, { ledger }, context) {
+        const moved = { ...state, ledger: typeof ledger === "string" ? ledger : state.ledger };
+        context.declared.recordState(TYPE_TOKEN, moved);
+        // An altered ledger stops a refresh and the next operation, but not the stack's other changes.
+        await reconcileLedger(moved, context).catch((error: unknown) => {
+            if (!(error instanceof PortcullisError)) throw error;
+            context.log?.(`warning: ${error.message}`);
+        });
     },
 
     diff(state, inputs) {
@@ -63,7 +69,8 @@ export const approvedOperation: ResourceType<ApprovedOperationInputs, ApprovedOp
         return { changed: [...replaces, ...findChangedProperties(state, inputs, ["ledger"])], replaces };
     },
 
-    async create(inputs, { client, declared, ...clock }) {
+    async create(inputs, context) {
+        const { client, declared } = context;
         const { cluster, ledger } = inputs;
         const request = toApprovedRequest(inputs, listCompletedManifests(declared.list(TYPE_TOKEN), cluster));
         let hsmSerials: readonly string[] = [];
@@ -73,30 +80,44 @@ export const approvedOperation: ResourceType<ApprovedOperationInputs, ApprovedOp
             const serials = listRecordedSerials(declared, cluster);
             hsmSerials = await confirmCluster(client, { cluster, serials, fingerprint });
         };
-        const deps = createRunnerDeps(inputs, client, clock, checkCluster);
+        const deps = createRunnerDeps(inputs, context, checkCluster);
         const entry = await sessionQueue.run(() => runApprovedOperation(request, deps));
         const { manifest: digest, at: doneAt, approvers: approvedBy } = entry;
-        const state = { ...inputs, digest, doneAt, approvedBy, entry: entry.digest, hsmSerials };
+        const ledgerLines = listOperationLines(await readLedgerFile(ledger), entry);
+        const state = { ...inputs, digest, doneAt, approvedBy, entry: entry.digest, ledgerLines, hsmSerials };
         return { id: digest, state };
     },
 
-    /**
-     * Checks only that the ledger still has this operation's entry: `readLedgerFile` throws if the entry is missing.
-     * The cluster is not read, because a later operation may have undone this one.
-     */
-    async read(id, state) {
-        await readLedgerFile(state.ledger, [state.entry]);
+    /** Checks only the ledger. The cluster is not read, because a later operation may have undone this one. */
+    async read(id, state, context) {
+        await reconcileLedger(state, context);
         return { id, state };
     },
 
     async update(_id, state, inputs) {
-        await readLedgerFile(inputs.ledger, [state.entry]);
+        await readLedgerFile(inputs.ledger, [state]);
         return { ...state, ...inputs };
     },
 
     // Deleting changes nothing in the cluster: undoing an operation takes another approved operation.
     delete: () => Promise.resolve(),
 };
+
+/** Warns if the ledger lacks the operation. Only a deployment writes the file. Throws if the ledger was altered. */
+async function reconcileLedger(state: ApprovedOperationState, context: Context<unknown>): Promise<void> {
+    const { ledger: path, entry, operation, doneAt, ledgerLines } = state;
+    if ((await readLedgerFile(path)).entries.some(({ digest }) => digest === entry)) return;
+    const stored = listStoredOperations([state, ...context.declared.listStates(TYPE_TOKEN)], path);
+    await (context.declared.isDeployment
+        ? completeLedgerFile(path, context, stored)
+        : readLedgerFile(path, stored));
+    const step = ledgerLines
+        ? "`pulumi up` adds it from the state, if no earlier entry is lost: commit the ledger afterwards."
+        : "Commit the ledger that its run wrote.";
+    context.log?.(
+        `warning: The ledger ${path} lacks the operation of ${doneAt}, to ${getTraits(operation).description}. It does not run again. ${step} If this warning stays, remove the finished operation from the program.`,
+    );
+}
 
 /** @throws PortcullisError `InvalidInput` if the manifest is missing or invalid */
 export function toApprovedRequest(
@@ -118,8 +139,7 @@ export function toApprovedRequest(
 /** @param checkCluster runs before the login, and throws if the CLI reaches the wrong cluster */
 function createRunnerDeps(
     { cluster, requester, ledger }: ApprovedOperationInputs,
-    client: HsmAccess,
-    clock: Pick<Context<unknown>, "now" | "sleep">,
+    { client, declared, ...clock }: Context<HsmAccess>,
     checkCluster: () => Promise<void>,
 ): RunnerDeps {
     return {
@@ -144,7 +164,12 @@ function createRunnerDeps(
         getNewPassword: (username) => client.getNewPassword(username),
         withLock: (name, work) => withLedgerLock(ledger, name, clock, work),
         ledger: {
-            read: () => readLedgerFile(ledger),
+            read: () =>
+                completeLedgerFile(
+                    ledger,
+                    clock,
+                    listStoredOperations(declared.listStates(TYPE_TOKEN), ledger),
+                ),
             append: (event) => appendEntry(ledger, clock, event),
         },
         openExchange: () => client.openExchange(),

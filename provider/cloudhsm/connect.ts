@@ -117,6 +117,12 @@ export function connectHsm(
         getNewPassword: (name) => {
             const passwords = Object.entries(settings.newPasswords ?? {});
             const entry = passwords.find(([user]) => isSameUser(user, name));
+            if (entry?.[1].includes(":") === true)
+                rejectSetting(
+                    `newPasswords.${name}`,
+                    `The new password of ${name} has a colon, which CloudHSM forbids. Nothing was changed.`,
+                    `Choose another in the file that ${SETTINGS_FILE_VARIABLE} names.`,
+                );
             return entry?.[1] ?? throwMissing(`newPasswords.${name}`, `the new password of ${name}`);
         },
         openExchange: () => {

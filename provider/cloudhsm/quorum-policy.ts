@@ -93,7 +93,8 @@ export const quorumPolicy: ResourceType<QuorumPolicyInputs, QuorumPolicyState, H
 
     async read(id, state, { client }) {
         const hsmSerials = await confirmCluster(client, toKnownCluster(state));
-        const session = await client.open(state.cluster);
+        // Scheduled refreshes with an outdated password would lock the user out.
+        const session = await client.openAnonymous(state.cluster);
         try {
             const liveState = await readClusterState(session);
             const plan = planQuorum(state, liveState);

@@ -1,4 +1,5 @@
 /** Formats what a CloudHSM approver is about to sign: a manifest (a proposed operation) or a quorum token. */
+import { listSideEffects } from "../../../provider/cloudhsm/operation/side-effects";
 import { readApprovalData } from "../../../provider/cloudhsm/token/approval-data";
 import type { Tally } from "../../../provider/cloudhsm/manifest/approvals";
 import { manifestDigest, type Manifest } from "../../../provider/cloudhsm/manifest/manifest";
@@ -39,10 +40,11 @@ export function formatExtraApprovalWarning({ approved, needed }: Tally): string 
 
 /** Warns if the operation has side effects, or if its requester is also an approver. */
 export function formatOperationWarning({ operation, requester }: Manifest, policy: ApprovalPolicy): string {
-    const { warning } = getTraits(operation);
     const isApprover = policy.approvers.some(({ username }) => isSameUser(username, requester));
     const requesterWarning = `${requester}, who runs it, is also an approver, and could use the token that you sign for another operation.`;
-    return `${warning === undefined ? "" : `${warning}\n`}${isApprover ? `${requesterWarning}\n` : ""}`;
+    return [...listSideEffects({ operation, requester }), ...(isApprover ? [requesterWarning] : [])]
+        .map((line) => `${line}\n`)
+        .join("");
 }
 
 /** Describes a token's owner, expiry and signers. Without a policy, the signatures are listed unverified. */

@@ -1,5 +1,6 @@
 /** Decides whether a CloudHSM approver may sign a manifest (a proposed operation) or the quorum token that runs it. */
 import type { KeyObject } from "node:crypto";
+import { findSelfDeletion } from "../../../provider/cloudhsm/operation/side-effects";
 import { isApproverKey, getKeyId } from "../../../provider/cloudhsm/quorum/approver-key";
 import { tallyApprovals, type Tally } from "../../../provider/cloudhsm/manifest/approvals";
 import type { Violation } from "../../../provider/cloudhsm/violations";
@@ -41,6 +42,7 @@ export function validateApproval(
     const isExcluded = policy.requesterMayApprove === false && isSameUser(approver, manifest.requester);
     const violations: Violation[] = [
         ...validateManifest(manifest, context),
+        ...findSelfDeletion(manifest),
         ...findLockouts(manifest.operation, buildStateFromPolicy(policy), policy),
     ];
     if (isExcluded) {

@@ -14,6 +14,7 @@ import {
     withSignatures,
     type RegistrationToken,
     type ServiceToken,
+    getSignerRole,
 } from "../../../provider/cloudhsm/token/token-file";
 import { findDeviations, findDataDeviations } from "../../../provider/cloudhsm/token/deviations";
 import { anyEncodingFormat, changeFile } from "../../../provider/shared/files/store";
@@ -88,6 +89,10 @@ async function signWithoutManifest(path: string, token: ServiceToken, flags: App
     const signer = await openSigner(flags, true);
     if (!isApproverKey(signer.publicKey)) throw wrongKeyError();
     const approver = requireUsername(flags);
+    if (flags.policy !== undefined && getSignerRole(token.service) === "admin") {
+        const { policy } = await loadSigningContext(flags);
+        if (!canSignTokens(signer.publicKey, approver, policy)) throw wrongKeyError();
+    }
     const now = new Date();
     const { tokenLife, accept: accepted } = flags;
     throwOnViolations(validateToken(token, { now, lifetimeMs: tokenLife, accepted }), REFUSAL_MESSAGE);

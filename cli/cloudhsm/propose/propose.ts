@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { Option } from "commander";
+import { listSideEffects } from "../../../provider/cloudhsm/operation/side-effects";
 import { throwOnViolations } from "../../../provider/cloudhsm/violations";
 import { readLedgerFile } from "../../../provider/cloudhsm/ledger/ledger-file";
 import {
@@ -72,6 +73,9 @@ export async function runPropose(manifestPath: string, flags: ProposeFlags): Pro
     }
     process.stderr.write(
         `Wrote ${escapeControls(manifestPath)}: to ${escapeControls(getTraits(operation).description)}, until ${manifest.notAfter}.\n` +
+            listSideEffects(manifest)
+                .map((effect) => `${effect}\n`)
+                .join("") +
             `Its digest is ${digest}.\n` +
             `Commit it. Approvers sign it with: portcullis approve ${shellQuote(manifestPath)} --policy ${shellQuote(flags.policy)} --key KEY\n`,
     );

@@ -13,7 +13,7 @@ import type { CheckedInputs } from "./inputs";
 import type { ClusterPlan } from "./plan";
 import { SentPassword } from "./sent-password";
 
-/** An active cluster. Its outputs are known once AWS reports the cluster as active. */
+/** An active cluster. What uses its outputs waits for all HSMs and for the rules that admit clients. */
 export interface ActiveCluster {
     /** The cluster's ID, such as "cluster-abcdefg2345". */
     readonly clusterId: pulumi.Output<string>;
@@ -29,6 +29,7 @@ export interface BaseCluster {
     /** The state that AWS reports, such as "ACTIVE". */
     readonly state: pulumi.Output<string>;
     readonly firstHsm: Hsm;
+    readonly clientRules: readonly pulumi.Resource[];
     /** The cluster's signed certificate, and the CA chain (`authority`) that signed it. */
     readonly signed: SignedCluster<pulumi.Input<string>>;
 }
@@ -37,7 +38,7 @@ export function createActiveResources(
     context: ComponentContext & { readonly guard: Guard },
     { hsmCount, keyStoreName }: ClusterPlan,
     { gate, getHsmSubnet }: CheckedInputs,
-    { state, firstHsm, signed: { authority: issuer }, ...base }: BaseCluster,
+    { state, firstHsm, clientRules, signed: { authority: issuer }, ...base }: BaseCluster,
     customKeyStore: CustomKeyStoreArgs | undefined,
 ): { active: ActiveCluster; hsms: readonly Hsm[]; keyStoreId: pulumi.Output<string> | undefined } {
     // This ID resolves only if the cluster is active. Otherwise `guard` fails the deployment.
@@ -48,13 +49,18 @@ export function createActiveResources(
         createHsm(context, { number, clusterId, subnetId: getHsmSubnet(number) }),
     );
     const hsms = [firstHsm, ...additionalHsms];
+    // AWS does not copy a new user to an HSM that is still joining. Unlike an ID, a URN is known in a preview.
+    // The key store is left out, because it needs a user that `whenActive` may create.
+    const readyId = pulumi
+        .all([clusterId, pulumi.all([...hsms, ...clientRules].map(({ urn }) => urn))])
+        .apply(([id]) => id);
     const hsmAddresses = pulumi
-        .all([clusterId, ...hsms.map(({ ipAddress }) => ipAddress)])
+        .all([readyId, ...hsms.map(({ ipAddress }) => ipAddress)])
         .apply(([, ...addresses]) => addresses);
-    const active: ActiveCluster = { clusterId, hsmAddresses, issuer };
+    const active: ActiveCluster = { clusterId: readyId, hsmAddresses, issuer };
     // `gate` delays the password until the component's arguments have been validated.
     const storeArgs = customKeyStore && { name: keyStoreName ?? "", password: gate(customKeyStore.password) };
-    const keyStore = storeArgs && createKeyStore(context, storeArgs, active, hsms);
+    const keyStore = storeArgs && createKeyStore(context, storeArgs, { clusterId, issuer }, hsms);
     // If the cluster is inactive, `keyStore.id` never resolves. Including `clusterId` makes this output fail instead.
     const keyStoreId = keyStore && pulumi.all([clusterId, keyStore.id]).apply(([, id]) => id);
     return { active, hsms, keyStoreId };
@@ -75,7 +81,7 @@ function requireActive(name: string, clusterId: string, state: string): string {
 function createKeyStore(
     { name, parent, protection }: ComponentContext,
     { name: customKeyStoreName, password }: Required<CustomKeyStoreArgs>,
-    { clusterId, issuer }: ActiveCluster,
+    { clusterId, issuer }: Omit<ActiveCluster, "hsmAddresses">,
     hsms: Hsm[],
 ): CustomKeyStore {
     const keyStore = new (aws("kms/customKeyStore").CustomKeyStore)(

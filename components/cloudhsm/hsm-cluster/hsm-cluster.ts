@@ -97,7 +97,13 @@ export class HsmCluster extends GateComponent {
             { clusterState: "ACTIVE", clusterCertificates: [] },
         );
         const clusterState = liveCluster.apply((live) => guard(() => this.checkCluster(name, plan, live)));
-        const base: BaseCluster | undefined = signed && { clusterId, state: clusterState, firstHsm, signed };
+        const base: BaseCluster | undefined = signed && {
+            clusterId,
+            state: clusterState,
+            firstHsm,
+            clientRules: securityGroupRules,
+            signed,
+        };
         const activeResources =
             stage === "active" && base
                 ? createActiveResources(context, plan, inputs, base, settings.customKeyStore)
@@ -150,7 +156,8 @@ export class HsmCluster extends GateComponent {
 
     /**
      * Declares resources that need an active cluster. The callback runs immediately, but only if `activated` is set.
-     * Resources that it creates from the cluster's ID are only created if AWS also reports the cluster as active.
+     * Resources that it creates from the cluster's ID wait for all HSMs and client rules, and are only created if AWS
+     * also reports the cluster as active.
      *
      * @returns the callback's result, or undefined if it did not run
      */

@@ -1,8 +1,14 @@
 /** Defines the ApprovedOperation class that Pulumi programs instantiate. */
 import * as pulumi from "@pulumi/pulumi";
+import { listSideEffects } from "provider/cloudhsm/operation/side-effects";
 import { DynamicResource } from "../../engine/classes/dynamic";
+import { canRunProviders } from "../../engine/classes/engine";
+import { readStackState } from "../../engine/classes/stack-state";
+import { filterByToken } from "../../engine/stored-resources";
+import { listStoredOperations } from "../ledger/completion";
 import { readApprovalFiles } from "../manifest/approval-files";
 import { readLedgerFile } from "../ledger/ledger-file";
+import { isSameManifest } from "../operation-inputs";
 import type { HsmOperation } from "../operation/operation";
 import type { ApprovalPolicy } from "../quorum/policy";
 import { readSmallFile } from "../exchange/small-file";
@@ -118,9 +124,16 @@ async function logStatus(
     resourceName: string,
 ): Promise<void> {
     try {
-        const ledger = await readLedgerFile(ledgerPath);
+        const state = canRunProviders() ? await readStackState() : { resources: [] };
+        const deployed =
+            "resources" in state ? filterByToken(state.resources, "cloudhsm:ApprovedOperation") : [];
+        const states = deployed.map(({ outputs }) => outputs);
+        if (states.some(({ manifest }) => isSameManifest(manifest, proposed.manifest))) return;
+        const ledger = await readLedgerFile(ledgerPath, listStoredOperations(states, ledgerPath));
         const status = describeApprovalStatus({ ...proposed, ledger }, new Date());
-        if (status !== undefined) logForResource(status.level, resourceName, status.text);
+        if (status === undefined) return;
+        logForResource(status.level, resourceName, status.text);
+        for (const effect of listSideEffects(proposed)) logForResource("warn", resourceName, effect);
     } catch (error) {
         // Only warn: the provider reports the same problem as an error.
         logForResource("warn", resourceName, error instanceof Error ? error.message : String(error));

@@ -1,5 +1,6 @@
 /** Creates the errors for failures of the CloudHSM CLI, each with a remedy. No error contains a password. */
 import { PortcullisError } from "../../shared/errors";
+import { sanitizeLine } from "../../shared/text/one-line";
 
 /**
  * The remedy for each error text of the CLI. The first match wins, so the general patterns come last. The specific
@@ -75,6 +76,16 @@ function cliStoppedError(cause: string, remedy = START_BY_HAND_REMEDY): Portcull
 
 export function cliExitedError(): PortcullisError {
     return cliStoppedError("The CloudHSM CLI exited before it answered.");
+}
+
+/** No password has been typed yet, so the output can be shown. */
+export function cliStartError(event: string, output: string): PortcullisError {
+    const text = sanitizeLine(output).slice(-1_000);
+    return new PortcullisError({
+        code: "Unreachable",
+        problem: `The CloudHSM CLI ${event} at its start, so no command was sent. It printed ${text === "" ? "nothing" : `"${text}"`}.`,
+        remedy: "Check its configuration (`configure-cli`), and that this machine can reach the HSMs on ports 2223 to 2225.",
+    });
 }
 
 export function outputLimitError(): PortcullisError {

@@ -9,6 +9,7 @@ import {
     cliTimeoutError,
     cliNotFoundError,
     scriptNotFoundError,
+    cliStartError,
 } from "./errors";
 import { resolveProgram } from "../../shared/files/find-program";
 
@@ -66,6 +67,7 @@ export function openTerminal(
         },
     );
     let hasExited = false;
+    let hasTyped = false;
     let wakeWaiter = (): void => undefined;
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
         if (output.length < MAX_OUTPUT_LENGTH) output += text;
@@ -97,11 +99,13 @@ export function openTerminal(
         for (;;) {
             const text = stripControlSequences(output);
             if (until.test(text)) return text;
-            if (hasExited) throw failure ?? cliExitedError();
+            if (hasExited) throw failure ?? (hasTyped ? cliExitedError() : cliStartError("exited", text));
             const remainingMs = deadline - Date.now();
             if (remainingMs <= 0) {
                 await end(undefined, 0);
-                throw cliTimeoutError(timeoutMs);
+                throw hasTyped
+                    ? cliTimeoutError(timeoutMs)
+                    : cliStartError(`did not answer within ${timeoutMs / 1_000} seconds`, text);
             }
             await new Promise<void>((resolve) => {
                 const timer = setTimeout(resolve, remainingMs);
@@ -121,6 +125,7 @@ export function openTerminal(
     };
     const type = (line: string, until: RegExp): Promise<string> => {
         output = "";
+        hasTyped = true;
         child.stdin.write(`${line}\r`);
         return waitFor(until);
     };

@@ -5,6 +5,7 @@ import { acquireLock, type Clock } from "../../shared/files/lock";
 import { locateFile, readBytesIfExists } from "../../shared/files/location";
 import { anyEncodingFormat, changeFile } from "../../shared/files/store";
 import { LIMITS } from "../../shared/input/limits";
+import { completeLedger, type StoredOperation } from "./completion";
 import { formatNextLine, readLedger, type Ledger, type LedgerEntry, type LedgerEvent } from "./ledger";
 
 /** Another process may hold the lock for ten minutes while it waits for people to approve an operation. */
@@ -12,10 +13,27 @@ const LOCK_TIMEOUT_MS = 11 * 60_000;
 
 const FORMAT = anyEncodingFormat(LIMITS.ledger);
 
-/** Reads the ledger (empty if missing). Throws if it is corrupt, or if the entry for a required digest is missing. */
-export async function readLedgerFile(path: string, requiredDigests: readonly string[] = []): Promise<Ledger> {
+/** Reads the ledger (empty if missing), with the entries that only the state has. Throws if it was altered. */
+export async function readLedgerFile(path: string, stored: readonly StoredOperation[] = []): Promise<Ledger> {
     const bytes = await readBytesIfExists(await locateFile(path), FORMAT.limit);
-    return readLedger(bytes === undefined ? "" : FORMAT.decode(bytes, path), requiredDigests);
+    return readLedger(completeLedger(bytes === undefined ? "" : FORMAT.decode(bytes, path), stored));
+}
+
+/** Adds the entries that only the state has to the file, and returns the ledger. Throws if it was altered. */
+export async function completeLedgerFile(
+    path: string,
+    clock: Clock,
+    stored: readonly StoredOperation[],
+): Promise<Ledger> {
+    const ledger = await readLedgerFile(path, stored);
+    if (ledger.head === (await readLedgerFile(path)).head) return ledger;
+    const complete = (text = "") => ({
+        text: completeLedger(text, stored),
+        write: [],
+        remove: [],
+        result: ledger,
+    });
+    return changeFile(path, clock, complete, FORMAT);
 }
 
 /**

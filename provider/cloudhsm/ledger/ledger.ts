@@ -60,11 +60,8 @@ const MAX_LINE_LENGTH = 64 * 1024;
 
 export const EMPTY_LEDGER: Ledger = { entries: [], head: GENESIS };
 
-/**
- * Parses a ledger, and throws `InvalidInput` if its hash chain is broken.
- * @param requiredDigests digests of entries seen earlier, to detect a truncation, which the chain cannot show
- */
-export function readLedger(text: string, requiredDigests: readonly string[] = []): Ledger {
+/** Parses a ledger, and throws `InvalidInput` if its hash chain is broken. */
+export function readLedger(text: string): Ledger {
     // The final line ending is optional, and CRLF gives the same digests as LF. A partial line is an error: writes are
     // atomic, and skipping the line would lose an operation.
     const content = text.trimEnd();
@@ -80,9 +77,7 @@ export function readLedger(text: string, requiredDigests: readonly string[] = []
         history.add(entry);
         entries.push(entry);
     }
-    const missing = requiredDigests.filter((digest) => !entries.some((entry) => entry.digest === digest));
-    if (missing.length === 0) return { entries, head: entries.at(-1)?.digest ?? GENESIS };
-    throw corruptLedgerError(`no longer has ${missing.length} of its earlier entries: it was truncated`);
+    return { entries, head: entries.at(-1)?.digest ?? GENESIS };
 }
 
 function parseEntry(line: string, lineNumber: number, expectedPrevious: string): LedgerEntry {
@@ -95,7 +90,11 @@ function parseEntry(line: string, lineNumber: number, expectedPrevious: string):
             `is broken before line ${lineNumber}, which follows a different entry: lines were changed, removed or moved`,
         );
     }
-    return { ...parsed.data, digest: createHash("sha256").update(line).digest("hex") };
+    return { ...parsed.data, digest: digestLine(line) };
+}
+
+export function digestLine(line: string): string {
+    return createHash("sha256").update(line).digest("hex");
 }
 
 /** Returns the last event recorded for a manifest digest, or "unused" if there is none. */
@@ -152,7 +151,7 @@ class History {
     }
 }
 
-function corruptLedgerError(detail: string): PortcullisError {
+export function corruptLedgerError(detail: string): PortcullisError {
     return new PortcullisError({
         code: "InvalidInput",
         problem: `The ledger ${detail}. Nothing was run.`,

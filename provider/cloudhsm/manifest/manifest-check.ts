@@ -4,7 +4,7 @@
  */
 import { isSameJson } from "../../engine/changes";
 import type { Violation } from "../violations";
-import { GENESIS, getManifestStatus, type Ledger } from "../ledger/ledger";
+import { GENESIS, type Ledger } from "../ledger/ledger";
 import { manifestDigest, type Manifest } from "./manifest";
 import { isSameUser } from "../names";
 import type { HsmOperation } from "../operation/operation";
@@ -19,7 +19,7 @@ export interface ManifestContext {
     /** The operation that the program currently declares. */
     readonly operation?: HsmOperation | undefined;
     readonly ledger?: Ledger | undefined;
-    /** Digests of manifests that are known to have been executed. The ledger must record each as done. */
+    /** Digests of manifests that were executed according to the state, which may be ahead of the ledger. */
     readonly completedManifests?: readonly string[] | undefined;
 }
 
@@ -36,7 +36,6 @@ export const MISMATCH_KINDS: ReadonlySet<ManifestViolation["kind"]> = new Set([
 ] as const);
 
 const RENEW_REMEDY = "Write a new manifest, and have it approved.";
-const RESTORE_REMEDY = "Restore the ledger from Git, or use the ledger of this cluster.";
 
 export function validateManifest(manifest: Manifest, context: ManifestContext): readonly ManifestViolation[] {
     const { now, policy, cluster, requester, operation } = context;
@@ -80,11 +79,12 @@ function validateAgainstLedger(manifest: Manifest, context: ManifestContext): (M
     const digest = manifestDigest(manifest);
     const entriesWithNonce = ledger.entries.filter(({ nonce }) => nonce === manifest.nonce);
     // The manifest is used up if its operation is done, or if another manifest has used the same nonce.
-    const isUsed = entriesWithNonce.some((entry) => entry.manifest !== digest || entry.event === "done");
+    const isUsed =
+        completedManifests.includes(digest) ||
+        entriesWithNonce.some((entry) => entry.manifest !== digest || entry.event === "done");
     // `manifest.previous` is the digest of the ledger's last entry when the manifest was written (GENESIS if empty).
     const hasPreviousEntry =
         manifest.previous === GENESIS || ledger.entries.some((entry) => entry.digest === manifest.previous);
-    const missing = completedManifests.filter((completed) => getManifestStatus(ledger, completed) !== "done");
     return [
         isUsed && {
             kind: "replayed",
@@ -94,13 +94,8 @@ function validateAgainstLedger(manifest: Manifest, context: ManifestContext): (M
         !hasPreviousEntry && {
             kind: "wrong-ledger",
             problem:
-                "The ledger does not have the entry that was its last when the manifest was written: it was truncated, or belongs to another cluster.",
-            remedy: RESTORE_REMEDY,
-        },
-        missing.length > 0 && {
-            kind: "wrong-ledger",
-            problem: `The ledger does not have ${missing.length} of the operations that this program ran on the cluster: it was truncated, or is a different ledger.`,
-            remedy: RESTORE_REMEDY,
+                "The ledger does not have the entry that was its last when the manifest was written: it is behind, or belongs to another cluster.",
+            remedy: "Commit the ledger that the manifest was written with. If that is lost, write a new manifest, and have it approved.",
         },
     ];
 }

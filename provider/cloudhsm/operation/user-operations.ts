@@ -15,8 +15,8 @@ const INCONSISTENT = "inconsistent";
 interface ActionDefinition {
     /** Describes the operation. `user` is already quoted, and `role` is spelled out. */
     readonly describe: (user: string, role: string) => string;
-    /** Returns the warning for approvers, shown only if the operation targets an administrator. */
-    readonly warning?: (user: string) => string;
+    /** Returns the warning for approvers, by the user's role. */
+    readonly warnings: Partial<Record<HsmRole, (user: string) => string>>;
     /** The subcommand of `cloudhsm-cli user`, with its fixed flags. */
     readonly words: readonly string[];
     /** The phrase that precedes the user's name in errors. */
@@ -32,8 +32,10 @@ interface ActionDefinition {
 const ACTIONS: Readonly<Record<UserOperation["action"], ActionDefinition>> = {
     createUser: {
         describe: (user, role) => `create ${user} as ${role}`,
-        warning: (user) =>
-            `An administrator can register a key. The HSMs then accept approvals by ${user}, whatever the policy says.`,
+        warnings: {
+            admin: (user) =>
+                `An administrator can register a key. The HSMs then accept approvals by ${user}, whatever the policy says.`,
+        },
         words: ["create"],
         purpose: "create the user",
         setsPassword: true,
@@ -43,6 +45,10 @@ const ACTIONS: Readonly<Record<UserOperation["action"], ActionDefinition>> = {
     },
     deleteUser: {
         describe: (user, role) => `delete ${user} (${role})`,
+        warnings: {
+            "crypto-user": (user) =>
+                `A key under quorum that needs the approval of ${user} may become unusable for good. Portcullis cannot see keys: have their owners share them with a successor first.`,
+        },
         words: ["delete"],
         purpose: "delete the user",
         isApplied: (entries) => entries.length === 0,
@@ -51,7 +57,7 @@ const ACTIONS: Readonly<Record<UserOperation["action"], ActionDefinition>> = {
     },
     changePassword: {
         describe: (user, role) => `change the password of ${user} (${role})`,
-        warning: formatPasswordWarning,
+        warnings: { admin: formatPasswordWarning },
         words: ["change-password"],
         purpose: "change the password of the user",
         setsPassword: true,
@@ -60,7 +66,7 @@ const ACTIONS: Readonly<Record<UserOperation["action"], ActionDefinition>> = {
     },
     removeMfa: {
         describe: (user, role) => `let ${user} (${role}) log in without a second factor, with a new password`,
-        warning: formatPasswordWarning,
+        warnings: { admin: formatPasswordWarning },
         words: ["change-mfa", "token-sign", "--deregister"],
         purpose: "remove the second factor of the user",
         setsPassword: true,
@@ -72,7 +78,7 @@ const ACTIONS: Readonly<Record<UserOperation["action"], ActionDefinition>> = {
 
 /** Returns the messages, CLI command and expected effect of an operation on a user. */
 export function getUserTraits({ action, username, role }: UserOperation): OperationTraits {
-    const { describe, warning, words, purpose, setsPassword, isApplied, flag } = ACTIONS[action];
+    const { describe, warnings, words, purpose, setsPassword, isApplied, flag } = ACTIONS[action];
     const hasSameName = (user: HsmUser): boolean => isSameUser(user.username, username);
     const isOtherUser = (user: HsmUser): boolean => !hasSameName(user) || user.role !== role;
     // An entry with an inconsistent role may have the requested role on some HSMs.
@@ -80,7 +86,7 @@ export function getUserTraits({ action, username, role }: UserOperation): Operat
     return {
         service: "user",
         description: describe(`"${username}"`, ROLE_NAMES[role]),
-        warning: role === "admin" ? warning?.(`"${username}"`) : undefined,
+        warning: warnings[role]?.(`"${username}"`),
         command: {
             words: ["user", ...words, "--username", username, "--role", role],
             purpose: `${purpose} ${username}`,

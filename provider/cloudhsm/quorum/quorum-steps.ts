@@ -129,7 +129,19 @@ function listRegistrationSteps(
         names.length === 1
             ? `${firstApprover} must run these commands one by one, in the folder with their private key ${firstApprover}.key`
             : `Each of them must run these commands one by one, with their own user name and in the folder with their private key. For ${firstApprover}, with ${firstApprover}.key`;
+    // Under quorum, even a change of one's own password needs approvals.
+    const canChangePassword = (context.values.user ?? 1) < MIN_QUORUM;
+    const passwordCommands = [
+        ...listLoginCommands(firstApprover, context),
+        `user change-password --username ${firstApprover} --role admin`,
+        "quit",
+    ];
+    if (keyless.length > 0)
+        reasons.push(
+            `Whoever typed an approver's first password can register another key for them, so ${canChangePassword ? "each approver changes it before the next update" : 'each approver must also change it: see "Change your own password" in docs/operate/cloudhsm.md'}.`,
+        );
     const generateCommands = formatCommands(
+        ...(canChangePassword ? passwordCommands : []),
         `openssl rsa -in ${firstApprover}.key -pubout -out ${firstApprover}.pub`,
         ...listLoginCommands(firstApprover, context),
         `quorum token-sign generate --service registration --token ${firstApprover}.token`,

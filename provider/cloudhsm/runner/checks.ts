@@ -27,7 +27,7 @@ export interface ApprovedRequest {
     readonly cluster: string;
     readonly requester: string;
     readonly operation: HsmOperation;
-    /** Digests of the manifests that the program has already executed on this cluster. The ledger must list them. */
+    /** Digests of the manifests that the program has already executed on this cluster. */
     readonly completedManifests: readonly string[];
 }
 

@@ -158,7 +158,7 @@ function tooFewSignaturesError(
         remedy:
             (remaining.length < missing
                 ? "Too few of the manifest's approvers can sign. Ask others to approve the manifest with `--additional`, commit their approvals, and run this again."
-                : `Ask ${missing} of ${remaining.join(", ")} to run \`portcullis approve --watch\` on the runner's folder, and run this again. An unattended agent that already signed for this operation needs \`--tokens 2\` to sign again.`) +
+                : `Ask ${missing} of ${remaining.join(", ")} to run \`portcullis approve --watch\` on the runner's folder, and run this again. An unattended agent that already signed for this operation needs \`--tokens 2\` to sign again. Signatures in the token's own file are not read: see "Sign with openssl" in docs/reference/commands/approve.md.`) +
             acceptHint,
     });
 }

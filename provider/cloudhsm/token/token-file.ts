@@ -6,6 +6,7 @@ import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
 import { parseJson } from "../../shared/input/json";
 import { usernameSchema } from "../names";
+import type { HsmRole } from "../operation/operation";
 
 export interface TokenSignature {
     readonly username: string;
@@ -84,7 +85,7 @@ export function readTokenFile(text: string): ServiceToken | RegistrationToken {
 
 /**
  * Returns the file's text with the signatures added, replacing any by the same users. Newer CLI versions (observed in
- * 5.18) name the service in the file and a role in each signature; approvers always have the role "admin".
+ * 5.18) name the service in the file and a role in each signature.
  */
 export function withSignatures(text: string, added: readonly TokenSignature[]): string {
     const addedUsers = added.map((entry) => entry.username.toLowerCase());
@@ -96,10 +97,15 @@ export function withSignatures(text: string, added: readonly TokenSignature[]): 
     const retained = file.signatures.filter((entry) => !addedUsers.includes(entry.username.toLowerCase()));
     const newEntries = added.map((entry) => ({
         username: entry.username,
-        ...(file.service !== undefined && { role: "admin" }),
+        ...(file.service !== undefined && { role: getSignerRole(file.service) }),
         signature: entry.signature.toString("base64"),
     }));
     return formatFile({ ...file, signatures: [...retained, ...newEntries] });
+}
+
+/** Crypto users approve the use and the management of keys, and administrators everything else. */
+export function getSignerRole(service: string | null | undefined): HsmRole {
+    return /^key/i.test(service ?? "") ? "crypto-user" : "admin";
 }
 
 /** Returns the text of a registration token with one signature for each part, in order. */

@@ -100,7 +100,8 @@ describe("QuorumPolicy on a new cluster", function () {
         const lines = commandsIn(message);
         const desk = { folder, command, password: PASSWORD };
         await paste(lines, desk);
-        const own = lines.slice(lines.findIndex((line) => line.startsWith("openssl")));
+        const own = lines.slice(lines.indexOf("quit") + 1);
+        assert.match(own.join(), /change-password --username alice.*register/);
         await paste(
             own.map((line) => line.replaceAll("alice", "bob")),
             desk,

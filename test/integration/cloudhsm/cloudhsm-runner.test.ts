@@ -1,6 +1,6 @@
 /** The runner of approved operations: what it refuses before a token is made, and before one is spent. */
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { resizeCluster, type Cluster } from "../../../emulators/cloudhsm/state";
@@ -270,7 +270,6 @@ describe("the runner of approved operations", function () {
         const at = runs.place();
         const request = asked(CREATE);
         await runs.run(at, request);
-        const whole = readFileSync(at.ledgerFile, "utf8");
         const done = [manifestDigest(request.manifest)];
         writeFileSync(at.ledgerFile, "");
         updateCluster(
@@ -278,22 +277,8 @@ describe("the runner of approved operations", function () {
             (cluster) => (cluster.users = cluster.users.filter((one) => one.role === "admin")),
         );
         // It is the first manifest, so that it names nothing that the ledger would have to have.
-        await assert.rejects(
-            runs.run(at, { ...request, completedManifests: done }),
-            /does not have 1 of the operations/,
-        );
-        await assert.rejects(
-            runs.run(at, { ...asked(DELETE), completedManifests: done }),
-            /does not have 1 of the operations/,
-        );
-        writeFileSync(at.ledgerFile, whole);
+        await assert.rejects(runs.run(at, { ...request, completedManifests: done }), /already used/);
         assert.equal(await runs.run(at, { ...asked(DELETE), completedManifests: done }), "done");
-        // Also where it has the operation itself.
-        const more = [...done, "0".repeat(64)];
-        await assert.rejects(
-            runs.run(at, { ...request, completedManifests: more }),
-            /does not have 1 of the operations/,
-        );
         assert.deepEqual(at.carriedOut, [CREATE, DELETE]);
     });
 

@@ -151,15 +151,6 @@ describe("after an operation", () => {
         expect(other).toMatchObject({ logins: 0, changes: [] });
     });
 
-    test("refuses to refresh or update with a ledger that lacks its entry", async () => {
-        const { id, state } = await create(approve(CREATE_USER));
-        const context = cluster.createContext();
-        const moved = { ...state, ledger: `${ledger}.new` };
-        await expect(approvedOperation.update(id, state, moved, context)).rejects.toThrow("ledger");
-        writeFileSync(ledger, "");
-        await expect(approvedOperation.read(id, state, context)).rejects.toThrow("ledger");
-    });
-
     test("does not delete a user again who was recreated by hand", async () => {
         const inputs = approve(DELETE_APPROVER);
         await create(inputs);

@@ -102,3 +102,13 @@ describe("the settings of CloudHSM", () => {
         expect(said).not.toContain("hunter2");
     });
 });
+
+test("a new password with a colon is refused when it is needed, and is not quoted", () => {
+    const settings = access(
+        JSON.stringify({ newPasswords: { payments: "battery:staple", billing: "battery-staple" } }),
+    );
+    expect(settings.getNewPassword("billing")).toBe("battery-staple");
+    expect(refusalOf(() => settings.getNewPassword("payments")).message).toMatch(
+        /^(?!.*battery).*has a colon/,
+    );
+});

@@ -112,3 +112,8 @@ test("refuses at preview to require more approvals than there are approvers", ()
     const { failures } = quorumPolicy.check({ ...INPUTS, approvals: { user: 4, quorum: 4 } }, new Date(), {});
     expect(failures).toContainEqual(expect.objectContaining({ property: "approvals" }));
 });
+
+test("a refresh finds drift without a login", async () => {
+    expect(await refresh()).toMatchObject({ state: { isSettled: false } });
+    expect(cluster.logins).toBe(0);
+});

@@ -3,6 +3,7 @@ import { expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import type { HsmClusterArgs } from "../../../../../components/cloudhsm/hsm-cluster/args";
 import { HsmCluster } from "../../../../../components/cloudhsm/hsm-cluster/hsm-cluster";
+import { findDependencies } from "../../../../../components/shared/output-dependencies";
 import { childrenWith, settled, type Child } from "../../../../support/shared/components/children";
 import { ceremony, LEAST } from "./fixture";
 
@@ -102,4 +103,27 @@ test("faults of types, values and IDs are named at once", async () => {
     await expect(declare(args as unknown as HsmClusterArgs, "ACTIVE")).rejects.toThrow(
         /3 reasons:\n {2}- activated: .*\n {2}- subnetIds\[0\]: Invalid.*\n {2}- hsmCount: /,
     );
+});
+
+test("what `whenActive` declares waits for every HSM and client rule, but not for the key store", async () => {
+    const customKeyStore = { password: pulumi.secret("Kmsuser0123456789") };
+    const args = {
+        signed,
+        activated: true,
+        hsmCount: 3,
+        customKeyStore,
+        clientSecurityGroupIds: { runner: "sg-0c" },
+    };
+    const { made } = await declare(args, "ACTIVE", { clusterCertificate: cluster });
+    for (const output of ["clusterId", "hsmAddresses"] as const) {
+        const awaited = await findDependencies(made.whenActive((active) => active[output]));
+        const urns = await Promise.all(awaited.map(({ urn }) => settled(urn)));
+        expect(urns.map((urn) => urn.split("::keys-").at(-1)).sort()).toEqual([
+            "client-runner",
+            "cluster",
+            "hsm-1",
+            "hsm-2",
+            "hsm-3",
+        ]);
+    }
 });

@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
+import { completeLedger } from "../../../../../provider/cloudhsm/ledger/completion";
 import {
     GENESIS,
     formatNextLine,
@@ -60,11 +61,13 @@ describe("the ledger", () => {
     });
 
     test("is refused once any byte of it is changed", () => {
+        const last = readLedger(text).entries[5];
+        const stored = [{ ledger: "", digest: last?.manifest ?? "", entry: last?.digest ?? "" }];
         fc.assert(
             fc.property(fc.nat(text.length - 2), fc.integer({ min: 1, max: 127 }), (at, flip) => {
                 const code = text.charCodeAt(at) ^ flip;
                 const changed = text.slice(0, at) + String.fromCharCode(code) + text.slice(at + 1);
-                const read = (): unknown => readLedger(changed, [readLedger(text).head]);
+                const read = (): unknown => completeLedger(changed, stored);
                 expect(read).toThrow(/^The ledger .*Nothing was run\. Restore it from Git/s);
             }),
         );
@@ -79,14 +82,6 @@ describe("the ledger", () => {
             }),
         );
         expect(() => readLedger(text + (lines[5] ?? ""))).toThrow(/is broken before line 7/);
-    });
-
-    test("is refused where it was cut short after what is known of it", () => {
-        const known = readLedger(text).entries.map(({ digest }) => digest);
-        expect(readLedger(text, known).entries).toHaveLength(6);
-        expect(() => readLedger(lines.slice(0, 4).join(""), known)).toThrow(
-            "The ledger no longer has 2 of its earlier entries: it was truncated.",
-        );
     });
 
     test("is refused with a last line that says the same in another form", () => {
@@ -203,7 +198,7 @@ describe("the ledger's file", () => {
             const path = join(folder, "ledger.jsonl");
             const ledger = readLedger(text);
             writeFileSync(path, save(text));
-            expect(await readLedgerFile(path, [ledger.head])).toEqual(ledger);
+            expect(await readLedgerFile(path)).toEqual(ledger);
             await appendEntry(path, clock, event(4));
             expect(readFileSync(path)).toEqual(save(text + formatNextLine(ledger, event(4))));
             writeFileSync(path, save(text.replace("user1", "user9")));

@@ -1,0 +1,55 @@
+/** Completes a ledger from the stack's state, which is ahead of it whenever a job has not committed it (docs/adr/0077). */
+import { z } from "zod";
+import { parseValidItems } from "../../engine/declarations";
+import { canonicalJson } from "../../shared/canonical-json";
+import { corruptLedgerError, digestLine, readLedger, type Ledger, type LedgerEntry } from "./ledger";
+
+const storedSchema = z.object({
+    ledger: z.string(),
+    /** The manifest's digest. */
+    digest: z.string(),
+    /** The digest of the entry that records it as done. */
+    entry: z.string(),
+    /** Absent if 0.4.0 or earlier ran the operation. */
+    ledgerLines: z.array(z.string()).optional(),
+});
+export type StoredOperation = z.output<typeof storedSchema>;
+
+/** Picks the operations of one ledger from the states of ApprovedOperation resources. */
+export function listStoredOperations(states: readonly object[], path: string): readonly StoredOperation[] {
+    return parseValidItems(storedSchema, states).filter(({ ledger }) => ledger === path);
+}
+
+/** Lists the lines since the previous finished operation. They include failed attempts, which have no state. */
+export function listOperationLines({ entries }: Ledger, done: LedgerEntry): string[] {
+    const end = entries.findIndex(({ digest }) => digest === done.digest);
+    const start = entries.findLastIndex(({ event }, index) => index < end && event === "done") + 1;
+    return entries.slice(start, end + 1).map(({ digest: _, ...entry }) => canonicalJson(entry));
+}
+
+/**
+ * Appends the stored lines that continue the ledger's chain, so that every job writes the same bytes.
+ * @throws PortcullisError `InvalidInput` if the ledger is corrupt, or records an operation differently
+ */
+export function completeLedger(text: string, stored: readonly StoredOperation[]): string {
+    const { entries, head } = readLedger(text);
+    const expected = new Map(stored.map(({ digest, entry }) => [digest, entry]));
+    const altered = entries.findIndex(({ digest, ...entry }) =>
+        entry.event === "undone"
+            ? expected.get(entry.manifest) === digestLine(canonicalJson({ ...entry, event: "done" }))
+            : entry.event === "done" && (expected.get(entry.manifest) ?? digest) !== digest,
+    );
+    if (altered >= 0)
+        throw corruptLedgerError(
+            `was changed at or before line ${altered + 1}, which differs from the stack's state`,
+        );
+    const byPrevious = new Map(
+        stored
+            .flatMap(({ ledgerLines = [] }) => ledgerLines)
+            .map((line) => [/"previous":"(\w+)"/.exec(line)?.[1], line]),
+    );
+    let completed = entries.length === 0 ? "" : `${text.trimEnd()}\n`;
+    for (let line = byPrevious.get(head); line !== undefined; line = byPrevious.get(digestLine(line)))
+        completed += `${line}\n`;
+    return completed;
+}
