@@ -44,7 +44,8 @@ function parseRangeUncached(text: string): AddressRange {
     return { family, first, last: first + size - 1n };
 }
 
-function parseAddress(text: string, rangeText: string): ipaddr.IPv4 | ipaddr.IPv6 {
+/** Unlike `parseRange`, keeps an IPv4-mapped address as IPv6. */
+export function parseAddress(text: string, rangeText = text): ipaddr.IPv4 | ipaddr.IPv6 {
     // ipaddr.js also accepts octal, hexadecimal and shortened IPv4 forms, which would be misleading in an access rule.
     const ipv4Part = /[^:]*\.[^:]*$/.exec(text)?.[0];
     const isDecimal = ipv4Part === undefined || ipaddr.IPv4.isValidFourPartDecimal(ipv4Part);
@@ -83,6 +84,20 @@ export function isRange(text: string): boolean {
 export function getNetworkAddress(range: string): string {
     const Address = range.includes(":") ? ipaddr.IPv6 : ipaddr.IPv4;
     return Address.networkAddressFromCIDR(range).toString();
+}
+
+/** Formats the range's first address, IPv6 in its shortest form. */
+export function formatFirstAddress({ family, first }: AddressRange): string {
+    const digits = first.toString(16).padStart(Number(BITS[family]) / 4, "0");
+    return ipaddr.fromByteArray([...Buffer.from(digits, "hex")]).toString();
+}
+
+export function getPrefixLength({ family, first, last }: AddressRange): number {
+    return Number(BITS[family]) - ((last - first + 1n).toString(2).length - 1);
+}
+
+export function formatCidr(range: AddressRange): string {
+    return `${formatFirstAddress(range)}/${getPrefixLength(range)}`;
 }
 
 /** Returns a key that is equal for two ranges exactly when they contain the same addresses. */

@@ -2,7 +2,14 @@
 import ipaddr from "ipaddr.js";
 import { conditionsOverlap } from "../../../provider/shared/access/coverage";
 import type { Condition } from "../../../provider/shared/access/gate";
-import { coversRange, parseRange, rangesOverlap, type AddressRange } from "../../../provider/shared/ranges";
+import {
+    coversRange,
+    parseRange,
+    rangesOverlap,
+    type AddressRange,
+    formatCidr,
+    isRange,
+} from "../../../provider/shared/ranges";
 
 /** A part of what `from=` admits. */
 export interface Origin {
@@ -84,7 +91,7 @@ function parseNetwork(text: string): Pick<Item, "ranges" | "problem"> | undefine
     if (first !== value)
         return {
             ranges: [],
-            problem: `"${text}" in from= has host bits set, so sshd rejects the whole list. Use ${formatRange(range)}.`,
+            problem: `"${text}" in from= has host bits set, so sshd rejects the whole list. Use ${formatCidr(range)}.`,
         };
     // sshd converts a client's IPv4-mapped address to IPv4 first, so the mapped form never matches.
     return { ranges: family === 6 && address.range() === "ipv4Mapped" ? [] : [range] };
@@ -103,7 +110,7 @@ function expandPattern(pattern: string): readonly AddressRange[] | undefined {
     return Array.from({ length: 256 }, (_, value) => String(value))
         .filter((value) => conditionsOverlap({ octet: { like: octet } }, { octet: { equals: value } }))
         .map((value) => `${start}${value}${".0".repeat(4 - fixedCount)}`)
-        .filter((network) => ipaddr.IPv4.isValidFourPartDecimal(network))
+        .filter(isRange)
         .map((network) => parseRange(`${network}/${fixedCount * 8}`));
 }
 
@@ -137,14 +144,7 @@ function subtractRanges(ranges: readonly AddressRange[], holes: readonly Address
         const middle = (part.first + part.last) / 2n;
         return [...split({ ...part, last: middle }), ...split({ ...part, first: middle + 1n })];
     };
-    return ALL_ADDRESSES.flatMap(split).map(formatRange);
-}
-
-function formatRange({ family, first, last }: AddressRange): string {
-    const bits = countBits(family);
-    const bytes = Buffer.from(first.toString(16).padStart(bits / 4, "0"), "hex");
-    const hostBits = (last - first + 1n).toString(2).length - 1;
-    return `${ipaddr.fromByteArray([...bytes]).toString()}/${bits - hostBits}`;
+    return ALL_ADDRESSES.flatMap(split).map(formatCidr);
 }
 
 function countBits(family: AddressRange["family"]): number {

@@ -1,5 +1,6 @@
 /** Parses and validates the DNS names and IP addresses of a certificate (GeneralName, RFC 5280, 4.2.1.6). */
 import ipaddr from "ipaddr.js";
+import { isRange, parseAddress } from "../../shared/ranges";
 import { parseChildren, type DerElement } from "../x509/der";
 
 /** The DER tag of each type of GeneralName. */
@@ -36,16 +37,12 @@ function decodeIp(octets: Buffer): string {
 
 /** Returns the canonical form of an IP address, or undefined if the text is not one. */
 export function normaliseIp(text: string): string | undefined {
-    return isIp(text) ? ipaddr.parse(text).toString() : undefined;
+    return isRange(text) && !text.includes("/") ? parseAddress(text).toString() : undefined;
 }
 
 /** Encodes an IP address as 4 or 16 bytes. */
 export function encodeIp(text: string): Buffer {
-    return Buffer.from(ipaddr.parse(text).toByteArray());
-}
-
-function isIp(text: string): boolean {
-    return ipaddr.IPv4.isValidFourPartDecimal(text) || ipaddr.IPv6.isValid(text);
+    return Buffer.from(parseAddress(text).toByteArray());
 }
 
 const LABEL = /^(?!-)[a-z0-9-]{1,63}(?<!-)$/;

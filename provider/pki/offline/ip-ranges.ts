@@ -1,5 +1,6 @@
 /** Converts IP ranges between CIDR text and the address-and-mask bytes of name constraints (RFC 5280, 4.2.1.10). */
 import ipaddr from "ipaddr.js";
+import { isRange, parseAddress } from "../../shared/ranges";
 
 /**
  * The default IP constraints of a CA that has DNS constraints. Loopback is permitted because clients that tunnel to a
@@ -12,7 +13,7 @@ const ALL_ADDRESSES = { ipv4: Buffer.alloc(8), ipv6: Buffer.alloc(32) } as const
 
 /** Returns the canonical form of a range such as "10.0.0.0/16", or undefined if it is invalid or has host bits set. */
 export function normaliseRange(text: string): string | undefined {
-    if (!ipaddr.isValidCIDR(text)) return undefined;
+    if (!text.includes("/") || !isRange(text)) return undefined;
     const octets = encodeIpRange(text);
     const addressLength = octets.length / 2;
     const isNetworkAddress = octets
@@ -23,8 +24,8 @@ export function normaliseRange(text: string): string | undefined {
 
 /** Encodes a CIDR range as an address and a mask of 4 or 16 bytes each. */
 export function encodeIpRange(text: string): Buffer {
-    const [address, prefix] = ipaddr.parseCIDR(text);
-    const octets = address.toByteArray();
+    const [address = "", length] = text.split("/");
+    const [octets, prefix] = [parseAddress(address).toByteArray(), Number(length)];
     const mask = octets.map((_, index) => 0xff & (0xff00 >> Math.min(8, Math.max(0, prefix - 8 * index))));
     return Buffer.from([...octets, ...mask]);
 }

@@ -3,7 +3,7 @@ import { PortcullisError } from "../../shared/errors";
 import { isKnown } from "../../engine/inputs";
 import type { Context, PlannedInputs } from "../../engine/resource";
 import type { VaultClientOptions, VaultTarget } from "./client";
-import { readSealStatus, type SealStatus } from "./condition";
+import { readSealStatus, type SealStatus } from "./node-status";
 import type { VaultAccess } from "./connect";
 import type { VaultInitializationInputs } from "../initialization/inputs";
 import type { VaultInitializationState } from "../initialization/state";

@@ -1,8 +1,8 @@
-/** Reads a Vault node's status endpoints, and derives the cluster's condition from the responses. */
-import { z } from "zod";
+/** Derives a Vault cluster's condition from what a node reports. */
 import { PortcullisError, type ErrorParts } from "../../shared/errors";
 import { reportsInvalidCertificate, VaultRefusal, VaultUnreachable } from "./errors";
 import type { CallOptions, VaultServer } from "./client";
+import { readLeader } from "./node-status";
 
 /**
  * The condition of the node at the cluster's address. The values are stored in the Pulumi state.
@@ -105,50 +105,14 @@ const CONDITION_MESSAGES = {
     },
 };
 
-const sealStatusSchema = z.object({
-    initialized: z.boolean(),
-    sealed: z.boolean(),
-    recovery_seal: z.boolean().default(false),
-    cluster_name: z.string().optional(),
-    cluster_id: z.string().optional(),
-    removed_from_cluster: z.boolean().default(false),
-});
-export type SealStatus = z.output<typeof sealStatusSchema>;
-
-/** Reads `sys/seal-status`, which needs no token. */
-export async function readSealStatus(server: VaultServer, newConnection = false): Promise<SealStatus> {
-    return (await server.call("GET", "sys/seal-status", sealStatusSchema, { newConnection })).data;
-}
-
-const healthSchema = z.object({
-    standby: z.boolean().default(false),
-    removed_from_cluster: z.boolean().default(false),
-});
-/** `sys/health` reports the node's state with these HTTP statuses, so they are not failures. 530 means removed. */
-const HEALTH_STATUSES = [429, 472, 473, 474, 501, 503, 530];
-
-export async function readHealth(
-    server: VaultServer,
-): Promise<Pick<NodeObservation, "standby" | "removedFromCluster">> {
-    const { status, data } = await server.call("GET", "sys/health", healthSchema, {
-        acceptStatuses: HEALTH_STATUSES,
-    });
-    return { standby: data.standby, removedFromCluster: data.removed_from_cluster || status === 530 };
-}
-
-const leaderSchema = z.object({
-    leader_address: z.string().default(""),
-    raft_applied_index: z.number().optional(),
-});
-
 /** Checks whether the node knows an active node. Needs no token. */
 export async function hasKnownLeader(server: VaultServer, options?: CallOptions): Promise<boolean> {
-    return (await server.call("GET", "sys/leader", leaderSchema, options)).data.leader_address !== "";
+    return (await readLeader(server, options)).leader_address !== "";
 }
 
 /** Reads the index of the last Raft log entry that the node has applied, if it reports one. Needs no token. */
 export async function readAppliedIndex(server: VaultServer): Promise<number | undefined> {
-    return (await server.call("GET", "sys/leader", leaderSchema)).data.raft_applied_index;
+    return (await readLeader(server)).raft_applied_index || undefined;
 }
 
 /** How long a healthy node may take to apply a write. Long enough for an election. */

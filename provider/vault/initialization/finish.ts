@@ -12,7 +12,8 @@ import {
     type Administrator,
 } from "./administrators";
 import type { VaultServer } from "../client/client";
-import { isClusterUnavailable, conditionError, readSealStatus } from "../client/condition";
+import { isClusterUnavailable, conditionError } from "../client/condition";
+import { readSealStatus } from "../client/node-status";
 import {
     configureCluster,
     enableAdministratorLogin,

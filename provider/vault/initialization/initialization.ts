@@ -15,11 +15,10 @@ import {
     isHealthy,
     hasKnownLeader,
     waitForReplication,
-    readHealth,
     isClusterUnavailable,
     conditionError,
-    readSealStatus,
 } from "../client/condition";
+import { readHealth, readSealStatus } from "../client/node-status";
 import type { NodeObservation } from "../client/condition";
 import { detectDrift } from "./configure";
 import type { VaultAccess } from "../client/connect";
@@ -306,7 +305,7 @@ async function observeNode(
     status: { readonly initialized: boolean; readonly sealed: boolean },
     newInputs?: VaultInitializationInputs,
 ): Promise<NodeObservation & { readonly session?: Session | undefined }> {
-    const { standby, removedFromCluster } = await readHealth(server);
+    const { standby, removed_from_cluster: removedFromCluster } = await readHealth(server);
     const observation = { ...status, standby, removedFromCluster };
     if (!status.initialized || status.sealed || removedFromCluster)
         return { ...observation, signIn: "untried" };

@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isPermanentFailure } from "../../shared/https/failure";
 import type { VaultServer } from "../client/client";
-import { hasKnownLeader, readSealStatus, type SealStatus } from "../client/condition";
+import { hasKnownLeader } from "../client/condition";
+import { readSealStatus, type SealStatus } from "../client/node-status";
 import { VaultRefusal, VaultUnreachable, VaultUnusableAnswer } from "../client/errors";
 import type { VaultInitializationInputs } from "./inputs";
 

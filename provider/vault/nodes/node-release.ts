@@ -10,7 +10,7 @@ import { PortcullisError } from "../../shared/errors";
 import { checkInputs, isKnown } from "../../engine/inputs";
 import { UNKNOWN, type Planned, type PlannedInputs, type ResourceType } from "../../engine/resource";
 import { probeCluster } from "../client/cluster-identity";
-import { readSealStatus } from "../client/condition";
+import { readSealStatus } from "../client/node-status";
 import type { VaultAccess } from "../client/connect";
 import { createVaultClient } from "../client/client";
 import { VaultUnreachable } from "../client/errors";

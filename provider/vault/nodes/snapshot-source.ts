@@ -1,7 +1,7 @@
 /** Checks that a pre-upgrade snapshot comes from the Vault cluster whose nodes are about to be replaced. */
 import { PortcullisError } from "../../shared/errors";
 import { ADOPT_CLUSTER_VARIABLE } from "../../shared/settings/adopted-cluster";
-import type { SealStatus } from "../client/condition";
+import type { SealStatus } from "../client/node-status";
 
 /** The cluster whose nodes are to be replaced. */
 export interface ExpectedCluster {

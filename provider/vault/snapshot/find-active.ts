@@ -5,11 +5,16 @@
 import { setMaxListeners } from "node:events";
 import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
 import { isPermanentFailure } from "../../shared/https/failure";
-import { createClientWithConnections, type Connection, type VaultTarget } from "../client/client";
+import {
+    createClientWithConnections,
+    type Connection,
+    type VaultTarget,
+    type VaultServer,
+} from "../client/client";
 import { VaultRefusal, VaultUnreachable } from "../client/errors";
+import { readLeader, readSealStatus, type LeaderStatus } from "../client/node-status";
 import { createVaultAgent } from "../client/transport";
 import { classifyRoute } from "../client/usable-address";
 import { SnapshotRefused } from "./errors";
@@ -17,18 +22,6 @@ import { noRaftError } from "./prerequisites";
 
 export const ACTIVE_NODE_REMEDY =
     "Use an address of only the active node, such as the Helm chart's service `vault-active` or `openbao-active`, or of a load balancer that forwards TCP.";
-
-const sealStatusSchema = z.object({ storage_type: z.string().optional(), cluster_id: z.string().optional() });
-
-/** The response of `sys/leader`. A standby omits values that are false, empty or zero. */
-const leaderSchema = z.object({
-    ha_enabled: z.boolean(),
-    is_self: z.boolean().default(false),
-    leader_address: z.string().default(""),
-    raft_applied_index: z.int().nonnegative().default(0),
-    raft_committed_index: z.int().nonnegative().default(0),
-});
-type LeaderStatus = z.infer<typeof leaderSchema>;
 
 /** A connection whose node has just reported that it is active. */
 export interface ActiveConnection extends Connection {
@@ -120,24 +113,18 @@ export async function readLeaderStatus(
     connection: Connection,
     timeoutMs = REQUEST_TIMEOUT_MS,
 ): Promise<LeaderStatus> {
-    return readOnce(connection, "sys/leader", leaderSchema, timeoutMs);
+    return readLeader(toClient(connection, timeoutMs));
 }
 
-async function readOnce<T>(
-    connection: Connection,
-    path: string,
-    schema: z.ZodType<T>,
-    timeoutMs = REQUEST_TIMEOUT_MS,
-): Promise<T> {
+function toClient(connection: Connection, timeoutMs = REQUEST_TIMEOUT_MS): VaultServer {
     const connections = { connect: () => connection, release: () => undefined, close: () => undefined };
-    const server = createClientWithConnections(connections, { retryWindowMs: 0, timeoutMs });
-    return (await server.call("GET", path, schema)).data;
+    return createClientWithConnections(connections, { retryWindowMs: 0, timeoutMs });
 }
 
 /** A node reports no Raft index if its data is in another storage, even with Raft as `ha_storage`. */
 async function assertRaftStorage(connection: Connection, status: LeaderStatus): Promise<void> {
     if (status.raft_applied_index > 0) return;
-    const { storage_type: type } = await readOnce(connection, "sys/seal-status", sealStatusSchema);
+    const { storage_type: type } = await readSealStatus(toClient(connection));
     if (type === undefined ? !status.ha_enabled : type !== "raft") throw noRaftError(type);
 }
 
@@ -148,8 +135,8 @@ async function assertRaftStorage(connection: Connection, status: LeaderStatus): 
 async function assertSameCluster(direct: Connection, configured: VaultTarget): Promise<void> {
     if ([direct.target, configured].every(({ address }) => classifyRoute(address) === "tls")) return;
     const agent = createVaultAgent({ ...configured, keepAlive: false });
-    const expected = await readOnce({ target: configured, agent }, "sys/seal-status", sealStatusSchema);
-    const actual = await readOnce(direct, "sys/seal-status", sealStatusSchema);
+    const expected = await readSealStatus(toClient({ target: configured, agent }));
+    const actual = await readSealStatus(toClient(direct));
     if (actual.cluster_id === undefined || actual.cluster_id !== expected.cluster_id)
         throw new SnapshotRefused("The server there does not have this cluster's id.", ACTIVE_NODE_REMEDY);
 }

@@ -4,10 +4,10 @@
  * as complete.
  */
 import { isDeepStrictEqual } from "node:util";
-import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
 import type { Connection, VaultClientOptions, VaultServer, VaultTarget } from "../client/client";
 import { VaultRefusal } from "../client/errors";
+import { readHealth, type Health } from "../client/node-status";
 import { connectToActiveNode, type ActiveNode } from "./active-node";
 import type { ArchiveInfo } from "./archive/archive";
 import type { Block } from "./archive/blocks";
@@ -63,8 +63,6 @@ export interface SavedSnapshot {
 /** The number of blocks being checked or uploaded while the next one downloads. */
 const MAX_BLOCKS_IN_FLIGHT = 2;
 
-const healthSchema = z.object({ version: z.string(), cluster_id: z.string() });
-
 /**
  * Saves a snapshot of the active node. After a failure, the bucket has either no snapshot object or one without a
  * manifest, which does not count as a snapshot. Never deletes an object.
@@ -101,7 +99,7 @@ async function saveFromNode(
     let token = await signIn();
     const { location, store, report, kmsKeyId, longTransferMs = 60_000 } = options;
     const canaryMount = await findCanaryMount(node.server, token, options.canaryMount, options.namespace);
-    const health = await readHealth(node.server);
+    const health = await identifyServer(node.server);
     const inventory = await tryReadInventory(node.server, token, report);
     const startedAt = new Date();
     const canary = await renewCanary(node.server, token, canaryMount, startedAt).catch((error: unknown) => {
@@ -153,14 +151,16 @@ async function saveFromNode(
     return { key, manifest };
 }
 
-async function readHealth(server: VaultServer): Promise<z.infer<typeof healthSchema>> {
-    try {
-        // These statuses come from a standby, whose response has the same fields.
-        return (await server.call("GET", "sys/health", healthSchema, { acceptStatuses: [429, 473] })).data;
-    } catch (error) {
+async function identifyServer(server: VaultServer): Promise<Health> {
+    const health = await readHealth(server).catch((error: unknown) => {
         // Like the snapshots, this path exists only in the root namespace.
         throw error instanceof VaultRefusal ? explainMissingEndpoint(error) : error;
-    }
+    });
+    if (health.cluster_id !== "") return health;
+    throw new SnapshotRefused(
+        "The node reports no cluster id. Nothing was saved.",
+        "Check that it is unsealed, and run this again.",
+    );
 }
 
 /** Warns if Vault is not set up for the canary, as the snapshot is valid without it. A mount that was named must work. */

@@ -5,10 +5,11 @@ import {
     type Delivery,
     type RotationEvent,
 } from "../../../tools/services/aws/secrets-manager";
-import { isKeyRecord, type KeyRecord, type WorkerRecord } from "../../../workloads/ssh/workers/records";
+import type { KeyRecord, WorkerRecord } from "../../../workloads/ssh/workers/records";
 import type { RotationSettings } from "../../../workloads/ssh/rotation/settings";
 import { seeded, type Random } from "../../support/shared/random";
 import { queued, stateChange } from "../../support/ssh/instance-events";
+import { isKeyRecord } from "../../support/ssh/rotation-world";
 import { VirtualClock } from "./clock";
 import { VirtualMachines } from "./machines";
 import { Promised } from "./promised-access";

@@ -1,9 +1,10 @@
 /** What rotation promises to whoever uses the key, watched after every single call and command. */
 import type { SecretsManager } from "../../../tools/services/aws/secrets-manager";
 import { resolveMaxAbsent } from "../../../workloads/ssh/rotation/absence";
-import { isKeyRecord, type KeyRecord, type WorkerRecord } from "../../../workloads/ssh/workers/records";
+import type { KeyRecord, WorkerRecord } from "../../../workloads/ssh/workers/records";
 import { parseRotatedKey } from "../../../workloads/ssh/login/rotated-key";
 import type { RotationSettings } from "../../../workloads/ssh/rotation/settings";
+import { isKeyRecord } from "../../support/ssh/rotation-world";
 import type { VirtualClock } from "./clock";
 import type { VirtualMachine, VirtualMachines } from "./machines";
 

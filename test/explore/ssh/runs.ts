@@ -1,16 +1,12 @@
 /** Runs of the rotation's function in a virtual world, each of which may be stopped or lose an answer at one call. */
 import type { RotationEvent, SecretsManager } from "../../../tools/services/aws/secrets-manager";
-import {
-    isKeyRecord,
-    type FleetRecord,
-    type KeyRecord,
-    type WorkerRecord,
-} from "../../../workloads/ssh/workers/records";
+import { type FleetRecord, type KeyRecord, type WorkerRecord } from "../../../workloads/ssh/workers/records";
 import { handleRotationEvent } from "../../../workloads/ssh/rotation/function";
 import type { RotationSettings } from "../../../workloads/ssh/rotation/settings";
 import type { RotationDependencies } from "../../../workloads/ssh/rotation/dependencies";
 import type { Random } from "../../support/shared/random";
 import type { QueueEvent } from "../../support/ssh/instance-events";
+import { isKeyRecord } from "../../support/ssh/rotation-world";
 import type { VirtualClock } from "./clock";
 import type { VirtualMachines } from "./machines";
 import type { Promised } from "./promised-access";

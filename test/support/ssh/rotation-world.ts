@@ -1,11 +1,6 @@
 /** A world in memory for the rotation of SSH keys: a secret, workers, and a clock that only sleeping moves. */
 import { parseRotatedKey } from "../../../workloads/ssh/login/rotated-key";
-import {
-    isKeyRecord,
-    type FleetRecord,
-    type KeyRecord,
-    type WorkerRecord,
-} from "../../../workloads/ssh/workers/records";
+import { type FleetRecord, type KeyRecord, type WorkerRecord } from "../../../workloads/ssh/workers/records";
 import { handleRotationEvent } from "../../../workloads/ssh/rotation/function";
 import type { RotationSettings } from "../../../workloads/ssh/rotation/settings";
 import type { KeyPair } from "../../../workloads/ssh/login/key-pair";
@@ -260,4 +255,8 @@ export class RotationWorld {
         },
         log: (entry) => this.logged.push(entry),
     };
+}
+
+export function isKeyRecord(record: WorkerRecord | KeyRecord): record is KeyRecord {
+    return record.id.startsWith("SHA256:");
 }

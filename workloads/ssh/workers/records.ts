@@ -58,7 +58,3 @@ export interface FleetRecord {
     /** The SSM document that the rotation Lambda runs on the workers. */
     readonly document: string;
 }
-
-export function isKeyRecord(record: WorkerRecord | KeyRecord): record is KeyRecord {
-    return record.id.startsWith("SHA256:");
-}

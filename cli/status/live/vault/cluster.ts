@@ -8,6 +8,7 @@ import {
     hasKnownLeader,
     isClusterUnavailable,
 } from "../../../../provider/vault/client/condition";
+import { readSealStatus, type SealStatus } from "../../../../provider/vault/client/node-status";
 import type { Session } from "../../../../provider/vault/client/session";
 import {
     buildAdministratorRole,
@@ -45,14 +46,6 @@ const rolesSchema = z.object({
     administrators: administratorsSchema,
     node: z.object({ authorityPem: z.string(), dnsNames: z.array(z.string()) }).optional(),
 });
-
-const sealStatusSchema = z.object({
-    initialized: z.boolean(),
-    sealed: z.boolean(),
-    version: z.string(),
-    cluster_id: z.string().optional(),
-});
-type SealStatus = z.output<typeof sealStatusSchema>;
 
 const autopilotSchema = z.object({
     failure_tolerance: z.number().default(0),
@@ -110,7 +103,7 @@ function toUninitializedProbe({ name }: { readonly name: string }): Probe {
 
 /** Throws if the address leads to another cluster. A node that is sealed or has no data reports no cluster id. */
 async function readStatus(server: VaultServer, { address, clusterId }: Cluster): Promise<SealStatus> {
-    const { data: status } = await server.call("GET", "sys/seal-status", sealStatusSchema);
+    const status = await readSealStatus(server);
     if (status.sealed || status.cluster_id === clusterId) return status;
     throw otherTargetError(
         `The cluster at ${address} (${status.cluster_id ?? "without an id"}) is not the one that this stack initialised (${clusterId}).`,

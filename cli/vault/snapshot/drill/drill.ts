@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { createVaultClient, type VaultServer } from "../../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
+import { readHealth } from "../../../../provider/vault/client/node-status";
 import { connectToActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { readCanary } from "../../../../provider/vault/snapshot/canary";
 import { diffInventory, readInventory, type Inventory } from "../../../../provider/vault/snapshot/inventory";
@@ -120,7 +121,6 @@ async function restoreAndCompare(
 }
 
 const initSchema = z.object({ root_token: z.string().min(1) });
-const healthSchema = z.object({ sealed: z.boolean() });
 
 /** Initialises the server, because only an initialised server accepts a restore. Returns the root token. */
 async function initialiseServer({ target, log }: DrillNode): Promise<string> {
@@ -128,12 +128,9 @@ async function initialiseServer({ target, log }: DrillNode): Promise<string> {
     try {
         const body = { recovery_shares: 1, recovery_threshold: 1 };
         const { data } = await server.call("POST", "sys/init", initSchema, { body, atMostOnce: true });
-        // These statuses mean that the node is not ready yet: it is a standby, is uninitialised, or is sealed.
-        const acceptStatuses = [429, 472, 473, 501, 503];
         const deadline = Date.now() + 60_000;
         for (;;) {
-            const { status } = await server.call("GET", "sys/health", healthSchema, { acceptStatuses });
-            if (status === 200) return data.root_token;
+            if ((await readHealth(server)).isActive) return data.root_token;
             if (Date.now() > deadline) {
                 throw new SnapshotRefused(
                     `The drill's server does not unseal by itself. Its log says: ${log.excerpt()}`,

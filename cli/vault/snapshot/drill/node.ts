@@ -8,7 +8,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorCode } from "../../../../provider/shared/error-code";
 import { createVaultClient, type VaultTarget } from "../../../../provider/vault/client/client";
-import { readSealStatus } from "../../../../provider/vault/client/condition";
+import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import { invalidSettingError, SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { createNodeCertificate } from "./certificate";
 import { startWatchdog, type Watchdog } from "./watchdog";

@@ -9,23 +9,13 @@ import {
     type VaultServer,
     type VaultTarget,
 } from "../../../../provider/vault/client/client";
-import { VaultUnreachable } from "../../../../provider/vault/client/errors";
+import { VaultUnreachable, VaultRefusal } from "../../../../provider/vault/client/errors";
+import { readLeader, readSealStatus } from "../../../../provider/vault/client/node-status";
 import { isLoginRejected, signIn, signOut } from "../../../../provider/vault/client/session";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import type { Vault } from "./rebuild";
 import { TEMPORARY_SHARES, type Answer } from "./situation";
 
-const sealSchema = z.object({
-    initialized: z.boolean(),
-    sealed: z.boolean(),
-    n: z.number().default(0),
-    cluster_id: z.string().default(""),
-});
-const leaderSchema = z.object({
-    is_self: z.boolean().default(false),
-    leader_address: z.string().default(""),
-    active_time: z.string().default(""),
-});
 const initSchema = z.object({ root_token: z.string().min(1) });
 const raftSchema = z.object({
     data: z.object({
@@ -75,15 +65,16 @@ export function openVault(target: VaultTarget, identity: ClientIdentity | undefi
 /** @throws VaultUnreachable if waiting cannot help, as with a certificate that is not trusted */
 async function askNode(server: VaultServer): Promise<Answer> {
     try {
-        const { data: seal } = await server.call("GET", "sys/seal-status", sealSchema);
+        const seal = await readSealStatus(server);
         if (!seal.initialized) return { kind: "uninitialised" };
         const inactive = { kind: "inactive", recoveryShares: seal.n } as const;
         if (seal.sealed) return inactive;
         // This call waits for a restore that is under way, so the time is never one from before that restore.
-        const { data: leader } = await server.call("GET", "sys/leader", leaderSchema, {
-            acceptStatuses: [500, 503],
+        const leader = await readLeader(server).catch((error: unknown) => {
+            if (error instanceof VaultRefusal && [500, 503].includes(error.status)) return undefined;
+            throw error;
         });
-        if (!leader.is_self || seal.cluster_id === "" || !URL.canParse(leader.leader_address))
+        if (leader?.is_self !== true || !seal.cluster_id || !URL.canParse(leader.leader_address))
             return inactive;
         return {
             kind: "active",

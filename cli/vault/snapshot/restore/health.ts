@@ -1,36 +1,17 @@
-/** Reads Vault's `sys/health`, to check that a server can restore a snapshot. */
-import { z } from "zod";
-import {
-    createVaultClient,
-    type VaultServer,
-    type VaultTarget,
-} from "../../../../provider/vault/client/client";
+/** Checks that a server is initialised and unsealed, so that it can restore a snapshot. */
+import { createVaultClient, type VaultTarget } from "../../../../provider/vault/client/client";
+import { readHealth, type Health } from "../../../../provider/vault/client/node-status";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 
-const healthSchema = z.object({
-    initialized: z.boolean(),
-    sealed: z.boolean(),
-    cluster_id: z.string().default(""),
-    cluster_name: z.string().default(""),
-});
-type Health = z.infer<typeof healthSchema>;
-
-/** The HTTP statuses of nodes that are not active, including 501 (not initialised) and 503 (sealed). */
-const INACTIVE_STATUSES = [429, 472, 473, 474, 501, 503, 530];
 /** Several attempts are needed, because a load balancer may route to nodes that have not joined the cluster yet. */
 const MAX_ATTEMPTS = 30;
-
-export async function readHealth(server: VaultServer): Promise<Health> {
-    const options = { acceptStatuses: INACTIVE_STATUSES, retryWindowMs: 5_000 };
-    return (await server.call("GET", "sys/health", healthSchema, options)).data;
-}
 
 /** Returns an unsealed node's health. @throws SnapshotRefused if no attempt reaches one; VaultUnreachable */
 export async function requireUnsealed(vault: VaultTarget): Promise<Health> {
     let sawInitialisedNode = false;
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
         const server = createVaultClient(vault, undefined);
-        const health = await readHealth(server).finally(() => {
+        const health = await readHealth(server, { retryWindowMs: 5_000 }).finally(() => {
             server.close();
         });
         if (health.initialized && !health.sealed) return health;

@@ -5,13 +5,14 @@
 import type { ObjectStore } from "../../../../provider/shared/bucket/store";
 import type { VaultServer, VaultTarget } from "../../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
+import { readHealth } from "../../../../provider/vault/client/node-status";
 import { connectToActiveNode, type ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { readCanary, type Canary } from "../../../../provider/vault/snapshot/canary";
 import { canaryPath } from "../../../../provider/vault/snapshot/canary-path";
 import { requireSameClusterOrSingleNode } from "./target-cluster";
 import { uploadWithMarker, type MarkerOutcome } from "./marker";
 import { APPLY_DELAY_MS, uploadArchive, waitUntilRestored, type UploadEvent } from "./upload";
-import { readHealth, requireUnsealed } from "./health";
+import { requireUnsealed } from "./health";
 import type { Manifest } from "../../../../provider/vault/snapshot/manifest";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { checkSealKey } from "./seal-key";

@@ -5,10 +5,10 @@
 import { z } from "zod";
 import type { VaultServer } from "../../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
+import { readHealth } from "../../../../provider/vault/client/node-status";
 import type { Manifest } from "../../../../provider/vault/snapshot/manifest";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 
-const healthSchema = z.object({ cluster_id: z.string().default("") });
 const raftConfigSchema = z.object({
     data: z.object({ config: z.object({ servers: z.array(z.object({ node_id: z.string() })) }) }),
 });
@@ -19,11 +19,7 @@ export async function requireSameClusterOrSingleNode(
     token: string,
     { clusterId, id }: Pick<Manifest, "clusterId" | "id">,
 ): Promise<void> {
-    // These statuses come from a standby, whose response also contains the cluster's id.
-    const { data: health } = await server.call("GET", "sys/health", healthSchema, {
-        acceptStatuses: [429, 473],
-    });
-    if (health.cluster_id === clusterId) return;
+    if ((await readHealth(server)).cluster_id === clusterId) return;
     await requireSingleNode(server, token, id);
 }
 

@@ -1,9 +1,9 @@
 /** Uploads a snapshot archive to Vault's active node, and handles a seal that differs from the snapshot's. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { z } from "zod";
 import { PortcullisError } from "../../../../provider/shared/errors";
-import { createVaultClient, type VaultServer } from "../../../../provider/vault/client/client";
+import { createVaultClient } from "../../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
+import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { checkArchive } from "../../../../provider/vault/snapshot/archive/archive";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
@@ -33,8 +33,6 @@ export const APPLY_DELAY_MS = 5_000;
 /** Time limit for the server to apply a snapshot. */
 const APPLY_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 200;
-
-const sealStatusSchema = z.object({ type: z.string(), sealed: z.boolean() });
 
 /**
  * Uploads the archive. If the server's seal key differs and `forceShamir` allows it, uploads it again by force.
@@ -87,10 +85,6 @@ async function sendWithProgress(
     })();
     await sendSnapshot(await requireOnlyActiveNode(node), token, { chunks, size }, force);
     report({ event: "taken" });
-}
-
-async function readSealStatus(server: VaultServer): Promise<z.infer<typeof sealStatusSchema>> {
-    return (await server.call("GET", "sys/seal-status", sealStatusSchema)).data;
 }
 
 /** Returns the error for a snapshot that the server's seal cannot open, or undefined if the restore may be forced. */

@@ -1,6 +1,11 @@
 /** Validates the CIDR ranges that an AppRole is bound to, and formats them the way Vault returns them. */
-import ipaddr from "ipaddr.js";
-import { parseRange, type AddressRange } from "../../../../provider/shared/ranges";
+import {
+    parseRange,
+    type AddressRange,
+    formatCidr,
+    formatFirstAddress,
+    getPrefixLength,
+} from "../../../../provider/shared/ranges";
 import { invalidInput, PortcullisError } from "../../../../provider/shared/errors";
 
 export interface BoundCidrs {
@@ -16,7 +21,6 @@ export interface BoundCidrs {
  */
 export const DRILL_CIDRS = ["127.0.0.0/31"];
 
-const ADDRESS_BITS = { 4: 32, 6: 128 } as const;
 /** The shortest allowed prefix by IP version: a whole private IPv4 network, or one organisation's IPv6 allocation. */
 const MIN_PREFIX_LENGTH = { 4: 8, 6: 32 } as const;
 
@@ -26,7 +30,7 @@ export function normalizeBoundCidrs(texts: readonly string[], property: string):
     return {
         forSecretIds: ranges.map(formatCidr),
         forTokens: ranges.map((range) =>
-            range.first === range.last ? formatAddress(range) : formatCidr(range),
+            range.first === range.last ? formatFirstAddress(range) : formatCidr(range),
         ),
     };
 }
@@ -49,22 +53,4 @@ function parseRangeArgument(text: string, property: string): AddressRange {
         if (!(error instanceof PortcullisError)) throw error;
         throw invalidInput(property, error.problem, error.remedy);
     }
-}
-
-function formatCidr(range: AddressRange): string {
-    return `${formatAddress(range)}/${getPrefixLength(range)}`;
-}
-
-function getPrefixLength({ family, first, last }: AddressRange): number {
-    const hostBits = (last - first + 1n).toString(2).length - 1;
-    return ADDRESS_BITS[family] - hostBits;
-}
-
-/** Formats the range's first address the way Vault's Go libraries do. */
-function formatAddress({ family, first }: AddressRange): string {
-    const octetCount = ADDRESS_BITS[family] / 8;
-    const octets = Array.from({ length: octetCount }, (_, index) =>
-        Number((first >> BigInt(8 * (octetCount - 1 - index))) & 255n),
-    );
-    return ipaddr.fromByteArray(octets).toString();
 }

@@ -9,7 +9,7 @@ import { connect } from "node:tls";
 import { after, before, describe, it } from "mocha";
 import { PORTS } from "../../../../components/vault/vault-cluster/node/settings";
 import { createVaultClient } from "../../../../provider/vault/client/client";
-import { readSealStatus } from "../../../../provider/vault/client/condition";
+import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { createClusterTls } from "../../../../tools/services/vault/vault-tls";
 import {
