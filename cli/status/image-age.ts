@@ -1,8 +1,8 @@
 /** Reports the age of each Vault cluster's machine image, because only a new image patches its nodes. */
 import type { StateDetails } from "../../provider/engine/exported-state";
 import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
+import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
 import { imageAgeSchema, type ImageAge } from "../../provider/vault/nodes/image-age";
-import { isProductionPart } from "./production-steps";
 import type { Finding } from "./report";
 
 export const IMAGE_TOPIC = "image";
@@ -38,12 +38,11 @@ export function checkImageAges(
             ? assessRecord(age, now)
             : assessName(releases.find(({ parent }) => parent === urn)?.outputs.image, now);
         const finding = { component: component.name, topic: IMAGE_TOPIC, ...assessment };
-        if (finding.state !== "attention" || !isProductionPart(urn)) return [finding];
+        const { remedy } = finding;
         return [
-            {
-                ...finding,
-                remedy: `${finding.remedy ?? ""} ProductionVault has these arguments in \`cluster\`.`,
-            },
+            remedy === undefined
+                ? finding
+                : { ...finding, remedy: rewordForPart(remedy, findProductionPart(urn)) },
         ];
     });
 }

@@ -1,7 +1,7 @@
 /** Finds the Vault clusters whose recovery shares are being replaced, or are not the stack's. */
 import type { StateDetails } from "../../provider/engine/exported-state";
 import { filterByToken } from "../../provider/engine/stored-resources";
-import { rewordStep } from "./production-steps";
+import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
 import type { Finding } from "./report";
 
 export function findUnsettledShares({ state }: StateDetails): readonly Finding[] {
@@ -16,7 +16,7 @@ export function findUnsettledShares({ state }: StateDetails): readonly Finding[]
             if (outputs.liveShares === undefined || outputs.adopt === true) return [];
             const text = "The live recovery shares are not those that the program declares.";
             const remedy = "List today's holders in `pgpKeys`, raise `shareGeneration`, and run `pulumi up`.";
-            return [{ ...base, text, remedy: rewordStep(remedy, parent) }];
+            return [{ ...base, text, remedy: rewordForPart(remedy, findProductionPart(parent)) }];
         },
     );
 }

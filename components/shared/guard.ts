@@ -7,6 +7,7 @@ import { maskError } from "../../provider/shared/text/mask-arguments";
 import { isPlain, valueIfKnown } from "./arguments/plain-values";
 import { listResolvedSecrets } from "./arguments/secret-values";
 import { resolveUrn } from "./state/read-state";
+import { rewordMessage } from "./warn";
 
 /** Runs work that other resources wait for, and fails the run if the work throws. */
 export type Guard = <T>(work: () => T | Promise<T>) => Promise<T>;
@@ -23,7 +24,9 @@ export function createGuard(name: string, parent: pulumi.Resource): Guard {
         try {
             return await work();
         } catch (error) {
-            const masked = listResolvedSecrets(parent).then((secrets) => maskError(error, secrets));
+            const masked = listResolvedSecrets(parent).then((secrets) =>
+                maskError(error, secrets, (text) => rewordMessage(text, parent)),
+            );
             if (error instanceof Error && canRunProviders()) {
                 // The Refusal is declared at once, so that the program cannot end while the message is being masked.
                 const message = masked.then(() => error.message);

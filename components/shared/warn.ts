@@ -1,7 +1,9 @@
 /** Prints a component's warnings and notes in the diagnostics of a Pulumi run. */
 import * as pulumi from "@pulumi/pulumi";
+import { getUrnEnd } from "../../provider/engine/classes/internals";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { maskArguments } from "../../provider/shared/text/mask-arguments";
+import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
 import { listResolvedSecrets } from "./arguments/secret-values";
 import { getUnwrappedSecrets } from "./arguments/unwrapped-secrets";
 
@@ -33,5 +35,12 @@ export function inform(message: string, component: pulumi.Resource): void {
 }
 
 function formatMessage(message: string, component: pulumi.Resource): string {
-    return escapeMultiline(formatWarning(maskArguments(message, getUnwrappedSecrets(component))));
+    const masked = maskArguments(message, getUnwrappedSecrets(component));
+    return escapeMultiline(formatWarning(rewordMessage(masked, component)));
+}
+
+/** Words the message of a ProductionVault's part for that component's user. Its own messages need no change. */
+export function rewordMessage(message: string, component: pulumi.Resource): string {
+    const part = findProductionPart(getUrnEnd(component));
+    return part === "initialization" ? message : rewordForPart(message, part);
 }

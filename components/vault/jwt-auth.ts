@@ -18,6 +18,8 @@ export interface JwtAuthArgs {
      * preview fails if the job runs as another.
      */
     serviceAccount?: string;
+    /** The Vault namespace that has the role, unless the component sets one. Default: the root namespace. */
+    vaultNamespace?: pulumi.Input<string | undefined>;
     /** The URL from which Vault fetches the keys that verify tokens, if it does. Only a drill uses it, for its network. */
     discoveryUrl?: pulumi.Input<string | undefined>;
 }

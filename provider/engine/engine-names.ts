@@ -25,6 +25,9 @@ export const DEPLOYING_INPUT = "__deploying";
 /** The internal input that names the running stack: `<organization>/<project>/<stack>`. It is never stored. */
 export const STACK_INPUT = "__stack";
 
+/** The part of a ProductionVault that the resource belongs to, which decides how its messages are worded. */
+export const PART_INPUT = "__part";
+
 /** The internal input with the stack's `DeployedAccounts`, as JSON. It is never stored. */
 export const ACCOUNTS_INPUT = "__accounts";
 

@@ -1,5 +1,6 @@
 /** Adapts a resource type's plain functions to the provider interface that Pulumi's engine calls. */
 import type { z } from "zod";
+import { rewordForPart, type ProductionPart } from "../shared/text/production-terms";
 import { cancellableSleep } from "./cancellation";
 import { canonicalJson } from "../shared/canonical-json";
 import { Declarations, explicitProviderName, type DeployedAccounts } from "./declarations";
@@ -12,6 +13,7 @@ import {
     MASKED_VALUES_INPUT,
     STACK_INPUT,
     STACK_NAME_SETTING,
+    PART_INPUT,
 } from "./engine-names";
 import { trackInFlight } from "./engine-watchdog";
 import { PortcullisError } from "../shared/errors";
@@ -101,8 +103,12 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     let config = givenConfig;
     let client: Client | undefined;
     const now = (): Date => new Date();
+    // Only `check` is told a resource's part. Other calls know it if all resources of this type agree.
+    const parts = new Set<ProductionPart | undefined>();
+    const reword = (text: string): string =>
+        rewordForPart(text, parts.size === 1 ? [...parts][0] : undefined);
     const log = (message: string): void => {
-        const text = maskArguments(message, declared.secrets);
+        const text = reword(maskArguments(message, declared.secrets));
         // Pulumi prints the message under the stack, so name the provider to show which account is meant.
         const provider = explicitProviderName(declared.provider);
         write(escapeMultiline(provider === undefined ? text : `With the provider "${provider}":\n${text}`));
@@ -129,7 +135,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
         <Args extends unknown[], T>(handler: (...args: Args) => Promise<T>) =>
         (...args: Args) =>
             trackInFlight(handler(...args)).catch((error: unknown) => {
-                throw maskError(withoutStackTrace(explain(error, config)), declared.secrets);
+                throw maskError(withoutStackTrace(explain(error, config)), declared.secrets, reword);
             });
     // The engine passes back what `check` and the other handlers returned, so these casts are safe.
     const decodeInputs = (props: Props): Inputs => decode(props) as Inputs;
@@ -144,6 +150,9 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             return Promise.resolve();
         },
         check: wrapHandler(async (olds: unknown, news: unknown) => {
+            // The cast is safe: only DynamicResource sets this input.
+            const part = (news as Props)[PART_INPUT] as ProductionPart | undefined;
+            parts.add(part);
             const lastInputs = decode(olds ?? {}) as Props;
             const { [SECRET_INPUTS]: secretNames, ...givenInputs } = readProgramInputs(news, declared);
             const secretFlags = buildSecretFlags(type.token, givenInputs, secretNames);
@@ -169,7 +178,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
                     const text = maskArguments(reason, declared.secrets);
                     // Start a multi-line reason on a new line, below the engine's prefix.
                     return text.includes("\n") ? `\n${text}` : `${property}: ${text}`;
-                }).map((reason) => ({ property: "", reason: escapeMultiline(reason) })),
+                }).map((reason) => ({ property: "", reason: escapeMultiline(rewordForPart(reason, part)) })),
             };
         }),
         diff: wrapHandler(async (id: string, olds: Props, news: Props) => {

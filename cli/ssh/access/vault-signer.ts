@@ -6,6 +6,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { readFileText } from "../../../provider/shared/input/file-text";
 import { PortcullisError } from "../../../provider/shared/errors";
+import { prefixNamespace } from "../../../provider/vault/snapshot/login";
 import { AUTHORITY_NAME_PATTERN, getAuthorityName } from "../../../workloads/ssh/certificates/authority-name";
 import {
     signWithVault,
@@ -17,7 +18,7 @@ import type { KeyRecord } from "../../../workloads/ssh/workers/records";
 import { createVaultClient } from "../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../provider/vault/client/errors";
 import type { PlainHttpFlags } from "../../shared/plain-http-option";
-import { readVaultTarget, type Environment } from "../../vault/snapshot/settings";
+import { readVaultTarget, type Environment, readVaultNamespace } from "../../vault/snapshot/settings";
 import { readWorkerRecords } from "../workers/worker-records";
 import type { LoginKey, KeySource } from "./secret";
 
@@ -45,7 +46,10 @@ export function openVaultSigner(
                 const certificates: string[] = [];
                 const refusals = new Map<string, PortcullisError>();
                 for (const name of names) {
-                    const path = [...splitNamespace(environment), buildSignPath(mounts, name)].join("/");
+                    const path = prefixNamespace(
+                        readVaultNamespace(environment),
+                        buildSignPath(mounts, name),
+                    );
                     try {
                         certificates.push(await signWithVault({ server: vault, token }, path, { publicKey }));
                     } catch (error) {
@@ -108,11 +112,6 @@ export function readVaultToken({ VAULT_TOKEN, BAO_TOKEN, HOME }: Environment): s
         problem: "No Vault token found.",
         remedy: "Sign in with `vault login` or `bao login`, or set VAULT_TOKEN.",
     });
-}
-
-/** Returns the namespace as path segments. Vault's API accepts a namespace as a path prefix. */
-export function splitNamespace({ VAULT_NAMESPACE, BAO_NAMESPACE }: Environment): readonly string[] {
-    return (VAULT_NAMESPACE ?? BAO_NAMESPACE ?? "").split("/").filter((part) => part !== "");
 }
 
 function signingError(path: string, error: VaultRefusal): PortcullisError {

@@ -209,7 +209,7 @@ export interface VaultIssuerArgs {
     caBundleSecretRef?: SecretKeyArgs;
     /** The name in the server's certificate, if it differs from the host in `address`. */
     serverName?: pulumi.Input<string>;
-    /** The namespace within Vault. Default: none. */
+    /** The namespace within Vault. Default: that of VaultAccess's role in `auth`, or of VaultPki's `signPath`. */
     vaultNamespace?: pulumi.Input<string>;
     /** @remedy Set how cert-manager signs in to Vault: { jwt }, { appRole }, { kubernetes } or { aws }. */
     auth: VaultAuthArgs;

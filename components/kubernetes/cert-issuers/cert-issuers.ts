@@ -93,7 +93,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
             installation: installCertManager(baseContext, parsed, podDependencies ?? []),
         };
         this.installation = context.installation;
-        const issuers = defineIssuers(context, parsed, identity).map(
+        const issuers = defineIssuers(context, parsed, given, identity).map(
             (definition) =>
                 [definition.object.metadata.name, declareIssuer(context, parsed, definition)] as const,
         );
@@ -133,6 +133,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
 function defineIssuers(
     context: IssuersContext,
     { letsEncrypt, vault }: ParsedIssuersArgs,
+    given: IssuersArgs,
     identity: DnsIdentity | undefined,
 ): readonly IssuerDefinition[] {
     const accounts = new Map<string, TokenAccount>();
@@ -184,7 +185,7 @@ function defineVaultIssuer(
 ): IssuerDefinition {
     const { caBundleSecretRef, auth, limits, certificateDefaults } = args;
     return {
-        object: buildVaultIssuer(name, args),
+        object: buildVaultIssuer(name, args, given.vault?.[name]),
         dependencies,
         limits,
         certificateDefaults: certificateDefaults ?? (limits === undefined ? VAULT_ROLE_DEFAULTS : undefined),

@@ -1,7 +1,8 @@
 /** Builds cert-manager issuers that sign certificates with Vault or OpenBao. */
+import { inheritNamespace } from "../../vault/namespaces";
 import type { KubernetesObject } from "../api/object";
 import { formatServer } from "../api/vault-paths";
-import type { VaultAuthArgs } from "./args";
+import type { VaultAuthArgs, VaultIssuerArgs } from "./args";
 import { encodeCaBundle, mapInput } from "./inputs";
 import type { VaultIssuerSettings } from "./vault-schema";
 
@@ -12,9 +13,17 @@ export function getVaultServiceAccount(auth: VaultAuthArgs): string | undefined 
     return "aws" in auth ? auth.aws.irsa?.serviceAccount : undefined;
 }
 
-/** Builds the issuer's manifest. Fields are converted separately, so one unknown output leaves the others known. */
-export function buildVaultIssuer(name: string, args: VaultIssuerSettings): KubernetesObject {
-    const { namespace, address, path, caBundle, caBundleSecretRef, serverName, vaultNamespace, auth } = args;
+/**
+ * Builds the issuer's manifest. Fields are converted separately, so one unknown output leaves the others known.
+ * @param given the arguments before they were checked
+ */
+export function buildVaultIssuer(
+    name: string,
+    args: VaultIssuerSettings,
+    given: VaultIssuerArgs = args,
+): KubernetesObject {
+    const { namespace, address, path, caBundle, caBundleSecretRef, serverName, auth } = args;
+    const vaultNamespace = args.vaultNamespace ?? inheritNamespace([given.auth], given.path);
     return {
         apiVersion: "cert-manager.io/v1",
         kind: namespace === undefined ? "ClusterIssuer" : "Issuer",

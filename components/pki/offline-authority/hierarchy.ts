@@ -8,6 +8,7 @@ import {
 import { SignedCertificates } from "../../../provider/pki/classes/signed-certificates";
 import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { normaliseRequest } from "../../../provider/pki/x509/request";
+import { waitForCheck } from "../../shared/chain";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 import { selectServerKey } from "./files";
 import { SERVER_OVERLAP } from "./trust/deployed-trust";
@@ -25,6 +26,8 @@ export interface Hierarchy {
 
 interface HierarchyOptions {
     readonly parent: pulumi.Resource;
+    /** Holds back the CSRs, so that a refused update makes no key. */
+    readonly checked: Promise<unknown>;
     /** Holds back the resource that validates the certificates, whose state is what later checks compare with. */
     readonly afterCheck: InputGate;
     /** What that resource depends on. */
@@ -36,9 +39,10 @@ export function createOfflineHierarchy(
     name: string,
     args: OfflineAuthorityArgs,
     certificates: SignedArgs,
-    { parent, afterCheck, dependsOn }: HierarchyOptions,
+    { parent, checked, afterCheck, dependsOn }: HierarchyOptions,
 ): Hierarchy {
-    const intermediate = declareIntermediateRequest(name, args, certificates, parent);
+    const opts = { parent, dependsOn: waitForCheck(checked, undefined) };
+    const intermediate = declareIntermediateRequest(name, args, certificates, opts);
     const server = new CertificateRequest(
         `${name}-server-request`,
         {
@@ -46,7 +50,7 @@ export function createOfflineHierarchy(
             ...(args.revocation && { crlUrl: args.revocation.url }),
             ...(certificates.server === undefined ? {} : { certificatePem: certificates.server }),
         },
-        { parent },
+        opts,
     );
     const requests = { intermediate: intermediate.current, server: server.requestPem };
     if (Object.keys(certificates).length === 0) return { requests };
@@ -91,7 +95,7 @@ function declareIntermediateRequest(
     name: string,
     args: OfflineAuthorityArgs,
     certificates: SignedArgs,
-    parent: pulumi.Resource,
+    opts: pulumi.CustomResourceOptions,
 ): { current: pulumi.Output<string>; all: pulumi.Output<string[]> } {
     const { request } = args.intermediate;
     if (request !== undefined) {
@@ -106,7 +110,7 @@ function declareIntermediateRequest(
             ...(args.revocation && { crlUrl: args.revocation.url }),
             ...(certificatePem === undefined ? {} : { certificatePem }),
         },
-        { parent },
+        opts,
     );
     const all = pulumi
         .all([resource.requestPem, withMockFallback(resource.previous, [])])

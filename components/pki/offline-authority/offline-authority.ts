@@ -10,6 +10,7 @@ import {
     type AuthorityFiles,
     type AuthorityTls,
 } from "./files";
+import { checkSignedKeys } from "./signed-keys";
 import { formatSigningSteps, findUnsignedTiers, SIGNED_TIERS } from "./signing-steps";
 import { createOfflineHierarchy, type Hierarchy } from "./hierarchy";
 import { parseDeclaredTrust, withoutUnsignedLists } from "./trust/declared-trust";
@@ -73,7 +74,10 @@ export class OfflineAuthority extends Component {
         });
         const trust = parseDeclaredTrust(args, certificates);
         registerTrust({ name, roots: trust.roots, lists: trust.lists, allowOutage: args.allowOutage ?? [] });
-        const published = stillSigned.then(() => publishTrust(this, deployed, args, trust));
+        const checked = stillSigned.then(() =>
+            deployed.guard(() => checkSignedKeys(deployed, args, certificates, files)),
+        );
+        const published = checked.then(() => publishTrust(this, deployed, args, trust));
         const afterCheck = createInputGate(published);
         // Certificates depend on the lists that they name, so the lists stay for as long as a protected cluster does.
         const dependsOn = published.then(
@@ -82,7 +86,12 @@ export class OfflineAuthority extends Component {
         );
         const hierarchy = isDevelopment
             ? this.createForDevelopment(name, args)
-            : createOfflineHierarchy(name, args, certificates, { parent: this, afterCheck, dependsOn });
+            : createOfflineHierarchy(name, args, certificates, {
+                  parent: this,
+                  checked,
+                  afterCheck,
+                  dependsOn,
+              });
 
         // What takes an output depends on the record, which Pulumi then keeps for as long as that resource is behind.
         const recorded = pulumi.output(dependsOn.then((records) => records.map(({ urn }) => urn)));

@@ -12,7 +12,7 @@ import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { VaultPki } from "../vault-pki/vault-pki";
 import type { ProductionSettings } from "./args";
 import type { Folder } from "./folder";
-import { describeAuthorityFiles, describeIssuerFiles, REBUILD_STEP } from "./next-steps";
+import { describeAuthorityFiles, describeIssuerFiles, REBUILD_STEP, listRenewalSteps } from "./next-steps";
 import {
     buildAccessArgs,
     buildAuthorityArgs,
@@ -70,6 +70,7 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
         return { authority, cluster };
     }
 
+    for (const step of listRenewalSteps(folder)) inform(step, parent);
     const { initialization, provider, providerAddress } = initializeVault(
         context,
         cluster,

@@ -31,7 +31,7 @@ export interface Folder {
     /** The file of each declared administrator who has one, at the same index. */
     readonly administrators: readonly (PublicFile | undefined)[];
     /** The next certificates of administrators, during a renewal. */
-    readonly successors: readonly (PublicFile & { readonly name: string })[];
+    readonly successors: readonly (PublicFile & Readonly<Record<"name" | "currentPath", string>>)[];
     readonly shareHolders: readonly PublicFile[] | undefined;
 }
 
@@ -57,7 +57,7 @@ export function readFolder(name: string, args: ProductionSettings): Folder {
             file === undefined ? undefined : read(file),
         ),
         successors: listSuccessors(args.administrators)
-            .map((next) => ({ name: next.name, ...read(next.file) }))
+            .map((next) => ({ name: next.name, currentPath: locate(path, next.current), ...read(next.file) }))
             .filter(exists),
         shareHolders: args.shareHolders?.map(read),
     };
@@ -104,12 +104,12 @@ function exists({ content }: PublicFile): boolean {
 /** Leaves out those that the program declares itself. */
 function listSuccessors(
     administrators: readonly ProductionAdministratorArgs[],
-): readonly Record<"name" | "file", string>[] {
+): readonly Record<"name" | "file" | "current", string>[] {
     return administrators
         .flatMap(({ name, certificateFile: file }) => {
             if (file === undefined) return [];
             const stem = file.slice(0, file.length - extname(file).length);
-            return { name: name + NEXT_SUFFIX, file: stem + NEXT_SUFFIX + extname(file) };
+            return { name: name + NEXT_SUFFIX, file: stem + NEXT_SUFFIX + extname(file), current: file };
         })
         .filter(
             ({ name, file }) =>

@@ -1,4 +1,5 @@
 /** Words the next step of a ProductionVault in terms of its files. Its parts print the commands that sign. */
+import { shellQuote } from "../../../provider/shared/text/shell-quote";
 import type { SignedFiles } from "../../pki/keep-signed";
 import { listAwaitedFiles, type Folder } from "./folder";
 
@@ -21,6 +22,14 @@ export function describeIssuerFiles(folder: Folder): SignedFiles {
         requestOutput: "issuerRequest",
         handIn: `Then put issuer.pem ${formatPlace(folder)}, and run \`pulumi up\`.`,
     };
+}
+
+/** Says how to finish the renewal of each administrator who has a file with the next certificate. */
+export function listRenewalSteps({ successors }: Folder): readonly string[] {
+    return successors.map(
+        ({ path, currentPath }) =>
+            `Once ${path} is deployed and has signed in, run \`mv ${shellQuote(path)} ${shellQuote(currentPath)}\`, move the new key over the old one too, and run \`pulumi up\`.`,
+    );
 }
 
 function formatPlace({ path }: Folder): string {

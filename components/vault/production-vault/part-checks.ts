@@ -4,6 +4,7 @@ import { checkInputs } from "../../../provider/engine/inputs";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { readNameConstraints } from "../../../provider/pki/offline/name-constraints";
 import { parseBundle } from "../../../provider/pki/x509/issuance";
+import { rewordForPart, type ProductionPart } from "../../../provider/shared/text/production-terms";
 import { initializationSchema, validateInitialization } from "../../../provider/vault/initialization/inputs";
 import { checkSignedArgs, createAuthoritySchema } from "../../pki/offline-authority/schema";
 import { toPreviewInputs } from "../../shared/arguments/child-checks";
@@ -36,13 +37,15 @@ export function createPartsRule(name: string, folder: Folder): z.core.$ZodCheck<
         if (mismatch !== undefined) refuse("authority.intermediate.permittedDnsDomains", mismatch);
         for (const [part, failures] of Object.entries(checkParts(name, args, folder)))
             for (const { property, reason } of failures) {
-                const renamed = rename(property);
+                const renamed = property.replace("pgpKeys", "shareHolders");
                 const [head = ""] = renamed.split(/[.[]/);
                 const isTop = head === "name" || Object.hasOwn(top, head);
                 // A resource adds an item's name to its index.
                 const file = files.get(property.replace(/\] ".*"/, "]"));
-                const text = rename(reason).replaceAll(/\bsigned\.\w+/g, (tier) => files.get(tier) ?? tier);
-                refuse(file ?? (isTop ? renamed : `${part}.${renamed}`), text);
+                const text = reason.replaceAll(/\bsigned\.\w+/g, (tier) => files.get(tier) ?? tier);
+                // The cast is safe: `checkParts` has no other keys.
+                const reworded = rewordForPart(text, part as ProductionPart);
+                refuse(file ?? (isTop ? renamed : `${part}.${renamed}`), reworded);
             }
     });
 }
@@ -64,18 +67,11 @@ function explainOtherConstraints(args: ProductionSettings, folder: Folder): stri
         : `${problem} Set it to ${JSON.stringify(both)}, deploy with your former names, and have the root sign requests.intermediate again. Then add the new names.`;
 }
 
-function rename(text: string): string {
-    return text
-        .replaceAll("pgpKeys", "shareHolders")
-        .replaceAll("`secretsManager`", "`initialization.secretsManager`")
-        .replaceAll("`subnets`", "`cluster.subnets`");
-}
-
 function checkParts(
     name: string,
     args: ProductionSettings,
     folder: Folder,
-): Record<string, readonly CheckFailure[]> {
+): Record<ProductionPart, readonly CheckFailure[]> {
     const initialization = {
         address: args.address ?? UNKNOWN,
         product: args.product,

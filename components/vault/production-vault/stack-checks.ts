@@ -6,6 +6,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
+import { knowsStackKeys, LOST_STATE_HINT } from "../../pki/keep-signed";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedContext } from "../../shared/labels";
 import type { ProductionSettings } from "./args";
@@ -47,6 +48,19 @@ export async function checkDeployed(
             problem: `${kind} "${name}" is new, but the stack already has this Vault: ${predecessor}. It would be replaced, and its keys lost.`,
             remedy: `If your program wired the parts itself, restore that program: it keeps working. If you renamed a ${kind}, give it \`aliases: [{ name: "<its former name>" }]\`. For a second Vault, use another name and \`folder\`.`,
         });
+    const { issuer } = folder.signed;
+    const adopts =
+        args.rebuild !== undefined ||
+        [args.cluster, args.initialization, args.issuer].some((part) => part?.adopt === true);
+    const startsEmpty =
+        folder.isServerSigned &&
+        suffixes.includes("authority") &&
+        !suffixes.includes("initialization") &&
+        !adopts;
+    if (startsEmpty && issuer.content !== undefined && knowsStackKeys()) {
+        const reason = `It certifies a key that this new Vault does not have. Move it away, run \`pulumi up\`, and sign the CSR in the output \`issuerRequest\`. ${LOST_STATE_HINT}`;
+        throw invalidArgsError(kind, name, [{ property: issuer.path, reason }]);
+    }
     // A cluster that has its shares must not wait for a holder whose key has expired since.
     const mayHaveShares =
         children.some(({ type }) => type.endsWith(":VaultCluster")) ||

@@ -83,7 +83,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             whenValid: createInputGate(passed),
         };
         const workloads = clusters.map(
-            (cluster) => [cluster.label, createWorkloads(context, cluster)] as const,
+            (cluster) => [cluster.label, createWorkloads(context, cluster, namespace)] as const,
         );
         // The cast is safe: the keys are the labels and the roles of `args.workloads`.
         this.workloads = Object.fromEntries(workloads) as typeof this.workloads;

@@ -22,6 +22,8 @@ export interface WorkloadRoleAccess {
     readonly namespace: string;
     /** The service account's name. */
     readonly serviceAccount: string;
+    /** The Vault namespace that has the role; undefined for the root namespace. */
+    readonly vaultNamespace?: pulumi.Output<string | undefined>;
     /** The URL from which Vault fetches the cluster's keys; undefined with `publicKeys`. */
     readonly discoveryUrl: pulumi.Output<string | undefined>;
 }
@@ -41,7 +43,11 @@ export type DeclaredWorkloads<Workloads extends WorkloadsByLabel> = {
     };
 };
 
-export function createWorkloads(context: AccessContext, cluster: ClusterSettings): WorkloadsAccess {
+export function createWorkloads(
+    context: AccessContext,
+    cluster: ClusterSettings,
+    namespacePath: Promise<string>,
+): WorkloadsAccess {
     const { mount, issuer, caBundle, publicKeys, roles } = cluster;
     const config = context.whenValid({ issuer, caBundle, publicKeys });
     const keySource =
@@ -58,11 +64,15 @@ export function createWorkloads(context: AccessContext, cluster: ClusterSettings
         config: { bound_issuer: issuer, ...keySource },
     });
     const discoveryUrl = pulumi.output(publicKeys === undefined ? issuer : undefined);
+    const vaultNamespace = pulumi.output(namespacePath.then((path) => path || undefined));
     const entries = roles.map((settings): [string, WorkloadRoleAccess] => {
         const { namespace, serviceAccount } = settings;
         const role = createRole(context, mount, settings);
         const audience = pulumi.output(settings.audience);
-        return [settings.role, { mount, role, audience, namespace, serviceAccount, discoveryUrl }];
+        return [
+            settings.role,
+            { mount, role, audience, namespace, serviceAccount, vaultNamespace, discoveryUrl },
+        ];
     });
     return { mount, roles: Object.fromEntries(entries) };
 }

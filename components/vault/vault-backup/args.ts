@@ -26,7 +26,8 @@ export interface BackupVaultArgs {
     canaryMount?: pulumi.Input<string>;
     /**
      * A Vault namespace, such as "team". The jobs look for their roles and the canary there first, then in the root
-     * namespace. Snapshots always cover the whole server, and need a role in the root namespace. Default: none.
+     * namespace. Snapshots always cover the whole server, and need a role in the root namespace.
+     * Default: that of the roles, if they come from VaultAccess or VaultPki.
      */
     namespace?: pulumi.Input<string>;
 }

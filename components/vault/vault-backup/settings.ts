@@ -44,7 +44,11 @@ function resolveExistingBucket({ existingBucket }: ParsedBackupArgs) {
     return { ...access, hasCaBundle: caBundle !== undefined };
 }
 
-export function resolveBackupSettings(name: string, args: ParsedBackupArgs) {
+export function resolveBackupSettings(
+    name: string,
+    args: ParsedBackupArgs,
+    rolesNamespace?: pulumi.Output<string | undefined>,
+) {
     const {
         clusterName = name,
         prefix,
@@ -76,7 +80,7 @@ export function resolveBackupSettings(name: string, args: ParsedBackupArgs) {
         canaryMount: args.vault.canaryMount,
         hasVaultCaBundle: args.vault.caBundle !== undefined,
         allowPlainHttp: args.vault.allowPlainHttp === true,
-        vaultNamespace: args.vault.namespace,
+        vaultNamespace: args.vault.namespace ?? rolesNamespace,
         noncurrentDays,
         maxAgeSeconds: resolveAlertAgeSeconds(alerts?.maxAge, schedule, timeoutMs),
         maxPruneAgeSeconds: resolveAlertAgeSeconds(alerts?.maxPruneAge, retention.schedule, PRUNE_TIMEOUT_MS),

@@ -5,6 +5,8 @@ import { withImports, type FindId } from "../../shared/adoption";
 import { ProtectionAnchor } from "../../shared/anchor";
 import { createInputGate } from "../../shared/guard";
 import { isObject } from "../../shared/arguments/type-guards";
+import { warn } from "../../shared/warn";
+import { inheritNamespace } from "../namespaces";
 import { createAwsBackup } from "./aws-backup";
 import { createBackupIdFinder, refuseRetainedCopy } from "./storage/adoption";
 import type { VaultBackupArgs } from "./args";
@@ -15,7 +17,7 @@ import { resolveBackupSettings } from "./settings";
 import { loadSnapshotProgram } from "./jobs/program";
 import { Workloads } from "./jobs/workloads";
 import { Component } from "../../shared/component";
-import { warnAboutBackup } from "./warnings";
+import { warnAboutBackup, NAMESPACE_WARNING } from "./warnings";
 
 /**
  * Saves verified snapshots of Vault or OpenBao to an S3 bucket. One CronJob saves snapshots, and another deletes all
@@ -78,12 +80,15 @@ export class VaultBackup extends Component {
         super({ type: "portcullis:index:VaultBackup" }, name, options);
         const parsed = this.parseArgs(args, createBackupSchema(name, new Date(), args));
         warnAboutBackup(this, parsed);
+        inheritNamespace([args.auth])?.apply((namespace) => {
+            if (namespace !== undefined) warn(`auth: ${NAMESPACE_WARNING}`, this);
+        });
         const isOnAws = parsed.existingBucket === undefined;
         const context = this.createChildContext({
             ...parsed,
             deletionProtection: parsed.deletionProtection ?? isOnAws,
         });
-        const settings = resolveBackupSettings(name, parsed);
+        const settings = resolveBackupSettings(name, parsed, inheritNamespace([args.auth, args.drill?.auth]));
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
         const gate = createInputGate(
             resolvePlanned(parsed)

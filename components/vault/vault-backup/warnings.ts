@@ -50,3 +50,6 @@ export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupAr
             : undefined,
     );
 }
+
+export const NAMESPACE_WARNING =
+    'Every save will fail: this role is in a Vault namespace, and only a role of the root namespace can take snapshots. Create it there, or at HCP use that service\'s own snapshots: see "Namespaces" in docs/reference/commands/snapshot.md.';

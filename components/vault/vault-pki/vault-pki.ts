@@ -6,6 +6,7 @@ import { ResourceChain, waitForCheck } from "../../shared/chain";
 import { checkStillSigned, type SignedFiles } from "../../pki/keep-signed";
 import type { SignIssuer } from "../../pki/offline-authority/development";
 import { tieToCluster } from "../cluster-contents";
+import { registerNamespace } from "../namespaces";
 import { declareAppRoleAccess, listSecretIdExpiries } from "./access-check";
 import type { AppRoleAccess } from "./auth/app-role";
 import type { VaultPkiArgs } from "./args";
@@ -53,7 +54,7 @@ export class VaultPki extends GateComponent {
     public readonly signPath: pulumi.Output<string>;
     /** Path of the issuer, `<mount>/issuer/<id>`; undefined until it is signed. */
     public readonly issuerPath: pulumi.Output<string | undefined>;
-    /** The Vault namespace of all paths, or "" for the root. Pass it to CertIssuers as `vaultNamespace`. */
+    /** The Vault namespace of all paths, or "" for the root. */
     public readonly namespace: pulumi.Output<string>;
     /** Name of the PKI role. */
     public readonly roleName: pulumi.Output<string>;
@@ -172,6 +173,7 @@ export class VaultPki extends GateComponent {
             }),
         );
         this.signPath = pulumi.interpolate`${mount}/sign/${role.name}`;
+        registerNamespace(this.signPath, namespace.path);
         this.issuerPath = ca.issuer?.path ?? pulumi.output(undefined);
         this.namespace = ca.namespace;
         this.roleName = role.name;

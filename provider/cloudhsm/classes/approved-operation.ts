@@ -1,6 +1,6 @@
 /** Defines the ApprovedOperation class that Pulumi programs instantiate. */
 import * as pulumi from "@pulumi/pulumi";
-import { listSideEffects } from "provider/cloudhsm/operation/side-effects";
+import { listSideEffects } from "../operation/side-effects";
 import { DynamicResource } from "../../engine/classes/dynamic";
 import { canRunProviders } from "../../engine/classes/engine";
 import { readStackState } from "../../engine/classes/stack-state";

@@ -1,5 +1,6 @@
 /** Defines the base class of this package's custom resources. A provider plugin or a dynamic provider serves them. */
 import * as pulumi from "@pulumi/pulumi";
+import { findProductionPart } from "../../shared/text/production-terms";
 import {
     ACCOUNTS_INPUT,
     DEPLOYING_INPUT,
@@ -8,6 +9,7 @@ import {
     PACKAGE,
     SECRET_INPUTS,
     STACK_INPUT,
+    PART_INPUT,
 } from "../engine-names";
 import { describeAccounts } from "./deployed-accounts";
 import { canRunProviders, getFullStackName } from "./engine";
@@ -15,7 +17,7 @@ import { findForeignProvider, TIMEOUT_OPTIONS, validateOptions, type Unsupported
 import { chooseProvider } from "./plugin";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
 import { offerDynamicHost } from "../installation/inline-host";
-import { isProgramProcess } from "./internals";
+import { isProgramProcess, getUrnEnd } from "./internals";
 import { NO_VALUE_MARKER } from "../resource";
 import { isPlainObject } from "../../shared/text/mask-arguments";
 
@@ -81,6 +83,10 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             .filter(([key]) => limits.includes(key) && canRunProviders())
             .map(([key, value]): [string, unknown] => [key, markMissingOutputs(value)]);
         const usesAccount = isOutscale || (declaration.uses === "outscale" && HINTS_INPUT in args);
+        const part =
+            canRunProviders() && token !== "shared:Refusal"
+                ? findProductionPart(getUrnEnd(opts.parent))
+                : undefined;
         const props = {
             ...outputPlaceholders,
             ...args,
@@ -88,6 +94,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             ...(!isPlugin && { __provider: source }),
             ...(!pulumi.runtime.isDryRun() && { [DEPLOYING_INPUT]: true }),
             ...(canRunProviders() && { [STACK_INPUT]: getFullStackName() }),
+            ...(part && { [PART_INPUT]: part }),
             ...(usesAccount && canRunProviders() && { [ACCOUNTS_INPUT]: describeAccounts(options.provider) }),
             ...(printed && canRunProviders() && { [SECRET_INPUTS]: listSecretInputs(args, printed) }),
         };

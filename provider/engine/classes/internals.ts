@@ -34,6 +34,14 @@ export function findOutermost(
     return findOutermost(pulumi.Resource.isInstance(parent) ? parent : undefined) ?? { resource, name };
 }
 
+/** Returns the end of a resource's URN, from its parent's type on, without waiting for the engine. */
+export function getUrnEnd(resource: pulumi.Resource | undefined): string {
+    const read = (owner: unknown, key: string): unknown =>
+        pulumi.Resource.isInstance(owner) ? Reflect.get(owner, key) : "";
+    const types = [read(resource, "__parentResource"), resource].map((each) => read(each, "__pulumiType"));
+    return [types.join("$"), read(resource, "__name")].join("::");
+}
+
 /** Returns whether this process has so far declared a resource of a type, in the same stack as `resource`. */
 export function isTypeDeclared(resource: pulumi.Resource, type: string): boolean {
     const hasType = (candidate: unknown): boolean => {

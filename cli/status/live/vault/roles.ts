@@ -4,8 +4,9 @@ import type { ExportedResource } from "../../../../provider/engine/exported-stat
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { classifyTransport } from "../../../../provider/vault/client/plain-http";
 import type { Session } from "../../../../provider/vault/client/session";
-import { readVaultToken, splitNamespace } from "../../../ssh/access/vault-signer";
-import { readVaultTarget } from "../../../vault/snapshot/settings";
+import { prefixNamespace } from "../../../../provider/vault/snapshot/login";
+import { readVaultToken } from "../../../ssh/access/vault-signer";
+import { readVaultTarget, readVaultNamespace } from "../../../vault/snapshot/settings";
 import { filterByType, listComponents, parseAll, parseOutputs } from "../deployed";
 import { describeSetChange, otherTargetError, toDriftVerdict } from "../probe";
 import type { Probe, ProbeContext, Verdict } from "../probe";
@@ -54,7 +55,7 @@ export function listRoleProbes(resources: readonly ExportedResource[]): readonly
         const compare = isSignIn ? checkSignIn : checkRoles;
         const check = (session: Session): Promise<Verdict> => {
             const namespace = findNamespace(role, resources);
-            return compare(children, (path) => readData(session, [...namespace, path].join("/")));
+            return compare(children, (path) => readData(session, prefixNamespace(namespace, path)));
         };
         return {
             component: name,
@@ -89,11 +90,11 @@ async function withAnySession(
     );
 }
 
-/** Returns the path segments of the namespace that the role's provider uses, or else of VAULT_NAMESPACE. */
-function findNamespace(role: ExportedResource, stack: readonly ExportedResource[]): readonly string[] {
+/** Returns the namespace that the role's provider uses, or else VAULT_NAMESPACE. */
+function findNamespace(role: ExportedResource, stack: readonly ExportedResource[]): string | undefined {
     const provider = filterByType(stack, "pulumi:providers:vault").find(({ name }) => name === role.provider);
     const { namespace } = provider === undefined ? {} : parseOutputs(provider, namespaceSchema);
-    return splitNamespace(namespace ? { VAULT_NAMESPACE: namespace } : process.env);
+    return readVaultNamespace(namespace ? { VAULT_NAMESPACE: namespace } : process.env);
 }
 
 const namespaceSchema = z.object({ namespace: z.string().nullish() });

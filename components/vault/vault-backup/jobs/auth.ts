@@ -16,7 +16,7 @@ export type ResolvedAuth = pulumi.Unwrap<Login>;
 /** Drops the fields that only an ExternalSecret or a NetworkPolicy needs, so that the job does not wait for them. */
 export function pickJobLogin(auth: Login): Login {
     if ("jwt" in auth) {
-        const { discoveryUrl: _url, ...jwt } = auth.jwt;
+        const { discoveryUrl: _url, vaultNamespace: _namespace, ...jwt } = auth.jwt;
         return { jwt };
     }
     if (!("appRole" in auth)) return auth;

@@ -1,5 +1,6 @@
 /** Creates a Vault AppRole with a single policy, and a response-wrapped secret id for it. */
 import * as pulumi from "@pulumi/pulumi";
+import { registerNamespace } from "../../namespaces";
 import type { AppRoleArgs } from "../args";
 import { normalizeBoundCidrs } from "./cidrs";
 import { createPolicy } from "./create-policy";
@@ -98,6 +99,7 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
         // the secret id is unwrapped. Deleting the role deletes its secret ids anyway.
         { retainOnDelete: true, additionalSecretOutputs: ["secretId", "wrappingToken"] },
     );
+    registerNamespace(role.roleId, context.namespace.path);
     return {
         path: backend,
         roleName: settings.name,

@@ -1,5 +1,8 @@
 /** Looks at Vault before VaultPki's first write of a run, and decides what to refuse, import and retain. */
 import * as pulumi from "@pulumi/pulumi";
+import { invalidInput } from "../../../../provider/shared/errors";
+import { knowsStackKeys } from "../../../pki/keep-signed";
+import { isObject } from "../../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { resolveUrn } from "../../../shared/state/read-state";
 import { checkClaims } from "../../ownership/claims";
@@ -53,6 +56,8 @@ export async function checkExistingObjects(
         ...claimPolicies(survey),
     ];
     const own = await checkClaims(component, { kind: "VaultPki", adopt: settings.adopt ?? false }, claims);
+    if (issuer !== undefined && stored.mount !== settings.mount && knowsStackKeys())
+        await assertMountExists(survey);
     const imports = own.flatMap(({ importKey }) => importKey ?? []);
     const decisions = mounts.map(async ({ key, title, path, isKept, listForeign, wayToShare }) => {
         if (path === undefined || isKept || (stored[key] !== path && !imports.includes(key))) return [];
@@ -65,6 +70,17 @@ export async function checkExistingObjects(
     });
     const [retained] = await Promise.all([Promise.all(decisions), warnOfTakeovers(survey, imports, warn)]);
     return { imports, retained: retained.flat() };
+}
+
+/** A new mount gets a new key, which no certificate can match yet. `checkClaims` has reported a failed look-up. */
+async function assertMountExists({ lookups, settings: { mount } }: Survey): Promise<void> {
+    const mounts = await lookups.readExisting("sys/mounts").catch(() => undefined);
+    if (!isObject(mounts) || `${mount}/` in mounts) return;
+    throw invalidInput(
+        "signed.issuer",
+        `It certifies a key that Vault does not have, because the mount "${mount}" is new.`,
+        "Run `pulumi up` without the certificate, and sign the CSR in the output `request`.",
+    );
 }
 
 function claimRole(survey: Survey): readonly ImportClaim[] {

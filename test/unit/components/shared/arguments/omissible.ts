@@ -17,7 +17,8 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         letsEncrypt.serviceAccount letsEncrypt.createServiceAccount letsEncrypt.profile
         letsEncrypt.leafLifetime vault vault.*.allowPlainHttp vault.*.serverName vault.*.vaultNamespace
         vault.*.auth.jwt vault.*.auth.jwt.mount vault.*.auth.jwt.audience vault.*.auth.jwt.namespace
-        vault.*.auth.jwt.serviceAccount vault.*.auth.jwt.discoveryUrl vault.*.auth.appRole
+        vault.*.auth.jwt.serviceAccount vault.*.auth.jwt.discoveryUrl
+        vault.*.auth.jwt.vaultNamespace vault.*.auth.appRole
         vault.*.auth.appRole.mount vault.*.auth.kubernetes vault.*.auth.kubernetes.mount
         vault.*.auth.kubernetes.audiences vault.*.auth.aws vault.*.auth.aws.mount vault.*.auth.aws.region
         vault.*.auth.aws.headerValue vault.*.auth.aws.irsa vault.*.createServiceAccount vault.*.limits
@@ -79,7 +80,8 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
     VaultBackup: `existingBucket existingBucket.accessKeyIdKey existingBucket.secretAccessKeyKey
         existingBucket.allowPlainHttp clusterName objectName prefix podIdentity podIdentity.region
         vault.allowPlainHttp vault.serverName vault.canaryMount vault.namespace auth.jwt auth.jwt.mount
-        auth.jwt.audience auth.jwt.namespace auth.jwt.serviceAccount auth.jwt.discoveryUrl auth.appRole
+        auth.jwt.audience auth.jwt.namespace auth.jwt.serviceAccount auth.jwt.discoveryUrl
+        auth.jwt.vaultNamespace auth.appRole
         auth.appRole.mount auth.appRole.secretStore auth.appRole.secretStore.kind
         auth.appRole.roleIdProperty auth.appRole.secretIdProperty auth.appRole.refreshInterval
         auth.appRole.roleIdKey auth.appRole.secretIdKey auth.kubernetes auth.kubernetes.mount
@@ -93,7 +95,8 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         noncurrentDays copyTo copyTo.bucketName copyTo.keepLast copyTo.schedule copyTo.noncurrentDays drill
         drill.source drill.sealPlugin drill.sealPlugin.path drill.sealPlugin.url drill.auth.jwt
         drill.auth.jwt.mount drill.auth.jwt.audience drill.auth.jwt.namespace drill.auth.jwt.serviceAccount
-        drill.auth.jwt.discoveryUrl drill.auth.appRole drill.auth.appRole.mount
+        drill.auth.jwt.discoveryUrl
+        drill.auth.jwt.vaultNamespace drill.auth.appRole drill.auth.appRole.mount
         drill.auth.appRole.secretStore drill.auth.appRole.secretStore.kind drill.auth.appRole.roleIdProperty
         drill.auth.appRole.secretIdProperty drill.auth.appRole.refreshInterval drill.auth.appRole.roleIdKey
         drill.auth.appRole.secretIdKey drill.schedule drill.timeout drill.memory drill.storage
