@@ -14,6 +14,7 @@ import { packageSize } from "./package-size";
 import { formatJsonLine, formatTable } from "./report";
 import { measureAll } from "./run";
 import type { Scope } from "./scope";
+import { refusedDestroy } from "./vault/refused-destroy";
 import { signatures } from "./vault/signatures";
 import { snapshotRestore, snapshotSave } from "./vault/snapshot-openbao";
 import { statusGrowth, statusSpeed } from "./status";
@@ -45,6 +46,7 @@ const BENCHMARKS: readonly Benchmark[] = [
     vaultFailover,
     vaultClusterStart,
     vaultUpgrade,
+    refusedDestroy,
     credentials.warmBenchmark,
     credentials.versusAwsVaultBenchmark,
     credentials.coldBenchmark,

@@ -2192,7 +2192,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             of: {
                 image: {
                     required: true,
-                    remedy: 'Give the image of the cluster\'s server, for example "docker.io/openbao/openbao:2.6.2".',
+                    remedy: 'Give the image of the cluster\'s server, for example "docker.io/openbao/openbao:2.7.2".',
                     kind: "text",
                 },
                 server: { renamed: "image" },

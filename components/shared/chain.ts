@@ -7,7 +7,7 @@ import type * as pulumi from "@pulumi/pulumi";
  * first resource gets that option explicitly.
  *
  * Pass the outputs of earlier links through `withoutDependencies`. `pulumi destroy` walks every path through the
- * dependencies of a protected resource (as of 3.256), so each redundant one multiplies its time.
+ * dependencies of a protected resource (3.256 does, 3.281 no longer), so each redundant one multiplies its time.
  */
 export class ResourceChain {
     private last: pulumi.CustomResourceOptions["dependsOn"];

@@ -8,6 +8,7 @@ import {
     type VaultInitializationArgs,
 } from "../../provider/vault/classes/initialization";
 import type { Context } from "../shared/component";
+import { withoutDependencies } from "../shared/output-dependencies";
 import type { VaultCluster } from "./vault-cluster/vault-cluster";
 import { loadVault } from "./vault-pki/vault";
 
@@ -35,8 +36,12 @@ export function initializeVault(
     const providerAddress = initialization.id.apply(() => pulumi.output(args.address));
     const provider = new (loadVault(kind).Provider)(
         `${name}-provider`,
-        { address: providerAddress, tlsServerName: cluster.initialization.serverName, ...signIn },
-        { parent },
+        {
+            address: withoutDependencies(providerAddress),
+            tlsServerName: cluster.initialization.serverName,
+            ...signIn,
+        },
+        { parent, dependsOn: initialization },
     );
     return { initialization, providerAddress, provider };
 }

@@ -12,7 +12,11 @@ const account = "123456789012";
 const region = new pulumi.Config("aws").require("region");
 const bucketName = "example-vault-backup";
 /** The image of the release that the nodes run. The drill copies the server out of it. */
-const serverImage = "docker.io/openbao/openbao:2.6.2";
+const serverImage = "docker.io/openbao/openbao:2.7.2";
+/** From 2.7 on, OpenBao needs the plugin of the nodes to use their seal key. */
+const { sealPlugin } = new pulumi.Config().requireObject<{ sealPlugin?: { url: string; sha256: string } }>(
+    "binary",
+);
 /** Issues the tokens of the cluster's service accounts, with which they sign in to Vault and AWS. */
 export const oidcIssuer = "https://oidc.eks.eu-west-3.amazonaws.com/id/0123456789ABCDEF0123456789ABCDEF";
 /** Vault derives the jobs' service accounts and their policies from it. */
@@ -47,6 +51,7 @@ export function deploy(
             auth: { jwt: vault.getRole("eks", "snapshot") },
             drill: {
                 image: serverImage,
+                sealPlugin,
                 seal: { kmsKeyArn: vault.kmsKeyArn },
                 auth: { jwt: vault.getRole("eks", "drill") },
             },

@@ -7,7 +7,7 @@ import { isRenderingYaml } from "../../shared/rendering";
 import { buildPrometheusRule, type AlertRuleArgs } from "../alerts";
 import { buildAcmeIssuer, type Environment } from "./acme";
 import { buildIssuerAlerts, type MonitoredIssuer } from "./alerts";
-import type { CertIssuersArgs } from "./args";
+import type { CertIssuersArgs, VaultIssuerArgs } from "./args";
 import { dependOnInstallation, type BaseContext, type Installation, type IssuersContext } from "./context";
 import {
     DNS_ACCOUNT_SUFFIX,
@@ -153,7 +153,7 @@ function defineIssuers(
             ? defineAcmeIssuers(context, letsEncrypt, identity, getAccountResources(DNS_ACCOUNT_SUFFIX))
             : []),
         ...Object.entries(vault).map(([issuer, args]) =>
-            defineVaultIssuer(issuer, args, getAccountResources(`${issuer}-vault`)),
+            defineVaultIssuer(issuer, args, given.vault?.[issuer], getAccountResources(`${issuer}-vault`)),
         ),
     ];
 }
@@ -181,11 +181,12 @@ function defineAcmeIssuers(
 function defineVaultIssuer(
     name: string,
     args: VaultIssuerSettings,
+    given: VaultIssuerArgs | undefined,
     dependencies: readonly pulumi.Resource[],
 ): IssuerDefinition {
     const { caBundleSecretRef, auth, limits, certificateDefaults } = args;
     return {
-        object: buildVaultIssuer(name, args, given.vault?.[name]),
+        object: buildVaultIssuer(name, args, given),
         dependencies,
         limits,
         certificateDefaults: certificateDefaults ?? (limits === undefined ? VAULT_ROLE_DEFAULTS : undefined),

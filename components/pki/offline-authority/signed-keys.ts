@@ -1,5 +1,6 @@
 /** Refuses a certificate for a key that the stack does not have, which would otherwise fail halfway through an update. */
 import { isAbsolute } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import { readKeyFile } from "../../../provider/pki/key-file";
@@ -10,6 +11,7 @@ import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { readRequest } from "../../../provider/pki/x509/request";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
 import { knowsStackKeys, LOST_STATE_HINT, type SignedFiles } from "../keep-signed";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
@@ -61,13 +63,14 @@ function mayHaveKey(outputs: unknown, pem: string): boolean {
 
 /** An intermediate may bring its key in the key file. Returns undefined if it does, or if only the update can tell. */
 async function checkKeyFile(
-    file: OfflineAuthorityArgs["intermediate"]["privateKeyFile"],
+    given: OfflineAuthorityArgs["intermediate"]["privateKeyFile"],
     pem: string,
     problem: string,
 ): Promise<string | undefined> {
-    if (file === undefined) return problem;
+    if (given === undefined) return problem;
+    const file = await valueIfKnown(pulumi.output(given));
     // An inline program does not run in its providers' folder.
-    if (isInlineProgram() && !isAbsolute(file.path)) return undefined;
+    if (file === undefined || (isInlineProgram() && !isAbsolute(file.path))) return undefined;
     try {
         const key = await readKeyFile(file, file.path);
         if (key === undefined)

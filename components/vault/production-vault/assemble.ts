@@ -5,6 +5,7 @@ import type { VaultInitialization } from "../../../provider/vault/classes/initia
 import { OfflineAuthority } from "../../pki/offline-authority/offline-authority";
 import type { Context } from "../../shared/component";
 import { waitForCheck } from "../../shared/chain";
+import { withoutDependencies } from "../../shared/output-dependencies";
 import { inform, warn } from "../../shared/warn";
 import { initializeVault } from "../initialized-vault";
 import { VaultAccess } from "../vault-access/vault-access";
@@ -91,11 +92,15 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
         undefined,
         describeIssuerFiles(folder),
     );
+    // One edge is enough for the order, and each further one slows a refused `destroy`: see `ResourceChain`.
+    const roles = Object.entries(issuer.workloadRoles).map(
+        ([label, role]) => [label, { ...role, policies: withoutDependencies(role.policies) }] as const,
+    );
     // It is declared even if it admits nobody, so that removing `access` is checked like any other lock-out.
     const access = new VaultAccess(
         `${name}-sign-in`,
-        { ...buildAccessArgs(args, issuer.workloadRoles), address: cluster.url },
-        { ...inVault, dependsOn: issuer },
+        { ...buildAccessArgs(args, Object.fromEntries(roles)), address: cluster.url },
+        { ...inVault, dependsOn: issuer.__lastChild },
     );
     return {
         authority,

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isObject } from "../../shared/arguments/type-guards";
 import { createLabelAliases } from "../../shared/labels";
+import { withoutDependencies } from "../../shared/output-dependencies";
 import { loadVault } from "../vault-pki/vault";
 import { createAuthMount, type AccessContext } from "./auth-mount";
 import { applyTakeover } from "./takeover";
@@ -109,7 +110,11 @@ function createGroups(
             // Vault remembers a group's members until they sign in again. They must not pass to another group.
             replaceOnChanges: ["name"],
         });
-        const aliasArgs = { name: claimValue, mountAccessor, canonicalId: group.id };
+        const aliasArgs = {
+            name: claimValue,
+            mountAccessor: withoutDependencies(mountAccessor),
+            canonicalId: withoutDependencies(group.id),
+        };
         chain.add((opts) => new identity.GroupAlias(`${name}-members-${label}`, aliasArgs, opts), {
             ...applyTakeover(takeover, `members-${label}`),
             aliases: memberAliases(`members-${label}`),

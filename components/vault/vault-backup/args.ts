@@ -225,11 +225,11 @@ export interface DrillSealPluginArgs {
 export interface DrillArgs {
     /**
      * The official Vault or OpenBao image (or a mirror) in the version that the cluster runs, such as
-     * "docker.io/openbao/openbao:2.6.2" or "docker.io/hashicorp/vault:2.0.1". The image needs a shell, which copies
+     * "docker.io/openbao/openbao:2.7.2" or "docker.io/hashicorp/vault:2.0.1". The image needs a shell, which copies
      * `bao` or `vault` out of it, so openbao-distroless does not work.
      *
      * @required
-     * @remedy Give the image of the cluster's server, for example "docker.io/openbao/openbao:2.6.2".
+     * @remedy Give the image of the cluster's server, for example "docker.io/openbao/openbao:2.7.2".
      */
     image?: pulumi.Input<string>;
     /** @deprecated It is called `image` now. */

@@ -70,6 +70,11 @@ export class VaultPki extends GateComponent {
     public readonly canaryMount: string | undefined;
     /** The role's limits on certificates. Pass them to CertIssuers, so that GatewayTls's certificates follow the role. */
     public readonly limits: IssuerLimits;
+    /**
+     * The child that depends on all others. Pulumi exports no property that begins with two underscores.
+     * @internal
+     */
+    public readonly __lastChild: pulumi.Resource;
 
     /**
      * @param signIssuer only for DevelopmentVault, which signs the issuer in the same deployment
@@ -166,7 +171,7 @@ export class VaultPki extends GateComponent {
         });
         this.canaryMount = settings.canaryMount;
         // The record is the chain's last link, so it is only written once every other child has succeeded.
-        chain.add(({ dependsOn }) =>
+        this.__lastChild = chain.add(({ dependsOn }) =>
             this.recordAccess({
                 after: [dependsOn].filter((last) => pulumi.Resource.isInstance(last)),
                 expiries: listSecretIdExpiries(name, settings, approles),

@@ -23,6 +23,7 @@ import { OPENING, skipWherePlain } from "../../support/shared/deployment";
 import { shellBlocks } from "../../support/shared/pages";
 import { requireProviders } from "../../support/shared/providers";
 import { foundOrSkip } from "../../support/shared/skip";
+import { readVaultPolicy } from "../../support/vault/deployer-token";
 import { setUpByHand, type HandMadeVault } from "../../support/vault/pki/hand-made-vault";
 import { prepareJob, runJob } from "../../support/vault/snapshot/deployed-jobs";
 
@@ -111,7 +112,11 @@ describe("You already have a Vault", function () {
             TEST,
         );
 
-        await vault.run(shellBlocks(PAGE, "Write two policies").join("\n"));
+        const printed = await vault.run(
+            `${shellBlocks(PAGE, "Write three policies").join("")}echo "$VAULT_TOKEN"`,
+        );
+        const VAULT_TOKEN = printed.trim().split("\n").at(-1) ?? "";
+        assert.notEqual(VAULT_TOKEN, vault.environment.VAULT_TOKEN);
         original = await readObjects();
         const { server, caPem, token } = parseKubeconfig(cluster.kubeconfig);
         const connection = { ca: caPem, headers: { Authorization: `Bearer ${token}` } };
@@ -133,7 +138,7 @@ describe("You already have a Vault", function () {
             directory: join(directory, "stack"),
             plugins: await choosePlugins(["vault", "kubernetes"], context),
             config: { "kubernetes:kubeconfig": { secret: cluster.kubeconfig } },
-            environment: vault.environment,
+            environment: { ...vault.environment, VAULT_TOKEN, BAO_TOKEN: VAULT_TOKEN },
             timeoutMs: 360_000,
         });
     });
@@ -174,6 +179,13 @@ describe("You already have a Vault", function () {
     });
 
     it("changes the host, and adds a VaultPki under free names", async () => {
+        writeFileSync(
+            join(directory, "pki.hcl"),
+            readVaultPolicy("vault-pki").replaceAll("pki_private_issuer", "pki_apps"),
+        );
+        await vault.run("bao policy read apps-deploy >> pki.hcl && bao policy write apps-deploy pki.hcl");
+        const policyPath = "sys/policies/acl/apps-deploy";
+        original[policyPath] = (await readObjects())[policyPath];
         const certManager = { name: "apps", boundCidrs: ["10.0.0.0/16"] };
         const pki = addPki({ mount: "pki_apps", enableAuthMount: false, certManager, keepOnDestroy: false });
         const unprotect = { "workloads: { apps }": "deletionProtection: false, workloads: { apps }" };

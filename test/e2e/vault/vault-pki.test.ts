@@ -10,6 +10,7 @@ import { OPENING } from "../../support/shared/deployment";
 import { requireProviders } from "../../support/shared/providers";
 import { offlineTiers, otherRequest, type OfflineTiers } from "../../support/pki/openssl-tiers";
 import { assertHidden, failureOf, filesBelow, linesOf, toldBy } from "../../support/shared/secrets";
+import { limitToken, readVaultPolicy } from "../../support/vault/deployer-token";
 import { VaultApi } from "../../support/vault/vault-api";
 import { DOMAIN, outputOf, vaultPkiProgram } from "../../support/vault/vault-pki-program";
 import { openVault, openVaultStack, type RunningSingle } from "../../support/vault/vault-stack";
@@ -25,6 +26,7 @@ describe("VaultPki on the real engine", function () {
     this.timeout(300_000);
 
     let vault: RunningSingle;
+    let deployer: RunningSingle;
     let stack: EngineStack;
     let api: VaultApi;
     let tiers: OfflineTiers;
@@ -32,7 +34,7 @@ describe("VaultPki on the real engine", function () {
     let up: UpResult;
     /** Everything that any run told. */
     const told: [string, string][] = [];
-    const program = (args: Partial<VaultPkiArgs> = {}) => vaultPkiProgram(vault, args);
+    const program = (args: Partial<VaultPkiArgs> = {}) => vaultPkiProgram(deployer, args);
 
     before(async function () {
         this.timeout(OPENING);
@@ -41,6 +43,7 @@ describe("VaultPki on the real engine", function () {
         vault = await openVault(found);
         api = new VaultApi(vault.server.url, vault.token);
         tiers = offlineTiers(join(vault.directory, "offline"), DOMAIN);
+        deployer = await limitToken(vault, readVaultPolicy("vault-pki"));
         stack = await openVaultStack(program(), vault);
     });
 

@@ -26,6 +26,7 @@ import { foundOrSkip } from "../../support/shared/skip";
 import { LoginPace } from "../../support/ssh/login-pace";
 import { tryLogin } from "../../support/ssh/ssh-authority";
 import { findSshCluster, startSshCluster, type SshCluster } from "../../support/ssh/ssh-cluster";
+import { readVaultPolicy } from "../../support/vault/deployer-token";
 
 const ROOT = resolve(__dirname, "..", "..", "..");
 /** The longest validity of a certificate, in milliseconds: the shortest that there is. */
@@ -95,6 +96,11 @@ describe("SSH certificates by OpenBao on the real engine", function () {
             callVaultApi(server.url, method, path, { token: root, ...(body && { body }) });
         vault = { VAULT_ADDR: server.url.replace("127.0.0.1", "localhost"), VAULT_CACERT };
 
+        await api("POST", "sys/policies/acl/deployer", { policy: readVaultPolicy("ssh-certificates") });
+        const deployer = (await api("POST", "auth/token/create", { policies: ["deployer"] })) as {
+            auth: { client_token: string };
+        };
+
         const tag = { key: "TrustSSHCertificates", value: "True" };
         cluster = await startSshCluster(parts, { count: 3, tag });
         ends.push(() => cluster.end());
@@ -131,7 +137,11 @@ describe("SSH certificates by OpenBao on the real engine", function () {
                 },
                 directory: join(directory, "stack"),
                 config: { "aws:region": "eu-west-3" },
-                environment: { ...vault, VAULT_TOKEN: root, PORTCULLIS_AWS_HOOK: live.address },
+                environment: {
+                    ...vault,
+                    VAULT_TOKEN: deployer.auth.client_token,
+                    PORTCULLIS_AWS_HOOK: live.address,
+                },
             });
     });
     after(async () => {

@@ -17,6 +17,7 @@ import { codeNow } from "../../support/aws/sign-in/keycloak-realm";
 import { requireProviders } from "../../support/shared/providers";
 import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
+import { limitToken, readVaultPolicy } from "../../support/vault/deployer-token";
 import {
     exportResources,
     loseState,
@@ -56,11 +57,12 @@ describe("people's sign-in through VaultAccess", function () {
         describe(`on ${product}`, () => {
             let program: VaultProgram;
             let vault: RunningSingle;
+            let deployer: RunningSingle;
             let stack: EngineStack;
             let api: VaultApi;
 
             const declare = (oidc: Partial<VaultOidcArgs> = {}, args: Partial<VaultAccessArgs> = {}) =>
-                vaultAccessProgram(vault, {
+                vaultAccessProgram(deployer, {
                     oidc: { issuer: keycloak.realmUrl, caBundle: keycloak.caPem, ...CLIENT, ...oidc },
                     groups: GROUPS,
                     ...args,
@@ -116,6 +118,8 @@ describe("people's sign-in through VaultAccess", function () {
                 await api.ok("PUT", `sys/policies/acl/${ADMINISTRATOR_POLICY}`, {
                     policy: POLICIES[ADMINISTRATOR_POLICY],
                 });
+                const policy = readVaultPolicy("vault-access");
+                deployer = await limitToken(vault, policy + policy.replaceAll("oidc", "staff"));
                 stack = await openVaultStack(declare().program, vault);
                 assert.deepEqual((await stack.up()).outputs.redirectUris?.value, REDIRECT_URIS);
             });

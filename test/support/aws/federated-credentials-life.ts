@@ -24,6 +24,7 @@ interface Facts {
 
 export const FEDERATED_CREDENTIALS: Life<Facts> = {
     component: "FederatedCredentials",
+    otherActions: ["iam:CreatePolicy", "iam:DeletePolicy", "iam:GetPolicy*", "iam:ListPolicyVersions"],
     async prepare({ aws }) {
         const { alice, bob } = await makeHolders();
         const callOrganizations = (action: string, body: object) =>

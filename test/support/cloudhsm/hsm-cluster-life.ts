@@ -41,6 +41,7 @@ function signRequest(directory: string, request: string): { cluster: string; aut
 
 export const HSM_CLUSTER: Life<Facts> = {
     component: "HsmCluster",
+    otherActions: ["ec2:DescribeSecurityGroups"],
     lockout: "another security group for its only client",
     ownCase: "does not report success for a password that KMS has not accepted",
     prepare({ aws, directory }) {

@@ -22,6 +22,7 @@ interface Facts {
 
 export const SSH_CERTIFICATES: Life<Facts> = {
     component: "SshCertificates",
+    otherActions: ["ec2:*SecurityGroup", "ec2:DescribeSecurityGroups", "ec2:RevokeSecurityGroupEgress"],
     lockout: "another principal",
     replaceable: ["aws:lambda/invocation:Invocation"],
     prepare({ aws }) {

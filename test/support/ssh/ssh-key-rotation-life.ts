@@ -20,6 +20,12 @@ interface Facts {
 
 export const SSH_KEY_ROTATION: Life<Facts> = {
     component: "SshKeyRotation",
+    otherActions: [
+        "ec2:*SecurityGroup",
+        "ec2:DescribeSecurityGroups",
+        "ec2:RevokeSecurityGroupEgress",
+        "sns:*",
+    ],
     prepare({ aws }) {
         const callSecrets = (action: string, body: object) =>
             callJson(aws.url, "secretsmanager", `secretsmanager.${action}`, body);

@@ -4,7 +4,6 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { Context } from "mocha";
 import { decryptPrivateKey } from "../../../provider/pki/x509/keys";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack, type RunResult, type UpResult } from "../../../tools/pulumi/engine";
@@ -15,8 +14,9 @@ import { findOpenBao } from "../../../tools/services/vault/programs";
 import type { RunningVault } from "../../../tools/services/vault/single-node";
 import { backupDefinitions, certificateDefinitions } from "../kubernetes/crds";
 import { publishIssuer } from "../kubernetes/service-accounts";
+import { EXAMPLE_CONFIG } from "../shared/releases/vault-example";
 import { LateNode, type TlsFiles } from "./cluster/late-node";
-import { foundOrSkip } from "../shared/skip";
+import { foundOrSkip, type Skippable } from "../shared/skip";
 import type { Pair } from "../shared/holders";
 import { openKubernetes, type KubernetesGround } from "../kubernetes/kubernetes";
 import { makeGpgHolders, type PgpHolders } from "../pki/pgp-holders";
@@ -42,6 +42,8 @@ export class VaultPlatform {
     public gate: VaultGate | undefined;
     /** What the cluster's secret holds. */
     public tls: TlsFiles | undefined;
+    /** Changes the example's source for later runs. */
+    public edit = (source: string): string => source;
     #stack: EngineStack | undefined;
     /** Whose certificates the gate passes on. */
     readonly #people: Pair[] = [];
@@ -57,7 +59,7 @@ export class VaultPlatform {
     ) {}
 
     /** Where a part is missing, what the hook is for is skipped. */
-    static async open(hook: Context): Promise<VaultPlatform> {
+    static async open(hook: Skippable): Promise<VaultPlatform> {
         const directory = mkdtempSync(join(tmpdir(), "portcullis-vault-platform-"));
         const folder = join(directory, "handed-in");
         mkdirSync(folder);
@@ -79,8 +81,8 @@ export class VaultPlatform {
         return join(this.directory, "aws.record");
     }
 
-    async openStack(): Promise<void> {
-        const cli = await findPulumi();
+    async openStack(search?: Parameters<typeof findPulumi>[0]): Promise<void> {
+        const cli = await findPulumi(search);
         const plugins = await choosePlugins(["aws", "kubernetes", "vault"], { cli, workDir: ROOT });
         const notice = describeSubstitutes(plugins);
         if (notice !== undefined) console.log(`    ${notice}`);
@@ -89,8 +91,7 @@ export class VaultPlatform {
         // The test's API server issues the tokens, in place of EKS.
         const issuer = JSON.stringify(await publishIssuer(this.kubernetes));
         const edit = (source: string): string =>
-            source.replace("issuer: kubernetes.oidcIssuer", `...${issuer}`);
-        const binary = { url: "s3://example-artifacts/bao.tar.gz", sha256: "a1".repeat(32) };
+            this.edit(source).replace("issuer: kubernetes.oidcIssuer", `...${issuer}`);
         this.node.route = (server, tls) => this.#openGate(server, tls);
         this.#stack = await openStack({
             project: "example-vault",
@@ -107,7 +108,7 @@ export class VaultPlatform {
             plugins,
             config: {
                 "example-vault:folder": this.folder,
-                "example-vault:binary": JSON.stringify(binary),
+                "example-vault:binary": JSON.stringify(EXAMPLE_CONFIG.binary),
                 // As through a tunnel, which is opened while the second update waits for it.
                 "example-vault:address": this.node.address,
                 "aws:region": "eu-west-3",

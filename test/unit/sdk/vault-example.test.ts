@@ -29,7 +29,8 @@ function deployFirstRun([from, to]: Edit) {
         return source.replace(from, to);
     };
     return deploy(() => runPulumiProgram("examples/vault/index.ts", edit), {
-        config: { ...EXAMPLE_CONFIG, folder },
+        // HashiCorp's Vault takes no seal plugin.
+        config: { ...EXAMPLE_CONFIG, binary: { ...EXAMPLE_CONFIG.binary, sealPlugin: undefined }, folder },
     });
 }
 

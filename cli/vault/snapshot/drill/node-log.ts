@@ -7,12 +7,15 @@ const EXCERPT_LINES = 4;
 const MAX_LINE_LENGTH = 300;
 /** The message that Vault and OpenBao log when they cannot open restored data. */
 const RESTORE_FAILED = /raft snapshot restore failed/;
+/** No audit device could be set up, or none could write. The server then refuses every request. */
+const AUDIT_FAILED = /\[ERROR\].*(failed to setup audit table|failed to audit (request|response))/;
 
 export interface NodeLog {
     readonly add: (text: string) => void;
     /** Returns the last error lines, or else the last lines, joined and with secrets redacted. */
     readonly excerpt: () => string;
     readonly hasFailedRestore: () => boolean;
+    readonly hasFailedAudit: () => boolean;
     /** Returns a warning if the logged server version is newer than the tested ones. */
     readonly versionWarning: () => string | undefined;
 }
@@ -39,6 +42,7 @@ export function createNodeLog(secrets: readonly string[]): NodeLog {
             );
         },
         hasFailedRestore: () => hasFailedRestore,
+        hasFailedAudit: () => AUDIT_FAILED.test(logTail),
         versionWarning: () =>
             untestedVersionWarning(
                 versionMatch?.[1] === "Vault" ? "vault" : "openbao",

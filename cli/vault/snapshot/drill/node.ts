@@ -137,7 +137,8 @@ async function launchServer(
         for (const stream of [child.stdout, child.stderr]) {
             stream.setEncoding("utf8").on("data", (text: string) => {
                 log.add(text);
-                if (log.hasFailedRestore()) reject(restoreFailedError(log));
+                if (log.hasFailedAudit()) reject(auditFailedError(log));
+                else if (log.hasFailedRestore()) reject(restoreFailedError(log));
             });
         }
     });
@@ -222,7 +223,14 @@ function unexpectedExitError(exitStatus: string, log: NodeLog): Error {
 function restoreFailedError(log: NodeLog): Error {
     return new SnapshotRefused(
         `The drill's server accepted the snapshot, but cannot open its data.${quoteLog(log)}`,
-        "Check its log. The snapshot also restores the cluster's audit devices, and at least one device must be able to write. Give the drill an empty folder at the path of the audit log files.",
+        "Check its log, and that the drill has the cluster's product and version.",
+    );
+}
+
+function auditFailedError(log: NodeLog): Error {
+    return new SnapshotRefused(
+        `The snapshot opens, but none of its audit devices can write from the drill, so the restored server refuses every request.${quoteLog(log)}`,
+        'Add a device that works anywhere to your cluster: `vault audit enable -path=stdout file file_path=stdout`. Then save a new snapshot, and drill that. See "Audit devices" in docs/start/snapshots.md.',
     );
 }
 

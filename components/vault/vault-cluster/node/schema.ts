@@ -37,7 +37,7 @@ export const nodeFields = {
     binary: schemaFor<NodeSettings["binary"]>()
         .fields({
             path: pathField,
-            version: settingField(/^\d+\.\d+\.\d+$/, 'the version of the program, for example "2.6.2"'),
+            version: settingField(/^\d+\.\d+\.\d+$/, 'the version of the program, for example "2.7.2"'),
             sealPlugin: schemaFor<SealPlugin>()
                 .fields({ path: pathField, sha256: digestField("the plugin's program") })
                 .check(checkFieldsUnless("path", { url: urlField })),

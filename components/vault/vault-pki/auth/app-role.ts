@@ -1,5 +1,6 @@
 /** Creates a Vault AppRole with a single policy, and a response-wrapped secret id for it. */
 import * as pulumi from "@pulumi/pulumi";
+import { withoutDependencies } from "../../../shared/output-dependencies";
 import { registerNamespace } from "../../namespaces";
 import type { AppRoleArgs } from "../args";
 import { normalizeBoundCidrs } from "./cidrs";
@@ -71,7 +72,7 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
                     tokenTtl: settings.tokenTtl,
                     tokenMaxTtl: settings.tokenTtl,
                     tokenBoundCidrs: boundRanges.apply(({ forTokens }) => [...forTokens]),
-                    tokenPolicies: [policy.name],
+                    tokenPolicies: [withoutDependencies(policy.name)],
                     tokenNoDefaultPolicy: true,
                 },
                 opts,
@@ -84,7 +85,7 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
                 `${name}-${suffix}-secret-id`,
                 {
                     backend,
-                    roleName: role.roleName,
+                    roleName: withoutDependencies(role.roleName),
                     wrappingTtl: `${settings.wrappingTtl}s`,
                     // Track the secret id's accessor. By default, the provider treats an unwrapped secret id as
                     // deleted.

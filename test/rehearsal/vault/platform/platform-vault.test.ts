@@ -1,7 +1,7 @@
 /** The steps of the rehearsal that differ with HashiCorp's Vault: deployment, snapshot, drill, metrics and recovery. */
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { findVault, VAULT_VERSION } from "../../../../tools/services/vault/programs";
+import { findVault } from "../../../../tools/services/vault/programs";
 import { foundOrSkip } from "../../../support/shared/skip";
 import { EDITS } from "../../../support/vault/rehearsal/edits";
 import { runJob } from "../../../support/vault/rehearsal/manual";
@@ -15,7 +15,6 @@ describe("the Vault platform on Vault 2.0", function () {
         async (hook) => [foundOrSkip(hook, await findVault())],
         ({ workstation }) => {
             workstation.edit("index.ts", ...EDITS.useHashiCorpVault);
-            workstation.edit("kubernetes.ts", "openbao/openbao:2.6.2", `hashicorp/vault:${VAULT_VERSION}`);
         },
     );
 

@@ -15,6 +15,7 @@ import { failureOf } from "../../shared/secrets";
 import { foundOrSkip, type Skippable } from "../../shared/skip";
 import { assertFinding, runChecks } from "../../status/findings";
 import { awsStacks, type AwsStackOptions } from "../aws-stacks";
+import { watchPermissions } from "./permissions";
 
 /**
  * The versions of a program. "extended" has a new resource's output as an argument, more optional arguments, other labels
@@ -55,6 +56,8 @@ export interface Life<Facts> {
     readonly lockout?: string;
     /** The title of a case that this component alone has. */
     readonly ownCase?: string;
+    /** The IAM actions that only the program's other resources need. */
+    readonly otherActions?: readonly string[];
     prepare(surroundings: Surroundings): Promise<Scenario<Facts>>;
 }
 
@@ -71,6 +74,7 @@ export function describeLife<Facts>(life: Life<Facts>): void {
         let aws: AwsMock;
         let scenario: Scenario<Facts>;
         let stack: EngineStack;
+        let assertPermitted: ReturnType<typeof watchPermissions>;
 
         const program =
             (version: Version, protection: { readonly deletionProtection?: false } = {}) =>
@@ -124,6 +128,7 @@ export function describeLife<Facts>(life: Life<Facts>): void {
             const onEnd = (close: () => unknown): void => void closers.push(close);
             scenario = await life.prepare({ aws, directory, hook: this, onEnd });
             stack = await open(program("first"), { awsMock: aws, ...life.plugins });
+            assertPermitted = watchPermissions(stack, aws, moto);
             await scenario.bootstrap?.(stack);
             await stack.up({ outputs: false });
         });
@@ -199,6 +204,10 @@ export function describeLife<Facts>(life: Life<Facts>): void {
             await stack.destroy();
             assert.deepEqual(await listUrns(), []);
             await assertFacts("destroyed");
+        });
+
+        it("has made no call that its printed IAM policies lack", () => {
+            assertPermitted(life.component, life.otherActions);
         });
     });
 }

@@ -19,7 +19,11 @@ const EXAMPLE = resolve(__dirname, "../../../../examples/vault");
 const LISTS_URL = "http://example-revocation-lists.s3.eu-west-3.amazonaws.com/";
 export const EXAMPLE_CONFIG = {
     "aws:region": "eu-west-3",
-    binary: { url: "s3://example-artifacts/bao.tar.gz", sha256: "a1".repeat(32) },
+    binary: {
+        url: "s3://example-artifacts/bao.tar.gz",
+        sha256: "a1".repeat(32),
+        sealPlugin: { url: "s3://example-artifacts/kms-aws.tar.gz", sha256: "b2".repeat(32) },
+    },
     people: {
         oidc: {
             issuer: "https://login.example.org",

@@ -21,7 +21,7 @@ import {
 } from "./manual";
 import { API_PORT, OFFICE_ADDRESS, SERVER_NAME } from "./ground";
 import type { Platform } from "./platform";
-import { SEAL_PLUGIN_PATH, type Release } from "./release";
+import { type Release } from "./release";
 import { setServerProgram } from "./server-program";
 
 /** A client in the VPC reaches the nodes' port for metrics, and not their API. */
@@ -143,11 +143,6 @@ export async function upgrade(platform: Platform, server: Release): Promise<read
     const { workstation, region } = platform;
     const oldNodes = region.group.running;
     await setServerProgram(platform, server);
-    if (server.sealPlugin !== undefined) {
-        const plugin = `sealPlugin: { path: "${SEAL_PLUGIN_PATH}", sha256: "${server.sealPlugin.sha256}" }`;
-        workstation.edit("kubernetes.ts", "openbao:2.6.2", `openbao:${server.version}`);
-        workstation.edit("kubernetes.ts", "image: serverImage", `image: serverImage, ${plugin}`);
-    }
     const written = await whileWriting(platform, "upgrade", async () => {
         await workstation.run("pulumi up");
         await waitForFullCluster(platform);

@@ -1,5 +1,6 @@
 /** The operator keeps the makers' archive of the server in S3, from where the nodes download it. */
-import { basename, dirname } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { quoteForShell } from "../../../../tools/pulumi/launchers";
 import type { Ground } from "./ground";
 import { block } from "./manual";
@@ -20,6 +21,13 @@ export async function setServerProgram(
 ): Promise<void> {
     await workstation.run(packArchive(server));
     await workstation.run(block("start/vault", "The server program").replaceAll(GUIDE_BUCKET, bucket));
+    if (existsSync(join(workstation.project, "kubernetes.ts"))) {
+        const image = `${server.product === "vault" ? "hashicorp/vault" : "openbao/openbao"}:${server.version}`;
+        workstation.write(
+            "kubernetes.ts",
+            workstation.read("kubernetes.ts").replace(/(?<="docker\.io\/)[^"]+/, image),
+        );
+    }
     if (server.sealPlugin === undefined) return;
     const url = `s3://${bucket}/openbao-plugin-kms-aws`;
     await workstation.run(`aws s3 cp ${quoteForShell(server.sealPlugin.path)} ${url}

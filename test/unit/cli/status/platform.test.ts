@@ -13,6 +13,7 @@ import { runPulumiProgram } from "../../../../tools/quickstart/program";
 import { currentAuthority, DAY } from "../../../support/pki/certificates";
 import { makePgpHolders } from "../../../support/pki/pgp-holders";
 import { certified, makeTiers } from "../../../support/pki/tiers";
+import { EXAMPLE_CONFIG } from "../../../support/shared/releases/vault-example";
 import { exportMockedStack } from "../../../support/status/mocked-export";
 import { clusterArgs, SERVER_NAME } from "../../../support/vault/cluster/cluster-arguments";
 import { ceremony, LEAST as LEAST_HSM } from "../../components/cloudhsm/hsm-cluster/fixture";
@@ -55,7 +56,7 @@ async function exportPlatform(folder: string): Promise<string> {
         ["ssh-key-rotation.ts", "federated-credentials.ts"].map(loadReferenceProgram),
     );
     const program = () => [runPulumiProgram("examples/vault/index.ts"), ...others.map((run) => run())];
-    const binary = JSON.stringify({ url: "s3://example-artifacts/bao.tar.gz", sha256: "a1".repeat(32) });
+    const binary = JSON.stringify(EXAMPLE_CONFIG.binary);
     const config = { "project:folder": folder, "project:binary": binary, "aws:region": "eu-west-3" };
     return exportMockedStack(program, { config });
 }
