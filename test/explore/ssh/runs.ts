@@ -1,6 +1,6 @@
 /** Runs of the rotation's function in a virtual world, each of which may be stopped or lose an answer at one call. */
 import type { RotationEvent, SecretsManager } from "../../../tools/services/aws/secrets-manager";
-import { type FleetRecord, type KeyRecord, type WorkerRecord } from "../../../workloads/ssh/workers/records";
+import type { FleetRecord, KeyRecord, WorkerRecord } from "../../../workloads/ssh/workers/records";
 import { handleRotationEvent } from "../../../workloads/ssh/rotation/function";
 import type { RotationSettings } from "../../../workloads/ssh/rotation/settings";
 import type { RotationDependencies } from "../../../workloads/ssh/rotation/dependencies";

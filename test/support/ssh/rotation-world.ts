@@ -1,6 +1,6 @@
 /** A world in memory for the rotation of SSH keys: a secret, workers, and a clock that only sleeping moves. */
 import { parseRotatedKey } from "../../../workloads/ssh/login/rotated-key";
-import { type FleetRecord, type KeyRecord, type WorkerRecord } from "../../../workloads/ssh/workers/records";
+import type { FleetRecord, KeyRecord, WorkerRecord } from "../../../workloads/ssh/workers/records";
 import { handleRotationEvent } from "../../../workloads/ssh/rotation/function";
 import type { RotationSettings } from "../../../workloads/ssh/rotation/settings";
 import type { KeyPair } from "../../../workloads/ssh/login/key-pair";

@@ -9,6 +9,7 @@ for key in $(setting hostkey); do
     [ -r "$key" ] || continue
     exec 9<"$key"
     timeout 60 flock 9 2>/dev/null
+    case $? in 124 | 143) fail "another run has held the lock on $key for a minute" ;; esac
     require_settings
     break
 done

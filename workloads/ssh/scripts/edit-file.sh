@@ -73,7 +73,9 @@ restore_lines() {
     for _ in 1 2 3; do
         ln "$last" "$name" 2>/dev/null && return
         cat "$name" >"$copy" || continue
-        lost=$(grep -aFxv -f "$copy" "$last" | grep -av ' managed-by=[^ ]*$') || return 0
+        lost=$(grep -aFxv -f "$copy" "$last") || [ $? = 1 ] || continue
+        lost=$(printf '%s\n' "$lost" | sed '/ managed-by=[^ ]*$/d') || continue
+        [ -n "$lost" ] || return 0
         { [ -z "$(tail -c 1 "$copy")" ] || echo; printf '%s\n' "$lost"; } >>"$name" && return
     done
     trap - EXIT

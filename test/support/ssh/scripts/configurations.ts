@@ -111,6 +111,18 @@ export function describeConfigurations(system: System): void {
             assert.deepEqual(await keysAfter(worker(), { add: [CA.publicKey] }, { path }), [CA.publicKey]);
         });
 
+        it("change nothing without the lock that another run holds", async () => {
+            const path = interpose(worker(), { timeout: '[ "$2" != flock ] || exit 124' });
+            const environment = {
+                ...worker().environment,
+                PATH: `${path}:${worker().environment.PATH ?? ""}`,
+            };
+            assert.match(
+                (await changeAuthorities({ ...worker(), environment }, { add: [CA.publicKey] })).stderr,
+                /held the lock/,
+            );
+        });
+
         it("create the folder that an sshd which has not started yet misses", async () => {
             const error = String.raw`printf 'Missing privilege separation directory: %s\r\n' $here/run >&2`;
             const path = interpose(worker(), { sshd: `[ -d $here/run ] || { ${error}; exit 255; }` });

@@ -88,6 +88,16 @@ export function describeSharedHome(system: System): void {
             assert.equal(read(), managedLine(FIRST) + OWN);
         });
 
+        it("keeps the replaced file if it cannot tell whether a line is missing", async () => {
+            const path = interpose(home.worker, {
+                mv: `echo '# late' >>${home.keys}`,
+                grep: '[ "$1" != -aFxv ] || exit 2',
+            });
+            const { stderr } = await changeKeys(home.worker, { add: [FIRST] }, { path });
+            const kept = /compare it with (\S+)/.exec(stderr)?.[1] ?? assert.fail(stderr);
+            assert.equal(readFileSync(join(home.keys, "..", kept), "utf8"), `${OWN}# late\n`);
+        });
+
         it("says why the file cannot be replaced, as when it is immutable", async () => {
             const path = interpose(home.worker, { mv: "echo 'mv: x: Operation not permitted' >&2; exit 1" });
             const { stderr } = await changeKeys(home.worker, { add: [FIRST] }, { path });
