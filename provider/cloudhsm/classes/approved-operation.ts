@@ -1,5 +1,6 @@
 /** Defines the ApprovedOperation class that Pulumi programs instantiate. */
 import * as pulumi from "@pulumi/pulumi";
+import { keepRunning } from "../../engine/classes/internals";
 import { listSideEffects } from "../operation/side-effects";
 import { DynamicResource } from "../../engine/classes/dynamic";
 import { canRunProviders } from "../../engine/classes/engine";
@@ -97,8 +98,8 @@ export class ApprovedOperation extends DynamicResource {
         };
         super("cloudhsm:ApprovedOperation", name, inputs, opts);
         const resolvedArgs = pulumi.output({ cluster, requester, operation, policy });
-        pulumi.all([files, resolvedArgs, ledger]).apply(async ([loadedFiles, values, ledgerPath]) => {
-            await logStatus({ ...loadedFiles, ...values }, ledgerPath, name);
+        pulumi.all([files, resolvedArgs, ledger]).apply(([loadedFiles, values, ledgerPath]) => {
+            keepRunning(() => logStatus({ ...loadedFiles, ...values }, ledgerPath, name));
         });
     }
 }

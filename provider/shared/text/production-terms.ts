@@ -39,7 +39,10 @@ const TERMS: readonly (readonly [string | RegExp, string])[] = [
     ["output `roots`", "output `caBundle`"],
     ["`encryptedShares`", "`shares`"],
     ["pgpKeys", "shareHolders"],
-    [/Add the new certificate to `administrators` as "[^"]+-next"/g, `Save the new certificate ${NEXT_FILE}`],
+    [
+        /Add the new certificate to `administrators` as ("[^"]+-next")/g,
+        `Save the new certificate ${NEXT_FILE} (without such a file, declare it as $1)`,
+    ],
     ["in addition to the old one, as <name>-next", `in a file ${NEXT_FILE}`],
     [/one,\s+<name>-next\)/g, `one, in a file ${NEXT_FILE})`],
     [

@@ -24,8 +24,9 @@ import { carryOutRefreshes } from "../../support/vault/cluster/mock-refreshes";
 import { backup } from "../../support/vault/snapshot/backup-arguments";
 
 const POLICIES = readdirSync("examples/permissions").flatMap((file) => /^(.*)\.json$/.exec(file)?.[1] ?? []);
-/** Dependent actions for features that no component uses. */
-const UNUSED: Readonly<Record<string, RegExp>> = {};
+/** Dependent actions that only external key stores, capacity providers, images named in SSM and multi-region keys need. */
+const UNUSED =
+    /needs (ec2:DescribeVpcEndpointServices|lambda:PassCapacityProvider|ssm:GetParameters)$|^(ssh-.*|vault-backup): kms:CreateKey needs iam:CreateServiceLinkedRole$/;
 const alarms = { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" };
 const BOUNDARY = "arn:aws:iam::aws:policy/ReadOnlyAccess";
 
@@ -60,7 +61,8 @@ describe("the printed IAM policies", function () {
         }
         await stack.refresh();
         await stack.destroy();
-        assertPermitted(component);
+        // The test makes this call, in place of Auto Scaling.
+        assertPermitted(component, ["autoscaling:TerminateInstanceInAutoScalingGroup"]);
     }
 
     it("fit into a managed policy, and only read in previews", () => {
@@ -88,17 +90,20 @@ describe("the printed IAM policies", function () {
                 reference[action] === null
                     ? `${action} does not exist`
                     : (reference[action]?.dependents ?? [])
-                          .filter((other) => !isAllowed(other, all) && UNUSED[action]?.test(other) !== true)
+                          .filter((other) => !isAllowed(other, all))
                           .map((other) => `${policy}: ${action} needs ${other}`),
             ),
         );
-        assert.deepEqual(faults, []);
+        assert.deepEqual(
+            faults.filter((fault) => !UNUSED.test(fault)),
+            [],
+        );
     });
 
     it("allow a VaultCluster with every option, and its upgrade", async () => {
         carryOutRefreshes(aws);
         const zone = `Name="example.org", CallerReference="1", HostedZoneConfig={"PrivateZone": True}, VPC={"VPCRegion": "eu-west-3", "VPCId": "${NETWORK.vpcId}"}`;
-        const script = `import boto3; print(boto3.client("route53").create_hosted_zone(${zone})["HostedZone"]["Id"])`;
+        const script = `import boto3; print(boto3.client("route53", "us-east-1").create_hosted_zone(${zone})["HostedZone"]["Id"])`;
         const { stdout } = await promisify(execFile)(moto.python, ["-c", script], { env: aws.environment });
         const [tls, renewed] = [await tlsFiles(), await tlsFiles()];
         const { serverName, clients } = clusterArgs(tls);

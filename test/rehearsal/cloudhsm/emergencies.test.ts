@@ -1,6 +1,16 @@
 /** Follows the emergency pages for the CloudHSM example, with the real engine and the emulated CLI. */
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
 import { before, describe, it } from "mocha";
+import { startAwsMock } from "../../../tools/services/aws/mock";
+import { createCloudHsm } from "../../../tools/services/aws/mock/cloudhsm";
+import { NETWORK } from "../../../tools/services/aws/mock/network";
+import { findMoto } from "../../../tools/services/aws/moto";
+import { putAwsCli } from "../../support/aws/aws-cli";
 import { hsmGround } from "../../support/cloudhsm/hsm-cluster";
 import { OPENING } from "../../support/shared/deployment";
 import { shellBlocks } from "../../support/shared/pages";
@@ -57,5 +67,33 @@ describe("a CloudHSM cluster on a bad day", function () {
         await workstation.run("pulumi stack rm --force --preserve-config\npulumi stack init prod\npulumi up");
         await workstation.run(shellBlocks("docs/emergency/lost.md", "Compare the new state").join(""));
         assert.equal(workstation.read("cloudhsm-ledger.jsonl"), ledger);
+    });
+});
+
+describe("a cluster from a backup", () => {
+    it("is requested with commands that AWS's CLI accepts", async function () {
+        const directory = mkdtempSync(join(tmpdir(), "portcullis-hsm-backup-"));
+        const aws = await startAwsMock(foundOrSkip(this, await findMoto()));
+        try {
+            await putAwsCli(this, directory);
+            aws.use(createCloudHsm(aws.url, "").handlers);
+            const [first, second] = NETWORK.subnets;
+            const env = {
+                ...aws.environment,
+                AWS_DEFAULT_REGION: "eu-west-3",
+                HOME: directory,
+                PATH: `${directory}:${process.env.PATH ?? ""}`,
+                BACKUP: "backup-abcdefg2345",
+                NEW_CLUSTER: "cluster-abcdefg2345",
+                SUBNET_A: first.id,
+                SUBNET_B: second.id,
+                ZONE: first.availabilityZone,
+            };
+            const commands = shellBlocks("docs/emergency/lost.md", "CloudHSM's quorum").join("");
+            assert.match((await promisify(execFile)("sh", ["-ec", commands], { env })).stdout, /"HsmId"/);
+        } finally {
+            await aws.end();
+            rmSync(directory, { recursive: true });
+        }
     });
 });

@@ -21,7 +21,7 @@ import {
 } from "./manual";
 import { API_PORT, OFFICE_ADDRESS, SERVER_NAME } from "./ground";
 import type { Platform } from "./platform";
-import { type Release } from "./release";
+import type { Release } from "./release";
 import { setServerProgram } from "./server-program";
 
 /** A client in the VPC reaches the nodes' port for metrics, and not their API. */

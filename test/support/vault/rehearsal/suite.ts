@@ -1,8 +1,9 @@
 /** The first half of a rehearsal, which is the same for each server: the example is deployed as docs/start/vault.md says. */
+import assert from "node:assert/strict";
 import { after, afterEach, before, it, type Context, type Suite } from "mocha";
 import { BUILDING } from "../../kubernetes/kubernetes";
 import * as guide from "./deploying";
-import { MINUTES, mountNotes, signIn, waitForFullCluster } from "./manual";
+import { MINUTES, mountNotes, signIn, waitForFullCluster, block } from "./manual";
 import { openPlatform, type Platform } from "./platform";
 import type { Release } from "./release";
 
@@ -55,6 +56,19 @@ export function deployExample(
         await scene.platform.startCertManager();
         await guide.signIssuer(scene.platform);
         await scene.platform.workstation.run("pulumi preview --expect-no-changes");
+    });
+
+    it("issues a certificate to its administrator, and leaves Git no private key", async () => {
+        const { workstation } = scene.platform;
+        assert.match(
+            await workstation.run(`(${block("start/vault", "5. A certificate")})`),
+            /^certificate +-----BEGIN/m,
+        );
+        const added = await workstation.run(
+            'rm -f "$HOME/.vault-token" && git init -q && git add -An && rm -rf .git',
+        );
+        assert.match(added, /administrator\.pem/);
+        assert.doesNotMatch(added, /key\.pem/);
     });
 
     return scene;

@@ -126,7 +126,7 @@ export class ModelCluster {
                 return [200, { initialized, sealed: !initialized, recovery_seal: true, ...identity }];
             }
             case "sys/leader":
-                return [200, { leader_address: SERVER_NAME }];
+                return [200, { ha_enabled: true, leader_address: SERVER_NAME }];
             case "sys/init": {
                 assert.ok(!initialized);
                 this.#isInitialized = true;

@@ -56,7 +56,7 @@ test("asks for attention after 90 days, until the nodes run a newer image", asyn
         "::portcullis:index:VaultCluster",
         "::portcullis:index:ProductionVault$portcullis:index:VaultCluster",
     );
-    expect(assess(nested).line).toContain("these arguments in `cluster`");
+    expect(assess(nested).line).toContain("`cluster.image.id`");
     expect(assess(state, "2025-12-01").line).toMatch(/^unknown/);
     expect(formatMetrics([assess(state).report])).toMatch(
         /finding_timestamp_seconds.*topic="image"} 1767225600\n/,

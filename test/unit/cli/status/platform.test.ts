@@ -99,7 +99,7 @@ describe("the Vault example with SSH and federation", () => {
                 /in 89 days \S+ example-vault: the certificate of the administrator "platform"/,
             );
             expect(screen).toMatch(/: The nodes' image is \d days? old/);
-            expect(screen.includes('as "platform-next"')).toBe(days > 90);
+            expect(unwrapped.includes("beside its `certificateFile`")).toBe(days > 90);
             expect(screen.match(/ opens to\s\S[^]*?\n {2}way back in {3}\S.*\.$/gm)).toHaveLength(7);
             expect(screen).toContain(
                 'The administration of Vault "example-vault-initialization" opens to platform.',

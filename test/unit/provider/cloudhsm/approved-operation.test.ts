@@ -92,7 +92,7 @@ describe("a preview refuses", () => {
     });
 });
 
-test("an update refuses a ledger that lacks what the program has done on the cluster, whichever path it has", async () => {
+test("an update refuses a manifest that the state has as done, whichever ledger it has", async () => {
     const folder = mkdtempSync(join(tmpdir(), "portcullis-operation-"));
     const declared = new Declarations();
     const other = manifestText({ ...manifest, nonce: "0".repeat(32) });
@@ -115,12 +115,10 @@ test("an update refuses a ledger that lacks what the program has done on the clu
     };
     try {
         add({});
-        add({ cluster: "cluster-aaaaaaaaaaa", manifest: other });
+        add({ cluster, manifest: other });
         await expect(create()).rejects.toThrow("It logged in.");
-        add({ cluster, manifest: other, ledger: "old.jsonl" });
-        await expect(create()).rejects.toThrow(
-            /The ledger does not have 1 of the operations that this program ran/,
-        );
+        add({ cluster, manifest: approved.manifest, ledger: "old.jsonl" });
+        await expect(create()).rejects.toThrow("already used");
     } finally {
         rmSync(folder, { recursive: true, force: true });
     }

@@ -61,12 +61,13 @@ describe("the ledger", () => {
     });
 
     test("is refused once any byte of it is changed", () => {
-        const last = readLedger(text).entries[5];
+        const whole = text + formatNextLine(readLedger(text), event(3, "done"));
+        const last = readLedger(whole).entries.at(-1);
         const stored = [{ ledger: "", digest: last?.manifest ?? "", entry: last?.digest ?? "" }];
         fc.assert(
-            fc.property(fc.nat(text.length - 2), fc.integer({ min: 1, max: 127 }), (at, flip) => {
-                const code = text.charCodeAt(at) ^ flip;
-                const changed = text.slice(0, at) + String.fromCharCode(code) + text.slice(at + 1);
+            fc.property(fc.nat(whole.length - 2), fc.integer({ min: 1, max: 127 }), (at, flip) => {
+                const code = whole.charCodeAt(at) ^ flip;
+                const changed = whole.slice(0, at) + String.fromCharCode(code) + whole.slice(at + 1);
                 const read = (): unknown => completeLedger(changed, stored);
                 expect(read).toThrow(/^The ledger .*Nothing was run\. Restore it from Git/s);
             }),

@@ -107,7 +107,17 @@ describe("the steps that are left to people", () => {
                 .join("\n")
                 .split("\n").length;
         expect(linesFor(ten)).toBe(linesFor(ten.slice(0, 2)));
-        expect(linesFor(ten)).toBeLessThan(12);
+        expect(linesFor(ten)).toBeLessThan(15);
+    });
+
+    test("have approvers change their password first, or under quorum by the manual", () => {
+        const plan = { ...quiet, blockedApprovers: { ...approvers, noKey: ["erin"] } };
+        expect(listManualSteps(plan, free).join()).toMatch(
+            /change-password --username erin.*token-sign register/s,
+        );
+        const underQuorum = listManualSteps(plan, { ...free, values: { user: 2 } }).join();
+        expect(underQuorum).toContain("Change your own password");
+        expect(underQuorum).not.toContain("change-password");
     });
 });
 

@@ -2,6 +2,7 @@
 import "reflect-metadata";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import * as library from "@peculiar/x509";
+import { normaliseIp } from "../../../../../provider/pki/offline/general-names";
 import {
     constrainsIpAddresses,
     normaliseRange,
@@ -79,3 +80,13 @@ describe("an intermediate that was signed elsewhere", () => {
         expect(faultsOf({ intermediate: pem }, { permittedDnsDomains: ["example.org"] })).toEqual(said);
     });
 });
+
+test.each(["010.020.000.000", "0x0a.0.0.0", "10.1", "167772160", "::ffff:010.0.0.0", "fe80::%eth0"])(
+    "%s is read neither as an address nor as a range",
+    (text) => {
+        expect([normaliseIp(text), normaliseRange(`${text}/${text.includes(":") ? 128 : 32}`)]).toEqual([
+            undefined,
+            undefined,
+        ]);
+    },
+);

@@ -13,8 +13,8 @@ import {
     type OpensslAuthority,
 } from "../../../../../tools/services/pki/openssl-authority";
 
-const SERVING = [200, '{"leader_address":"https://10.0.0.1:8200"}'] as const;
-const JOINING = [200, '{"leader_address":""}'] as const;
+const SERVING = [200, '{"ha_enabled":true,"leader_address":"https://10.0.0.1:8200"}'] as const;
+const JOINING = [200, '{"ha_enabled":true,"leader_address":""}'] as const;
 const SEALED = [503, '{"errors":["Vault is sealed"]}'] as const;
 
 let directory: string;

@@ -137,7 +137,10 @@ test.each([
     ["consul", { ha_enabled: true, is_self: true }],
     ["postgresql", { ha_enabled: true, leader_address: "other" }],
 ])("the storage %s is named before the login", async (type, leader) => {
-    vault.answer({ "GET sys/leader": leader, "GET sys/seal-status": { storage_type: type } });
+    vault.answer({
+        "GET sys/leader": leader,
+        "GET sys/seal-status": { initialized: true, sealed: false, storage_type: type },
+    });
     await expect(save()).rejects.toThrow(`(Raft), but this server's storage is "${type}"`);
     expect(vault.listCalls(/POST/)).toEqual([]);
 });
@@ -175,7 +178,10 @@ test("an HTTP balancer is named if no download reaches the active node", async (
 
 test("the token follows a standby to a leader without TLS after the opt-in, once that has the cluster's id", async () => {
     const { host } = new URL(vault.exposedAddress);
-    const readLeaderId = answerInTurn({ cluster_id: "other" }, { cluster_id: "own" });
+    const readLeaderId = answerInTurn(
+        { initialized: true, sealed: false, cluster_id: "other" },
+        { initialized: true, sealed: false, cluster_id: "own" },
+    );
     vault.answer({
         "GET sys/leader": ({ headers }) => ({
             ...LEADER,
@@ -183,7 +189,7 @@ test("the token follows a standby to a leader without TLS after the opt-in, once
             leader_address: vault.exposedAddress,
         }),
         "GET sys/seal-status": ({ headers }) =>
-            headers.host === host ? readLeaderId() : { cluster_id: "own" },
+            headers.host === host ? readLeaderId() : { initialized: true, sealed: false, cluster_id: "own" },
     });
     await save({ vault: { address: vault.plainAddress, allowPlainHttp: true } });
     const calls = vault.calls.filter(({ headers, line }) => headers.host === host && /seal|login/.test(line));

@@ -1,5 +1,5 @@
 /** Tests that a drill starts only for a harmless snapshot, passes only if the data matches, and leaves no data. */
-import { readdirSync, writeFileSync } from "node:fs";
+import { readdirSync, writeFileSync, appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import { drillSnapshot } from "../../../../../../cli/vault/snapshot/drill/drill";
@@ -164,4 +164,13 @@ test.each<[string, () => Partial<NodeOptions>]>([
     vault.answer({ "GET plugins/other.tgz": await buildArchive() });
     await expect(drill({}, getOptions())).rejects.toThrow(reason);
     expect([vault.listCalls(/sys\//), readdirSync(workDir)]).toEqual([[], []]);
+});
+
+test.each([
+    'raft snapshot restore failed postUnseal: error="failed to setup audit table"',
+    "failed to audit request: path=portcullis-canary/snapshot",
+])("ends with a remedy as soon as the server logs: %s", async (line) => {
+    const program = writeRelay();
+    appendFileSync(program, `console.error(${JSON.stringify(`[ERROR] core: ${line}`)});`);
+    await expect(drill({}, { program })).rejects.toThrow("file_path=stdout");
 });

@@ -166,7 +166,7 @@ describe.each([
         archive = await buildArchive({ "core/seal-config": JSON.stringify({ type: saved }) });
         vault.answer({
             [RESTORE]: refuse(400, "another seal key"),
-            "GET sys/seal-status": { type, sealed: true },
+            "GET sys/seal-status": { initialized: true, type, sealed: true },
         });
         await expect(run(changes)).rejects.toThrow(reason);
         expect(listRestores()).toEqual([RESTORE]);
@@ -176,7 +176,7 @@ describe.each([
         archive = await buildArchive({ "core/seal-config": '{"type":"shamir"}' });
         vault.answer({
             [RESTORE]: answerInTurn(refuse(403), refuse(400, "another seal key")),
-            "GET sys/seal-status": { type: "shamir", sealed: true },
+            "GET sys/seal-status": { initialized: true, type: "shamir", sealed: true },
         });
         await expect(run({ forceShamir: true })).rejects.toThrow("HTTP 403");
         expect(await run({ forceShamir: true })).toContain('"sealed":true');
