@@ -105,17 +105,17 @@ export const approvedOperation: ResourceType<ApprovedOperationInputs, ApprovedOp
 
 /** Warns if the ledger lacks the operation. Only a deployment writes the file. Throws if the ledger was altered. */
 async function reconcileLedger(state: ApprovedOperationState, context: Context<unknown>): Promise<void> {
-    const { ledger: path, entry, operation, doneAt, ledgerLines } = state;
+    const { ledger: path, entry, operation, doneAt } = state;
     if ((await readLedgerFile(path)).entries.some(({ digest }) => digest === entry)) return;
     const stored = listStoredOperations([state, ...context.declared.listStates(TYPE_TOKEN)], path);
-    await (context.declared.isDeployment
+    const completed = await (context.declared.isDeployment
         ? completeLedgerFile(path, context, stored)
         : readLedgerFile(path, stored));
-    const step = ledgerLines
-        ? "`pulumi up` adds it from the state, if no earlier entry is lost: commit the ledger afterwards."
-        : "Commit the ledger that its run wrote.";
+    const step = completed.entries.some(({ digest }) => digest === entry)
+        ? "`pulumi up` adds it from the state: commit and merge that ledger."
+        : "Merge the ledger that its run wrote. Only if that is lost for good, remove the finished operation from the program to end this warning.";
     context.log?.(
-        `warning: The ledger ${path} lacks the operation of ${doneAt}, to ${getTraits(operation).description}. It does not run again. ${step} If this warning stays, remove the finished operation from the program.`,
+        `warning: The ledger ${path} lacks the operation of ${doneAt}, to ${getTraits(operation).description}. It does not run again. ${step}`,
     );
 }
 

@@ -89,10 +89,7 @@ async function signWithoutManifest(path: string, token: ServiceToken, flags: App
     const signer = await openSigner(flags, true);
     if (!isApproverKey(signer.publicKey)) throw wrongKeyError();
     const approver = requireUsername(flags);
-    if (flags.policy !== undefined && getSignerRole(token.service) === "admin") {
-        const { policy } = await loadSigningContext(flags);
-        if (!canSignTokens(signer.publicKey, approver, policy)) throw wrongKeyError();
-    }
+    if (getSignerRole(token.service) === "admin") await assertKeyInPolicy(signer, approver, flags);
     const now = new Date();
     const { tokenLife, accept: accepted } = flags;
     throwOnViolations(validateToken(token, { now, lifetimeMs: tokenLife, accepted }), REFUSAL_MESSAGE);
@@ -138,6 +135,25 @@ async function signRegistration(path: string, file: RegistrationToken, flags: Ap
     const out = flags.out ?? path;
     if (flags.json === true) printJson({ registered: approver, file: out });
     printMessage(`Signed: ${out}.\n`);
+}
+
+/** The HSMs reject a whole token for one signature under a wrong name. Only a policy shows whose key it is. */
+async function assertKeyInPolicy(
+    { publicKey }: Signer,
+    approver: string,
+    flags: ApproveFlags,
+): Promise<void> {
+    if (
+        flags.policy === undefined ||
+        canSignTokens(publicKey, approver, (await loadSigningContext(flags)).policy)
+    )
+        return;
+    const problem = `The policy does not have this key for ${approver}. Nothing was signed.`;
+    throw invalidFlagError(
+        "--username",
+        problem,
+        "Correct --username or --key. If the policy is not to list this key, leave out --policy.",
+    );
 }
 
 /** Rereads the file before changing it, because another approver may have signed it in the meantime. */

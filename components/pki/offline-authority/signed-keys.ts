@@ -35,7 +35,7 @@ export async function checkSignedKeys(
         if (deployed.some(({ outputs }) => mayHaveKey(outputs, pem))) return undefined;
         const step =
             deployed.length === 0
-                ? `${files ? "Move it away" : "Leave it out"}, run \`pulumi up\`, and sign the CSR in the output \`requests.${tier}\`. ${LOST_STATE_HINT}`
+                ? `${files ? "Move it away, with any issuer.pem" : "Leave it out"}, run \`pulumi up\`, and sign the CSR in the output \`requests.${tier}\`. ${LOST_STATE_HINT}`
                 : `Replace it with a certificate for this CSR: pulumi stack export | jq -r '.deployment.resources[] | select(.urn | endswith("::${name}-${tier}-request")).outputs.requestPem'`;
         const problem = `It certifies a key that this stack does not have. ${step}`;
         return tier === "server" ? problem : checkKeyFile(intermediate.privateKeyFile, pem, problem);
@@ -79,6 +79,8 @@ async function checkKeyFile(
     } catch (error) {
         if (!(error instanceof PortcullisError)) throw error;
         // A preview need not have the passphrase.
-        return error.code === "InvalidConfiguration" ? undefined : error.message;
+        return error.code === "InvalidConfiguration"
+            ? undefined
+            : `${error.message} Its passphrase is read from ${file.passphraseVariable}.`;
     }
 }

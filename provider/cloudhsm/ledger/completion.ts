@@ -33,16 +33,15 @@ export function listOperationLines({ entries }: Ledger, done: LedgerEntry): stri
  */
 export function completeLedger(text: string, stored: readonly StoredOperation[]): string {
     const { entries, head } = readLedger(text);
-    const expected = new Map(stored.map(({ digest, entry }) => [digest, entry]));
-    const altered = entries.findIndex(({ digest, ...entry }) =>
-        entry.event === "undone"
-            ? expected.get(entry.manifest) === digestLine(canonicalJson({ ...entry, event: "done" }))
-            : entry.event === "done" && (expected.get(entry.manifest) ?? digest) !== digest,
-    );
-    if (altered >= 0)
+    const byManifest = new Map(stored.map((operation) => [operation.digest, operation]));
+    const altered = entries.find((entry) => contradictsState(entry, byManifest.get(entry.manifest), head));
+    if (altered !== undefined) {
+        const line = entries.findIndex(({ manifest }) => manifest === altered.manifest) + 1;
         throw corruptLedgerError(
-            `was changed at or before line ${altered + 1}, which differs from the stack's state`,
+            `and the stack's state differ on the operation at line ${line}, or on an earlier one`,
+            " If two jobs have each written that operation, delete the lines from there on: `pulumi up` adds those that the state has.",
         );
+    }
     const byPrevious = new Map(
         stored
             .flatMap(({ ledgerLines = [] }) => ledgerLines)
@@ -52,4 +51,17 @@ export function completeLedger(text: string, stored: readonly StoredOperation[])
     for (let line = byPrevious.get(head); line !== undefined; line = byPrevious.get(digestLine(line)))
         completed += `${line}\n`;
     return completed;
+}
+
+/** A failed attempt is no contradiction: the job that succeeded may not have had it in its ledger. */
+function contradictsState(
+    { digest, ...entry }: LedgerEntry,
+    stored: StoredOperation | undefined,
+    head: string,
+): boolean {
+    if (stored === undefined) return false;
+    if (entry.event === "done") return digest !== stored.entry;
+    if (entry.event === "undone")
+        return digestLine(canonicalJson({ ...entry, event: "done" })) === stored.entry;
+    return digest === head && stored.ledgerLines?.includes(canonicalJson(entry)) === false;
 }

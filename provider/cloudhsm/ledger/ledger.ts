@@ -151,10 +151,10 @@ class History {
     }
 }
 
-export function corruptLedgerError(detail: string): PortcullisError {
+export function corruptLedgerError(detail: string, hint = ""): PortcullisError {
     return new PortcullisError({
         code: "InvalidInput",
         problem: `The ledger ${detail}. Nothing was run.`,
-        remedy: "Restore it from Git, and find out who changed it.",
+        remedy: `Restore it from Git, and find out who changed it.${hint}`,
     });
 }

@@ -15,6 +15,10 @@ const COMMON_ARGUMENTS = "adopt allowLockout protect";
 const NEXT_FILE = "beside its `certificateFile`, with -next before the extension";
 const TERMS: readonly (readonly [string | RegExp, string])[] = [
     [/, also in VaultPki| in each component| of OfflineAuthority(?! ")/g, ""],
+    [
+        /\b(?:OfflineAuthority|Vault(?:Cluster|Pki|Access)) "([^"]+?)(?:-authority|-pki|-sign-in)?" is refused/g,
+        'ProductionVault "$1" is refused',
+    ],
     ["set it as `signed.root`", "save it as root-ca.pem"],
     [/`?\bsigned\.(root|intermediate)\b`?/g, "$1-ca.pem"],
     [/`?\b(signed\.server|tls\.certificate)\b`?/g, "vault.pem"],

@@ -107,5 +107,5 @@ test.each([
 
 test("a token is not signed under a name that has another key in the policy", async () => {
     writeFileSync(locate("file"), tokenText(approvalData("owner", new Date())));
-    await expect(approve({ username: "admin2" })).rejects.toThrow("not your registered key");
+    await expect(approve({ username: "admin2" })).rejects.toThrow("this key for admin2");
 });

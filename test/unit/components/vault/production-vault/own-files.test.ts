@@ -67,7 +67,9 @@ describe("a certificate for a key that the stack does not have", () => {
         async () => {
             await writeKey(tiers.intermediate.key);
             writeFiles(folder, { "vault.pem": tiers.server.pem });
-            await expect(preview(withRealKeys())).rejects.toThrow(/refused:\n.*vault\.pem: .*Move it away/);
+            await expect(preview(withRealKeys())).rejects.toThrow(
+                /ProductionVault "main" is refused:\n.*vault\.pem: .*Move it away/,
+            );
             rmSync(join(folder, "vault.pem"));
             await preview(withRealKeys());
         },

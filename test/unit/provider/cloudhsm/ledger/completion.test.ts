@@ -78,6 +78,7 @@ test("a preview and a refresh only warn", async () => {
     rmSync(ledger);
     await approvedOperation.read("", second, await startJob([first], false));
     expect(printed.join()).toMatch(/lacks the operation.*payments.*lacks the operation.*billing/);
+    expect(printed.join()).not.toContain("remove");
     expect(existsSync(ledger)).toBe(false);
 });
 
@@ -113,6 +114,7 @@ test.each<[string, () => ApprovedOperationState]>([
 test.each([
     ["an earlier line", /admin2/, "admin3"],
     ["the last line", /admin2(?=.*\n$)/, "admin3"],
+    ["a start whose outcome is missing", /admin2(.*\n).*\n$/, "admin3$1"],
     ["the last outcome", /"done"(?=.*\n$)/, '"undone"'],
 ])("a change of %s stops a refresh and the next operation", async (_case, from, to) => {
     writeFileSync(ledger, whole.replace(from, to));
