@@ -1,11 +1,13 @@
 /** Prints a component's warnings and notes in the diagnostics of a Pulumi run. */
 import * as pulumi from "@pulumi/pulumi";
-import { getUrnEnd } from "../../provider/engine/classes/internals";
+import { isInlineProgram } from "../../provider/engine/classes/engine";
+import { getUrnEnd, keepRunning } from "../../provider/engine/classes/internals";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { maskArguments } from "../../provider/shared/text/mask-arguments";
 import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
 import { listResolvedSecrets } from "./arguments/secret-values";
 import { getUnwrappedSecrets } from "./arguments/unwrapped-secrets";
+import { resolveUrn } from "./state/read-state";
 
 let formatWarning = (message: string): string => message;
 
@@ -16,7 +18,7 @@ export function setWarningFormatter(formatter: (message: string) => string): voi
 
 /** Logs a warning. A failure to deliver it is ignored. */
 export function warn(message: string, component: pulumi.Resource): void {
-    void pulumi.log.warn(formatMessage(message, component), component).catch(() => undefined);
+    log("warn", formatMessage(message, component), component);
 }
 
 /** Logs warnings that quote the values of outputs, any of which may be secret. */
@@ -31,7 +33,18 @@ export async function warnWithoutSecrets(
 
 /** Logs a note, such as a table. A failure to deliver it is ignored. */
 export function inform(message: string, component: pulumi.Resource): void {
-    void pulumi.log.info(formatMessage(message, component), component).catch(() => undefined);
+    log("info", formatMessage(message, component), component);
+}
+
+/**
+ * The SDK has one queue of messages for the whole process, in which each waits for its resource's URN. After a refusal
+ * that URN may never come, and every later run of an inline program would hang. So those wait outside the queue.
+ */
+function log(level: "info" | "warn", text: string, component: pulumi.Resource): void {
+    const send = (): Promise<void> => pulumi.log[level](text, component).catch(() => undefined);
+    if (isInlineProgram() && pulumi.runtime.getEngine() !== undefined)
+        keepRunning(() => resolveUrn(component.urn).then(send, () => undefined));
+    else void send();
 }
 
 function formatMessage(message: string, component: pulumi.Resource): string {

@@ -162,8 +162,34 @@ describe("the Vault example on the real engine", function () {
         assert.match(message, /administrator\.pem: The file is missing\. .*"3\. Cluster"/);
     });
 
-    it("starts and initialises the cluster in the second run, whose preview has no server to ask", async () => {
+    it("refuses a certificate for another key, also without a preview, and creates nothing", async () => {
+        const { operator } = platform;
+        const own = operator.read("vault.pem");
+        operator.openssl(
+            ...["req", "-newkey", "rsa:2048", "-nodes", "-keyout", "other.key", "-out", "other.csr"],
+            ...[
+                "-subj",
+                "/CN=vault.cloud.example.org",
+                "-addext",
+                "subjectAltName=DNS:vault.cloud.example.org",
+            ],
+        );
+        await platform.signBelow("server", "other.csr", "other.pem");
+        platform.handIn("vault.pem", operator.read("other.pem"));
         platform.introduce();
+        await assert.rejects(
+            platform.stack.up(),
+            /vault\.pem: It certifies a key that this stack does not have/,
+        );
+        const added = (await resources()).filter(({ type }) => type.startsWith("aws:"));
+        assert.deepEqual(
+            added.filter(({ urn }) => urn.includes(":VaultCluster$")),
+            [],
+        );
+        platform.handIn("vault.pem", own);
+    });
+
+    it("starts and initialises the cluster in the second run, whose preview has no server to ask", async () => {
         const result = await platform.up();
         // Unlike that of EKS, the issuer here is an API server.
         assertNextStep(result.preview, /portcullis sign csr --tier issuer/, /issuer-discovery/);
