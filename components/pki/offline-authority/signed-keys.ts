@@ -15,6 +15,7 @@ import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
 import { knowsStackKeys, LOST_STATE_HINT, type SignedFiles } from "../keep-signed";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
+import { checkSignedArgs } from "./schema";
 
 const requestSchema = z.object({ requestPem: z.string() });
 const deployedSchema = requestSchema.extend({ previous: z.array(requestSchema) });
@@ -27,12 +28,14 @@ export async function checkSignedKeys(
 ): Promise<void> {
     if (!knowsStackKeys()) return;
     const children = await readChildren(true);
+    // Once there is a CSR to sign again, SignedCertificates names all faults at once.
+    const hasOtherFaults = checkSignedArgs(certificates).problems.some(({ isExpired }) => isExpired !== true);
     const findProblem = async (tier: "intermediate" | "server"): Promise<string | undefined> => {
         const [pem] = findCertificateBlocks(certificates[tier] ?? "");
         if (pem === undefined || (tier === "intermediate" && intermediate.request !== undefined))
             return undefined;
         const deployed = children.filter(({ suffix }) => suffix === `${tier}-request`);
-        if (deployed.some(({ outputs }) => mayHaveKey(outputs, pem))) return undefined;
+        if (deployed.some(({ outputs }) => hasOtherFaults || mayHaveKey(outputs, pem))) return undefined;
         const step =
             deployed.length === 0
                 ? `${files ? "Move it away, with any issuer.pem" : "Leave it out"}, run \`pulumi up\`, and sign the CSR in the output \`requests.${tier}\`. ${LOST_STATE_HINT}`

@@ -174,15 +174,15 @@ describe("the CloudHSM example on the real engine", function () {
         );
     });
 
-    it("stays as it is, has nothing more to say, and finds a ledger that was cut", async () => {
+    it("stays as it is, has nothing more to say, and completes a ledger that is behind", async () => {
         const again = await stack.up({ refresh: true });
         assert.deepEqual(again.changes, { same: 3 });
         assert.equal(saidBy(again), "");
         const file = join(folder, "cloudhsm-ledger.jsonl");
         const whole = readFileSync(file, "utf8");
         writeFileSync(file, `${whole.split("\n")[0] ?? ""}\n`);
-        assert.match(toldBy(await failureOf(stack.refresh())), /it was truncated/);
-        writeFileSync(file, whole);
+        assert.match(toldBy(await stack.up({ refresh: true })), /lacks the operation/);
+        assert.equal(readFileSync(file, "utf8"), whole);
     });
 
     it("goes, and undoes nothing", async () => {

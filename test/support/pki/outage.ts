@@ -3,5 +3,9 @@ import assert from "node:assert/strict";
 
 /** Returns each value for `allowOutage` once. Fails if the output names none. */
 export function readOutageTokens(output: string): string[] {
-    return [...new Set(output.match(/(?<=add ")[^"]+(?=" to `allowOutage`)/g) ?? assert.fail(output))];
+    return [
+        ...new Set(
+            output.match(/(?<=add ")[^"]+(?=" to `(authority\.)?allowOutage`)/g) ?? assert.fail(output),
+        ),
+    ];
 }
