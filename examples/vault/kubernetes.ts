@@ -5,7 +5,13 @@
  * `infrastructure`. Select it with `kubernetes:kubeconfig` or $KUBECONFIG.
  */
 import * as pulumi from "@pulumi/pulumi";
-import { CertIssuers, GatewayTls, VaultBackup, VaultMonitoring } from "pulumi-portcullis/kubernetes";
+import {
+    CertIssuers,
+    GatewayTls,
+    VaultBackup,
+    VaultMonitoring,
+    type DrillArgs,
+} from "pulumi-portcullis/kubernetes";
 import type { ProductionVault, VaultAlarmsArgs } from "pulumi-portcullis/vault";
 
 const account = "123456789012";
@@ -13,10 +19,6 @@ const region = new pulumi.Config("aws").require("region");
 const bucketName = "example-vault-backup";
 /** The image of the release that the nodes run. The drill copies the server out of it. */
 const serverImage = "docker.io/openbao/openbao:2.7.2";
-/** From 2.7 on, OpenBao needs the plugin of the nodes to use their seal key. */
-const { sealPlugin } = new pulumi.Config().requireObject<{ sealPlugin?: { url: string; sha256: string } }>(
-    "binary",
-);
 /** Issues the tokens of the cluster's service accounts, with which they sign in to Vault and AWS. */
 export const oidcIssuer = "https://oidc.eks.eu-west-3.amazonaws.com/id/0123456789ABCDEF0123456789ABCDEF";
 /** Vault derives the jobs' service accounts and their policies from it. */
@@ -32,6 +34,8 @@ export function deploy(
     { secondRegion, alarms }: { secondRegion: string; alarms: VaultAlarmsArgs },
 ): void {
     const server = { address: vault.url, caBundle: vault.caBundle };
+    // From 2.7 on, OpenBao needs the plugin of the nodes to use their seal key.
+    const binary = new pulumi.Config().requireObject<Pick<DrillArgs, "sealPlugin">>("binary");
     vault.whenRunning(() => {
         new VaultMonitoring("vault-monitoring", {
             namespace: "vault",
@@ -51,7 +55,7 @@ export function deploy(
             auth: { jwt: vault.getRole("eks", "snapshot") },
             drill: {
                 image: serverImage,
-                sealPlugin,
+                sealPlugin: binary.sealPlugin,
                 seal: { kmsKeyArn: vault.kmsKeyArn },
                 auth: { jwt: vault.getRole("eks", "drill") },
             },
