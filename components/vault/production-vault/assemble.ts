@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import type { VaultInitialization } from "../../../provider/vault/classes/initialization";
 import { OfflineAuthority } from "../../pki/offline-authority/offline-authority";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { Context } from "../../shared/component";
 import { waitForCheck } from "../../shared/chain";
 import { withoutDependencies } from "../../shared/output-dependencies";
@@ -56,16 +57,21 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
             parent,
         );
     const checked = guard(() => checkDeployed(context, args, folder));
-    const opts = { parent, dependsOn: waitForCheck(checked, undefined) };
     const authority = new OfflineAuthority(
         `${name}-authority`,
         buildAuthorityArgs(args, folder),
-        opts,
+        { parent, dependsOn: waitForCheck(checked, undefined) },
         describeAuthorityFiles(folder),
     );
     const { tls, roots } = authority;
     if (tls === undefined) return { authority };
-    const cluster = new VaultCluster(name, { ...buildClusterArgs(args), tls }, opts);
+    // The CRLs resolve once the authority has accepted its files. Without a preview, the balancer would not wait for that.
+    const accepted = Promise.all([checked, valueIfKnown(authority.revocationLists)]);
+    const cluster = new VaultCluster(
+        name,
+        { ...buildClusterArgs(args), tls },
+        { parent, dependsOn: waitForCheck(accepted, undefined) },
+    );
     if (args.rebuild === "nodes") {
         inform(REBUILD_STEP, cluster);
         return { authority, cluster };
