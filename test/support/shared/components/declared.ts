@@ -19,6 +19,10 @@ async function main(): Promise<void> {
         declareAll();
         return Promise.resolve({});
     });
+    // Some children are declared only after a check. A tick that is queued here runs once no promise can go further.
+    await new Promise((resolve) => {
+        process.nextTick(resolve);
+    });
     process.stdout.write([...declared].sort().join("\n") + "\n", () => process.exit(0));
 }
 
