@@ -24,6 +24,7 @@ import {
 } from "../../../provider/outscale/api/client";
 import { createHttpsTransport } from "../../../provider/outscale/api/https-transport";
 import type { OutscaleSettings } from "../../../provider/outscale/settings";
+import { findFreePorts } from "../../../tools/services/shared/server";
 import {
     alternativeNames,
     currentAuthority,
@@ -274,8 +275,7 @@ describe("the OUTSCALE client over TLS", () => {
     });
 
     it("names the host where nothing listens, without trying again", async () => {
-        const port = await listen(createTcpServer());
-        await new Promise((resolve) => running.pop()?.server.close(resolve));
+        const [port = 0] = await findFreePorts(1);
         const sleep = (): Promise<void> => Promise.reject(new Error("it tried again"));
         const api = client(port, {}, { retry: { retries: 3 }, sleep });
         await assert.rejects(api.call("ReadCas", {}), (error) => {

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type TLSSocket } from "node:tls";
 import { afterEach, before, beforeEach, describe, it } from "mocha";
 import { startOutscaleEmulator, type RunningEmulator } from "../../../emulators/outscale";
+import { findFreePorts } from "../../../tools/services/shared/server";
 import { callApi, outcomeOf, type CallOptions } from "../../oracles/outscale/https-client";
 import { currentAuthority, type CurrentAuthority, type Pair } from "../../support/pki/certificates";
 
@@ -39,7 +40,9 @@ describe("the OUTSCALE emulator over TLS", () => {
         stranger = await (await currentAuthority()).issue("alice");
     });
     beforeEach(async () => {
-        emulator = await startOutscaleEmulator();
+        // A reserved port stays closed after the stop.
+        const [port] = await findFreePorts(1);
+        emulator = await startOutscaleEmulator({ port });
     });
     afterEach(async () => {
         await emulator.stop();

@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterEach, describe, it } from "mocha";
+import { findFreePorts } from "../../../../tools/services/shared/server";
 import { findOpenBao, findVault } from "../../../../tools/services/vault/programs";
 import { renderKmsSeal } from "../../../../tools/services/vault/seals";
 import { callVaultApi } from "../../../../tools/services/vault/vault-calls";
@@ -25,8 +26,9 @@ const DEVICES = {
     },
     async socket() {
         const server = createServer((socket) => socket.on("error", () => undefined).resume());
-        await once(server.listen(0, "127.0.0.1"), "listening");
-        const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+        const [port = 0] = await findFreePorts(1);
+        await once(server.listen(port, "127.0.0.1"), "listening");
+        const address = `127.0.0.1:${port}`;
         return { options: { address }, cutOff: () => void server.close() };
     },
 };

@@ -148,10 +148,9 @@ export class Drills {
         this.nothingLeft(run);
     }
 
-    /** No process, no file and nothing that listens is left of a drill, and nobody saw a secret. */
+    /** A drill left no process or file, and showed no secret. Its port proves nothing: another test may have it by now. */
     public nothingLeft(run: Drill): void {
         assert.deepEqual(leftIn(run.work), []);
-        assert.deepEqual(listening(run), []);
         for (const secret of this.secrets) assert.equal(`${run.out}${run.err}`.includes(secret), false);
     }
 }
@@ -180,16 +179,6 @@ function readProcess(pid: string, what: "cmdline" | "environ"): string {
     } catch {
         return "";
     }
-}
-
-/** The kernel's lines of what listens where the node of a run did. */
-function listening({ err }: SnapshotRun): readonly string[] {
-    const port = /https:\/\/127\.0\.0\.1:(\d+)/.exec(err)?.[1];
-    if (port === undefined) return [];
-    const socket = `0100007F:${Number(port).toString(16).toUpperCase().padStart(4, "0")} 00000000:0000 0A`;
-    return readFileSync("/proc/net/tcp", "utf8")
-        .split("\n")
-        .filter((line) => line.includes(socket));
 }
 
 async function saveOne(at: SnapshotGround, program: SnapshotProgram): Promise<SavedSnapshot> {

@@ -1,10 +1,10 @@
 /** Bad settings pass a preview, and fail a deployment with an error that names the setting and the remedy. */
 import { tmpdir } from "node:os";
 import { expect, it } from "@jest/globals";
-import { startOutscaleEmulator } from "../../../../emulators/outscale";
 import { createProvider } from "../../../../provider/engine/serve";
 import { connectOutscale } from "../../../../provider/outscale/connect";
 import { REGISTRY } from "../../../../provider/registry";
+import { findFreePorts } from "../../../../tools/services/shared/server";
 import { rejection } from "../../../support/outscale/outscale";
 import { put } from "../engine/own-home";
 import { useEmulator } from "./own-emulator";
@@ -70,10 +70,9 @@ it("names a profile that does not exist, and those that do", async () => {
 });
 
 it("names an endpoint that nothing answers at", async () => {
-    const stopped = await startOutscaleEmulator();
-    await stopped.stop();
-    expect(await expectRefusal({ endpoint: stopped.endpoint })).toContain(
-        `ReadAccounts could not be made: nothing accepts connections at ${new URL(stopped.endpoint).host} (ECONNREFUSED). Check the \`endpoint\` and the \`region\``,
+    const [port = 0] = await findFreePorts(1);
+    expect(await expectRefusal({ endpoint: `https://127.0.0.1:${port}/api/v1` })).toContain(
+        `ReadAccounts could not be made: nothing accepts connections at 127.0.0.1:${port} (ECONNREFUSED). Check the \`endpoint\` and the \`region\``,
     );
 });
 
