@@ -12,8 +12,9 @@ has_own_inventory() {
         # Ansible skips the file in a folder that everyone can write to.
         [ "$config" -ef ansible.cfg ] && [ -n "$(find . -prune -perm -002)" ] || break
     done
-    # Packages install this file with nothing but comments.
-    [ -d /etc/ansible/hosts ] || grep -Eqs '^[[:space:]]*[^#;[:space:]]' /etc/ansible/hosts
+    [ -e /etc/ansible/hosts ] || return 1
+    # Packages install this file with nothing but comments. If grep cannot read it, it may list hosts.
+    [ -d /etc/ansible/hosts ] || grep -Eqs '^[[:space:]]*[^#;[:space:]]' /etc/ansible/hosts || [ $? != 1 ]
 }
 
 case $1 in

@@ -142,10 +142,8 @@ export function offerInventory(folder: string, inventory: string): NodeJS.Proces
         const words = ["/bin/sh", script, "run", defaultInventory, program].map(shellQuote);
         writeFile(folder, `bin/${name}`, `#!/bin/sh\nexec ${words.join(" ")} "$@"\n`, 0o700);
     }
-    // grep ends with 1 if /etc/ansible/hosts lists no host, and with 2 if it is missing. Anything else is a failure.
     const hasNone =
-        process.env.ANSIBLE_INVENTORY === undefined &&
-        [1, 2].includes(spawnSync("/bin/sh", [script, "check"]).status ?? 0);
+        process.env.ANSIBLE_INVENTORY === undefined && spawnSync("/bin/sh", [script, "check"]).status === 1;
     return {
         PORTCULLIS_INVENTORY: writeFile(folder, "workers", inventory),
         ...(hasNone && { ANSIBLE_INVENTORY: defaultInventory }),

@@ -1,6 +1,6 @@
 /** Which inventory Ansible's programs are given. The rehearsal runs Ansible itself. */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "@jest/globals";
 import { offerInventory } from "../../../../../cli/ssh/with/with";
@@ -70,4 +70,20 @@ test("ours lists no host in a project that has its own", () => {
     const { stdout, stderr } = run('cd project && "$ANSIBLE_INVENTORY" --list');
     expect(JSON.parse(stdout)).toHaveProperty("workers.hosts", []);
     expect(stderr).toContain("unset ANSIBLE_INVENTORY");
+});
+
+test.each([
+    ["is missing", ":", false],
+    ["has only comments", "echo '# [web]' >hosts", false],
+    ["lists a host", "echo web1 >hosts", true],
+    ["is a folder", "mkdir hosts", true],
+    // Root can read a file whatever its mode.
+    ["cannot be read", "touch hosts; grep() { return 2; }", true],
+])("the machine's inventory %s", (_title, prepare, isKept) => {
+    const script = readFileSync("cli/ssh/with/ansible-inventory.sh", "utf8").replaceAll("/etc/ansible", ".");
+    const { status } = spawnSync("sh", ["-c", `${prepare}\n${script}`, "sh", "check"], {
+        cwd: home,
+        env: process.env,
+    });
+    expect(status).toBe(isKept ? 0 : 1);
 });
