@@ -13,7 +13,7 @@ export type ProductionPart = keyof typeof PART_ARGUMENTS;
 const COMMON_ARGUMENTS = "adopt allowLockout protect";
 
 const NEXT_FILE = "beside its `certificateFile`, with -next before the extension";
-const TERMS: readonly (readonly [string | RegExp, string])[] = [
+export const TERMS: readonly (readonly [string | RegExp, string])[] = [
     [/, also in VaultPki| in each component| of OfflineAuthority(?! ")/g, ""],
     [
         /\b(?:OfflineAuthority|Vault(?:Cluster|Pki|Access)) "([^"]+?)(?:-authority|-pki|-sign-in)?" is refused/g,
