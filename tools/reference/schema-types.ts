@@ -2,7 +2,7 @@
 import ts from "typescript";
 import type { TypedProperty } from "./outputs";
 import { sortUnion } from "./pages";
-import { isPromiseOrOutput, resolveTypeParameter, type Argument, type Shape } from "./shape";
+import { isPromiseOrOutput, resolveTypeParameter, type Argument, type Shape, getOutputValue } from "./shape";
 import type { Sources } from "./sources";
 
 export interface TypeSpec {
@@ -223,7 +223,7 @@ export class SchemaTypeConverter {
 
     /** Strips `Input`, `Output` and `undefined` from a type. `variants` are the remaining members of the union. */
     #unwrap(type: ts.Type): { readonly variants: readonly ts.Type[]; readonly acceptsOutput: boolean } {
-        const outputValue = type.aliasSymbol?.name === "Output" ? type.aliasTypeArguments?.[0] : undefined;
+        const outputValue = getOutputValue(type, this.#checker);
         if (outputValue !== undefined) return { ...this.#unwrap(outputValue), acceptsOutput: true };
         const variants = (type.isUnion() ? type.types : [type]).map(resolveTypeParameter);
         return {

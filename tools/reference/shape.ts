@@ -122,7 +122,7 @@ export class ShapeReader {
 
     /** Returns a type's union members, without `undefined` and without `Input` or `Output` wrappers. */
     #unwrap(type: ts.Type): readonly ts.Type[] {
-        const outputValue = type.aliasSymbol?.name === "Output" ? type.aliasTypeArguments?.[0] : undefined;
+        const outputValue = getOutputValue(type, this.#checker);
         if (outputValue !== undefined) return this.#unwrap(outputValue);
         const members = (type.isUnion() ? type.types : [type])
             .map(resolveTypeParameter)
@@ -162,6 +162,17 @@ export class ShapeReader {
             .concat("boolean")
             .join(" | ");
     }
+}
+
+/** Returns the `T` of `Output<T>`, also for an optional property, whose type has lost that alias. */
+export function getOutputValue(type: ts.Type, checker: ts.TypeChecker): ts.Type | undefined {
+    if (type.aliasSymbol?.name === "Output") return type.aliasTypeArguments?.[0];
+    const defined = type.getNonNullableType();
+    const instances = (defined.isUnion() ? defined.types : [defined]).map((member) =>
+        member.isIntersection() ? member.types.find(isPromiseOrOutput) : undefined,
+    );
+    const instance = instances.find((each) => each !== undefined);
+    return instance && checker.getTypeArguments(instance as ts.TypeReference)[0];
 }
 
 /** Replaces a type parameter with its constraint. */

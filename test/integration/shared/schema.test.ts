@@ -80,6 +80,16 @@ describe("the schema for other languages", () => {
         }
     });
 
+    it("describes the value of each output, and not its methods", () => {
+        assert.deepEqual(readFileSync(FILE, "utf8").match(/it is a function: .*`apply`/g), null);
+    });
+
+    it("lets YAML pass a role of VaultAccess as `auth.jwt`", () => {
+        const role = types["portcullis:index:WorkloadRoleAccess"]?.properties ?? assert.fail("no role");
+        for (const [name, { type }] of Object.entries(role))
+            assert.equal(type, types["portcullis:index:JwtAuth"]?.properties[name]?.type, name);
+    });
+
     it("has every resource and every component, and no other", () => {
         const names = Object.keys(ARGUMENTS).map((name) => `index:${name}`);
         assert.deepEqual(
