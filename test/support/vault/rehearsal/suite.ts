@@ -60,10 +60,9 @@ export function deployExample(
 
     it("issues a certificate to its administrator, and leaves Git no private key", async () => {
         const { workstation } = scene.platform;
-        assert.match(
-            await workstation.run(`(${block("start/vault", "5. A certificate")})`),
-            /^certificate +-----BEGIN/m,
-        );
+        const cli = scene.servers[0].product === "vault" ? "vault" : "bao";
+        const commands = block("start/vault", "5. A certificate").replaceAll(/^bao/gm, cli);
+        assert.match(await workstation.run(`(${commands})`), /^certificate +-----BEGIN/m);
         const added = await workstation.run(
             'rm -f "$HOME/.vault-token" && git init -q && git add -An && rm -rf .git',
         );
