@@ -53,5 +53,6 @@ function readComponent(declaration: ts.ClassDeclaration, sources: Sources): Comp
 }
 
 function isPublic(member: ts.PropertyDeclaration): boolean {
+    if (ts.getJSDocTags(member).some(({ tagName }) => tagName.text === "internal")) return false;
     return (member.modifiers ?? []).some(({ kind }) => kind === ts.SyntaxKind.PublicKeyword);
 }

@@ -84,6 +84,14 @@ describe("the schema for other languages", () => {
         assert.deepEqual(readFileSync(FILE, "utf8").match(/it is a function: .*`apply`/g), null);
     });
 
+    it("has no output that is internal to the package", () => {
+        const outputs = Object.values(resources).flatMap((resource) => Object.keys(resource.properties));
+        assert.deepEqual(
+            outputs.filter((name) => name.startsWith("_")),
+            [],
+        );
+    });
+
     it("lets YAML pass a role of VaultAccess as `auth.jwt`", () => {
         const role = types["portcullis:index:WorkloadRoleAccess"]?.properties ?? assert.fail("no role");
         for (const [name, { type }] of Object.entries(role))
