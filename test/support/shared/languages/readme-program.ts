@@ -60,7 +60,8 @@ export function testReadmeProgram({
 
     it("is refused in README's words if a rule forgets the operator", async () => {
         const deployed = getProject().readAccount();
-        const refusal = readReadmeRefusal();
+        // A project in another language has no node_modules, so the page's path is absolute.
+        const refusal = readReadmeRefusal().replace("node_modules/pulumi-portcullis", process.cwd());
         await forgetOperator();
         for (const operation of ["preview", "up"] as const) {
             const printed = await run(operation).then(() => `${operation} passed`, String);
