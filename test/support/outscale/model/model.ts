@@ -143,7 +143,9 @@ export class Model {
         const { promises, view } = this;
         const wanted = listProtected(this.history.program);
         if (verb === "up") promises.begin(wanted);
-        if (verb === "up" && (outcome.isInterrupted || outcome.isSuccess)) promises.allowState();
+        // Pulumi's fault with saved plans can stop it after the last rule and before the outputs, as a kill can.
+        const isCutShort = outcome.isInterrupted || UNKNOWN_SECRET_IN_PLAN.test(outcome.output);
+        if (verb === "up" && (isCutShort || outcome.isSuccess)) promises.allowState();
         if (verb === "destroy" && this.account.rules.some(isOpenToEverybody))
             promises.dropDestroyed(this.account);
         const faults = promises.check(this.observation.admitted, view.inState);
