@@ -1,7 +1,7 @@
 /** The shipper of the audit log, between a real server with real logrotate and a strict log service that has outages. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -93,11 +93,12 @@ describe("the shipper of the audit log", function () {
     /** Starts a server that writes an audit log, and a shipper. */
     async function startNode(id: string, program: Parameters<typeof startSingleNode>[0]["program"]) {
         const directory = mkdtempSync(join(tmpdir(), "portcullis-audit-"));
+        // The shipper discards entries on a disk that is 80% full, as the host's may be.
+        const logFolder = mkdtempSync("/dev/shm/portcullis-audit-");
         ending.unshift(() => {
-            rmSync(directory, { recursive: true, force: true });
+            for (const folder of [directory, logFolder]) rmSync(folder, { recursive: true, force: true });
         });
-        const file = join(directory, "log", "audit.log");
-        mkdirSync(join(directory, "log"), { mode: 0o750 });
+        const file = join(logFolder, "audit.log");
         const isOpenBao = program.product === "openbao";
         const extraConfig = isOpenBao ? `audit "file" "file" { options { file_path = "${file}" } }` : "";
         const server: RunningVault = await startSingleNode({ program, directory, seal: "", extraConfig });
@@ -170,7 +171,7 @@ describe("the shipper of the audit log", function () {
             countBeats,
             startShipper,
             shipper: () => shipper,
-            listFiles: () => readdirSync(join(directory, "log")),
+            listFiles: () => readdirSync(logFolder),
             write: async (count: number, data: object = { value: "x" }): Promise<void> => {
                 for (let index = 0; index < count; index++) {
                     const path = `secret/${written.length}`;

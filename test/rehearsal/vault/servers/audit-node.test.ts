@@ -1,6 +1,6 @@
 /** A node with `audit`, booted from its user data under a real systemd: no way of going loses an acknowledged request. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -85,6 +85,11 @@ describe("a node that sends its audit log", function () {
 
     before(async function () {
         this.timeout(900_000);
+        const { bavail, blocks } = statfsSync(tmpdir());
+        if (bavail < blocks * 0.2)
+            foundOrSkip(this, {
+                missing: `${tmpdir()} is over 80% full, so the shipper would discard entries`,
+            });
         packages = foundOrSkip(this, await fetchDebianPackages(["logrotate", "libpopt0"])).folders;
         const cloudInit = foundOrSkip(this, await findCloudInit());
         const program = foundOrSkip(this, await findOpenBao());
