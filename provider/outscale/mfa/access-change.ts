@@ -8,7 +8,7 @@ import { getAuthorityNames, joinNotes, toRuleSummary } from "../plan/api-access-
 import { insertAccountLine } from "../../shared/access/account-line";
 import { EVERYBODY, formatSection } from "../../shared/access/table";
 import { describeRule, filterUnknownRules } from "../lockout/protection";
-import { toApiRule, matchesCriteria } from "../rule/recorded-rule";
+import { toApiRule, matchesCriteria, type RecordedRule } from "../rule/recorded-rule";
 import { isSameApiRule } from "../rule/rule-criteria";
 import {
     type EarlierAccess,
@@ -42,6 +42,8 @@ export interface PlanSnapshot {
     /** The access summary in ApiAccessPlan's state. The deployment that stored the summary may have failed. */
     readonly storedSummary: AccessSummary | undefined;
     readonly savedOutputs: SavedOutputs | undefined;
+    /** The default rules that the component has deleted, also in a deployment that did not finish. */
+    readonly deletedDefaultRules: readonly RecordedRule[];
     /** Undefined in a preview without credentials. */
     readonly live: LiveAccount | undefined;
     /** The new fingerprints of renewed authorities, by old fingerprint. */
@@ -158,28 +160,30 @@ function summarizeBaseline(
     return applyRenewals(summarizeAccess({ ...managed, rules, holders, stays }, undefined, now), renewals);
 }
 
-function getOfflineBaseline({ hints, planned, savedOutputs }: PlanSnapshot): Baseline {
-    const allDefaultCallers = hints.defaultRules.map(({ who }) => who);
+function getOfflineBaseline({ hints, planned, savedOutputs, deletedDefaultRules }: PlanSnapshot): Baseline {
+    const willReturn = ({ isKept, criteria }: PlanHints["defaultRules"][number]): boolean =>
+        isKept && deletedDefaultRules.some((rule) => criteria && matchesCriteria(toApiRule(rule), criteria));
     const rules = savedOutputs?.lastDeployment?.rules;
     const managedRules = rules?.filter(({ isKept }) => isKept !== true) ?? [];
     const wasKept = ({ name }: { readonly name: string }): boolean =>
         rules?.some((rule) => rule.isKept === true && rule.name === name) === true;
-    const keptCallers = hints.defaultRules.filter(wasKept).map(({ who }) => who);
+    const existing = hints.defaultRules.filter(
+        (rule) => (!savedOutputs || wasKept(rule)) && !willReturn(rule),
+    );
     const authorities = getAuthorityNames(managedRules);
     return {
         managed: rules && { rules: managedRules.map(toRuleSummary), authorities },
-        defaultCallers: { before: savedOutputs ? keptCallers : allDefaultCallers, after: planned.stays },
+        defaultCallers: { before: existing.map(({ who }) => who), after: planned.stays },
         unmanagedRules: [],
         unknownDescriptions: filterUnknownRules(savedOutputs?.otherRules ?? [], hints.knownRules),
     };
 }
 
 function getLiveBaseline(snapshot: PlanSnapshot, live: LiveAccount, ruleIds: ReadonlySet<string>): Baseline {
-    const { hints, storedSummary, savedOutputs } = snapshot;
+    const { hints, storedSummary, savedOutputs, deletedDefaultRules } = snapshot;
     const isKnown = ({ ApiAccessRuleId }: ApiRule): boolean => hints.knownRules.includes(ApiAccessRuleId);
     const managedRules = live.rules.filter((rule) => ruleIds.has(rule.ApiAccessRuleId) && !isKnown(rule));
     const otherRules = live.rules.filter((rule) => !managedRules.includes(rule));
-    const deletedDefaultRules = savedOutputs?.lastDeployment?.restores ?? [];
     const isOlderRelease = savedOutputs !== undefined && savedOutputs.lastDeployment === undefined;
     // `knownRules` exempts a rule from deletion, unless it is a deleted default rule that has reappeared.
     const isExemptFromDeletion = (rule: ApiRule): boolean =>

@@ -5,6 +5,7 @@ import { fingerprintSha1 } from "../../pki/x509/pem";
 import { parseValidItems } from "../../engine/declarations";
 import { hasUnknown } from "../../engine/inputs";
 import type { CheckFailure, UncheckedInputs } from "../../engine/resource";
+import { parseResources } from "../../engine/stored-resources";
 import { withFallbackCertificates, type ApiContext, type ApiRule } from "../lockout/account-access";
 import {
     formatOperatorNote,
@@ -28,7 +29,7 @@ import type { Hints, PlanHints } from "./hints";
 import { findGenerationPem, hasSameKey, type SavedOutputs } from "./saved-outputs";
 import { keepPreviousOperator } from "./operator";
 import { checkOwnAccess, findOwnCertificates, type OwnAccess, type OwnCertificates } from "./own-certificate";
-import { matchesCriteria } from "../rule/recorded-rule";
+import { matchesCriteria, recordedRuleSchema } from "../rule/recorded-rule";
 import { findSessionObstacles } from "./session-obstacles";
 import { explainExpiredAuthority } from "../certificates/expired-authority";
 import { findUnconfirmedLosses } from "../certificates/handover";
@@ -58,6 +59,8 @@ export interface PlanFacts extends DeclaredPlan, PlanSnapshot {
     readonly sessionObstacles: readonly string[];
 }
 
+const retiredSchema = z.object({ restores: z.array(recordedRuleSchema) });
+
 export function parseDeclaredPlan(
     { certificateList: clients, ...given }: UncheckedInputs,
     oldInputs: UncheckedInputs,
@@ -86,10 +89,11 @@ export async function gatherFacts(
     const { savedOutputs } = run;
     const last = savedOutputs?.lastDeployment;
     const now = context.now();
+    const children = filterChildren(plan.deployed ?? [], plan.component);
     // Until a deployment has saved its outputs, only the plan's state has a replaced key that Pulumi may need.
     if (oldInputs.component !== undefined && last === undefined) {
         if (plan.deployed === undefined) await loadStackCertificates(context);
-        else addStackCertificates(filterChildren(plan.deployed, plan.component), context);
+        else addStackCertificates(children, context);
     }
     const own = findOwnCertificates(hints, context);
     const live = await readAccount(plan, own, savedOutputs, context);
@@ -104,6 +108,7 @@ export async function gatherFacts(
     const lastRules = toCertificateRules(last?.rules ?? [{ authorityPems: savedOutputs?.authorityPems }]);
     const renewals = findRenewals(renewed, savedOutputs);
     const summary = accessSummarySchema.safeParse(oldInputs).data;
+    const retired = parseResources(children, "outscale:RetiredApiAccessRule", retiredSchema).parsed;
     return {
         ...plan,
         renewed,
@@ -115,6 +120,7 @@ export async function gatherFacts(
         planned: getAccessSources(renewed),
         storedSummary: summary && applyRenewals(summary, renewals),
         savedOutputs,
+        deletedDefaultRules: [...(last?.restores ?? []), ...retired.flatMap(({ state }) => state.restores)],
         live,
         renewals,
         certificates,

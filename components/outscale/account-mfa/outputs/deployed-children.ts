@@ -1,12 +1,13 @@
 /** Selects what the provider's checks need of the deployed children of AccountMfa components (docs/adr/0075). */
 import { readStackState, type StoredOutputs } from "../../../../provider/engine/classes/stack-state";
 import { parseResourceName, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { filterByToken } from "../../../../provider/engine/stored-resources";
 import { findDeployment, type DeployedChild } from "../../../shared/state/find-deployment";
 
 /** The only secrets that the checks need. Any other could reach a message, or the plain list of certificates. */
 const PULUMI_CERTIFICATES = ["clientCertificates", "formerCertificates"];
 
-/** Returns the hint `deployed`. It is an empty list in the usual run, in which the plan's last inputs say it all. */
+/** Returns the hint `deployed`. The usual run needs only the retired rules: the plan's last inputs say the rest. */
 export async function describeDeployed(
     urn: string,
     clientNames: readonly string[],
@@ -16,10 +17,12 @@ export async function describeDeployed(
     const suffixes = new Set(clientNames.map((name) => `client-${name}`));
     const hasLeaver = children.some(({ suffix }) => suffix.startsWith("client-") && !suffixes.has(suffix));
     const hasList = children.some(({ outputs }) => outputs.certificateList !== undefined);
-    const own = saved?.lastDeployment !== undefined && hasList && !hasLeaver ? [] : children;
+    const isUsualRun = saved?.lastDeployment !== undefined && hasList && !hasLeaver;
+    const all = children.map((child) => toResource(child, urn));
+    const own = isUsualRun ? filterByToken(all, "outscale:RetiredApiAccessRule") : all;
     const others = saved === undefined ? await listOtherChildren(urn) : [];
     const strangers = others.filter((other) => !own.some((child) => child.urn === other.urn));
-    return JSON.stringify([...own.map((child) => toResource(child, urn)), ...strangers]);
+    return JSON.stringify([...own, ...strangers]);
 }
 
 /** A component that is new may be one of these under another name. */

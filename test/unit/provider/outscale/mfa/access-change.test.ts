@@ -105,6 +105,24 @@ describe("the table of who gets in", () => {
         expect(wider.printed + covered.printed).not.toContain(LOSES);
     });
 
+    it.each([
+        ["the first deployment", undefined, { keepCockpitRule: true }, /Who gets in[^]*\n\+ Cockpit/],
+        ["an update", { keepDefaultRule: true }, { keepDefaultRule: true }, /Who gets in[^]*\n\+ everybody/],
+    ])("shows a rule's return after %s deleted it, and stopped", async (_title, earlier, keep, gain) => {
+        const stack = new AccountStack();
+        if (earlier) await stack.up(mfa(earlier));
+        const outputs = earlier ? stack.find("account").outputs : {};
+        await stack.up();
+        stack.forget("account-settled");
+        stack.resources = stack.resources.map((each) =>
+            each.name === "account" ? { ...each, outputs } : each,
+        );
+        // Without credentials or a finished deployment, a preview compares with a new account.
+        for (const connect of earlier ? [undefined, NO_CREDENTIALS] : [undefined])
+            expect((await stack.preview(mfa(keep), connect)).printed).toMatch(gain);
+        expect(await stack.up(mfa(keep))).toMatch(gain);
+    });
+
     it("announces a destroy that opens the account, and that the rule goes again even if it is listed as known", async () => {
         const stack = await openDeployed();
         const [process, targets] = [stack.startProvider(), ["account-cockpit-rule", "account-settled"]];
