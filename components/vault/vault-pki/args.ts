@@ -160,7 +160,10 @@ export interface VaultPkiArgs extends LockoutArgs {
      * expires. Default: "90d".
      */
     leafLifetime?: string;
-    /** Keys of leaves: "any", "rsa" (at least 2048 bits), "ec" (at least P-256) or "ed25519". Default: "any". */
+    /**
+     * Keys of leaves: "any", "rsa" (at least 2048 bits), "ec" (at least P-256) or "ed25519". Default: "any", with which
+     * HashiCorp's Vault signs CSRs but generates no keys.
+     */
     leafKeyType?: "any" | "rsa" | "ec" | "ed25519";
     /**
      * Whether leaves are also valid as TLS client certificates. A leaf could then sign in to Vault's certificate auth,
