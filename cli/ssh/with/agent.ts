@@ -56,6 +56,14 @@ export async function startAgent(
     return server;
 }
 
+/** Puts the Ed25519 keys first. sshd counts each certificate that it refuses against its MaxAuthTries. */
+export function preferEd25519(keys: readonly AgentKey[]): readonly AgentKey[] {
+    return [
+        ...keys.flatMap(({ fallback }) => fallback ?? []),
+        ...keys.map((key) => ({ ...key, fallback: undefined })),
+    ];
+}
+
 /** Yields the length-prefixed messages of one connection. */
 async function* readMessages(socket: Socket): AsyncGenerator<Buffer> {
     let buffered: Buffer = Buffer.alloc(0);

@@ -9,6 +9,8 @@ export interface ClientPaths {
     readonly ssh: string;
     /** The socket of the SSH agent that holds the workers' key. */
     readonly agent: string;
+    /** The socket of an agent with the same keys, which lists those of type Ed25519 first. */
+    readonly ed25519Agent: string;
     readonly knownHosts: string;
 }
 
@@ -24,6 +26,12 @@ export function filterReachable(workers: readonly WorkerRecord[]): readonly Reac
             /^\w[\w.-]*$/.test(id) && /^[\w][\w.-]*\$?$/.test(login.user) && isIP(login.address) !== 0;
         return isSafe ? [{ id, login }] : [];
     });
+}
+
+/** Returns whether offering Ed25519 first spares one of these workers a failed attempt, and costs none of them one. */
+export function needsEd25519First(logins: readonly (WorkerLogin | undefined)[]): boolean {
+    const types = logins.map((login) => login?.onlyKeyType);
+    return types.includes("ed25519") && !types.includes("ecdsa");
 }
 
 /** Builds an ssh config. The user's and the system's settings apply to every host except the workers. */
@@ -52,7 +60,7 @@ export function buildSshConfig(
             "GlobalKnownHostsFile none",
             "StrictHostKeyChecking yes",
             "UpdateHostKeys no",
-            `IdentityAgent ${quotePath(paths.agent)}`,
+            `IdentityAgent ${quotePath(needsEd25519First([login]) ? paths.ed25519Agent : paths.agent)}`,
             "IdentityFile none",
             "IdentitiesOnly no",
             // With agent forwarding, an attacker who controls one worker could log in to all the others.

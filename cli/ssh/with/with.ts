@@ -15,21 +15,22 @@ import { openCluster, type Cluster } from "../access/cluster";
 import type { SshFlags } from "../workers/on-each-worker";
 import { parseRoute, type Route } from "../jump/route";
 import { createPrivateFolder, isSshSafePath } from "../private-folder";
-import { startAgent, type AgentKey } from "./agent";
+import { preferEd25519, startAgent, type AgentKey } from "./agent";
 import {
     buildAnsibleInventory,
     buildKnownHosts,
     filterReachable,
     buildSshConfig,
     buildWrapperScript,
+    needsEd25519First,
 } from "./client-files";
 import { readFileText } from "../../../provider/shared/input/file-text";
 
 /** How often the key is reloaded. A replaced key keeps working for much longer than this. */
 const RELOAD_INTERVAL_MS = 5 * 60_000;
 
-/** The sockets of two agents. ssh logs in to workers with the first. The second also has the user's own keys. */
-const [WORKER_AGENT, COMMAND_AGENT] = ["workers-agent", "agent"];
+/** The sockets of the agents. ssh logs in to a worker with one of the first two. The last also has the user's own keys. */
+const [WORKER_AGENT, ED25519_AGENT, COMMAND_AGENT] = ["workers-agent", "ed25519-agent", "agent"];
 
 export async function runWith(secretId: string, argv: readonly string[], flags: SshFlags): Promise<void> {
     rejectWindows(process.platform);
@@ -37,9 +38,15 @@ export async function runWith(secretId: string, argv: readonly string[], flags: 
     const route = parseRoute(flags, cluster.workers);
     const folder = createPrivateFolder();
     const getKeys = createKeyLoader(cluster);
+    const getEd25519First = () => getKeys().then(preferEd25519);
+    // A client that does not read the ssh config gets one order for all workers.
+    const getCommandKeys = needsEd25519First(cluster.workers.map(({ login }) => login))
+        ? getEd25519First
+        : getKeys;
     const agents = [
         await startAgent(join(folder, WORKER_AGENT), getKeys),
-        await startAgent(join(folder, COMMAND_AGENT), getKeys, findUserAgent()),
+        await startAgent(join(folder, ED25519_AGENT), getEd25519First),
+        await startAgent(join(folder, COMMAND_AGENT), getCommandKeys, findUserAgent()),
     ];
     try {
         const code = await runCommand(argv, prepareEnv(folder, cluster, route));
@@ -99,7 +106,12 @@ function prepareEnv(folder: string, { workers }: Cluster, route: Route): NodeJS.
     const { PATH = "" } = process.env;
     const knownHosts = writeFile(folder, "known_hosts", buildKnownHosts(reachable));
     const ssh = join(folder, "bin", "ssh");
-    const paths = { ssh, agent: join(folder, WORKER_AGENT), knownHosts };
+    const paths = {
+        ssh,
+        agent: join(folder, WORKER_AGENT),
+        ed25519Agent: join(folder, ED25519_AGENT),
+        knownHosts,
+    };
     const config = writeFile(folder, "config", buildSshConfig(reachable, paths, route));
     mkdirSync(join(folder, "bin"));
     for (const name of ["ssh", "scp", "sftp"]) {

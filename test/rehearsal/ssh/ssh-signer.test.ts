@@ -220,4 +220,23 @@ describe("portcullis ssh by a signer", function () {
         const login = await run("with", "--", "ssh", idOf(1), "echo in");
         assert.deepEqual([login.code, login.out], [0, "in\n"], login.err);
     });
+
+    it("reaches workers that accept one type of key and allow one attempt, side by side", async () => {
+        const ids: string[] = [];
+        for (const accepted of ["ssh-ed25519*", "ecdsa-*"]) {
+            const { id, ssh } = await cluster.launch();
+            const file = join(ssh.home, "../sshd_config");
+            writeFileSync(
+                file,
+                `PubkeyAcceptedKeyTypes ${accepted}\nMaxAuthTries 1\n${readFileSync(file, "utf8")}`,
+            );
+            await ssh.stop();
+            await ssh.start();
+            ids.push(id);
+        }
+        await pass(authorities);
+        const script = ids.map((id) => `ssh ${id} 'echo in'`).join(" && ");
+        const { code, out, err } = await run("with", "--", "sh", "-c", script);
+        assert.deepEqual([code, out], [0, "in\nin\n"], err);
+    });
 });

@@ -53,11 +53,11 @@ export async function syncWorkers(
 async function testLogin(
     { deps, deadline }: RotationContext,
     { address }: Machine,
-    { user, isUserMissing, port, hostKeys, keys }: WorkerReport,
+    { user, isUserMissing, port, hostKeys, onlyKeyType, keys }: WorkerReport,
     key: SecretKey,
 ): Promise<SyncResult> {
     if (address === undefined) return { reason: "It has no address of the requested kind." };
-    const login: WorkerLogin = { user, address, port, hostKeys };
+    const login: WorkerLogin = { user, address, port, hostKeys, ...(onlyKeyType && { onlyKeyType }) };
     const reported = { login, keys };
     if (isUserMissing === true) return { reason: `It has no user ${user}.`, reported };
     if (deps.now() >= deadline) return { reason: "There was no time left to log in.", reported };

@@ -54,12 +54,21 @@ host_keys=$(
 )
 [ -n "$host_keys" ] || fail "no host key of this machine's sshd can be read"
 
+# The setting was called PubkeyAcceptedKeyTypes before OpenSSH 8.5.
+case ,$(setting 'pubkeyaccepted[a-z]*') in
+    *,ssh-ed25519-cert*,ecdsa-sha2-nistp256-cert* | *,ecdsa-sha2-nistp256-cert*,ssh-ed25519-cert*) only_type= ;;
+    *,ssh-ed25519-cert*) only_type=ed25519 ;;
+    *,ecdsa-sha2-nistp256-cert*) only_type=ecdsa ;;
+    *) only_type= ;;
+esac
+
 # Prints where to log in, by which keys the machine is known, and the managed keys that it now has.
 report() {
     echo "portcullis 1"
     echo "user $user"
     ! command -v getent >/dev/null || getent passwd "$user" >/dev/null || echo nouser
     echo "port $port"
+    [ -z "$only_type" ] || echo "only $only_type"
     printf '%s\n' "$host_keys"
     # They may come from a process of the user's: nothing but keys passes.
     printf '%s\n' "$1" | sed -n '/^key [a-z0-9@.-]* [A-Za-z0-9+/=]*$/p'

@@ -27,6 +27,8 @@ export interface WorkerRecord {
     readonly document?: string;
 }
 
+export const CERTIFIED_KEY_TYPES = ["ecdsa", "ed25519"] as const;
+
 /** Everything except the private key that is needed to log in with strict host key checking. */
 export interface WorkerLogin {
     readonly user: string;
@@ -34,6 +36,8 @@ export interface WorkerLogin {
     readonly port: number;
     /** The host's public keys, each as `<type> <base64>`. Any other host key is refused. */
     readonly hostKeys: readonly string[];
+    /** Set if sshd accepts certificates for only one of the two types of key. 0.5.0 and earlier did not record it. */
+    readonly onlyKeyType?: (typeof CERTIFIED_KEY_TYPES)[number] | undefined;
 }
 
 /** A key that was sent to workers. `id` is its fingerprint (`SHA256:…`). Stored until no worker has the key. */

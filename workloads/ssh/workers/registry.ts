@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { marshallItem, unmarshallItem } from "./dynamodb-attributes";
 import { buildAwsClientOptions } from "../lambda/client-options";
-import type { FleetRecord, KeyRecord, WorkerRecord } from "./records";
+import { CERTIFIED_KEY_TYPES, type FleetRecord, type KeyRecord, type WorkerRecord } from "./records";
 
 export interface Records {
     readonly workers: readonly WorkerRecord[];
@@ -37,7 +37,13 @@ const workerSchema = z.object({
     since: z.string(),
     reason: z.string().optional(),
     login: z
-        .object({ user: z.string(), address: z.string(), port: z.number(), hostKeys: z.array(z.string()) })
+        .object({
+            user: z.string(),
+            address: z.string(),
+            port: z.number(),
+            hostKeys: z.array(z.string()),
+            onlyKeyType: z.enum(CERTIFIED_KEY_TYPES).optional(),
+        })
         .optional(),
     /** Maps each key's fingerprint to the time of the last successful test login with that key. */
     seen: z.record(z.string(), z.string()),

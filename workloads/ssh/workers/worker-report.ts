@@ -1,8 +1,9 @@
 /** Parses the report that a script prints after changing the SSH keys on a worker (a machine managed via AWS SSM). */
 import { extractSshPublicKey } from "../../../provider/ssh/public-key";
+import { CERTIFIED_KEY_TYPES, type WorkerLogin } from "./records";
 
-/** A report's lines are `portcullis 1`, `user …`, an optional `nouser`, `port …`, `hostkey …`, `key …` and `end`. */
-export interface WorkerReport {
+/** A report's lines are `portcullis 1`, `user …`, `port …`, `hostkey …`, `key …` and `end`. `nouser` and `only …` are optional. */
+export interface WorkerReport extends Pick<WorkerLogin, "onlyKeyType"> {
     readonly user: string;
     /** Set if the machine has no user of that name. */
     readonly isUserMissing?: true;
@@ -30,10 +31,12 @@ export function parseWorkerReport(text: string): WorkerReport | undefined {
     const isComplete = lines[0] === "portcullis 1" && lines.at(-1) === "end";
     const isValidPort = /^[1-9]\d{0,4}$/.test(port) && Number(port) < 65_536;
     if (!isComplete || !isValidPort || !USER_NAME.test(user)) return undefined;
+    const onlyKeyType = CERTIFIED_KEY_TYPES.find((type) => lines.includes(`only ${type}`));
     return {
         user,
         ...(lines.includes("nouser") && { isUserMissing: true }),
         port: Number(port),
+        ...(onlyKeyType && { onlyKeyType }),
         hostKeys: readKeys("hostkey"),
         keys: readKeys("key"),
     };

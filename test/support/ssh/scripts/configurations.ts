@@ -9,6 +9,7 @@ import {
     rmdirSync,
     writeFileSync,
 } from "node:fs";
+import { parseWorkerReport } from "../../../../workloads/ssh/workers/worker-report";
 import { modeOf } from "../worker-home";
 import { changeKeys, keysAfter } from "../worker-program";
 import { CA, useScene } from "./scene";
@@ -95,6 +96,20 @@ export function describeConfigurations(system: System): void {
                 await assertCertificateWorks();
             });
         }
+
+        it("report the key type whose certificates sshd accepts, if it is only one", async () => {
+            for (const [accepted, expected] of [
+                ["ecdsa-*,ssh-ed25519*", undefined],
+                ["ssh-ed25519*,ecdsa-*", undefined],
+                [FIPS, "ecdsa"],
+                ["-ecdsa-*", "ed25519"],
+                ["ssh-ed25519*,ecdsa-sha2-nistp256", "ed25519"],
+            ] as const) {
+                await configure(prepend(`PubkeyAcceptedKeyTypes ${accepted}`), false);
+                const report = parseWorkerReport((await changeKeys(worker(), {})).stdout) ?? assert.fail();
+                assert.equal(report.onlyKeyType, expected, accepted);
+            }
+        });
 
         it("work with host keys in another folder, and give the drop-in the mode of sshd_config", async () => {
             mkdirSync(file("host"));

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { expect, test } from "@jest/globals";
-import { startAgent } from "../../../../../cli/ssh/with/agent";
+import { preferEd25519, startAgent } from "../../../../../cli/ssh/with/agent";
 import { encodeStrings } from "../../../../../provider/ssh/wire";
 import { readValidityMs } from "../../../../../workloads/ssh/certificates/certificate";
 import { createCertifiedKey } from "../../../../../workloads/ssh/certificates/certified-key";
@@ -16,16 +16,24 @@ const certify = async (publicKey: string) => {
     return { certificates: [(await certified(localAuthority(), content)).certificate] };
 };
 
-test("lists an ECDSA and then an Ed25519 certificate, also if the user's own agent is gone", async () => {
-    const path = join(createFolder(), "agent");
-    const agent = await startAgent(path, async () => [await createCertifiedKey(certify)], `${path}-gone`);
-    const socket = connect(path);
-    socket.write(encodeStrings(Buffer.from([11])));
-    const answer = String(await once(socket, "data"));
-    socket.destroy();
-    agent.close();
-    expect(answer.match(/\w+(?=-cert-v01)/g)).toEqual(["nistp256", "ed25519"]);
-});
+test.each([
+    ["nistp256", "ed25519"],
+    ["ed25519", "nistp256"],
+])(
+    "lists a certificate for %s and then for %s, also if the user's own agent is gone",
+    async (first, second) => {
+        const keys = [await createCertifiedKey(certify)];
+        const ordered = first === "ed25519" ? preferEd25519(keys) : keys;
+        const path = join(createFolder(), "agent");
+        const agent = await startAgent(path, () => Promise.resolve(ordered), `${path}-gone`);
+        const socket = connect(path);
+        socket.write(encodeStrings(Buffer.from([11])));
+        const answer = String(await once(socket, "data"));
+        socket.destroy();
+        agent.close();
+        expect(answer.match(/\w+(?=-cert-v01)/g)).toEqual([first, second]);
+    },
+);
 
 test("a signer that refuses Ed25519 still gives a certificate, whose validity can be read", async () => {
     const { certificates, fallback } = await createCertifiedKey((key) =>

@@ -6,6 +6,7 @@ import {
     filterReachable,
     buildSshConfig,
     buildWrapperScript,
+    needsEd25519First,
 } from "../../../../../cli/ssh/with/client-files";
 
 const worker = (id: string, address: string, user = "ec2-user"): WorkerRecord => ({
@@ -32,7 +33,7 @@ test("no name becomes a setting or an option", () => {
 
 test("an address stands for a worker only where no other has it, and the key is for workers alone", () => {
     const workers = [worker("i-1", "10.0.0.1"), worker("i-2", "10.0.0.1"), worker("i-3", "10.0.0.3")];
-    const places = { ssh: "/s", agent: "/a", knownHosts: "/k" };
+    const places = { ssh: "/s", agent: "/a", ed25519Agent: "/e", knownHosts: "/k" };
     const config = buildSshConfig(filterReachable(workers), places);
     expect(config.match(/^Host .*$/gm)).toEqual([
         ...["Host i-1", "Host i-2", "Host i-3 10.0.0.3"],
@@ -42,13 +43,13 @@ test("an address stands for a worker only where no other has it, and the key is 
 });
 
 test("no worker is lent the agent, whatever the user's own settings say", () => {
-    const places = { ssh: "/s", agent: "/a", knownHosts: "/k" };
+    const places = { ssh: "/s", agent: "/a", ed25519Agent: "/e", knownHosts: "/k" };
     const [first = ""] = buildSshConfig(filterReachable([worker("i-1", "10.0.0.1")]), places).split("\n\n");
     expect(first).toContain("\n    ForwardAgent no");
 });
 
 test("the command for a jump host survives spaces and percent signs", () => {
-    const places = { ssh: "/a 5%/ssh", agent: "/a 5%/agent", knownHosts: "/k" };
+    const places = { ssh: "/a 5%/ssh", agent: "/a 5%/agent", ed25519Agent: "/e", knownHosts: "/k" };
     const route = { userHops: ["ada@gate:23"], proxyCommand: undefined, workerHops: [] };
     const config = buildSshConfig(filterReachable([worker("i-1", "10.0.0.1")]), places, route);
     expect(config).toContain("ProxyCommand '/a 5%%/ssh' -W '[%h]:%p' -p 23 -- ada@gate\n");
@@ -73,4 +74,15 @@ test.each([
     expect(execFileSync("/bin/sh", ["-c", script], { env: { SSH_AUTH_SOCK }, encoding: "utf8" })).toBe(
         expected,
     );
+});
+
+test("Ed25519 comes first only where a worker needs that, and no other worker refuses it", () => {
+    const workers = ([undefined, "ed25519", "ecdsa"] as const).map((onlyKeyType, index) => ({
+        id: `i-${index}`,
+        login: { user: "ada", address: "10.0.0.1", port: 22, hostKeys: [], onlyKeyType },
+    }));
+    const config = buildSshConfig(workers, { ssh: "/s", agent: "/a", ed25519Agent: "/e", knownHosts: "/k" });
+    expect(config.match(/(?<=IdentityAgent ")[^"]+/g)).toEqual(["/a", "/e", "/a"]);
+    const logins = workers.map(({ login }) => login);
+    expect([logins.slice(0, 2), logins].map(needsEd25519First)).toEqual([true, false]);
 });
