@@ -86,7 +86,7 @@ export function createAcmeSchema(now: Date) {
             }),
             refuseIf(
                 (acme) =>
-                    isGiven(acme, "caBundle") &&
+                    acme.caBundle !== undefined &&
                     !acme.environments.some((name) => isGiven(acme.servers, name)),
                 "caBundle",
                 "caBundle only applies to custom ACME servers, not to Let's Encrypt. Set servers, or remove caBundle.",

@@ -13,6 +13,6 @@ export function mapInput<Result>(
 }
 
 /** Encodes PEM CA certificates as base64, for an issuer's `caBundle` field. */
-export function encodeCaBundle(pem: string): string {
-    return Buffer.from(toReadablePem(pem)).toString("base64");
+export function encodeCaBundle(pem: string | undefined): string | undefined {
+    return pem === undefined ? undefined : Buffer.from(toReadablePem(pem)).toString("base64");
 }

@@ -121,7 +121,7 @@ function checkVersion(args: Values, refuse: Refuse): void {
     const acme = ifKnown(args, "letsEncrypt");
     check("", args, "alerts");
     check("letsEncrypt.", acme, "profile");
-    check("letsEncrypt.", acme, "caBundle");
+    if (ifKnown(acme, "caBundle") !== undefined) check("letsEncrypt.", acme, "caBundle");
     if (ifKnown(ifKnown(acme, "identity"), "type") === "irsa") check("letsEncrypt.", acme, "identity");
     for (const [name, issuer] of knownEntries(args.vault)) {
         const [path, auth] = [`vault["${name}"].`, ifKnown(issuer, "auth")];

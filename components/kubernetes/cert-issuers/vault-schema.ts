@@ -86,7 +86,7 @@ export function createVaultIssuerSchema(now: Date) {
         .check(
             plainHttpRule,
             refuseIf(
-                (issuer) => isGiven(issuer, "caBundle") && isGiven(issuer, "caBundleSecretRef"),
+                (issuer) => isGiven(issuer, "caBundleSecretRef") && issuer.caBundle !== undefined,
                 "caBundle",
                 "Cannot be combined with caBundleSecretRef. Remove one of them.",
             ),

@@ -1,6 +1,6 @@
 /** Warns about arguments of CertIssuers that are unwise, or that only work with a setting of an existing cert-manager. */
 import type * as pulumi from "@pulumi/pulumi";
-import { warnAboutBundle } from "../../pki/certificate-warnings";
+import { warnAboutBundle, warnIfBundleHasNoValue } from "../../pki/certificate-warnings";
 import { warn } from "../../shared/warn";
 import { findSignPathRisk } from "../api/vault-paths";
 import { warnAboutRenderedSize } from "../bundle-size";
@@ -12,9 +12,14 @@ export function warnAboutIssuers(component: pulumi.ComponentResource, args: Pars
     const checkBundle = (property: string, bundle: pulumi.Input<string> | undefined): void => {
         if (bundle === undefined) return;
         warnAboutBundle(component, property, bundle);
-        warnAboutRenderedSize(component, property, mapInput(bundle, encodeCaBundle));
+        warnAboutRenderedSize(
+            component,
+            property,
+            mapInput(bundle, (pem) => encodeCaBundle(pem) ?? ""),
+        );
     };
     checkBundle("letsEncrypt.caBundle", args.letsEncrypt?.caBundle);
+    warnIfBundleHasNoValue(component, "letsEncrypt.caBundle", args.letsEncrypt?.caBundle);
     for (const [label, { caBundle, path }] of Object.entries(args.vault)) {
         checkBundle(`vault["${label}"].caBundle`, caBundle);
         mapInput(path, (text) => {

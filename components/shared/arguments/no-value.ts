@@ -1,5 +1,6 @@
 /** Decides where an output without a value counts as an omitted argument (docs/adr/0054). */
 import type { ArgumentSpec } from "./description";
+import { isObject } from "./type-guards";
 
 /**
  * Optional arguments whose omission may admit more, or drops a guard against a lock-out. Each is the end of a key such as
@@ -25,8 +26,8 @@ const LIMITS = [
     // Your own keys and CAs
     "kmsKeyArn volumeKeyArn adoptKeyArn seal privateKeyFile privateKeyPem csrPem request tls ownCertificate",
     "authority authority.certificates authority.issuer certificatePem servers servers.staging servers.production",
-    // What verifies a server
-    "vault.caBundle vault.*.caBundle letsEncrypt.caBundle oidc.caBundle workloads.*.caBundle caBundleSecretRef publicKeys",
+    // What verifies a server. The `caBundle`s that were optional in 0.3.0 only get a warning.
+    "vault.caBundle vault.*.caBundle caBundleSecretRef publicKeys",
     // Guards
     "protect protect.*.client sourceIp authorityPems AccountMfa.deletionProtection VaultPki.deletionProtection",
 ];
@@ -59,4 +60,9 @@ export function findOmitter(key: string, spec: ArgumentSpec): "component" | "plu
     // ProductionVault derives its parts' arguments from which of its own are given.
     if (spec.required === true || key.startsWith("ProductionVault.") || REFUSED.test(key)) return "nobody";
     return spec.plain === true || PLUGIN_ONLY.test(key) ? "plugin" : "component";
+}
+
+/** Returns whether another property of `owner` sets this limit. 0.3.0 took either one for a Vault issuer's CAs. */
+export function hasAlternative(key: string, owner: unknown): boolean {
+    return key === "CertIssuers.vault.*.caBundle" && isObject(owner) && owner.caBundleSecretRef !== undefined;
 }

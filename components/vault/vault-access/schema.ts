@@ -156,7 +156,7 @@ const clusterSchema = schemaFor<VaultWorkloadsArgs>()
             INVALID_ISSUER,
         ),
         refuseIf(
-            (cluster) => isGiven(cluster, "publicKeys") && isGiven(cluster, "caBundle"),
+            (cluster) => isGiven(cluster, "publicKeys") && cluster.caBundle !== undefined,
             "caBundle",
             "With `publicKeys`, Vault does not connect to the issuer. Leave one of them out.",
         ),

@@ -1,6 +1,7 @@
 /**
  * The optional arguments for which an output without a value counts as omitted. Add a new one here only if leaving it out
  * admits nobody more. Otherwise list it in components/shared/arguments/no-value.ts, or in its resource's `limits`.
+ * The `caBundle`s are an exception for programs of 0.3.0, and get a warning.
  */
 export const OMISSIBLE: Readonly<Record<string, string>> = {
     AccountMfa: `authority.organization authority.keyAlgorithm authority.renewBefore clients.*.keyAlgorithm
@@ -29,7 +30,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         vault.*.certificateDefaults vault.*.certificateDefaults.keyAlgorithm
         vault.*.certificateDefaults.commonName vault.*.certificateDefaults.renewBeforePercentage alerts
         alerts.ruleLabels alerts.labels alerts.severity alerts.warningSeverity waitForReady readyTimeout
-        tags`,
+        tags letsEncrypt.caBundle`,
     DevelopmentVault: `folder product binary.path binary.version binary.sealPlugin binary.sealPlugin.path
         binary.sealPlugin.url binary.url binary.sha256 image image.owner image.name image.architecture
         image.ubuntu image.serial instanceTypes ui clusterName clients.cidrs clients.securityGroups
@@ -76,7 +77,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         logRetentionDays deletionProtection tags allowLockout`,
     TrustBundle: `configMapName key pkcs12Key includePublicRoots`,
     VaultAccess: `oidc oidc.scopes oidc.mount groups groups.*.administrators groups.*.policies workloads
-        workloads.*.mount deletionProtection adopt allowLockout`,
+        workloads.*.mount deletionProtection adopt allowLockout oidc.caBundle workloads.*.caBundle`,
     VaultBackup: `existingBucket existingBucket.accessKeyIdKey existingBucket.secretAccessKeyKey
         existingBucket.allowPlainHttp clusterName objectName prefix podIdentity podIdentity.region
         vault.allowPlainHttp vault.serverName vault.canaryMount vault.namespace auth.jwt auth.jwt.mount
