@@ -60,7 +60,7 @@ export async function issueClientCertificate(options: IssueOptions, now: Date): 
     }
     return {
         ...readCertificateDetails(certificatePem),
-        serialNumber: parseCertificate(certificatePem).x509.serialNumber.toLowerCase(),
+        serialNumber: parseCertificate(certificatePem).serialNumber.toLowerCase(),
         ...(privateKeyPem === undefined ? {} : { privateKeyPem }),
     };
 }

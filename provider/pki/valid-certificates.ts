@@ -17,7 +17,8 @@ export interface ValidCertificate {
 
 export const validCertificateSchema = z.object({
     holder: z.string(),
-    serialNumber: z.string(),
+    // Under Bun 1.3, 0.5.0 and earlier stored it in lower case.
+    serialNumber: z.string().toUpperCase(),
     keyFingerprint: z.string(),
     notAfter: z.string(),
 });
@@ -29,7 +30,7 @@ export function describeCertificate(holder: string, certificate: ParsedCertifica
     const key = certificate.publicKey.export({ type: "spki", format: "der" });
     return {
         holder,
-        serialNumber: certificate.x509.serialNumber,
+        serialNumber: certificate.serialNumber,
         keyFingerprint: createHash("sha256").update(key).digest("hex"),
         notAfter: certificate.notAfter.toISOString(),
     };

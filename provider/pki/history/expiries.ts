@@ -271,7 +271,7 @@ function describeEarlier(item: KnownCertificate, view: TrustView): ExpiryText | 
     // Clients only fetch the lists that a certificate names.
     const namesList = readListAddresses(certificate).length > 0;
     if (!isAccepted(item, namesList ? view : { ...view, lists: [] })) return undefined;
-    const serial = shortenSerial(certificate.x509.serialNumber);
+    const serial = shortenSerial(certificate.serialNumber);
     if (view.known.some((other) => other.isCurrent && hasSameKey(other.certificate, certificate)))
         return {
             what: `the ${tier}'s earlier certificate ${serial}`,

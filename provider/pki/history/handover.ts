@@ -42,13 +42,13 @@ export function findHandover(
 
 /** `openssl ca` counts from the same number for each authority, so an earlier confirmation could match a new serial. */
 function identifyAmong(certificate: ParsedCertificate, others: Chain): string {
-    const { serialNumber, fingerprint256 } = certificate.x509;
+    const { serialNumber, x509 } = certificate;
     const isAmbiguous = others.some(
         (other) =>
             !isSameCertificate(other, certificate) &&
-            shortenSerial(other.x509.serialNumber) === shortenSerial(serialNumber),
+            shortenSerial(other.serialNumber) === shortenSerial(serialNumber),
     );
-    return isAmbiguous ? fingerprint256.replaceAll(":", "") : serialNumber;
+    return isAmbiguous ? x509.fingerprint256.replaceAll(":", "") : serialNumber;
 }
 
 /**

@@ -100,7 +100,7 @@ export function formatRevokeCommands(items: readonly KnownCertificate[], { known
                 : `the ${issuer.tier} ${formatCertificate(issuer.certificate)}`;
         flagsBySigner.set(
             signer,
-            `${flagsBySigner.get(signer) ?? ""} --revoke-serial ${certificate.x509.serialNumber}`,
+            `${flagsBySigner.get(signer) ?? ""} --revoke-serial ${certificate.serialNumber}`,
         );
     }
     return [...flagsBySigner]

@@ -58,6 +58,8 @@ export interface BasicConstraints {
 
 export interface ParsedCertificate {
     readonly x509: X509Certificate;
+    /** Hexadecimal, in upper case. Bun 1.3 has `x509.serialNumber` in lower case. */
+    readonly serialNumber: string;
     readonly publicKey: KeyObject;
     readonly issuer: Buffer;
     readonly subject: Buffer;
@@ -123,6 +125,7 @@ function parseFields(x509: X509Certificate, der: Buffer): ParsedCertificate {
     const extensions = readExtensions(fields.find((element) => element.tag === 0xa3)?.content);
     return {
         x509,
+        serialNumber: x509.serialNumber.toUpperCase(),
         publicKey: x509.publicKey,
         issuer: requireElement(issuer).raw,
         subject,

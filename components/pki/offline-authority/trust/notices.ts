@@ -60,7 +60,7 @@ function describeForgotten({ declared, deployed, now }: PlannedChange): readonly
         )
         .map(
             ({ tier, certificate }) =>
-                `${tier} ${certificate.x509.serialNumber} (until ${formatTime(certificate.notAfter)})`,
+                `${tier} ${certificate.serialNumber} (until ${formatTime(certificate.notAfter)})`,
         );
     if (names.length === 0) return [];
     return [
