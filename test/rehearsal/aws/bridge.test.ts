@@ -201,6 +201,21 @@ describe("the bridge to the real AWS provider", function () {
         await assert.rejects(stack.preview({ program: elsewhere }), /only calls a mock on this machine/);
     });
 
+    it("replaces only regional resources if the provider gets another region", async () => {
+        const inRegion = (region: "eu-west-3" | "eu-west-1") => () => {
+            const provider = new Provider("moved", { region });
+            new Role("global", { assumeRolePolicy: JSON.stringify(TRUST) }, { provider });
+            new Secret("regional", {}, { provider });
+            return program();
+        };
+        await stack.up({ program: inRegion("eu-west-3") });
+        const preview = await stack.preview({ program: inRegion("eu-west-1") });
+        const replaced = ["moved", "global", "regional"].filter((name) =>
+            stepsOf(preview, name).includes("replace"),
+        );
+        assert.deepEqual(replaced, ["regional"], preview.stdout);
+    });
+
     it("deletes what it created", async () => {
         await stack.destroy();
         assert.doesNotMatch(await iam({ Action: "ListRoles" }), /<RoleName>/);

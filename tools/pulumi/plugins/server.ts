@@ -30,8 +30,6 @@ interface ServedProvider {
     readonly version: string;
     /** If false, the engine sends secret inputs unwrapped, and marks outputs with the same names as secret. */
     readonly acceptsSecrets?: boolean;
-    /** Returns the changed provider settings that require replacing all of the provider's resources. */
-    replacedSettings?(olds: Properties, news: Properties): readonly string[];
     /** Receives the provider's settings, with secrets unwrapped. */
     configure(settings: Properties): MaybePromise<void>;
     check(urn: string, news: Properties, context: CheckContext): MaybePromise<CheckResult>;
@@ -169,13 +167,8 @@ function createHandlers(getProvider: (peer: string) => ServedProvider) {
         getPluginInfo: handle<Empty, PluginInfo>((_request, provider) =>
             new PluginInfo().setVersion(provider.version),
         ),
-        diffConfig: handle<protocol.DiffRequest, protocol.DiffResponse>((request, provider) => {
-            const replaced = provider.replacedSettings?.(
-                fromStruct(request.getOldInputs()),
-                fromStruct(request.getNews()),
-            );
-            return new protocol.DiffResponse().setReplacesList([...(replaced ?? [])]);
-        }),
+        // No setting replaces a provider. In pulumi-aws 7, each resource has a region of its own.
+        diffConfig: handle<protocol.DiffRequest, protocol.DiffResponse>(() => new protocol.DiffResponse()),
         configure: handle<protocol.ConfigureRequest, protocol.ConfigureResponse>(
             async (request, provider) => {
                 await provider.configure(asProperties(unwrapSecrets(fromStruct(request.getArgs()))));

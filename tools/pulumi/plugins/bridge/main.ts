@@ -42,7 +42,8 @@ async function startProvider(settings: Properties, signal?: AbortSignal): Promis
     await requireSuccess(
         (await callProvider("Configure", { terraformVersion: "1.11.0", config })).diagnostics,
     );
-    return new BridgedResources(callProvider, catalog, join(process.env.PULUMI_HOME ?? tmpdir(), "archives"));
+    const archiveFolder = join(process.env.PULUMI_HOME ?? tmpdir(), "archives");
+    return new BridgedResources(callProvider, catalog, archiveFolder, isAws ? settings.region : undefined);
 }
 
 const reusable: { readonly settings: Properties; readonly resources: BridgedResources }[] = [];
@@ -72,8 +73,6 @@ servePlugin(() => {
     return {
         version,
         acceptsSecrets: false,
-        // Changing the AWS region replaces all resources, because a provider in the new region cannot see them.
-        replacedSettings: (olds, news) => (isAws && !isSameValue(olds.region, news.region) ? ["region"] : []),
         async configure(settings) {
             configuredResources = await (isAws
                 ? reuseProvider(settings)

@@ -37,6 +37,7 @@ export function deletesBeforeReplace(mapping: TypeMapping, inputs: Properties): 
 }
 
 function findAutoNameRule({ shape, override }: TypeMapping) {
+    if (override.autoName === false) return undefined;
     const rule = { ...DEFAULT_AUTO_NAME, ...override.autoName };
     const field = shape.fields[rule.field];
     return field?.isInput && field.shape.kind === "string"

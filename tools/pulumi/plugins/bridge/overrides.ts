@@ -12,8 +12,8 @@ export interface Override {
     readonly type?: string;
     /** Maps Terraform attribute names to Pulumi property names. */
     readonly renames?: Readonly<Record<string, string>>;
-    /** Differences from `DEFAULT_AUTO_NAME`. */
-    readonly autoName?: Partial<AutoName>;
+    /** Differences from `DEFAULT_AUTO_NAME`, or false if the name is never generated. */
+    readonly autoName?: Partial<AutoName> | false;
     readonly deleteBeforeReplace?: boolean;
     /** For a resource that takes a Pulumi archive: the Terraform attributes for the zip file's path and its hash. */
     readonly archive?: { readonly file: string; readonly hash: string };
@@ -45,8 +45,10 @@ export const OVERRIDES: Readonly<Record<string, Override>> = {
     "aws:lb/getLoadBalancer:getLoadBalancer": { type: "aws_lb" },
     "aws:lb/loadBalancer:LoadBalancer": { type: "aws_lb", autoName: { maxLength: 32 } },
     "aws:lb/targetGroup:TargetGroup": { autoName: { maxLength: 32 } },
+    "aws:route53/record:Record": { autoName: false },
     "aws:s3/bucket:Bucket": { autoName: { field: "bucket", maxLength: 63, isLowerCase: true } },
     "aws:s3/bucketObjectv2:BucketObjectv2": { type: "aws_s3_object" },
     "aws:sns/topicSubscription:TopicSubscription": { renames: { topic_arn: "topic" } },
     "aws:sqs/queue:Queue": { autoName: { maxLength: 80 } },
+    "vault:identity/groupAlias:GroupAlias": { autoName: false },
 };

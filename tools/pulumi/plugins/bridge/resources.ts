@@ -28,11 +28,15 @@ import {
 import { formatDiagnostics, type ProviderCall } from "./terraform";
 
 export class BridgedResources {
-    /** @param archiveFolder the folder in which Pulumi archives are written as zip files */
+    /**
+     * @param archiveFolder the folder in which Pulumi archives are written as zip files
+     * @param region the AWS provider's, which pulumi-aws gives each regional resource that names none
+     */
     constructor(
         private readonly call: ProviderCall,
         private readonly catalog: Catalog,
         private readonly archiveFolder: string,
+        private readonly region?: unknown,
     ) {}
 
     async check(urn: string, news: Properties, { olds, seed }: CheckContext): Promise<CheckResult> {
@@ -146,7 +150,12 @@ export class BridgedResources {
         const ignoredEntries = (existing?.ignoreChanges ?? [])
             .filter((name) => name in news)
             .map((name): [string, unknown] => [name, existing?.olds[name] ?? news[name]]);
-        const config = this.buildConfig(mapping, { ...news, ...Object.fromEntries(ignoredEntries) });
+        const regional = mapping.shape.fields.region?.isInput && { region: news.region ?? this.region };
+        const config = this.buildConfig(mapping, {
+            ...news,
+            ...regional,
+            ...Object.fromEntries(ignoredEntries),
+        });
         const response = await this.call("PlanResourceChange", {
             type: mapping.type,
             prior: toDynamicValue(prior),

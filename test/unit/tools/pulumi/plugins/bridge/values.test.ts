@@ -11,6 +11,8 @@ import {
     type Attributes,
     type Value,
 } from "../../../../../../tools/pulumi/plugins/bridge/msgpack";
+import { deletesBeforeReplace, withAutoName } from "../../../../../../tools/pulumi/plugins/bridge/naming";
+import { OVERRIDES } from "../../../../../../tools/pulumi/plugins/bridge/overrides";
 import { toPulumiDiff, proposeState } from "../../../../../../tools/pulumi/plugins/bridge/plan";
 import type { Block } from "../../../../../../tools/pulumi/plugins/bridge/protocol";
 import { buildBlockShape } from "../../../../../../tools/pulumi/plugins/bridge/shape";
@@ -187,4 +189,21 @@ test("an unknown input is a change and may replace; outputs that follow from it 
         changedProperties: ["name", "userData"],
         replaces: ["name"],
     });
+});
+
+test.each([
+    ["aws:iam/role:Role", true],
+    ["aws:route53/record:Record", false],
+    ["vault:identity/groupAlias:GroupAlias", false],
+])("%s gets a generated name, and is deleted first if it has a fixed one: %s", (token, expected) => {
+    const mapping = { type: "", shape, override: OVERRIDES[token] ?? {} };
+    const inputs = withAutoName(mapping, `urn:pulumi:a::b::${token}::c`, {
+        news: {},
+        olds: {},
+        seed: Buffer.of(1),
+    });
+    expect(["name" in inputs, deletesBeforeReplace(mapping, { name: "fixed" })]).toEqual([
+        expected,
+        expected,
+    ]);
 });
