@@ -134,6 +134,20 @@ function listCredentials(provider: TrustedProvider): readonly Alternative[] {
     }));
 }
 
+/** Returns whether the identity provider of deployed roles would accept other tokens or assertions. */
+export function changesIdentityProvider(deployed: readonly Gate[], planned: readonly Gate[]): boolean {
+    const listAccepted = (gates: readonly Gate[]): string =>
+        sortDistinct(
+            gates
+                .flatMap(({ entries }) => entries)
+                .map(({ conditions: { issuer, clientId, providerName, signingKey } }) =>
+                    JSON.stringify([issuer, clientId, providerName, signingKey]),
+                ),
+        ).join();
+    const before = listAccepted(deployed);
+    return before !== "" && before !== listAccepted(planned);
+}
+
 /** Lists the alternatives for the role's path and for each condition of its trust policy, except the subject. */
 function listRoleParts(role: TrustingRole, isOidc: boolean): readonly (readonly Alternative[])[] {
     const { path = "/", allowSessionTags = false, encryptedAssertions = false, signInRegions } = role;

@@ -1,20 +1,67 @@
-/** Asks AWS as which IAM role Pulumi runs. The call needs no permission. */
+/** Asks AWS as which IAM role Pulumi runs. The call needs no permission, and no further provider (docs/adr/0078). */
 import type * as pulumi from "@pulumi/pulumi";
+import { hasTestingMocks } from "../../../provider/engine/classes/engine";
+import { fetchProvider } from "../../../provider/engine/classes/internals";
 import { readCondition } from "../../../provider/shared/access/gate";
+import { reviewAccess, type AccessChange } from "../../../provider/shared/access/review";
+import { PortcullisError } from "../../../provider/shared/errors";
 import type { DeployerLookup } from "../../shared/access/deployer";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
+import type { DeployedContext } from "../../shared/labels";
+import { changesIdentityProvider } from "./access";
 import { aws } from "./aws";
 
 const ROLE_SESSION = /^arn:[\w-]+:sts::\d+:assumed-role\/([^/]+)\//;
+const DEFAULT_PROVIDER = /^default(_\d|$)/;
 
-/** @param getChild returns the resource whose AWS provider is asked, which a transformation may have chosen */
-export function createRoleLookup(getChild: () => pulumi.Resource): DeployerLookup {
+interface RoleLookup extends DeployerLookup {
+    /** Resolves if the identity provider need not wait for the check. The lookup then waits for it instead. */
+    readonly childReleased: Promise<{ readonly isConfirmed: false }>;
+}
+
+/**
+ * A transform may choose a child's AWS provider, and the engine only names that once the child is registered.
+ * @param getChild returns the identity provider
+ */
+export function createRoleLookup(
+    { readResources }: Pick<DeployedContext, "readResources">,
+    getChild: () => pulumi.Resource,
+): RoleLookup {
+    let releaseChild: (verdict: { readonly isConfirmed: false }) => void;
+    const chooseProvider = async (change: AccessChange): Promise<pulumi.ProviderResource | undefined> => {
+        if (canRegisterChildFirst(change)) {
+            releaseChild({ isConfirmed: false });
+            return fetchProvider((await valueIfKnown(getChild().urn)) ?? "");
+        }
+        const declared = getChild().getProvider("aws:index:getCallerIdentity");
+        if (declared !== undefined || hasTestingMocks()) return declared;
+        // Starting a default provider that has no settings would fail the whole run.
+        const deployed = await readResources("pulumi:providers:aws");
+        if (deployed.some(({ name }) => DEFAULT_PROVIDER.test(name))) return undefined;
+        throw new PortcullisError({
+            code: "InvalidConfiguration",
+            problem:
+                "It is not known which role runs this change: the component's options name no AWS provider, and the stack has no default one.",
+            remedy: "If a transform chooses the provider, also pass it in the option `providers`.",
+        });
+    };
     return {
         identify: ({ conditions }) => readCondition(conditions.role),
         source: "sts:GetCallerIdentity",
         fix: "keep this role until `pulumi up` has run as the role that replaces it. To rename the role, list its old name in `formerNames` until then",
-        async findCurrent() {
-            const { arn } = await aws("getCallerIdentity").getCallerIdentity({}, { parent: getChild() });
+        childReleased: new Promise((resolve) => (releaseChild = resolve)),
+        async findCurrent(change) {
+            const provider = await chooseProvider(change);
+            const options = { parent: getChild(), ...(provider && { provider }) };
+            const { arn } = await aws("getCallerIdentity").getCallerIdentity({}, options);
             return ROLE_SESSION.exec(arn)?.[1];
         },
     };
+}
+
+/** That is safe if it changes nobody's access, and if the change passes with all that is known so far. */
+function canRegisterChildFirst(change: AccessChange): boolean {
+    if (changesIdentityProvider(change.deployed, change.planned)) return false;
+    const { refusal, isConfirmed } = reviewAccess(change);
+    return refusal === undefined && !isConfirmed;
 }

@@ -63,9 +63,10 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         const settings = this.parseArgs(given, createFederationSchema(name, given));
         const checkContext = this.createChildContext(settings);
         const guard = explainProtocolSwitch(checkContext, settings.oidc === undefined ? "saml" : "oidc");
+        const deployer = createRoleLookup(checkContext, () => provider);
         const passed = this.startAccessCheck(
             { ...checkContext, guard },
-            { ...declareSignIn(checkContext, settings), deployer: createRoleLookup(() => provider) },
+            { ...declareSignIn(checkContext, settings), deployer },
         );
         const context: FederationContext = {
             ...checkContext,
@@ -73,10 +74,11 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
             policyGate: createInputGate(passed.then(({ rightsPassed }) => rightsPassed)),
             expectGrants: this.expectGrants.bind(this),
         };
-        const provider = createIamProvider(
-            context,
+        const providerPassed = Promise.race([passed, deployer.childReleased]);
+        const provider: ReturnType<typeof createIamProvider> = createIamProvider(
+            { ...context, gate: createInputGate(providerPassed) },
             settings,
-            buildProviderProtection(context.protection, settings, passed),
+            buildProviderProtection(context.protection, settings, providerPassed),
         );
         // The ARN contains the issuer, and so is a secret if that is.
         const providerArn = pulumi.all([provider.arn, settings.oidc?.issuer]).apply(([arn]) => arn);

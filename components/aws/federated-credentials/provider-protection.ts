@@ -4,7 +4,6 @@ import { canRunProviders, hasTestingMocks } from "../../../provider/engine/class
 import { formatField } from "../../../provider/shared/access/table";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
-import type { AccessCheck } from "../../shared/access/check-access";
 import type { ComponentContext } from "../../shared/component-context";
 import type { Guard } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
@@ -21,7 +20,7 @@ import type { FederationSettings } from "./schema";
 export function buildProviderProtection(
     protection: ComponentContext["protection"],
     { allowLockout, oidc }: FederationSettings,
-    passed: AccessCheck["passed"],
+    passed: Promise<{ readonly isConfirmed: boolean }>,
 ): pulumi.CustomResourceOptions {
     // Only a transform can make an option wait for the check, and mocks have no transforms.
     if (!canRunProviders() || hasTestingMocks()) return allowLockout === undefined ? protection : {};

@@ -88,7 +88,7 @@ export interface Completion {
 export interface AccessCheck {
     /** Resolves once the change has passed. `rightsPassed` also waits for the rights that are outputs. */
     readonly passed: Promise<{ readonly isConfirmed: boolean; readonly rightsPassed: Promise<unknown> }>;
-    readonly record: (completion: Completion) => pulumi.Resource;
+    readonly record: (completion: Completion) => pulumi.CustomResource;
 }
 
 type AccessContext = Omit<Context, "tags">;
@@ -188,14 +188,7 @@ async function decideChange<Inputs extends object, Rights extends object>(
         const stored = { ...found, deployed: completeDeployed?.(found.deployed, children) ?? found.deployed };
         const [protect, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
         const revised = await reviseDeployed?.(stored.deployed, children, planned);
-        const { toStore, ...deployers } = await findDeployers(
-            declaration.deployer,
-            stored,
-            planned,
-            context.parent,
-        );
-        const change: AccessChange = {
-            ...deployers,
+        const known: AccessChange = {
             isUpdate: canRunProviders() && !pulumi.runtime.isDryRun(),
             deployed: revised === undefined ? stored.deployed : inheritSecrecy(revised, stored.deployed),
             planned,
@@ -207,6 +200,13 @@ async function decideChange<Inputs extends object, Rights extends object>(
             allowLockout: args.allowLockout,
             now: new Date(),
         };
+        const { toStore, ...deployers } = await findDeployers(
+            declaration.deployer,
+            stored,
+            known,
+            context.parent,
+        );
+        const change = { ...known, ...deployers };
         const { refusal, isConfirmed } = reviewAccess(change);
         if (refusal !== undefined) throw refusal;
         if (!isConfirmed) declaration.checkUnconfirmed?.(children);

@@ -92,7 +92,7 @@ export abstract class GateComponent extends Component {
      * Declares the record, which makes this deployment the one that the next is compared with.
      * @internal
      */
-    protected recordAccess(completion: Completion): pulumi.Resource {
+    protected recordAccess(completion: Completion): pulumi.CustomResource {
         this.__gate.isRecorded = true;
         return requireCheck(this.__gate).record(completion);
     }

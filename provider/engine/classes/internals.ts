@@ -85,6 +85,16 @@ export function toDependency(urn: string): pulumi.Resource {
     return new DependencyResource(urn);
 }
 
+/** Returns the provider that the engine has given a resource of this run, after all transforms. Mocks name none. */
+export async function fetchProvider(urn: string): Promise<pulumi.ProviderResource | undefined> {
+    const reference: unknown = Reflect.get(Object(await fetchResource(urn)), "provider");
+    // The cast is safe: the SDK has this class for the providers that it gets from the engine.
+    const { DependencyProviderResource } = loadFromSdk("./resource") as {
+        DependencyProviderResource: new (reference: string) => pulumi.ProviderResource;
+    };
+    return typeof reference === "string" ? new DependencyProviderResource(reference) : undefined;
+}
+
 /** Keeps the program from ending, and so the engine from deleting anything, until the work is done. */
 export function keepRunning(work: () => Promise<void>): void {
     // The cast is safe: the SDK's own registrations use this function.
@@ -103,7 +113,7 @@ export function fetchStackResources(stackName: string): Promise<unknown> {
 }
 
 /**
- * Returns `{ state }` for a resource that this run has registered, with secrets marked. A component keeps its last
+ * Returns `{ state, provider }` for a resource that this run has registered, with secrets marked. A component keeps its last
  * outputs until it registers new ones, whichever alias the engine has found it by.
  */
 export function fetchResource(urn: string): Promise<unknown> {

@@ -138,7 +138,15 @@ describe("the AWS role that deploys", () => {
         };
         const { outputs } = await deploy(async () => {
             const parent = new pulumi.ComponentResource("test:index:Gate", "gate");
-            return (await findDeployers(lookup, baseline, [], parent)).lastDeployer;
+            const change = {
+                deployed: [],
+                planned: [],
+                protect: [],
+                allowLockout: undefined,
+                secretRevision: 0,
+                now: new Date(),
+            };
+            return (await findDeployers(lookup, baseline, change, parent)).lastDeployer;
         });
         expect(outputs.identity).toBe(identity);
     });

@@ -150,22 +150,24 @@ test.each([GRANT, "aws:iam/role:Role", "aws:lambda/invocation:Invocation"])(
 
 describe("a record that comes back without an id", () => {
     /** @param isKnown whether the engine has taken a step for the record, as it does if `--target` leaves it out */
+    function dropRecordId(isKnown: boolean): void {
+        const monitor = pulumi.runtime.getMonitor() as unknown as Record<string, Method>;
+        const { registerResource, invoke } = monitor;
+        monitor.registerResource = (request, reply) => {
+            registerResource?.(request, (error, response) => {
+                reply(error, request.getName() === "example-access" ? response?.setId("") : response);
+            });
+        };
+        monitor.invoke = (request, reply) => {
+            const isRecord = JSON.stringify(request.getArgs().toJavaScript()).includes("::example-access");
+            if (isRecord && !isKnown) reply(new Error("unknown resource"));
+            else invoke?.(request, reply);
+        };
+    }
+
     async function skipRecord(before: Args, after: Args, isKnown = false): Promise<string> {
         const program = () => {
-            const monitor = pulumi.runtime.getMonitor() as unknown as Record<string, Method>;
-            const { registerResource, invoke } = monitor;
-            monitor.registerResource = (request, reply) => {
-                registerResource?.(request, (error, response) => {
-                    reply(error, request.getName() === "example-access" ? response?.setId("") : response);
-                });
-            };
-            monitor.invoke = (request, reply) => {
-                const isRecord = JSON.stringify(request.getArgs().toJavaScript()).includes(
-                    "::example-access",
-                );
-                if (isRecord && !isKnown) reply(new Error("unknown resource"));
-                else invoke?.(request, reply);
-            };
+            dropRecordId(isKnown);
             return new Example(after);
         };
         return (await run(program, await deployFirst(before))).error;
@@ -180,6 +182,20 @@ describe("a record that comes back without an id", () => {
         const { error } = await run(() => new Example({ who: "eve" }), await deployFirst());
         const allowLockout = /allowLockout: "(.+?)"/.exec(error)?.[1];
         expect(await skipRecord({}, { who: "eve", allowLockout })).toEqual(stopped);
+    });
+
+    test("has the engine skip a new anchor too, but not a deployed one", async () => {
+        const declare = declareGate("FederatedCredentials", {}, "example");
+        const listAwaited = async (isKnown: boolean, before = EMPTY_STATE) => {
+            const program = () => {
+                dropRecordId(isKnown);
+                declare();
+            };
+            return (await run(program, { before })).listDependencies("example-anchor");
+        };
+        expect(await listAwaited(false)).toEqual(["example-access"]);
+        expect(await listAwaited(true)).toEqual([]);
+        expect(await listAwaited(false, (await run(declare)).state)).toEqual([]);
     });
 
     test("lets a run go on that only adds, or that has only left the record out", async () => {

@@ -1,0 +1,90 @@
+/** FederatedCredentials under two of Pulumi's features that only the real engine has: transforms and `--continue-on-error`. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import { Provider } from "@pulumi/aws/provider";
+import * as pulumi from "@pulumi/pulumi";
+import { after, before, beforeEach, describe, it } from "mocha";
+import { FederatedCredentials } from "../../../sdk/aws";
+import type { HookRequest } from "../../../tools/pulumi/plugins/aws/hook";
+import { awsStacks } from "../../support/aws/aws-stacks";
+import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { failureOf } from "../../support/shared/secrets";
+
+const oidc = { issuer: "https://ci.example.org", clientIds: ["aws"] };
+const plan = { subjects: ["pull-request"] };
+const toProgram = (declare: () => unknown) => () => Promise.resolve(void declare());
+
+describe("FederatedCredentials under Pulumi's options", function () {
+    this.timeout(OPENING);
+    const open = awsStacks();
+    let caller: string;
+    let isCreationDenied: boolean;
+    let environment: Record<string, string>;
+    const aws = createServer((request, response) => {
+        void json(request).then((body) => {
+            const { operation } = body as HookRequest;
+            const answer = operation === "call" ? { arn: `arn:aws:sts::123456789012:${caller}` } : {};
+            response
+                .writeHead(isCreationDenied && operation === "create" ? 403 : 200)
+                .end(JSON.stringify(answer));
+        });
+    });
+
+    before(async function () {
+        skipWherePlain(this);
+        await once(aws.listen(0, "127.0.0.1"), "listening");
+        environment = { PORTCULLIS_AWS_HOOK: `http://127.0.0.1:${(aws.address() as AddressInfo).port}` };
+    });
+    beforeEach(() => {
+        [caller, isCreationDenied] = ["user/ada", false];
+    });
+    after(() => void aws.close());
+
+    it("asks who deploys through a transform's provider, and never starts the default one", async () => {
+        const federate = (subject: string, clientIds = oidc.clientIds) =>
+            toProgram(() => {
+                const provider = new Provider("prod", { region: "eu-west-3" });
+                pulumi.runtime.registerResourceTransform(({ type, props, opts }) =>
+                    type.startsWith("aws:") ? { props, opts: { ...opts, provider } } : undefined,
+                );
+                const roles = { plan, deploy: { subjects: [subject] } };
+                new FederatedCredentials("ci", { oidc: { ...oidc, clientIds }, roles });
+            });
+        const stack = await open(federate("main"), { environment });
+        await stack.up();
+        caller = "assumed-role/deploy/run";
+        const { message } = await failureOf(stack.up({ program: federate("misspelt") }));
+        assert.match(message, /lock out deploy.*Pulumi itself uses/s);
+        assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default|misspelt/);
+        await stack.up({ program: federate("main", ["aws", "other"]) });
+        assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default/);
+    });
+
+    it("lets the previous program deploy after a first deployment has failed", async () => {
+        const stack = await open(
+            toProgram(() => undefined),
+            { environment },
+        );
+        isCreationDenied = true;
+        const program = toProgram(() => new FederatedCredentials("ci", { oidc, roles: { plan } }));
+        await failureOf(stack.up({ program, continueOnError: true }));
+        assert.deepEqual(changesOf(await stack.up()), { delete: 2 });
+    });
+
+    it("keeps the state valid if a role fails in the update that detaches the guard", async () => {
+        const breakGlass = ["arn:aws:iam::*:role/rescue"];
+        const federate = (roles: Record<string, typeof plan>, targets: Record<string, string>) =>
+            toProgram(() => new FederatedCredentials("ci", { oidc, roles, guard: { breakGlass, targets } }));
+        const stack = await open(federate({ plan }, { all: "111111111111" }), { environment });
+        await stack.up();
+        isCreationDenied = true;
+        const program = federate({ plan, audit: plan }, {});
+        const { message } = await failureOf(stack.up({ program, continueOnError: true }));
+        assert.doesNotMatch(message, /integrity/);
+        isCreationDenied = false;
+        assert.equal((await stack.up({ program })).changes.create, 1);
+    });
+});

@@ -1,0 +1,81 @@
+/** Which AWS provider is asked who deploys, and when the identity provider is registered before the verdict. */
+import { expect, test } from "@jest/globals";
+import { Provider } from "@pulumi/aws/provider";
+import * as pulumi from "@pulumi/pulumi";
+import { describeGate } from "../../../../../components/aws/federated-credentials/access";
+import { createRoleLookup } from "../../../../../components/aws/federated-credentials/deployer";
+import { reviewAccess } from "../../../../../provider/shared/access/review";
+import { withLocalStorage } from "../../../../../sdk/testing/sdk-internals";
+
+class Child extends pulumi.CustomResource {}
+type Reply = (error: null, response: object) => void;
+
+const describeSignIn = (subjects: string[], clientIds = ["aws"]) => [
+    describeGate("ci", { oidc: { issuer: "https://ci.example.org", clientIds } }, [
+        { name: "deploy", subjects },
+    ]),
+];
+const UNCHANGED = {
+    deployed: describeSignIn(["main"]),
+    planned: describeSignIn(["main"]),
+    protect: [],
+    allowLockout: undefined,
+    secretRevision: 0,
+    now: new Date(),
+};
+const NEW_CLIENT = { planned: describeSignIn(["main"], ["aws", "other"]) };
+const LOCKOUT = { planned: describeSignIn(["misspelt"]) };
+const allowLockout = /allowLockout: "(.+?)"/.exec(
+    String(reviewAccess({ ...UNCHANGED, ...LOCKOUT }).refusal),
+)?.[1];
+
+/** Each provider runs as the role of its own name. The engine has given the child the provider "transform". */
+function ask(change: object, deployedProvider: string, isDeclared = false) {
+    return withLocalStorage(async () => {
+        await pulumi.runtime.setMocks({
+            newResource: () => ({ id: "id", state: {} }),
+            call: ({ provider }) => ({
+                arn: `arn:aws:sts::123456789012:assumed-role/${provider?.split("::").at(-2) ?? "default"}/run`,
+            }),
+        });
+        const monitor = pulumi.runtime.getMonitor() as unknown as {
+            invoke: (request: { getTok(): string }, reply: Reply) => void;
+        };
+        const invoke = monitor.invoke.bind(monitor);
+        const registered = { provider: "urn:pulumi:prod::ci::pulumi:providers:aws::transform::id" };
+        monitor.invoke = (request, reply) => {
+            if (request.getTok() !== "pulumi:pulumi:getResource") invoke(request, reply);
+            else reply(null, { getReturn: () => ({ toJavaScript: () => registered }) });
+        };
+        const options = isDeclared ? { provider: new Provider("declared") } : {};
+        const child = new Child("aws:iam/samlProvider:SamlProvider", "child", {}, options);
+        const deployed = { name: deployedProvider, urn: "", type: "", types: "", outputs: {} };
+        const lookup = createRoleLookup({ readResources: () => Promise.resolve([deployed]) }, () => child);
+        let isReleased = false;
+        void lookup.childReleased.then(() => (isReleased = true));
+        const role = await lookup.findCurrent({ ...UNCHANGED, ...change }).catch(String);
+        return { role, isReleased };
+    });
+}
+
+test.each([
+    ["a first deployment", { deployed: [] }],
+    ["an unchanged program", {}],
+    ["a subject's removal", { deployed: describeSignIn(["main", "old"]) }],
+])("%s asks the provider that the engine has chosen", async (_title, change) => {
+    expect(await ask(change, "default_7_48_0", true)).toEqual({ role: "transform", isReleased: true });
+});
+
+test.each([
+    ["a new client ID", NEW_CLIENT],
+    ["a lock-out", LOCKOUT],
+    ["a confirmed lock-out", { ...LOCKOUT, allowLockout }],
+])("%s holds the identity provider back, and starts no unused default provider", async (_title, change) => {
+    expect(await ask(change, "default_7_48_0")).toEqual({ role: "default", isReleased: false });
+    expect(await ask(change, "transform", true)).toEqual({ role: "declared", isReleased: false });
+    for (const name of ["transform", "default-account", "default_account"])
+        expect(await ask(change, name)).toEqual({
+            role: expect.stringContaining("`providers`"),
+            isReleased: false,
+        });
+});
