@@ -30,7 +30,12 @@ const PULUMI = "^node_modules/@pulumi/";
 /** Where the folders of the capabilities are. */
 const PRODUCT = ["provider", "workloads", "components", "emulators", "sdk", "cli"];
 const TEST_SUPPORT = ["test/support", "test/oracles", "tools/services"];
-const TESTS = ["explore", "integration", "e2e", ...PRODUCT.map((layer) => `unit/${layer}`)];
+const TESTS = [
+    "explore",
+    "integration",
+    "e2e",
+    ...PRODUCT.flatMap((layer) => [`unit/${layer}`, `simulated/${layer}`]),
+];
 const LAYER = `^(?:${[...PRODUCT, ...TEST_SUPPORT, ...TESTS.map((kind) => `test/${kind}`)].join("|")})/`;
 /** Shared test support that may use capabilities. */
 const ACROSS = [
@@ -80,10 +85,16 @@ module.exports = {
         ...neighbours,
         {
             name: "unit-tests-are-no-library",
-            comment: "What other tests use too is in test/support, where one looks for it.",
+            comment: "What mocha's tests use too is in test/support, where one looks for it.",
             severity: "error",
-            from: { pathNot: "^test/unit/" },
+            from: { pathNot: "^test/(unit|simulated)/" },
             to: { path: "^test/unit/" },
+        },
+        {
+            name: "simulated-deployments-are-no-library",
+            severity: "error",
+            from: { pathNot: "^test/simulated/" },
+            to: { path: "^test/simulated/" },
         },
         {
             name: "shared-knows-no-capability",

@@ -1,6 +1,6 @@
-// Configures jest, which runs the unit tests in test/unit. ADR 51 explains the choice of runner.
+// Configures jest, which runs test/unit and test/simulated. ADR 51 explains the choice of runner.
 module.exports = {
-    roots: ["<rootDir>/test/unit"],
+    roots: ["<rootDir>/test/unit", "<rootDir>/test/simulated"],
     testMatch: ["**/*.test.ts"],
     // Test files share one module cache, so Pulumi's SDK loads once per process. A shared fixture also loads only once:
     // it must register its hooks in a function that each test file calls. Each file must restore its spies.

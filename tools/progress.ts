@@ -9,7 +9,7 @@ export interface Progress {
     step(text: string, detail?: string): void;
     /** Prints a permanent line. */
     note(text: string): void;
-    /** Marks the step as successful. `text` replaces the step's text. */
+    /** Marks the step as successful. `text` replaces the step's text, and an empty one erases it. */
     done(text?: string): void;
     /** Marks the step as failed. `text` replaces the step's text. */
     fail(text: string): void;
@@ -25,10 +25,13 @@ export const silentProgress: Progress = {
 
 /** Creates a progress display. It uses colours only on a terminal, and not if NO_COLOR is set or TERM is `dumb`. */
 export function createProgress(stream: OutputStream): Progress {
-    const environment = process.env;
-    return stream.isTTY === true && environment.TERM !== "dumb"
-        ? createTerminalProgress(stream, (environment.NO_COLOR ?? "") === "")
+    return isLiveTerminal(stream)
+        ? createTerminalProgress(stream, (process.env.NO_COLOR ?? "") === "")
         : createPipeProgress(stream);
+}
+
+export function isLiveTerminal(stream: OutputStream): boolean {
+    return stream.isTTY === true && process.env.TERM !== "dumb";
 }
 
 const [RED, GREEN, CYAN] = [31, 32, 36];
@@ -58,6 +61,7 @@ function createTerminalProgress(stream: OutputStream, useColor: boolean): Progre
         },
         done(text = stepText) {
             if (text !== "") endStep(colorize("✓", GREEN), text);
+            else if (statusLine !== "") replaceLine((stepText = statusLine = ""));
         },
         fail(text) {
             endStep(colorize("✗", RED), text);

@@ -1,4 +1,5 @@
-# Runs the rehearsal's parts, README's two commands on each supported Node, and an audit. See "CI" in test/README.md.
+# Runs the rehearsal's parts, the gates on the latest Pulumi, README's two commands on each supported Node, and an audit.
+# See "CI" in test/README.md.
 name: Rehearsal
 
 on:
@@ -31,6 +32,27 @@ jobs:
         with:
           command: npm ci && npm run check -- rehearsal ${{ matrix.capability }}
           cache: ${{ matrix.capability }}
+
+  # The lock-out check calls two functions of Pulumi's engine that are not documented, so any release may change them.
+  latest-pulumi:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - name: Install the latest Pulumi CLI
+        run: |
+          curl --fail --silent --show-error --location https://get.pulumi.com | sh -s -- --no-edit-path
+          echo "$HOME/.pulumi/bin" >> "$GITHUB_PATH"
+      - uses: ./.github/actions/run-check
+        with:
+          command: >-
+            npm ci && npm install --save-dev --save-exact @pulumi/pulumi@latest &&
+            pulumi version && npm pkg get devDependencies.@pulumi/pulumi &&
+            PORTCULLIS_NO_SKIPS=1 npm run check -- gates
+          cache: latest-pulumi
+          node: 24
 
   readme:
     strategy:

@@ -7,11 +7,14 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatElapsed } from "../progress";
 import { countFailures, parseJestCounts, parseMochaCounts, sumCounts, type Counts } from "./counts";
+import { status } from "./status";
 
 export const REPORTS = join(".portcullis", "reports");
 
 /** The lines of a log that are also printed: what a file cost, the title of a failure, and the reason for a skip. */
 const PRINTED_LINE = /^== |^ *skipped: /;
+/** A test file has ended. jest's files are too many to print. */
+const FILE_LINE = /^(==|--) \S*: [\d.]+ s\b/;
 const LINES_OF_FAILED_COMMAND = 60;
 /** A server that a test left running can hold the command's output open for ever. */
 const LAST_OUTPUT_MS = 2_000;
@@ -27,7 +30,7 @@ export interface TestRun {
 export async function runCommand(
     name: string,
     [command = "", ...args]: readonly string[],
-    environment: NodeJS.ProcessEnv = {},
+    { environment, files }: Partial<TestRun> = {},
 ): Promise<Counts> {
     const started = performance.now();
     const log = getReportPath(name, "log");
@@ -37,28 +40,48 @@ export async function runCommand(
     env.PATH = [resolve("node_modules/.bin"), env.PATH].join(delimiter);
     const child = spawn(command, args, { stdio: ["ignore", "pipe", "pipe"], env });
     const outputs = [child.stdout, child.stderr];
-    const ends = outputs.map((input) => {
-        const lines = createInterface({ input }).on("line", (line) => {
-            appendFileSync(log, `${line}\n`);
-            if (PRINTED_LINE.test(line)) console.log(line);
+    await status.track(async (progress) => {
+        let filesDone = 0;
+        const showCount = (): void => {
+            progress.step(name, files && `${filesDone} of ${files.length} files`);
+        };
+        showCount();
+        // A worker of mocha names a failure at once, and the main process again when the file ends.
+        const failures = new Set<string>();
+        const ends = outputs.map((input) => {
+            const lines = createInterface({ input }).on("line", (line) => {
+                appendFileSync(log, `${line}\n`);
+                if (PRINTED_LINE.test(line) && !failures.has(line)) status.print(line);
+                if (line.startsWith("== failed: ")) failures.add(line);
+                if (FILE_LINE.test(line)) filesDone += 1;
+                showCount();
+            });
+            return once(lines, "close");
         });
-        return once(lines, "close");
+        await once(child, "exit");
+        await Promise.race([Promise.all(ends), sleep(LAST_OUTPUT_MS, undefined, { ref: false })]);
+        for (const output of outputs) output.destroy();
     });
-    await once(child, "exit");
-    await Promise.race([Promise.all(ends), sleep(LAST_OUTPUT_MS, undefined, { ref: false })]);
-    for (const output of outputs) output.destroy();
-    console.log(`== ${name}: ${formatElapsed(performance.now() - started)}`);
+    status.print(`== ${name}: ${formatElapsed(performance.now() - started)}`);
     if (child.exitCode === 0) return countFailures();
-    const status = String(child.exitCode ?? child.signalCode);
+    const code = String(child.exitCode ?? child.signalCode);
     const lastLines = readFileSync(log, "utf8").trimEnd().split("\n").slice(-LINES_OF_FAILED_COMMAND);
     return countFailures(
-        [`${name}: ${command} exited with ${status}. The end of ${log}:`, ...lastLines].join("\n    "),
+        [`${name}: ${command} exited with ${code}. The end of ${log}:`, ...lastLines].join("\n    "),
     );
 }
 
 export function runJest(run: TestRun): Promise<Counts> {
     const report = ["--json", `--outputFile=${getReportPath(run.name, "json")}`];
-    const command = ["jest", `--maxWorkers=${run.workers}`, "--forceExit", ...report, "--runTestsByPath"];
+    const reporters = ["--reporters=default", "--reporters=./tools/jest/reporter.cjs"];
+    const command = [
+        "jest",
+        ...reporters,
+        `--maxWorkers=${run.workers}`,
+        "--forceExit",
+        ...report,
+        "--runTestsByPath",
+    ];
     return runTests(run, command, parseJestCounts);
 }
 
@@ -77,8 +100,8 @@ async function runTests(
     if (files.length === 0) return countFailures();
     const reportFile = getReportPath(name, "json");
     rmSync(reportFile, { force: true });
-    console.log(`== ${name}: running ${files.length} ${files.length === 1 ? "file" : "files"}`);
-    const exit = await runCommand(name, [...command, ...files], environment);
+    status.print(`== ${name}: running ${files.length} ${files.length === 1 ? "file" : "files"}`);
+    const exit = await runCommand(name, [...command, ...files], { files, environment });
     if (!existsSync(reportFile))
         return exit.failed.length > 0 ? exit : countFailures(`${name}: the runner ended without a report`);
     const counts = parseReport(JSON.parse(readFileSync(reportFile, "utf8")));

@@ -10,8 +10,8 @@ import { REPORTS, runCommand, runJest, runMocha, type TestRun } from "./commands
 import { countFailures, failSkips, sumCounts, type Counts } from "./counts";
 import {
     createPlan,
+    describeRemainder,
     HELP,
-    isInNpmTest,
     isInSuite,
     isMostlyWaiting,
     sortLongestFirst,
@@ -38,8 +38,10 @@ async function runNpmTest(plan: Plan): Promise<Counts> {
     const installed = installPrograms(selectPrograms(plan));
     const build = await buildPackage(plan);
     if (build.failed.length > 0) return build;
-    const unitTests = runJest(describeRun("unit tests", plan.tests.filter(isUnitTest)));
-    const others = plan.tests.filter((path) => !isUnitTest(path));
+    const isSimulating = plan.tests.some((path) => isInSuite(path, "simulated"));
+    const name = isSimulating ? "unit tests and simulated deployments" : "unit tests";
+    const unitTests = runJest(describeRun(name, plan.tests.filter(isJestTest)));
+    const others = plan.tests.filter((path) => !isJestTest(path));
     const mainJob = installed.then((setup) =>
         setup.failed.length > 0 ? setup : runMocha(describeRun("the program of README", others)),
     );
@@ -53,16 +55,15 @@ async function runCheck(plan: Plan): Promise<Counts> {
 
     const tools = TOOLS.filter(([step]) => steps.includes(step));
     const environment = steps.includes("node24") ? await prepareNode24() : {};
-    const unitTests = tests.filter(isUnitTest);
-    const sweeps = unitTests.filter((path) => !isInNpmTest(path));
-    // One sweep takes longer than all the others, which leaves a core for the tools.
+    const unitTests = tests.filter((path) => isInSuite(path, "unit"));
+    const simulated = tests.filter((path) => isInSuite(path, "simulated"));
     const counts = await Promise.all([
         ...tools.map(([step, command]) => runCommand(step, command)),
-        runJest({ ...describeRun("sweeps", sweeps), environment }),
+        runJest({ ...describeRun("simulated deployments", simulated), environment }),
     ]);
-    counts.push(await runJest(describeRun("unit tests", unitTests.filter(isInNpmTest))));
+    counts.push(await runJest(describeRun("unit tests", unitTests)));
 
-    const others = sortLongestFirst(tests.filter((path) => !isUnitTest(path)));
+    const others = sortLongestFirst(tests.filter((path) => !isJestTest(path)));
     const working = describeRun(
         "working tests",
         others.filter((path) => !isMostlyWaiting(path)),
@@ -125,8 +126,8 @@ function describeRun(name: string, files: readonly string[], workers = CORES): T
     return { name, files, workers };
 }
 
-function isUnitTest(path: string): boolean {
-    return isInSuite(path, "unit");
+function isJestTest(path: string): boolean {
+    return isInSuite(path, "unit", "simulated");
 }
 
 /** Returns the variables that run tests on Node 24. Its compile cache shortens each of the providers' many starts. */
@@ -143,7 +144,7 @@ function formatCounts({ passed, failed, skipped }: Counts): string {
     return `${passed} passed, ${failed.length} failed, ${skipped.length} skipped`;
 }
 
-function printSummary(counts: Counts): void {
+function printSummary(counts: Counts, remainder?: string): void {
     const { PORTCULLIS_NO_SKIPS: noSkips, PORTCULLIS_SEED: seed } = process.env;
     const verdict = noSkips === "1" ? failSkips(counts) : counts;
     const { failed, skipped } = verdict;
@@ -151,6 +152,7 @@ function printSummary(counts: Counts): void {
     for (const failure of failed) console.log(`\nfailed: ${failure}`);
     if (failed.length > 0) console.log(`\nThe whole output is in ${REPORTS}.`);
     if (seed !== undefined) console.log(`\nPORTCULLIS_SEED=${seed} repeats this run's random cases.`);
+    if (remainder !== undefined) console.log(`\n${remainder}`);
     console.log(`\nIt took ${formatElapsed(performance.now())}.`);
     console.log(formatCounts(verdict));
     if (failed.length > 0) process.exitCode = 1;
@@ -168,7 +170,7 @@ async function main([command = "", ...words]: readonly string[]): Promise<void> 
         join("test", path),
     );
     const plan = createPlan(command, words, paths);
-    if (command === "test") printSummary(await runNpmTest(plan));
+    if (command === "test") printSummary(await runNpmTest(plan), describeRemainder(plan));
     else printSummary(await (plan.steps.includes("rehearsal") ? runRehearsal(plan) : runCheck(plan)));
 }
 

@@ -15,9 +15,9 @@ export const CAPABILITIES = [
 export type Capability = (typeof CAPABILITIES)[number];
 
 /** The folders of `test/` that CI runs. */
-const SUITES = ["unit", "explore", "integration", "e2e"] as const;
+const SUITES = ["unit", "simulated", "explore", "integration", "e2e"] as const;
 const CI_STEPS = ["setup", "format", "lint", "imports", "node24", ...SUITES] as const;
-const STEPS = [...CI_STEPS, "rehearsal"] as const;
+const STEPS = [...CI_STEPS, "gates", "rehearsal"] as const;
 export type Step = (typeof STEPS)[number];
 
 const AFTER_TEST = "--after-test";
@@ -25,21 +25,32 @@ export const MAIN_JOB = "test/e2e/outscale/main-job.test.ts";
 /** It says whether a change replaces users' resources, so it runs with each capability. */
 const RELEASED_DECLARATIONS = "test/unit/sdk/released-declarations.test.ts";
 
-/** The unit tests that declare every component many times. `npm test` leaves them to the check, which runs them once. */
-const SWEEPS = [
-    "test/unit/components/shared/ordinary-changes.test.ts",
-    "test/unit/components/shared/gates/refactoring.test.ts",
-    "test/unit/components/shared/defaults.test.ts",
-    "test/unit/components/shared/map-order.test.ts",
-    "test/unit/sdk/plugin/construct.test.ts",
-    "test/unit/sdk/testing/components.test.ts",
-];
+/** Each gate's life and refusal: the step `gates`. The rehearsal repeats them on the older Pulumi CLI. */
+export const GATE_TESTS: readonly string[] = [
+    "aws/federated-credentials-life",
+    "aws/federation-lockouts",
+    "aws/federation-options",
+    "cloudhsm/cloudhsm-quorum",
+    "cloudhsm/cloudhsm",
+    "cloudhsm/hsm-cluster-life",
+    "kubernetes/existing-vault",
+    "outscale/lockout/refusals",
+    "outscale/main-job",
+    "pki/offline-authority",
+    "shared/released-gates",
+    "ssh/ssh-certificates-life",
+    "ssh/ssh-key-rotation-life",
+    "ssh/ssh-key-rotation",
+    "vault/vault-cluster",
+    "vault/vault-initialization",
+    "vault/vault-pki",
+].map((name) => `test/e2e/${name}.test.ts`);
 
 export const HELP = `npm test                     the unit tests, and README's program on the real engine
 npm run check                what CI runs: every step but the rehearsal
 npm run check -- rehearsal   the other tests, with a verdict for each capability
 
-npm test -- vault                    that part of npm test
+npm test -- vault                    its unit tests and simulated deployments: no root, no servers
 npm run check -- vault               its tests with real servers too, but no lint
 npm run check -- integration vault   one step of those
 npm run check -- rehearsal vault     one part of the rehearsal
@@ -78,7 +89,10 @@ export function createPlan(command: string, words: readonly string[], paths: rea
             throw new UsageError(
                 `npm test takes only capabilities. Run: npm run check -- ${words.join(" ")}`,
             );
-        return { steps: [], capabilities, candidates, tests: candidates.filter(isInNpmTest) };
+        const tests = candidates.filter(
+            (path) => isInNpmTest(path) || (named.length > 0 && isInSuite(path, "simulated")),
+        );
+        return { steps: [], capabilities, candidates, tests };
     }
 
     const namedSteps = STEPS.filter((step) => words.includes(step));
@@ -87,12 +101,30 @@ export function createPlan(command: string, words: readonly string[], paths: rea
     if (steps.has("rehearsal") && namedSteps.some((step) => step !== "rehearsal" && step !== "setup"))
         throw new UsageError("The rehearsal takes no other step. Run them one after the other.");
     const tests = candidates.filter(
-        (path) => isInSuite(path, ...steps) && !(words.includes(AFTER_TEST) && isInNpmTest(path)),
+        (path) =>
+            (isInSuite(path, ...steps) || (steps.has("gates") && GATE_TESTS.includes(path))) &&
+            !(words.includes(AFTER_TEST) && isInNpmTest(path)),
     );
-    if (tests.length === 0 && ([...SUITES, "node24", "rehearsal"] as const).some((step) => steps.has(step)))
+    if (
+        tests.length === 0 &&
+        ([...SUITES, "node24", "gates", "rehearsal"] as const).some((step) => steps.has(step))
+    )
         throw new UsageError(`No such tests: ${words.join(" ")}`);
-    if (tests.some((path) => !isInSuite(path, "unit", "explore"))) steps.add("setup");
+    if (tests.some((path) => !isInSuite(path, "unit", "simulated", "explore"))) steps.add("setup");
     return { steps: [...steps], capabilities, candidates, tests };
+}
+
+/** Says which of CI's tests `npm test` has not run, and how to run them. */
+export function describeRemainder({ capabilities, candidates, tests }: Plan): string {
+    const counts = SUITES.flatMap((suite) => {
+        const { length } = candidates.filter((path) => isInSuite(path, suite) && !tests.includes(path));
+        return length > 0 ? [`${length} in test/${suite}`] : [];
+    });
+    if (counts.length === 0) return "No test file is left to `npm run check`.";
+    if (capabilities !== CAPABILITIES)
+        return `Test files left to \`npm run check -- ${capabilities.join(" ")}\`: ${counts.join(", ")}.`;
+    return `Test files left to \`npm run check\`: ${counts.join(", ")}.
+Name a capability to add its simulated deployments, which need no root and no servers: npm test -- vault`;
 }
 
 export function isInSuite(path: string, ...suites: readonly Step[]): boolean {
@@ -123,8 +155,8 @@ export function sortLongestFirst(paths: readonly string[]): readonly string[] {
     return paths.toSorted((one, other) => getRank(one) - getRank(other));
 }
 
-export function isInNpmTest(path: string): boolean {
-    return (isInSuite(path, "unit") && !SWEEPS.includes(path)) || path === MAIN_JOB;
+function isInNpmTest(path: string): boolean {
+    return isInSuite(path, "unit") || path === MAIN_JOB;
 }
 
 /** Returns the first capability among the path's folders. */

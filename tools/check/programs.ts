@@ -11,7 +11,6 @@ import { buildRelease } from "../../test/support/shared/releases/released-packag
 import { releasesWith } from "../../test/support/shared/releases/releases";
 import { findShell, SHELLS } from "../../test/support/shared/shells";
 import { findNftables } from "../../test/support/vault/rehearsal/cloud/vpc";
-import { createProgress } from "../progress";
 import { findPulumi } from "../pulumi/cli";
 import * as languages from "../pulumi/install/languages";
 import { findKubernetesProvider, findTerraformProvider } from "../pulumi/plugins/programs";
@@ -42,6 +41,7 @@ import { findSealPlugin } from "../services/vault/seal-plugin";
 import { findSeaweedFs } from "../services/vault/seaweedfs";
 import { CAPABILITIES, MAIN_JOB, type Capability, type Plan } from "./plan";
 import type { Program } from "./setup";
+import { status } from "./status";
 import { findSdk, SDK_VERSIONS } from "../pulumi/install/sdk-versions";
 
 type Entry = Program & { readonly users: readonly Capability[] };
@@ -66,11 +66,11 @@ const ON_AWS = ["aws", "ssh", "cloudhsm", "vault", "kubernetes", "shared"] as co
 const ON_VAULT = ["vault", "kubernetes", "ssh", "shared"] as const;
 const ON_KUBERNETES = ["kubernetes", "vault"] as const;
 
-const PULUMI = build("the Pulumi CLI", () => findPulumi({ progress: createProgress(process.stdout) }));
+const PULUMI = build("the Pulumi CLI", () => status.track((progress) => findPulumi({ progress })));
 
 function findOlderPulumi(): Promise<object> {
     const environment = { PORTCULLIS_OLDER_PULUMI: "1" };
-    return findPulumi({ progress: createProgress(process.stdout), environment });
+    return status.track((progress) => findPulumi({ progress, environment }));
 }
 
 const FOR_CI: readonly Entry[] = [

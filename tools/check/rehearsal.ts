@@ -1,26 +1,7 @@
 /** Decides what the rehearsal repeats of CI, and with which seed. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { isInNpmTest, isInSuite } from "./plan";
-
-/** Each gate's life and refusal, which the rehearsal repeats on the older Pulumi CLI. */
-export const GATE_TESTS: readonly string[] = [
-    "aws/federated-credentials-life",
-    "aws/federation-lockouts",
-    "cloudhsm/cloudhsm-quorum",
-    "cloudhsm/cloudhsm",
-    "cloudhsm/hsm-cluster-life",
-    "kubernetes/existing-vault",
-    "outscale/lockout/refusals",
-    "outscale/main-job",
-    "pki/offline-authority",
-    "ssh/ssh-certificates-life",
-    "ssh/ssh-key-rotation-life",
-    "ssh/ssh-key-rotation",
-    "vault/vault-cluster",
-    "vault/vault-initialization",
-    "vault/vault-pki",
-].map((name) => `test/e2e/${name}.test.ts`);
+import { GATE_TESTS, isInSuite } from "./plan";
 
 /** The files of CI that the rehearsal runs again, by what differs there. */
 export interface Repeats {
@@ -32,9 +13,9 @@ export interface Repeats {
 
 export function selectRepeats(paths: readonly string[]): Repeats {
     return {
-        // CI already runs the sweeps on Node 24.
+        // CI already runs the simulated deployments on Node 24.
         onNode24: paths.filter(
-            (path) => isInSuite(path, "unit") && (isInNpmTest(path) || isRandomTest(path)),
+            (path) => isInSuite(path, "unit") || (isInSuite(path, "simulated") && isRandomTest(path)),
         ),
         withSeed: paths.filter(
             (path) => isInSuite(path, "explore", "integration", "e2e") && isRandomTest(path),

@@ -1,6 +1,7 @@
 /** Installs programs before any test starts. One that cannot be installed is a failure, so its tests never just skip. */
 import { formatElapsed } from "../progress";
 import { countFailures, type Counts } from "./counts";
+import { status } from "./status";
 
 export interface Program {
     readonly name: string;
@@ -19,14 +20,17 @@ export async function installPrograms(programs: readonly Program[]): Promise<Cou
         for (const { name, install } of programs.filter(({ isBuilt = false }) => isBuilt === built)) {
             const started = performance.now();
             const notice = setTimeout(() => {
-                console.log(`== setup: installing ${name}`);
+                status.print(`== setup: installing ${name}`);
             }, QUIET_MS);
-            const reason = await install().then(findFailure, String);
+            const reason = await status.track((progress) => {
+                progress.step(`installing ${name}`);
+                return install().then(findFailure, String);
+            });
             clearTimeout(notice);
             const elapsed = performance.now() - started;
             if (reason !== undefined)
                 failures.push(`setup: ${name} is not available, so its tests did not run\n    ${reason}`);
-            else if (elapsed > QUIET_MS) console.log(`== setup: ${name}: ${formatElapsed(elapsed)}`);
+            else if (elapsed > QUIET_MS) status.print(`== setup: ${name}: ${formatElapsed(elapsed)}`);
         }
     };
     await Promise.all([installInTurn(true), installInTurn(false)]);

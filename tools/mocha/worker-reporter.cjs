@@ -6,6 +6,10 @@ const { includeCauses } = require("../error-causes.cjs");
 module.exports = class BufferedWithCauses extends ParallelBuffered {
     constructor(runner, options) {
         super(runner, options);
-        runner.on(Runner.constants.EVENT_TEST_FAIL, (_test, error) => includeCauses(error));
+        runner.on(Runner.constants.EVENT_TEST_FAIL, (test, error) => {
+            includeCauses(error);
+            // The main process only hears of it when the file ends.
+            console.log(`== failed: ${test.fullTitle()}`);
+        });
     }
 };

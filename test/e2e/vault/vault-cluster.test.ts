@@ -283,7 +283,7 @@ describe("VaultCluster on the real engine", function () {
         );
     });
 
-    // The other refusals are in test/unit/components/vault/vault-cluster/refused-updates.test.ts.
+    // The other refusals are in test/simulated/components/vault/vault-cluster/refused-updates.test.ts.
     it("refuses another product at preview, also if no node is to be replaced", async () => {
         const before = record().length;
         const changed = program({ product: "vault", upgrades: { rolling: false } });

@@ -3,6 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, jest, test } from "@jest/globals";
 import { runCommand, runMocha } from "../../../../tools/check/commands";
+import { status } from "../../../../tools/check/status";
+import { silentProgress } from "../../../../tools/progress";
 import { includeCauses } from "../../../../tools/error-causes.cjs";
 import { useTemporaryFolders } from "../../cleanup";
 
@@ -12,8 +14,16 @@ afterEach(() => {
 });
 
 function capturePrinted(): () => string {
-    const log = jest.spyOn(console, "log").mockImplementation(() => undefined);
+    const log = jest.spyOn(status, "print").mockImplementation(() => undefined);
     return () => log.mock.calls.join("\n");
+}
+
+function captureSteps(): () => unknown[] {
+    const details = new Set();
+    jest.spyOn(status, "track").mockImplementation((work) =>
+        work({ ...silentProgress, step: (_name, detail) => void details.add(detail) }),
+    );
+    return () => [...details];
 }
 
 test("mocha's workers report a failure with its causes, and nothing of a passing test", async () => {
@@ -28,10 +38,34 @@ test("mocha's workers report a failure with its causes, and nothing of a passing
         return join(folder, name);
     });
     const readPrinted = capturePrinted();
+    const readSteps = captureSteps();
     const { passed, failed } = await runMocha({ name: "sample", files, workers: 2 });
     expect(passed).toBe(1);
     expect(failed).toEqual([expect.stringMatching(/outer\s+Caused by: Error: middle\s+Caused by: 'inner'/)]);
     expect(readPrinted()).not.toContain("chatter");
+    expect(readPrinted().match(/== failed: /g)).toHaveLength(1);
+    expect(readSteps()).toEqual(["0 of 2 files", "1 of 2 files", "2 of 2 files"]);
+});
+
+test("jest's files are counted, and a failed test or a file that does not load is named", async () => {
+    const [folder, readPrinted, readSteps] = [createFolder(), capturePrinted(), captureSteps()];
+    const sources = {
+        "fails.test.cjs": 'test("adds up", () => expect(1).toBe(2)); test("passes", () => {});',
+        "broken.test.cjs": 'throw new Error("no such module");',
+    };
+    for (const [name, source] of Object.entries(sources)) writeFileSync(join(folder, name), source);
+    const options = [
+        `--roots=${folder}`,
+        "--testMatch=**/*.test.cjs",
+        "--reporters=./tools/jest/reporter.cjs",
+    ];
+    await runCommand("sample", ["jest", "--runInBand", ...options], { files: Object.keys(sources) });
+    expect(
+        readPrinted()
+            .match(/\w+\.test\.cjs.*/g)
+            ?.sort(),
+    ).toEqual(["broken.test.cjs: no such module", "fails.test.cjs: adds up"]);
+    expect(readSteps().at(-1)).toBe("2 of 2 files");
 });
 
 test("a command that fails is reported with the end of its output", async () => {

@@ -5,13 +5,15 @@ import { parse } from "yaml";
 import {
     CAPABILITIES,
     createPlan,
+    describeRemainder,
+    GATE_TESTS,
     isMostlyWaiting,
     MAIN_JOB,
     sortLongestFirst,
     UsageError,
 } from "../../../../tools/check/plan";
 import { selectPrograms } from "../../../../tools/check/programs";
-import { GATE_TESTS, selectRepeats } from "../../../../tools/check/rehearsal";
+import { selectRepeats } from "../../../../tools/check/rehearsal";
 
 const PATHS = readdirSync("test", { recursive: true, encoding: "utf8" }).map((path) => `test/${path}`);
 const plan = (command: string, ...words: string[]) => createPlan(command, words, PATHS);
@@ -31,7 +33,10 @@ test("the rehearsal's parts together are the whole, and the workflow has a job f
 });
 
 test("the rehearsal repeats a file of CI only for another version, or with another seed", () => {
-    const [unit, sweep] = ["test/unit/tools/seed.test.ts", "test/unit/components/shared/defaults.test.ts"];
+    const [unit, sweep] = [
+        "test/unit/tools/seed.test.ts",
+        "test/simulated/components/shared/defaults.test.ts",
+    ];
     const [random, fixed] = ["test/explore/years/absence.test.ts", "test/e2e/outscale/secrets.test.ts"];
     expect(selectRepeats([unit, sweep, random, fixed, MAIN_JOB])).toEqual({
         onNode24: [unit],
@@ -42,6 +47,21 @@ test("the rehearsal repeats a file of CI only for another version, or with anoth
 
 test("each test that the rehearsal repeats on the older Pulumi is a file of CI", () => {
     expect(plan("check").tests).toEqual(expect.arrayContaining([...GATE_TESTS]));
+});
+
+test("the nightly workflow runs those tests on the latest Pulumi", () => {
+    expect(plan("check", "gates").tests).toEqual(GATE_TESTS.toSorted());
+    expect(readFileSync(".github/workflows/rehearsal.yml", "utf8")).toMatch(
+        /pulumi@latest[^]*check -- gates/,
+    );
+});
+
+test("`npm test` simulates deployments only for a named capability, and says what it has left", () => {
+    const paths = ["e2e", "rehearsal", "simulated", "unit"].map((suite) => `test/${suite}/ssh/a.test.ts`);
+    const [whole, named] = [createPlan("test", [], paths), createPlan("test", ["ssh"], paths)];
+    expect([whole.tests, named.tests]).toEqual([paths.slice(3), paths.slice(2)]);
+    expect(describeRemainder(whole)).toContain("`npm run check`: 1 in test/simulated, 1 in test/e2e.");
+    expect(describeRemainder(named)).toContain("`npm run check -- ssh`: 1 in test/e2e.");
 });
 
 test("CI's two commands together are the check", () => {
@@ -81,7 +101,7 @@ test.each(["e2e", "--after-test"])("`npm test -- %s` names the command that take
 });
 
 test("each command installs only what it needs", () => {
-    expect(listPrograms("check", "unit")).toEqual([]);
+    expect(listPrograms("check", "unit", "simulated")).toEqual([]);
     expect(listPrograms("test")).toEqual(["the Pulumi CLI"]);
     expect(listPrograms("test", "vault")).toEqual([]);
     expect(listPrograms("check", "vault")).toContain("OpenBao");

@@ -1,0 +1,194 @@
+/** Tests that a Gateway's certificates follow their Vault role, also across updates. */
+import { describe, expect, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
+import { CertIssuers } from "../../../../../../components/kubernetes/cert-issuers/cert-issuers";
+import { GatewayTls } from "../../../../../../components/kubernetes/gateway-tls/gateway-tls";
+import { VaultPki } from "../../../../../../components/vault/vault-pki/vault-pki";
+import { deploy, preview, type TestStack } from "../../../../../../sdk/testing";
+import {
+    certificate,
+    LEAST,
+    one,
+    parseAndPlan,
+    PLAIN,
+    refusals,
+    route,
+} from "../../../../../support/kubernetes/gateway-arguments";
+import { VAULT } from "../../../../../support/kubernetes/issuer-arguments";
+import { useQuietConsole } from "../../../../../unit/components/vault/scripted-providers";
+
+const domains = ["priv.example.org"];
+const LONG = one({ hostname: `${"x".repeat(60)}.priv.example.org` });
+const RSA = { privateKey: { algorithm: "RSA", size: 2048 } };
+const EC = { privateKey: { algorithm: "ECDSA", size: 256 } };
+
+const withRole = (limits: object) => ({
+    issuer: { ...PLAIN, type: "vault", limits: { domains, ...limits } },
+});
+const annotate = (key: string, value: string) => ({ annotations: { [`cert-manager.io/${key}`]: value } });
+const listWarnings = (changes: object) => parseAndPlan("edge", { ...LEAST, ...changes }).warnings;
+const listSpecs = ({ resources }: Pick<TestStack, "resources">) =>
+    resources.filter(({ inputs }) => inputs.kind === "Certificate").map(({ inputs }) => inputs.spec);
+
+const declare =
+    (issuerArgs: object, changes: object = {}) =>
+    () => {
+        const certManager = { existingVersion: "v1.21.3" };
+        const { issuers } = new CertIssuers("certs", {
+            certManager,
+            vault: { vault: { ...VAULT, ...issuerArgs } },
+        });
+        new GatewayTls("edge", { ...LEAST, issuer: issuers.vault, ...changes });
+    };
+
+class Role extends pulumi.CustomResource {}
+
+useQuietConsole();
+
+test.each<[string, object, object]>([
+    ["only signs RSA keys of at least 4096", { keyBits: 4096 }, certificate({ keyAlgorithm: "RSA-3072" })],
+    ["only signs ECDSA", {}, certificate({ ...withRole({ keyType: "ec" }), keyAlgorithm: "RSA-2048" })],
+    ['Invalid size for the keyType "rsa"', { keyBits: 256 }, {}],
+    ["would have no common name", { requireCommonName: true }, LONG],
+    ["is not in any domain", {}, annotate("common-name", "shop.example.com")],
+    ["limits.domains is empty", { domains: [] }, {}],
+    ["is not a host name", {}, annotate("common-name", "The Shop")],
+    ["renewed endlessly", { leafLifetime: "15d" }, annotate("renew-before", "360h")],
+    ["renewed endlessly", { leafLifetime: "15d" }, certificate({ validity: "90d", renewBefore: "15d" })],
+])("refuses: %s", (reason, limits, changes) => {
+    expect(refusals({ ...withRole(limits), ...changes })).toEqual([expect.stringContaining(reason)]);
+});
+
+test.each<[string, object, object, object]>([
+    ["may only sign RSA", {}, certificate({ keyAlgorithm: "EC-P256" }), { keyType: "any" }],
+    ["probably requires", {}, LONG, { requireCommonName: false }],
+    ["bare domain", {}, one({ hostname: "priv.example.org" }), { allowBareDomains: true }],
+    ["browsers cannot connect", { keyType: "ed25519" }, {}, { keyType: "any" }],
+    ["in a loop", {}, certificate({ renewBefore: "15d" }), { leafLifetime: "90d" }],
+    ["soon after", { leafLifetime: "16d" }, certificate({ renewBefore: "15d" }), { leafLifetime: "90d" }],
+    ["ignores this", { leafLifetime: "7d" }, annotate("renew-before", "360h"), { leafLifetime: "90d" }],
+    ["longer than 30d", { leafLifetime: "30d" }, certificate({ validity: "90d" }), { leafLifetime: "90d" }],
+    ["leaves", { allowClientAuth: false }, annotate("usages", "client auth"), { allowClientAuth: true }],
+    ["rejects a subject", {}, annotate("subject-serialnumber", "1"), { allowSubjectSerialNumber: true }],
+])("warns until the limits allow it: %s", (text, limits, changes, allowing) => {
+    expect(listWarnings({ ...withRole(limits), ...changes })).toEqual([expect.stringContaining(text)]);
+    expect(listWarnings({ ...withRole(allowing), ...changes })).toEqual([]);
+});
+
+test("a wildcard listener serves the hosts that its certificate lists, by a role without wildcards", () => {
+    const dnsNames = ["grafana.priv.example.org", "harbor.priv.example.org"];
+    const args = {
+        ...withRole({ allowWildcards: false, leafLifetime: "90d" }),
+        ...one({ hostname: "*.priv.example.org" }),
+        ...certificate({
+            dnsNames,
+            commonName: "gateway.priv.example.org",
+            validity: "2160h",
+            renewBefore: "360h",
+        }),
+    };
+    expect(listWarnings({ ...args, ...route({ hostnames: dnsNames }) })).toEqual([
+        expect.stringContaining("any host that is not listed"),
+    ]);
+    expect(refusals({ ...args, ...route({ hostnames: ["wiki.priv.example.org"] }) })).toEqual([
+        expect.stringContaining("does not cover it"),
+    ]);
+    expect(refusals({ ...args, ...one({ hostname: "*.eu.priv.example.org" }) })).toEqual([
+        expect.stringContaining("None of the dnsNames"),
+    ]);
+});
+
+test("a certificate with names may exist before its listener", () => {
+    const certificates = { "platform-tls": {}, next: { dnsNames: ["next.priv.example.org"] } };
+    expect(listWarnings({ certificates })).toEqual([expect.stringContaining("Unused certificate")]);
+});
+
+describe("a deployment", () => {
+    test.each([{ limits: { domains } }, { certificateDefaults: { renewBeforePercentage: 40 } }])(
+        "follows Vault's defaults with %j",
+        async (issuerArgs) => {
+            const stack = await deploy(declare(issuerArgs));
+            expect(listSpecs(stack)).toMatchObject([{ ...RSA, commonName: "shop.priv.example.org" }]);
+            expect((await stack.preview(declare(issuerArgs))).warnings).toEqual([]);
+        },
+    );
+
+    test("follows VaultPki's key type, and warns about other stacks", async () => {
+        const program = (leafKeyType: "any" | "rsa") => () => {
+            const subject = { commonName: "Issuer", organization: "Example", country: "FR" };
+            const pki = new VaultPki("pki", {
+                ...subject,
+                address: "https://vault.example.org",
+                domains,
+                workloads: {},
+                leafKeyType,
+            });
+            declare({ path: pki.signPath, limits: pki.limits })();
+        };
+        const stack = await deploy(program("any"));
+        expect(listSpecs(stack)).toMatchObject([EC]);
+        const planned = await stack.preview(program("rsa"));
+        expect(listSpecs(planned)).toMatchObject([RSA]);
+        expect(planned.warnings.join()).toMatch(/`leafKeyType` changes.*in other stacks/);
+    }, 60_000);
+
+    test("keeps EC keys, also for a new listener, until the key type is stated", async () => {
+        const stack = await deploy(declare({ limits: { domains, keyType: "ec" } }));
+        const listeners = [...LEAST.listeners, { name: "wiki", hostname: "wiki.priv.example.org" }];
+        const program = declare({ limits: { domains } }, { listeners });
+        await stack.update(program);
+        expect(listSpecs(stack)).toMatchObject([EC, EC]);
+        expect(await stack.preview(program)).toMatchObject({
+            changes: [],
+            warnings: [expect.stringContaining("keep their EC-P256 keys")],
+        });
+        const stated = await stack.preview(declare({ limits: { domains, keyType: "rsa" } }, { listeners }));
+        expect(listSpecs(stated)).toMatchObject([RSA, RSA]);
+        expect(stated.warnings).toEqual([]);
+    });
+
+    test("does not keep an EC key that the role never signed", async () => {
+        const status = { conditions: [{ type: "Ready", status: "False", reason: "DoesNotExist" }] };
+        const newResource = ({ type }: pulumi.runtime.MockResourceArgs) =>
+            type.endsWith(":Certificate") ? { state: { status } } : undefined;
+        const stack = await deploy(declare({}));
+        await stack.update(declare({ limits: { keyType: "ec" } }, { waitForReady: true }), {
+            mocks: { newResource },
+        });
+        await stack.update(declare({ limits: { domains } }));
+        expect(listSpecs(stack)).toMatchObject([RSA]);
+    });
+
+    test("checks limits that the preview does not know", async () => {
+        const program = () => {
+            const limits = new Role("test:index:Role", "role").id.apply(() => ({ keyType: "rsa" }));
+            declare({}, { issuer: { ...PLAIN, limits }, ...certificate({ keyAlgorithm: "EC-P256" }) })();
+        };
+        await preview(program);
+        await expect(deploy(program)).rejects.toThrow("only signs RSA keys");
+    });
+
+    test("by annotations changes the kind of key only if cert-manager may replace the key", async () => {
+        const program = (keyType: string, policy: string) =>
+            declare({ limits: { keyType } }, annotate("private-key-rotation-policy", policy));
+        const stack = await deploy(program("rsa", "Never"));
+        await expect(stack.preview(program("ec", "Never"))).rejects.toThrow("from RSA-2048 to EC-P256");
+        await stack.update(program("ec", "Always"));
+        expect(
+            stack.resources.find(({ inputs }) => inputs.kind === "Gateway")?.inputs.metadata,
+        ).toMatchObject(annotate("private-key-algorithm", "ECDSA"));
+        await stack.update(program("ec", "Never"));
+        expect(JSON.stringify((await stack.preview(declare({}))).warnings)).toContain(
+            "from EC-P256 to RSA-2048",
+        );
+    });
+
+    test("by annotations warns once, until the certificates are declared", async () => {
+        const program = declare({}, annotate("duration", "48h"));
+        const stack = await deploy(program);
+        expect((await stack.preview(program)).warnings).toEqual([expect.stringContaining("deprecated")]);
+        const declared = await stack.preview(declare({}, { secretPerListener: true }));
+        expect(listSpecs(declared)).toMatchObject([RSA]);
+        expect(declared.warnings).toEqual([]);
+    });
+});
