@@ -1,5 +1,9 @@
 // Tells the check of each file that ends, with its time and its failures. jest's own reporter fills the log.
 const { relative } = require("node:path");
+const { Writable } = require("node:stream");
+
+// jest's reporter replaces `process.stdout.write` with a buffer, and drops what follows its last file.
+const print = (line) => Writable.prototype.write.call(process.stdout, `${line}\n`);
 
 module.exports = class FileReporter {
     startTimes = new Map();
@@ -11,8 +15,8 @@ module.exports = class FileReporter {
     onTestFileResult({ path }, { testResults, testExecError }) {
         const file = relative(".", path);
         const failures = testResults.filter(({ status }) => status === "failed");
-        for (const { fullName } of failures) console.log(`== failed: ${file}: ${fullName}`);
-        if (testExecError) console.log(`== failed: ${file}: ${testExecError.message}`);
-        console.log(`-- ${file}: ${((performance.now() - this.startTimes.get(path)) / 1000).toFixed(1)} s`);
+        for (const { fullName } of failures) print(`== failed: ${file}: ${fullName}`);
+        if (testExecError) print(`== failed: ${file}: ${testExecError.message}`);
+        print(`-- ${file}: ${((performance.now() - this.startTimes.get(path)) / 1000).toFixed(1)} s`);
     }
 };

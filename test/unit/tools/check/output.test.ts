@@ -57,6 +57,7 @@ test("jest's files are counted, and a failed test or a file that does not load i
     const options = [
         `--roots=${folder}`,
         "--testMatch=**/*.test.cjs",
+        "--reporters=default",
         "--reporters=./tools/jest/reporter.cjs",
     ];
     await runCommand("sample", ["jest", "--runInBand", ...options], { files: Object.keys(sources) });
