@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { fetchProvider } from "../../../provider/engine/classes/internals";
+import { compareGates } from "../../../provider/shared/access/compare";
 import { readCondition } from "../../../provider/shared/access/gate";
 import { reviewAccess, type AccessChange } from "../../../provider/shared/access/review";
 import { PortcullisError } from "../../../provider/shared/errors";
@@ -29,21 +30,24 @@ export function createRoleLookup(
 ): RoleLookup {
     let releaseChild: (verdict: { readonly isConfirmed: false }) => void;
     const chooseProvider = async (change: AccessChange): Promise<pulumi.ProviderResource | undefined> => {
-        if (canRegisterChildFirst(change)) {
+        const declared = getChild().getProvider("aws:index:getCallerIdentity");
+        const deployed = await readResources("pulumi:providers:aws");
+        // Starting a default provider that has no settings would fail the whole run.
+        const canAskNow =
+            declared !== undefined ||
+            hasTestingMocks() ||
+            deployed.some(({ name }) => DEFAULT_PROVIDER.test(name));
+        const { refusal, isConfirmed } = reviewAccess(change);
+        const passesSoFar = refusal === undefined && !isConfirmed;
+        const dependsOnAnswer = passesSoFar && mayLockOutDeployer(change);
+        // The stack's only provider leaves no doubt, so nothing has to be registered before a possible refusal.
+        if (dependsOnAnswer && canAskNow && deployed.length <= 1) return declared;
+        if (passesSoFar && !changesIdentityProvider(change.deployed, change.planned)) {
             releaseChild({ isConfirmed: false });
             return fetchProvider((await valueIfKnown(getChild().urn)) ?? "");
         }
-        const declared = getChild().getProvider("aws:index:getCallerIdentity");
-        if (declared !== undefined || hasTestingMocks()) return declared;
-        // Starting a default provider that has no settings would fail the whole run.
-        const deployed = await readResources("pulumi:providers:aws");
-        if (deployed.some(({ name }) => DEFAULT_PROVIDER.test(name))) return undefined;
-        throw new PortcullisError({
-            code: "InvalidConfiguration",
-            problem:
-                "It is not known which role runs this change: the component's options name no AWS provider, and the stack has no default one.",
-            remedy: "If a transform chooses the provider, also pass it in the option `providers`.",
-        });
+        if (canAskNow) return declared;
+        throw unknownProviderError(dependsOnAnswer);
     };
     return {
         identify: ({ conditions }) => readCondition(conditions.role),
@@ -59,9 +63,24 @@ export function createRoleLookup(
     };
 }
 
-/** That is safe if it changes nobody's access, and if the change passes with all that is known so far. */
-function canRegisterChildFirst(change: AccessChange): boolean {
-    if (changesIdentityProvider(change.deployed, change.planned)) return false;
-    const { refusal, isConfirmed } = reviewAccess(change);
-    return refusal === undefined && !isConfirmed;
+/** Returns whether the change would be refused if one of the roles ran it. */
+function mayLockOutDeployer(change: AccessChange): boolean {
+    const { deployed, planned, now, deployer } = change;
+    if (deployer === undefined) return false;
+    const lost = compareGates(deployed, planned, now).flatMap((gate) => gate.lost);
+    return [...new Set(lost.map(deployer.identify))].some(
+        (current) => reviewAccess({ ...change, deployer: { ...deployer, current } }).refusal !== undefined,
+    );
+}
+
+function unknownProviderError(isRefused: boolean): PortcullisError {
+    const problem =
+        "It is not known which role runs this change: the component's options name no AWS provider, and the stack has no default one.";
+    const remedy = "If a transform chooses the provider, also pass it in the option `providers`.";
+    if (!isRefused) return new PortcullisError({ code: "InvalidConfiguration", problem, remedy });
+    return new PortcullisError({
+        code: "Lockout",
+        problem: `${problem} The change takes all access from a role, so it might lock out whoever deploys. Nothing was changed.`,
+        remedy: `${remedy} Or change the identity provider and the roles in separate updates.`,
+    });
 }

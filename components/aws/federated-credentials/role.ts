@@ -11,7 +11,7 @@ import type { FederationContext } from "./context";
 import type { FederationSettings, RoleSettings } from "./schema";
 import { selectConditions } from "./trust";
 import { buildOidcTrust, buildSamlTrust } from "./policies";
-import { isPlain } from "../../shared/arguments/plain-values";
+import { isPlain, orUnknown } from "../../shared/arguments/plain-values";
 import { createRole } from "../../shared/iam-role";
 import { selectBoundary } from "./rights";
 
@@ -44,8 +44,9 @@ export function declareRole(
         signInRegions,
         encryptedAssertions,
     };
+    // A new provider has no ARN in a refresh, or if `--target` leaves it out.
     const trustPolicy = pulumi
-        .output({ ...trust, arn: withMockFallback(providerArn, "arn:aws:iam:::") })
+        .output({ ...trust, arn: orUnknown(withMockFallback(providerArn, "arn:aws:iam:::")) })
         .apply(({ arn, role, clientIds = [], ...pages }) =>
             oidc === undefined ? buildSamlTrust(arn, role, pages) : buildOidcTrust(arn, role, clientIds),
         );

@@ -9,7 +9,10 @@ import { warn } from "../warn";
 import type { Baseline } from "./attempt";
 
 export interface DeployerLookup extends Omit<Deployer, "current"> {
-    /** @param change protects the last update's deployer, but not yet this run's */
+    /**
+     * @param change protects the last update's deployer, but not yet this run's
+     * @throws PortcullisError `Lockout` to refuse the change. Any other failure is only a warning.
+     */
     readonly findCurrent: (change: AccessChange) => Promise<Deployer["current"]>;
 }
 
@@ -39,6 +42,7 @@ export async function findDeployers(
             });
         ownIdentity = current;
     } catch (error) {
+        if (error instanceof PortcullisError && error.code === "Lockout") throw error;
         ownIdentity = last?.identity;
         if (isAtRisk && !hasTestingMocks())
             warn(

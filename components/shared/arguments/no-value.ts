@@ -26,7 +26,7 @@ const LIMITS = [
     // Your own keys and CAs
     "kmsKeyArn volumeKeyArn adoptKeyArn seal privateKeyFile privateKeyPem csrPem request tls ownCertificate",
     "authority authority.certificates authority.issuer certificatePem servers servers.staging servers.production",
-    // What verifies a server. The `caBundle`s that were optional in 0.3.0 only get a warning.
+    // What verifies a server. The `caBundle`s that 0.3.0 deployed without a value only get a warning.
     "vault.caBundle vault.*.caBundle caBundleSecretRef publicKeys",
     // Guards
     "protect protect.*.client sourceIp authorityPems AccountMfa.deletionProtection VaultPki.deletionProtection",

@@ -1,5 +1,5 @@
 /** Detects plain arguments (those without Pulumi outputs or promises), which a component can validate immediately. */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { isDeferred } from "./type-guards";
 import { inspectOutput } from "../../../provider/engine/classes/internals";
 
@@ -13,4 +13,10 @@ export function isPlain(value: unknown): boolean {
 /** Resolves to an output's value, or to undefined if a preview does not know it. (`apply` would not call back.) */
 export function valueIfKnown<T>(output: pulumi.OutputInstance<T>): Promise<T | undefined> {
     return inspectOutput(output).promise();
+}
+
+/** Marks a missing result as unknown. Lookups return nothing while a preview lacks the provider's configuration. */
+export function orUnknown<T>(result: pulumi.OutputInstance<T | undefined>): pulumi.Output<T> {
+    // Pulumi's marker for unknown values has no type of its own.
+    return result.apply((value) => value ?? (pulumi.unknown as T));
 }

@@ -1,5 +1,5 @@
 /** Looks up a deployed Vault cluster through the component's AWS provider, which selects account and region. */
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import type { GetLaunchTemplateResult } from "@pulumi/aws/ec2/getLaunchTemplate";
 import type { GetLoadBalancerResult } from "@pulumi/aws/lb/getLoadBalancer";
 import { z } from "zod";
@@ -115,12 +115,6 @@ export async function readBalancer(
     const targetGroup = aws("lb/getTargetGroup").getTargetGroup({ arn: targetGroupArn }, { parent });
     const arn = (await ignoreNotFound(targetGroup))?.loadBalancerArns[0];
     return arn === undefined ? undefined : aws("lb/getLoadBalancer").getLoadBalancer({ arn }, { parent });
-}
-
-/** Marks a missing result as unknown. Lookups return nothing while a preview lacks the provider's configuration. */
-export function orUnknown<T>(result: pulumi.OutputInstance<T | undefined>): pulumi.Output<T> {
-    // Pulumi's marker for unknown values has no type of its own.
-    return result.apply((value) => value ?? (pulumi.unknown as T));
 }
 
 /** Awaits a lookup. If AWS denies it, throws an error that names the missing permission. */

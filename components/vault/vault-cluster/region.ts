@@ -1,10 +1,10 @@
 /** Finds the region, account and partition of a VaultCluster. */
 import * as pulumi from "@pulumi/pulumi";
+import { orUnknown } from "../../shared/arguments/plain-values";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { ArnScope } from "../../shared/iam-policies";
 import type { VaultClusterArgs } from "./args";
 import { aws } from "./aws";
-import { orUnknown } from "./aws-lookups";
 import type { ClusterContext } from "./context";
 import { getDeclaredRegion } from "./placement";
 import { checkKeyRegion } from "./seal/rules";

@@ -1,4 +1,4 @@
-/** FederatedCredentials under two of Pulumi's features that only the real engine has: transforms and `--continue-on-error`. */
+/** FederatedCredentials under features that only the real engine has, such as transforms and `--continue-on-error`. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -58,6 +58,8 @@ describe("FederatedCredentials under Pulumi's options", function () {
         caller = "assumed-role/deploy/run";
         const { message } = await failureOf(stack.up({ program: federate("misspelt") }));
         assert.match(message, /lock out deploy.*Pulumi itself uses/s);
+        const both = await failureOf(stack.up({ program: federate("misspelt", ["aws", "other"]) }));
+        assert.match(both.message, /might lock out whoever deploys/);
         assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default|misspelt/);
         await stack.up({ program: federate("main", ["aws", "other"]) });
         assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default/);
@@ -72,6 +74,12 @@ describe("FederatedCredentials under Pulumi's options", function () {
         const program = toProgram(() => new FederatedCredentials("ci", { oidc, roles: { plan } }));
         await failureOf(stack.up({ program, continueOnError: true }));
         assert.deepEqual(changesOf(await stack.up()), { delete: 2 });
+    });
+
+    it("runs a new component in a refresh, where its identity provider gets no ARN", async () => {
+        const stack = await open(toProgram(() => new FederatedCredentials("ci", { oidc, roles: { plan } })));
+        await stack.refresh({ runProgram: true });
+        assert.doesNotMatch(JSON.stringify(await stack.exportState()), /::ci-plan"/);
     });
 
     it("keeps the state valid if a role fails in the update that detaches the guard", async () => {

@@ -1,6 +1,7 @@
 /** Chooses the nodes' machine image. Without an image in the program, a running cluster keeps the one that it has. */
 import * as pulumi from "@pulumi/pulumi";
 import type { GetAmiResult } from "@pulumi/aws/ec2/getAmi";
+import { orUnknown } from "../../../shared/arguments/plain-values";
 import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { getArchitecture } from "../../../../provider/vault/nodes/instance-types";
 import { ignoreNotFound } from "../../../shared/adoption";
@@ -8,7 +9,7 @@ import type { ArnScope } from "../../../shared/iam-policies";
 import { inform } from "../../../shared/warn";
 import type { ImageIdArgs, ImageSearchArgs, UbuntuImageArgs, VaultClusterArgs } from "../args";
 import { aws } from "../aws";
-import { orUnknown, partitionInstances, withPermissionHint, type DeployedGroup } from "../aws-lookups";
+import { partitionInstances, withPermissionHint, type DeployedGroup } from "../aws-lookups";
 import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
 import { validateDownloadArchitecture } from "../node/download-names";

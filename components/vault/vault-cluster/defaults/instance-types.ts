@@ -1,12 +1,13 @@
 /** Chooses instance types for a program that lists none. A running cluster keeps those that it has. */
 import * as pulumi from "@pulumi/pulumi";
 import type { GetAmiResult } from "@pulumi/aws/ec2/getAmi";
+import { orUnknown } from "../../../shared/arguments/plain-values";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { findIncompatibleTypes } from "../../../../provider/vault/nodes/instance-types";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
-import { orUnknown, withPermissionHint } from "../aws-lookups";
+import { withPermissionHint } from "../aws-lookups";
 import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
 import { getMode, validateInstanceTypes, type Mode } from "../placement";

@@ -2,6 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { findDeployers } from "../../../../../components/shared/access/deployer";
+import { PortcullisError } from "../../../../../provider/shared/errors";
 import { deploy, type DeployOptions, type TestStack } from "../../../../../sdk/testing";
 import {
     ADMIN,
@@ -149,6 +150,22 @@ describe("the AWS role that deploys", () => {
             return (await findDeployers(lookup, baseline, change, parent)).lastDeployer;
         });
         expect(outputs.identity).toBe(identity);
+    });
+
+    test("is protected by a lookup that refuses, and not only warned of", async () => {
+        const baseline = {
+            deployed: [],
+            unsettled: undefined,
+            children: [],
+            attempt: undefined,
+            recordedNumber: 0,
+        };
+        const error = new PortcullisError({ code: "Lockout", problem: "Nobody can be asked.", remedy: "" });
+        const lookup = { identify: () => undefined, source: "", findCurrent: () => Promise.reject(error) };
+        const change = { deployed: [], planned: [], protect: [], allowLockout: undefined, now: new Date() };
+        const program = () =>
+            findDeployers(lookup, baseline, change, new pulumi.ComponentResource("test:index:Gate", "gate"));
+        await expect(deploy(program)).rejects.toThrow("Nobody can be asked");
     });
 
     test("keeps its subject after runs as a role with fewer rights, which may be refreshes", async () => {

@@ -10,9 +10,10 @@ import { withLocalStorage } from "../../../../../sdk/testing/sdk-internals";
 class Child extends pulumi.CustomResource {}
 type Reply = (error: null, response: object) => void;
 
-const describeSignIn = (subjects: string[], clientIds = ["aws"]) => [
+const describeSignIn = (subjects: string[], clientIds = ["aws"], others: string[] = []) => [
     describeGate("ci", { oidc: { issuer: "https://ci.example.org", clientIds } }, [
         { name: "deploy", subjects },
+        ...others.map((name) => ({ name, subjects })),
     ]),
 ];
 const UNCHANGED = {
@@ -53,7 +54,9 @@ function ask(change: object, deployedProvider: string, isDeclared = false) {
         const lookup = createRoleLookup({ readResources: () => Promise.resolve([deployed]) }, () => child);
         let isReleased = false;
         void lookup.childReleased.then(() => (isReleased = true));
-        const role = await lookup.findCurrent({ ...UNCHANGED, ...change }).catch(String);
+        const role = await lookup
+            .findCurrent({ ...UNCHANGED, ...change, deployer: { ...lookup, current: undefined } })
+            .catch(String);
         return { role, isReleased };
     });
 }
@@ -78,4 +81,17 @@ test.each([
             role: expect.stringContaining("`providers`"),
             isReleased: false,
         });
+});
+
+const ROLE_REMOVAL = { deployed: describeSignIn(["main"], ["aws"], ["old"]) };
+
+test("a role's removal only lets the identity provider go first if its AWS provider is in doubt", async () => {
+    expect(await ask(ROLE_REMOVAL, "default_7_48_0")).toEqual({ role: "default", isReleased: false });
+    expect(await ask(ROLE_REMOVAL, "transform")).toEqual({ role: "transform", isReleased: true });
+});
+
+test("if no provider can be asked, a role's removal is refused, and a subject's is not", async () => {
+    const narrowing = { deployed: describeSignIn(["main", "old"]) };
+    expect((await ask({ ...ROLE_REMOVAL, ...NEW_CLIENT }, "transform")).role).toContain("might lock out");
+    expect((await ask({ ...narrowing, ...NEW_CLIENT }, "transform")).role).toMatch(/no default one\.\sIf/);
 });
