@@ -56,7 +56,11 @@ export async function keysAfter(
     const { code, stdout, stderr } = await changeKeys(worker, change, settings);
     assert.equal(stderr, "");
     assert.equal(code, 0);
-    const { keys, ...rest } = parseWorkerReport(stdout) ?? assert.fail(`no report: ${stdout}`);
+    const {
+        keys,
+        onlyKeyType: _onlyKeyType,
+        ...rest
+    } = parseWorkerReport(stdout) ?? assert.fail(`no report: ${stdout}`);
     assert.deepEqual(rest, { user: worker.user, port: worker.port, hostKeys: worker.hostKeys });
     return keys;
 }
