@@ -1,5 +1,6 @@
 /** Protects a component's children from `destroy`, but still lets the program remove them (docs/adr/0030). */
 import * as pulumi from "@pulumi/pulumi";
+import { WITHOUT_STATE } from "../../provider/engine/engine-names";
 import { wasSkipped } from "./access/completion";
 import { listDependencies } from "./chain";
 import type { ComponentContext } from "./component-context";
@@ -46,6 +47,7 @@ async function awaitRecord(
     record: pulumi.CustomResource,
     readChildren: ReadChildren,
 ): Promise<readonly pulumi.Resource[]> {
-    if (!(await wasSkipped(record))) return [];
+    // Without the state, a deployed anchor would look new.
+    if (!(await wasSkipped(record)) || process.env[WITHOUT_STATE] === "1") return [];
     return (await readChildren(true)).some(({ type }) => type === ANCHOR_TYPE) ? [] : [record];
 }

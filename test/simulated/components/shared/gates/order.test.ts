@@ -202,6 +202,9 @@ describe("a record that comes back without an id", () => {
         expect(await listAwaited(false)).toEqual(["example-access"]);
         expect(await listAwaited(true)).toEqual([]);
         expect(await listAwaited(false, (await run(declare)).state)).toEqual([]);
+        process.env.PORTCULLIS_WITHOUT_STATE = "1";
+        const withoutState = listAwaited(false).finally(() => delete process.env.PORTCULLIS_WITHOUT_STATE);
+        expect(await withoutState).toEqual([]);
     });
 
     test("lets a run go on that only adds, or that has only left the record out", async () => {
