@@ -41,13 +41,12 @@ import { findSealPlugin } from "../services/vault/seal-plugin";
 import { findSeaweedFs } from "../services/vault/seaweedfs";
 import { CAPABILITIES, MAIN_JOB, type Capability, type Plan } from "./plan";
 import type { Program } from "./setup";
-import { status } from "./status";
 import { findSdk, SDK_VERSIONS } from "../pulumi/install/sdk-versions";
 
 type Entry = Program & { readonly users: readonly Capability[] };
 
-function download(name: string, install: Program["install"], ...users: Capability[]): Entry {
-    return { name, install, users };
+function download(name: string, find: () => Promise<object>, ...users: Capability[]): Entry {
+    return { name, install: () => find(), users };
 }
 
 function build(...args: Parameters<typeof download>): Entry {
@@ -66,12 +65,18 @@ const ON_AWS = ["aws", "ssh", "cloudhsm", "vault", "kubernetes", "shared"] as co
 const ON_VAULT = ["vault", "kubernetes", "ssh", "shared"] as const;
 const ON_KUBERNETES = ["kubernetes", "vault"] as const;
 
-const PULUMI = build("the Pulumi CLI", () => status.track((progress) => findPulumi({ progress })));
-
-function findOlderPulumi(): Promise<object> {
-    const environment = { PORTCULLIS_OLDER_PULUMI: "1" };
-    return status.track((progress) => findPulumi({ progress, environment }));
-}
+const PULUMI: Entry = {
+    name: "the Pulumi CLI",
+    install: (progress) => findPulumi({ progress }),
+    isBuilt: true,
+    users: [],
+};
+const OLDER_PULUMI: Entry = {
+    name: "the older Pulumi CLI",
+    install: (progress) => findPulumi({ progress, environment: { PORTCULLIS_OLDER_PULUMI: "1" } }),
+    isBuilt: true,
+    users: CAPABILITIES,
+};
 
 const FOR_CI: readonly Entry[] = [
     download("Node 24", () => fetchNodeRelease(NODE_24), ...CAPABILITIES),
@@ -107,7 +112,7 @@ const FOR_CI: readonly Entry[] = [
 ];
 
 const FOR_REHEARSAL: readonly Entry[] = [
-    build("the older Pulumi CLI", findOlderPulumi, ...CAPABILITIES),
+    OLDER_PULUMI,
     build("Pulumi's host for YAML", () => languages.findLanguageHost("yaml"), ...ON_KUBERNETES, "shared"),
     build("Pebble", findPebble, "kubernetes"),
     build("the seal plugin", findSealPlugin, "vault"),

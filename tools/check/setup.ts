@@ -1,12 +1,13 @@
 /** Installs programs before any test starts. One that cannot be installed is a failure, so its tests never just skip. */
 import { formatElapsed } from "../progress";
 import { countFailures, type Counts } from "./counts";
+import type { Progress } from "../progress";
 import { status } from "./status";
 
 export interface Program {
     readonly name: string;
     /** Finds or installs it. On failure it rejects, or returns the reason as `missing` or `why`. */
-    readonly install: () => Promise<object>;
+    readonly install: (progress: Progress) => Promise<object>;
     /** Builds take turns, so that each reuses the packages that the earlier ones compiled. Downloads run beside them. */
     readonly isBuilt?: boolean;
 }
@@ -24,7 +25,7 @@ export async function installPrograms(programs: readonly Program[]): Promise<Cou
             }, QUIET_MS);
             const reason = await status.track((progress) => {
                 progress.step(`installing ${name}`);
-                return install().then(findFailure, String);
+                return install(progress).then(findFailure, String);
             });
             clearTimeout(notice);
             const elapsed = performance.now() - started;
