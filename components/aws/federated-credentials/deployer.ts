@@ -1,11 +1,10 @@
 /** Asks AWS as which IAM role Pulumi runs. The call needs no permission, and no further provider (docs/adr/0078). */
 import type * as pulumi from "@pulumi/pulumi";
 import { hasTestingMocks } from "../../../provider/engine/classes/engine";
-import { fetchProvider } from "../../../provider/engine/classes/internals";
-import { compareGates } from "../../../provider/shared/access/compare";
+import { fetchProvider, listDeclared, toProvider } from "../../../provider/engine/classes/internals";
+import type { Deployer } from "../../../provider/shared/access/deployer";
 import { readCondition } from "../../../provider/shared/access/gate";
 import { reviewAccess, type AccessChange } from "../../../provider/shared/access/review";
-import { PortcullisError } from "../../../provider/shared/errors";
 import type { DeployerLookup } from "../../shared/access/deployer";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
@@ -13,7 +12,21 @@ import { changesIdentityProvider } from "./access";
 import { aws } from "./aws";
 
 const ROLE_SESSION = /^arn:[\w-]+:sts::\d+:assumed-role\/([^/]+)\//;
+const PROVIDER_TYPE = "pulumi:providers:aws";
 const DEFAULT_PROVIDER = /^default(_\d|$)/;
+/** A call with this provider fails, and starts no default provider, unless an invoke transform gives it another. */
+const NO_PROVIDER = "urn:pulumi:none::none::pulumi:providers:aws::none::none";
+
+const ROLE: Deployer = {
+    identify: ({ conditions }) => readCondition(conditions.role),
+    current: undefined,
+    source: "sts:GetCallerIdentity",
+    fix: "keep this role until `pulumi up` has run as the role that replaces it. To rename the role, list its old name in `formerNames` until then",
+};
+const UNKNOWN_ROLE = {
+    reason: "Pulumi may be using this access, and the component has no AWS provider that it can ask",
+    fix: "change the identity provider and the roles in separate updates, or pass the AWS provider in `providers`",
+};
 
 interface RoleLookup extends DeployerLookup {
     /** Resolves if the identity provider need not wait for the check. The lookup then waits for it instead. */
@@ -29,58 +42,48 @@ export function createRoleLookup(
     getChild: () => pulumi.Resource,
 ): RoleLookup {
     let releaseChild: (verdict: { readonly isConfirmed: false }) => void;
-    const chooseProvider = async (change: AccessChange): Promise<pulumi.ProviderResource | undefined> => {
-        const declared = getChild().getProvider("aws:index:getCallerIdentity");
-        const deployed = await readResources("pulumi:providers:aws");
-        // Starting a default provider that has no settings would fail the whole run.
-        const canAskNow =
-            declared !== undefined ||
-            hasTestingMocks() ||
-            deployed.some(({ name }) => DEFAULT_PROVIDER.test(name));
-        const { refusal, isConfirmed } = reviewAccess(change);
-        const passesSoFar = refusal === undefined && !isConfirmed;
-        const dependsOnAnswer = passesSoFar && mayLockOutDeployer(change);
-        // The stack's only provider leaves no doubt, so nothing has to be registered before a possible refusal.
-        if (dependsOnAnswer && canAskNow && deployed.length <= 1) return declared;
-        if (passesSoFar && !changesIdentityProvider(change.deployed, change.planned)) {
-            releaseChild({ isConfirmed: false });
-            return fetchProvider((await valueIfKnown(getChild().urn)) ?? "");
-        }
-        if (canAskNow) return declared;
-        throw unknownProviderError(dependsOnAnswer);
+    const askRole = async (provider: pulumi.ProviderResource | undefined): Promise<string | undefined> => {
+        const options = { parent: getChild(), ...(provider && { provider }) };
+        const { arn } = await aws("getCallerIdentity").getCallerIdentity({}, options);
+        return ROLE_SESSION.exec(arn)?.[1];
     };
     return {
-        identify: ({ conditions }) => readCondition(conditions.role),
-        source: "sts:GetCallerIdentity",
-        fix: "keep this role until `pulumi up` has run as the role that replaces it. To rename the role, list its old name in `formerNames` until then",
+        ...ROLE,
         childReleased: new Promise((resolve) => (releaseChild = resolve)),
         async findCurrent(change) {
-            const provider = await chooseProvider(change);
-            const options = { parent: getChild(), ...(provider && { provider }) };
-            const { arn } = await aws("getCallerIdentity").getCallerIdentity({}, options);
-            return ROLE_SESSION.exec(arn)?.[1];
+            const declared = getChild().getProvider("aws:index:getCallerIdentity");
+            const deployed = await readResources(PROVIDER_TYPE);
+            // Starting a default provider that has no settings would fail the whole run.
+            const canAskNow =
+                declared !== undefined ||
+                hasTestingMocks() ||
+                deployed.some(({ name }) => DEFAULT_PROVIDER.test(name));
+            const passesForAnyRole = passesUnconfirmed({
+                ...change,
+                deployer: { ...ROLE, unknown: UNKNOWN_ROLE },
+            });
+            // The stack's only provider leaves no doubt, so nothing has to be registered before a possible refusal.
+            if (!passesForAnyRole && canAskNow && deployed.length <= 1) return askRole(declared);
+            const mayPass = passesForAnyRole || passesUnconfirmed(change);
+            if (mayPass && !changesIdentityProvider(change.deployed, change.planned)) {
+                releaseChild({ isConfirmed: false });
+                return askRole(await fetchProvider((await valueIfKnown(getChild().urn)) ?? ""));
+            }
+            if (canAskNow) return askRole(declared);
+            // The cast is safe: only providers have this type.
+            const providers = listDeclared(getChild(), PROVIDER_TYPE) as readonly pulumi.ProviderResource[];
+            // The deployed roles then use this provider, so it cannot wait for them.
+            if (change.deployed.length > 0 && deployed.length === 1 && providers.length === 1)
+                return askRole(providers[0]);
+            return askRole(toProvider(NO_PROVIDER)).catch((error: unknown) => {
+                if (!String(error).includes(NO_PROVIDER)) throw error;
+                return UNKNOWN_ROLE;
+            });
         },
     };
 }
 
-/** Returns whether the change would be refused if one of the roles ran it. */
-function mayLockOutDeployer(change: AccessChange): boolean {
-    const { deployed, planned, now, deployer } = change;
-    if (deployer === undefined) return false;
-    const lost = compareGates(deployed, planned, now).flatMap((gate) => gate.lost);
-    return [...new Set(lost.map(deployer.identify))].some(
-        (current) => reviewAccess({ ...change, deployer: { ...deployer, current } }).refusal !== undefined,
-    );
-}
-
-function unknownProviderError(isRefused: boolean): PortcullisError {
-    const problem =
-        "It is not known which role runs this change: the component's options name no AWS provider, and the stack has no default one.";
-    const remedy = "If a transform chooses the provider, also pass it in the option `providers`.";
-    if (!isRefused) return new PortcullisError({ code: "InvalidConfiguration", problem, remedy });
-    return new PortcullisError({
-        code: "Lockout",
-        problem: `${problem} The change takes all access from a role, so it might lock out whoever deploys. Nothing was changed.`,
-        remedy: `${remedy} Or change the identity provider and the roles in separate updates.`,
-    });
+function passesUnconfirmed(change: AccessChange): boolean {
+    const { refusal, isConfirmed } = reviewAccess(change);
+    return refusal === undefined && !isConfirmed;
 }

@@ -4,16 +4,15 @@ import { canRunProviders, hasTestingMocks } from "../../../provider/engine/class
 import { subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { rememberDeployer, type Deployer } from "../../../provider/shared/access/deployer";
 import type { AccessChange } from "../../../provider/shared/access/review";
-import { PortcullisError } from "../../../provider/shared/errors";
 import { warn } from "../warn";
 import type { Baseline } from "./attempt";
 
-export interface DeployerLookup extends Omit<Deployer, "current"> {
+export interface DeployerLookup extends Omit<Deployer, "current" | "unknown"> {
     /**
-     * @param change protects the last update's deployer, but not yet this run's
-     * @throws PortcullisError `Lockout` to refuse the change. Any other failure is only a warning.
+     * Returns this run's identity, or why there is nobody to ask. A failure is only a warning.
+     * @param change protects no deployer yet
      */
-    readonly findCurrent: (change: AccessChange) => Promise<Deployer["current"]>;
+    readonly findCurrent: (change: AccessChange) => Promise<Deployer["current" | "unknown"]>;
 }
 
 interface FoundDeployers extends Pick<AccessChange, "deployer" | "lastDeployer"> {
@@ -30,28 +29,20 @@ export async function findDeployers(
     const { planned } = change;
     const last = attempt?.deployers?.[unsettled === undefined ? "own" : "last"];
     const isAtRisk = subtractGates(deployed, planned).length > 0;
-    let current: string | undefined;
-    let ownIdentity: string | undefined;
+    let deployer: Deployer = { ...lookup, current: undefined };
+    let ownIdentity = last?.identity;
     try {
         // A preview may have no credentials, so it only asks if the answer matters.
-        if (isAtRisk || !pulumi.runtime.isDryRun())
-            current = await lookup.findCurrent({
-                ...change,
-                deployer: { ...lookup, current },
-                lastDeployer: last,
-            });
-        ownIdentity = current;
-    } catch (error) {
-        if (error instanceof PortcullisError && error.code === "Lockout") throw error;
-        ownIdentity = last?.identity;
+        const answer = isAtRisk || !pulumi.runtime.isDryRun() ? await lookup.findCurrent(change) : undefined;
+        if (typeof answer === "object") deployer = { ...deployer, unknown: answer };
+        else [deployer, ownIdentity] = [{ ...deployer, current: answer }, answer];
+    } catch {
         if (isAtRisk && !hasTestingMocks())
             warn(
-                error instanceof PortcullisError
-                    ? error.message
-                    : `${lookup.source} has failed, so it is not known whether this change locks out whoever runs it.`,
+                `${lookup.source} has failed, so it is not known whether this change locks out whoever runs it.`,
                 parent,
             );
     }
     const own = rememberDeployer({ deployed, planned }, { ...lookup, current: ownIdentity }, last);
-    return { deployer: { ...lookup, current }, lastDeployer: last, toStore: { own, last } };
+    return { deployer, lastDeployer: last, toStore: { own, last } };
 }

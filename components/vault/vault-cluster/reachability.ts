@@ -1,7 +1,7 @@
 /** Checks that a VaultCluster's nodes reach what they boot from, and that its clients' ranges fit the VPC (docs/adr/0067). */
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
-import { isTypeDeclared } from "../../../provider/engine/classes/internals";
+import { listDeclared } from "../../../provider/engine/classes/internals";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import {
@@ -179,7 +179,7 @@ async function isNetworkDeclared(
     const sources = await findDependencies([subnets, subnetIds]);
     return (
         sources.some((source) => !(source instanceof pulumi.StackReference)) ||
-        isTypeDeclared(parent, "aws:ec2/vpcEndpoint:VpcEndpoint")
+        listDeclared(parent, "aws:ec2/vpcEndpoint:VpcEndpoint").length > 0
     );
 }
 

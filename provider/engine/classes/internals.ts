@@ -42,17 +42,17 @@ export function getUrnEnd(resource: pulumi.Resource | undefined): string {
     return [types.join("$"), read(resource, "__name")].join("::");
 }
 
-/** Returns whether this process has so far declared a resource of a type, in the same stack as `resource`. */
-export function isTypeDeclared(resource: pulumi.Resource, type: string): boolean {
-    const hasType = (candidate: unknown): boolean => {
-        if (!pulumi.Resource.isInstance(candidate)) return false;
+/** Lists the resources of a type that this process has so far declared, in the same stack as `resource`. */
+export function listDeclared(resource: pulumi.Resource, type: string): readonly pulumi.Resource[] {
+    const search = (candidate: unknown): readonly pulumi.Resource[] => {
+        if (!pulumi.Resource.isInstance(candidate)) return [];
         const children: unknown = Reflect.get(candidate, "__childResources");
-        return (
-            Reflect.get(candidate, "__pulumiType") === type ||
-            (children instanceof Set && [...children].some(hasType))
-        );
+        return [
+            ...(Reflect.get(candidate, "__pulumiType") === type ? [candidate] : []),
+            ...(children instanceof Set ? [...children].flatMap(search) : []),
+        ];
     };
-    return hasType(findOutermost(resource)?.resource);
+    return search(findOutermost(resource)?.resource);
 }
 
 /** Returns whether Pulumi has started this process for a program, and so in the project's folder. */
@@ -88,11 +88,16 @@ export function toDependency(urn: string): pulumi.Resource {
 /** Returns the provider that the engine has given a resource of this run, after all transforms. Mocks name none. */
 export async function fetchProvider(urn: string): Promise<pulumi.ProviderResource | undefined> {
     const reference: unknown = Reflect.get(Object(await fetchResource(urn)), "provider");
+    return typeof reference === "string" ? toProvider(reference) : undefined;
+}
+
+/** @param reference a provider's URN and ID, joined by `::` */
+export function toProvider(reference: string): pulumi.ProviderResource {
     // The cast is safe: the SDK has this class for the providers that it gets from the engine.
     const { DependencyProviderResource } = loadFromSdk("./resource") as {
         DependencyProviderResource: new (reference: string) => pulumi.ProviderResource;
     };
-    return typeof reference === "string" ? new DependencyProviderResource(reference) : undefined;
+    return new DependencyProviderResource(reference);
 }
 
 /** Keeps the program from ending, and so the engine from deleting anything, until the work is done. */

@@ -10,7 +10,9 @@ export interface Deployer {
     readonly identify: (entry: Entry) => string | undefined;
     /** The identity of this run. Undefined if it is none of the gate's, or not known. */
     readonly current: string | undefined;
-    /** What shows that, such as "`address`". */
+    /** Set if any of the gate's identities may be this run's, which protects them all. Says how to find out. */
+    readonly unknown?: { readonly reason: string; readonly fix: string } | undefined;
+    /** What shows `current`, such as "`address`". */
     readonly source: string;
     /** Completes "To fix it:" if the program no longer has the identity. Default: the gate's own advice. */
     readonly fix?: string;
@@ -40,18 +42,22 @@ export function findAffectedDeployers(
     deployer: Deployer,
     last: LastDeployer | undefined,
 ): readonly AffectedDeployer[] {
-    const { identify, current, source, fix } = deployer;
+    const { identify, current, source, fix, unknown } = deployer;
     const affected = new Set([...change.lost, ...listReduced(change)].map(identify));
-    return [...new Set([current, last?.identity, last?.former])].flatMap((identity) => {
+    const known = [current, last?.identity, last?.former];
+    return [...new Set(unknown ? affected : known)].flatMap((identity) => {
         const ways = change.before.filter((entry) => identity !== undefined && identify(entry) === identity);
         const [way] = ways;
         if (way === undefined || !affected.has(identity)) return [];
         const isLockedOut = ways.every((entry) => change.lost.includes(entry));
+        const name = way.isSecret === true ? "[secret]" : getName(way);
+        if (unknown && isLockedOut) return { name, ...unknown, isLockedOut };
+        if (!known.includes(identity)) return [];
         const isCurrent = identity === current;
         if (!isCurrent && isLockedOut && isHandedOver(way, change, deployer, last)) return [];
         const update = identity === last?.identity ? "the last update" : "a recent update";
         return {
-            name: way.isSecret === true ? "[secret]" : getName(way),
+            name,
             reason: isCurrent
                 ? `Pulumi itself uses this access, as ${source} shows`
                 : `${update} used this access`,

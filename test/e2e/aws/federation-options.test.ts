@@ -16,6 +16,17 @@ import { failureOf } from "../../support/shared/secrets";
 const oidc = { issuer: "https://ci.example.org", clientIds: ["aws"] };
 const plan = { subjects: ["pull-request"] };
 const toProgram = (declare: () => unknown) => () => Promise.resolve(void declare());
+const toPolicy = (Effect: string) =>
+    JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect, Action: "*", Resource: "*" }] });
+
+function transformResources() {
+    new Provider("audit", { region: "eu-west-1" });
+    const provider = new Provider("prod", { region: "eu-west-3" });
+    pulumi.runtime.registerResourceTransform(({ type, props, opts }) =>
+        type.startsWith("aws:") ? { props, opts: { ...opts, provider } } : undefined,
+    );
+    return provider;
+}
 
 describe("FederatedCredentials under Pulumi's options", function () {
     this.timeout(OPENING);
@@ -44,13 +55,11 @@ describe("FederatedCredentials under Pulumi's options", function () {
     after(() => void aws.close());
 
     it("asks who deploys through a transform's provider, and never starts the default one", async () => {
-        const federate = (subject: string, clientIds = oidc.clientIds) =>
+        const federate = (subject: string, clientIds = oidc.clientIds, effect = "Allow") =>
             toProgram(() => {
-                const provider = new Provider("prod", { region: "eu-west-3" });
-                pulumi.runtime.registerResourceTransform(({ type, props, opts }) =>
-                    type.startsWith("aws:") ? { props, opts: { ...opts, provider } } : undefined,
-                );
-                const roles = { plan, deploy: { subjects: [subject] } };
+                transformResources();
+                const inlinePolicies = { all: pulumi.output(toPolicy(effect)) };
+                const roles = { plan, deploy: { subjects: [subject], inlinePolicies } };
                 new FederatedCredentials("ci", { oidc: { ...oidc, clientIds }, roles });
             });
         const stack = await open(federate("main"), { environment });
@@ -59,10 +68,36 @@ describe("FederatedCredentials under Pulumi's options", function () {
         const { message } = await failureOf(stack.up({ program: federate("misspelt") }));
         assert.match(message, /lock out deploy.*Pulumi itself uses/s);
         const both = await failureOf(stack.up({ program: federate("misspelt", ["aws", "other"]) }));
-        assert.match(both.message, /might lock out whoever deploys/);
-        assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default|misspelt/);
+        assert.match(both.message, /lock out deploy.*may be using/s);
+        const denial = await failureOf(stack.up({ program: federate("main", ["aws", "other"], "Deny") }));
+        assert.match(denial.message, /lock out deploy.*may be using/s);
+        assert.doesNotMatch(
+            JSON.stringify(await stack.exportState()),
+            /providers:aws::default|misspelt|Deny/,
+        );
         await stack.up({ program: federate("main", ["aws", "other"]) });
         assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default/);
+    });
+
+    it("hands over in one update through an invoke transform, while the identity provider changes", async () => {
+        const old = { subjects: ["main"], inlinePolicies: { all: toPolicy("Allow") } };
+        const federate = (roles: Record<string, typeof plan>, clientIds = oidc.clientIds) =>
+            toProgram(() => {
+                const provider = transformResources();
+                pulumi.runtime.registerInvokeTransform(({ token, args, opts }) =>
+                    token.startsWith("aws:") ? { args, opts: { ...opts, provider } } : undefined,
+                );
+                new FederatedCredentials("ci", { oidc: { ...oidc, clientIds }, roles });
+            });
+        const stack = await open(federate({ old }), { environment });
+        await stack.up();
+        caller = "assumed-role/old/run";
+        await stack.up({ program: federate({ old, plan }) });
+        const program = federate({ plan }, ["aws", "other"]);
+        assert.match((await failureOf(stack.up({ program }))).message, /lock out old.*Pulumi itself uses/s);
+        caller = "assumed-role/plan/run";
+        await stack.up({ program });
+        assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default|role\/old/);
     });
 
     it("lets the previous program deploy after a first deployment has failed", async () => {

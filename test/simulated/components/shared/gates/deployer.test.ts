@@ -2,7 +2,6 @@
 import { describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { findDeployers } from "../../../../../components/shared/access/deployer";
-import { PortcullisError } from "../../../../../provider/shared/errors";
 import { deploy, type DeployOptions, type TestStack } from "../../../../../sdk/testing";
 import {
     ADMIN,
@@ -152,7 +151,7 @@ describe("the AWS role that deploys", () => {
         expect(outputs.identity).toBe(identity);
     });
 
-    test("is protected by a lookup that refuses, and not only warned of", async () => {
+    test("stays unknown for both reviews if there is nobody to ask", async () => {
         const baseline = {
             deployed: [],
             unsettled: undefined,
@@ -160,12 +159,12 @@ describe("the AWS role that deploys", () => {
             attempt: undefined,
             recordedNumber: 0,
         };
-        const error = new PortcullisError({ code: "Lockout", problem: "Nobody can be asked.", remedy: "" });
-        const lookup = { identify: () => undefined, source: "", findCurrent: () => Promise.reject(error) };
+        const unknown = { reason: "nobody can be asked", fix: "name a provider" };
+        const lookup = { identify: () => undefined, source: "", findCurrent: () => Promise.resolve(unknown) };
         const change = { deployed: [], planned: [], protect: [], allowLockout: undefined, now: new Date() };
         const program = () =>
             findDeployers(lookup, baseline, change, new pulumi.ComponentResource("test:index:Gate", "gate"));
-        await expect(deploy(program)).rejects.toThrow("Nobody can be asked");
+        expect((await deploy(program)).outputs).toMatchObject({ deployer: { unknown } });
     });
 
     test("keeps its subject after runs as a role with fewer rights, which may be refreshes", async () => {

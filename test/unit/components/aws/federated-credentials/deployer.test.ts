@@ -8,7 +8,7 @@ import { reviewAccess } from "../../../../../provider/shared/access/review";
 import { withLocalStorage } from "../../../../../sdk/testing/sdk-internals";
 
 class Child extends pulumi.CustomResource {}
-type Reply = (error: null, response: object) => void;
+type Reply = (error: object | null, response?: object) => void;
 
 const describeSignIn = (subjects: string[], clientIds = ["aws"], others: string[] = []) => [
     describeGate("ci", { oidc: { issuer: "https://ci.example.org", clientIds } }, [
@@ -31,7 +31,7 @@ const allowLockout = /allowLockout: "(.+?)"/.exec(
 )?.[1];
 
 /** Each provider runs as the role of its own name. The engine has given the child the provider "transform". */
-function ask(change: object, deployedProvider: string, isDeclared = false) {
+function ask(change: object, deployedProvider: string, isDeclared = false, inProgram: string[] = []) {
     return withLocalStorage(async () => {
         await pulumi.runtime.setMocks({
             newResource: () => ({ id: "id", state: {} }),
@@ -40,24 +40,29 @@ function ask(change: object, deployedProvider: string, isDeclared = false) {
             }),
         });
         const monitor = pulumi.runtime.getMonitor() as unknown as {
-            invoke: (request: { getTok(): string }, reply: Reply) => void;
+            invoke: (request: { getTok(): string; getProvider(): string }, reply: Reply) => void;
         };
         const invoke = monitor.invoke.bind(monitor);
         const registered = { provider: "urn:pulumi:prod::ci::pulumi:providers:aws::transform::id" };
         monitor.invoke = (request, reply) => {
-            if (request.getTok() !== "pulumi:pulumi:getResource") invoke(request, reply);
+            if (request.getProvider().endsWith("::none"))
+                reply({ details: `unknown provider '${request.getProvider()}'` });
+            else if (request.getTok() !== "pulumi:pulumi:getResource") invoke(request, reply);
             else reply(null, { getReturn: () => ({ toJavaScript: () => registered }) });
         };
-        const options = isDeclared ? { provider: new Provider("declared") } : {};
+        const parent = new pulumi.ComponentResource("test:index:Program", "program");
+        for (const name of inProgram) new Provider(name, {}, { parent });
+        const options = { parent, ...(isDeclared && { provider: new Provider("declared") }) };
         const child = new Child("aws:iam/samlProvider:SamlProvider", "child", {}, options);
         const deployed = { name: deployedProvider, urn: "", type: "", types: "", outputs: {} };
         const lookup = createRoleLookup({ readResources: () => Promise.resolve([deployed]) }, () => child);
         let isReleased = false;
         void lookup.childReleased.then(() => (isReleased = true));
-        const role = await lookup
-            .findCurrent({ ...UNCHANGED, ...change, deployer: { ...lookup, current: undefined } })
-            .catch(String);
-        return { role, isReleased };
+        const role = await lookup.findCurrent({ ...UNCHANGED, ...change });
+        if (typeof role !== "object") return { role, isReleased };
+        const deployer = { ...lookup, current: undefined, unknown: role };
+        const { refusal } = reviewAccess({ ...UNCHANGED, ...change, deployer });
+        return { role: role.fix, isReleased, refusal: refusal?.message };
     });
 }
 
@@ -77,7 +82,7 @@ test.each([
     expect(await ask(change, "default_7_48_0")).toEqual({ role: "default", isReleased: false });
     expect(await ask(change, "transform", true)).toEqual({ role: "declared", isReleased: false });
     for (const name of ["transform", "default-account", "default_account"])
-        expect(await ask(change, name)).toEqual({
+        expect(await ask(change, name)).toMatchObject({
             role: expect.stringContaining("`providers`"),
             isReleased: false,
         });
@@ -92,6 +97,18 @@ test("a role's removal only lets the identity provider go first if its AWS provi
 
 test("if no provider can be asked, a role's removal is refused, and a subject's is not", async () => {
     const narrowing = { deployed: describeSignIn(["main", "old"]) };
-    expect((await ask({ ...ROLE_REMOVAL, ...NEW_CLIENT }, "transform")).role).toContain("might lock out");
-    expect((await ask({ ...narrowing, ...NEW_CLIENT }, "transform")).role).toMatch(/no default one\.\sIf/);
+    const refuse = async (change: object) => (await ask({ ...change, ...NEW_CLIENT }, "transform")).refusal;
+    const refusal = await refuse(ROLE_REMOVAL);
+    expect(refusal).toMatch(/lock out old.*may be using.*separate\s+updates/s);
+    const token = /allowLockout: "(.+?)"/.exec(String(refusal))?.[1];
+    expect(await refuse({ ...ROLE_REMOVAL, allowLockout: token })).toBeUndefined();
+    expect(await refuse(narrowing)).toBeUndefined();
+});
+
+test("while the identity provider changes, the program's provider is asked if it has only one", async () => {
+    const unknown = expect.stringContaining("`providers`");
+    expect((await ask(NEW_CLIENT, "prod", false, ["prod"])).role).toBe("prod");
+    expect((await ask(NEW_CLIENT, "prod", false, ["prod", "audit"])).role).toEqual(unknown);
+    // The provider may be waiting for one of the new roles.
+    expect((await ask({ deployed: [], protect: ["nobody"] }, "prod", false, ["prod"])).role).toEqual(unknown);
 });
