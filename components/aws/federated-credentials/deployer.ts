@@ -1,11 +1,17 @@
 /** Asks AWS as which IAM role Pulumi runs. The call needs no permission, and no further provider (docs/adr/0078). */
 import type * as pulumi from "@pulumi/pulumi";
 import { hasTestingMocks } from "../../../provider/engine/classes/engine";
-import { fetchProvider, listDeclared, toProvider } from "../../../provider/engine/classes/internals";
+import {
+    fetchProvider,
+    getResourceName,
+    listDeclared,
+    toProvider,
+} from "../../../provider/engine/classes/internals";
+import { parseUrn } from "../../../provider/engine/engine-names";
 import type { Deployer } from "../../../provider/shared/access/deployer";
 import { readCondition } from "../../../provider/shared/access/gate";
 import { reviewAccess, type AccessChange } from "../../../provider/shared/access/review";
-import type { DeployerLookup } from "../../shared/access/deployer";
+import type { Answer, DeployerLookup } from "../../shared/access/deployer";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
 import { changesIdentityProvider } from "./access";
@@ -42,45 +48,62 @@ export function createRoleLookup(
     getChild: () => pulumi.Resource,
 ): RoleLookup {
     let releaseChild: (verdict: { readonly isConfirmed: false }) => void;
-    const askRole = async (provider: pulumi.ProviderResource | undefined): Promise<string | undefined> => {
+    const askRole = async (provider: pulumi.ProviderResource | undefined): Promise<Answer> => {
         const options = { parent: getChild(), ...(provider && { provider }) };
         const { arn } = await aws("getCallerIdentity").getCallerIdentity({}, options);
-        return ROLE_SESSION.exec(arn)?.[1];
+        return { current: ROLE_SESSION.exec(arn)?.[1] };
     };
     return {
         ...ROLE,
         childReleased: new Promise((resolve) => (releaseChild = resolve)),
-        async findCurrent(change) {
-            const declared = getChild().getProvider("aws:index:getCallerIdentity");
-            const deployed = await readResources(PROVIDER_TYPE);
+        async findCurrent(change, lastProvider) {
+            const given = getChild().getProvider("aws:index:getCallerIdentity");
+            const deployed = (await readResources(PROVIDER_TYPE)).map(({ name }) => name);
+            // The cast is safe: only providers have this type.
+            const declared = listDeclared(getChild(), PROVIDER_TYPE) as readonly pulumi.ProviderResource[];
             // Starting a default provider that has no settings would fail the whole run.
-            const canAskNow =
-                declared !== undefined ||
+            const canAskGiven =
+                given !== undefined ||
                 hasTestingMocks() ||
-                deployed.some(({ name }) => DEFAULT_PROVIDER.test(name));
+                (lastProvider === undefined && deployed.some((name) => DEFAULT_PROVIDER.test(name)));
+            const isOnlyProvider =
+                canAskGiven && deployed.length <= 1 && declared.every((each) => each === given);
             const passesForAnyRole = passesUnconfirmed({
                 ...change,
                 deployer: { ...ROLE, unknown: UNKNOWN_ROLE },
             });
-            // The stack's only provider leaves no doubt, so nothing has to be registered before a possible refusal.
-            if (!passesForAnyRole && canAskNow && deployed.length <= 1) return askRole(declared);
+            // Nothing has to be registered before a possible refusal.
+            if (isOnlyProvider && !passesForAnyRole) return askRole(given);
+
             const mayPass = passesForAnyRole || passesUnconfirmed(change);
             if (mayPass && !changesIdentityProvider(change.deployed, change.planned)) {
                 releaseChild({ isConfirmed: false });
-                return askRole(await fetchProvider((await valueIfKnown(getChild().urn)) ?? ""));
+                const chosen = await fetchProvider((await valueIfKnown(getChild().urn)) ?? "");
+                if (chosen === undefined) return askRole(given);
+                const name = parseProviderName(chosen);
+                const isGiven = given ? getResourceName(given) === name : DEFAULT_PROVIDER.test(name);
+                return { ...(await askRole(toProvider(chosen))), provider: isGiven ? undefined : chosen };
             }
-            if (canAskNow) return askRole(declared);
-            // The cast is safe: only providers have this type.
-            const providers = listDeclared(getChild(), PROVIDER_TYPE) as readonly pulumi.ProviderResource[];
-            // The deployed roles then use this provider, so it cannot wait for them.
-            if (change.deployed.length > 0 && deployed.length === 1 && providers.length === 1)
-                return askRole(providers[0]);
-            return askRole(toProvider(NO_PROVIDER)).catch((error: unknown) => {
-                if (!String(error).includes(NO_PROVIDER)) throw error;
-                return UNKNOWN_ROLE;
+
+            // Only ask a provider that the deployed roles use. Any other may be waiting for them.
+            const onlyName =
+                !given && change.deployed.length > 0 && deployed.length === 1 ? deployed[0] : undefined;
+            const lastName = lastProvider === undefined ? onlyName : parseProviderName(lastProvider);
+            const [last, ...namesakes] = declared.filter((each) => getResourceName(each) === lastName);
+            if (last && namesakes.length === 0) return { ...(await askRole(last)), provider: lastProvider };
+            if (canAskGiven) return askRole(given);
+            const reference = lastProvider ?? NO_PROVIDER;
+            const answer = await askRole(toProvider(reference)).catch((error: unknown) => {
+                if (!String(error).includes(reference)) throw error;
+                return { current: undefined, unknown: UNKNOWN_ROLE };
             });
+            return { ...answer, provider: lastProvider };
         },
     };
+}
+
+function parseProviderName(reference: string): string {
+    return parseUrn(reference.slice(0, reference.lastIndexOf("::"))).name;
 }
 
 function passesUnconfirmed(change: AccessChange): boolean {

@@ -7,12 +7,17 @@ import type { AccessChange } from "../../../provider/shared/access/review";
 import { warn } from "../warn";
 import type { Baseline } from "./attempt";
 
+export interface Answer extends Pick<Deployer, "current" | "unknown"> {
+    /** What the next run gets as `lastProvider`. */
+    readonly provider?: string | undefined;
+}
+
 export interface DeployerLookup extends Omit<Deployer, "current" | "unknown"> {
     /**
-     * Returns this run's identity, or why there is nobody to ask. A failure is only a warning.
+     * A failure is only a warning.
      * @param change protects no deployer yet
      */
-    readonly findCurrent: (change: AccessChange) => Promise<Deployer["current" | "unknown"]>;
+    readonly findCurrent: (change: AccessChange, lastProvider?: string) => Promise<Answer>;
 }
 
 interface FoundDeployers extends Pick<AccessChange, "deployer" | "lastDeployer"> {
@@ -29,13 +34,13 @@ export async function findDeployers(
     const { planned } = change;
     const last = attempt?.deployers?.[unsettled === undefined ? "own" : "last"];
     const isAtRisk = subtractGates(deployed, planned).length > 0;
-    let deployer: Deployer = { ...lookup, current: undefined };
+    let answer: Answer = { current: undefined, provider: attempt?.deployers?.provider };
     let ownIdentity = last?.identity;
     try {
         // A preview may have no credentials, so it only asks if the answer matters.
-        const answer = isAtRisk || !pulumi.runtime.isDryRun() ? await lookup.findCurrent(change) : undefined;
-        if (typeof answer === "object") deployer = { ...deployer, unknown: answer };
-        else [deployer, ownIdentity] = [{ ...deployer, current: answer }, answer];
+        if (isAtRisk || !pulumi.runtime.isDryRun())
+            answer = await lookup.findCurrent(change, answer.provider);
+        if (answer.unknown === undefined) ownIdentity = answer.current;
     } catch {
         if (isAtRisk && !hasTestingMocks())
             warn(
@@ -44,5 +49,6 @@ export async function findDeployers(
             );
     }
     const own = rememberDeployer({ deployed, planned }, { ...lookup, current: ownIdentity }, last);
-    return { deployer, lastDeployer: last, toStore: { own, last } };
+    const { provider, ...found } = answer;
+    return { deployer: { ...lookup, ...found }, lastDeployer: last, toStore: { own, last, provider } };
 }

@@ -118,9 +118,8 @@ export function createTunnelLookup(address: unknown): DeployerLookup {
         fix: "keep `enableSsm` until `pulumi up` has worked without the tunnel: add your network to `clients`, and remove `address`",
         async findCurrent() {
             const { all: url } = await resolvePlanned(address);
-            return typeof url === "string" && URL.canParse(url) && isLoopback(new URL(url))
-                ? TUNNELS.who
-                : undefined;
+            const isTunnel = typeof url === "string" && URL.canParse(url) && isLoopback(new URL(url));
+            return { current: isTunnel ? TUNNELS.who : undefined };
         },
     };
 }

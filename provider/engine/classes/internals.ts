@@ -28,7 +28,7 @@ export function getProviderPackage(provider: pulumi.ProviderResource): string {
 export function findOutermost(
     resource: pulumi.Resource | undefined,
 ): { readonly resource: pulumi.Resource; readonly name: string } | undefined {
-    const name: unknown = resource && Reflect.get(resource, "__name");
+    const name = resource && getResourceName(resource);
     if (resource === undefined || typeof name !== "string") return undefined;
     const parent: unknown = Reflect.get(resource, "__parentResource");
     return findOutermost(pulumi.Resource.isInstance(parent) ? parent : undefined) ?? { resource, name };
@@ -53,6 +53,10 @@ export function listDeclared(resource: pulumi.Resource, type: string): readonly 
         ];
     };
     return search(findOutermost(resource)?.resource);
+}
+
+export function getResourceName(resource: pulumi.Resource): unknown {
+    return Reflect.get(resource, "__name");
 }
 
 /** Returns whether Pulumi has started this process for a program, and so in the project's folder. */
@@ -85,10 +89,10 @@ export function toDependency(urn: string): pulumi.Resource {
     return new DependencyResource(urn);
 }
 
-/** Returns the provider that the engine has given a resource of this run, after all transforms. Mocks name none. */
-export async function fetchProvider(urn: string): Promise<pulumi.ProviderResource | undefined> {
+/** Returns a reference to the provider of a resource of this run, after all transforms. Mocks name none. */
+export async function fetchProvider(urn: string): Promise<string | undefined> {
     const reference: unknown = Reflect.get(Object(await fetchResource(urn)), "provider");
-    return typeof reference === "string" ? toProvider(reference) : undefined;
+    return typeof reference === "string" ? reference : undefined;
 }
 
 /** @param reference a provider's URN and ID, joined by `::` */

@@ -35,6 +35,8 @@ export interface AffectedDeployer {
     readonly reason: string;
     readonly fix: string | undefined;
     readonly isLockedOut: boolean;
+    /** Whether it is only protected because anybody may be deploying. Default: false. */
+    readonly isUnknown?: boolean;
 }
 
 export function findAffectedDeployers(
@@ -51,7 +53,7 @@ export function findAffectedDeployers(
         if (way === undefined || !affected.has(identity)) return [];
         const isLockedOut = ways.every((entry) => change.lost.includes(entry));
         const name = way.isSecret === true ? "[secret]" : getName(way);
-        if (unknown && isLockedOut) return { name, ...unknown, isLockedOut };
+        if (unknown && isLockedOut) return { name, ...unknown, isLockedOut, isUnknown: true };
         if (!known.includes(identity)) return [];
         const isCurrent = identity === current;
         if (!isCurrent && isLockedOut && isHandedOver(way, change, deployer, last)) return [];

@@ -106,9 +106,9 @@ export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAcc
 /** A caller whose way in is lost, although they can still sign in, has lost all rights. */
 function chooseFix({ change: { gate, lost, after }, deployers, isTotal }: Lockout): string {
     const coverage = createCoverageCheck(after);
-    return lost.length > 0 && lost.every(({ conditions }) => coverage(conditions) === "all")
-        ? RIGHTS_FIX
-        : ((isTotal ? undefined : deployers[0]?.fix) ?? gate.fix);
+    const deployer = isTotal ? undefined : deployers[0];
+    const losesRights = lost.length > 0 && lost.every(({ conditions }) => coverage(conditions) === "all");
+    return losesRights && deployer?.isUnknown !== true ? RIGHTS_FIX : (deployer?.fix ?? gate.fix);
 }
 
 /** Formats one line for each way in, with everyone who has it. */

@@ -19,9 +19,9 @@ const toProgram = (declare: () => unknown) => () => Promise.resolve(void declare
 const toPolicy = (Effect: string) =>
     JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect, Action: "*", Resource: "*" }] });
 
-function transformResources() {
+function transformResources(name = "prod") {
     new Provider("audit", { region: "eu-west-1" });
-    const provider = new Provider("prod", { region: "eu-west-3" });
+    const provider = new Provider(name, { region: "eu-west-3" });
     pulumi.runtime.registerResourceTransform(({ type, props, opts }) =>
         type.startsWith("aws:") ? { props, opts: { ...opts, provider } } : undefined,
     );
@@ -55,9 +55,9 @@ describe("FederatedCredentials under Pulumi's options", function () {
     after(() => void aws.close());
 
     it("asks who deploys through a transform's provider, and never starts the default one", async () => {
-        const federate = (subject: string, clientIds = oidc.clientIds, effect = "Allow") =>
+        const federate = (subject: string, clientIds = oidc.clientIds, effect = "Allow", provider?: string) =>
             toProgram(() => {
-                transformResources();
+                transformResources(provider);
                 const inlinePolicies = { all: pulumi.output(toPolicy(effect)) };
                 const roles = { plan, deploy: { subjects: [subject], inlinePolicies } };
                 new FederatedCredentials("ci", { oidc: { ...oidc, clientIds }, roles });
@@ -68,8 +68,11 @@ describe("FederatedCredentials under Pulumi's options", function () {
         const { message } = await failureOf(stack.up({ program: federate("misspelt") }));
         assert.match(message, /lock out deploy.*Pulumi itself uses/s);
         const both = await failureOf(stack.up({ program: federate("misspelt", ["aws", "other"]) }));
-        assert.match(both.message, /lock out deploy.*may be using/s);
-        const denial = await failureOf(stack.up({ program: federate("main", ["aws", "other"], "Deny") }));
+        assert.match(both.message, /lock out deploy.*Pulumi itself uses/s);
+        // The last provider is gone, and the engine has not named the new one.
+        const denial = await failureOf(
+            stack.up({ program: federate("main", ["aws", "other"], "Deny", "other") }),
+        );
         assert.match(denial.message, /lock out deploy.*may be using/s);
         assert.doesNotMatch(
             JSON.stringify(await stack.exportState()),
@@ -79,13 +82,15 @@ describe("FederatedCredentials under Pulumi's options", function () {
         assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default/);
     });
 
-    it("hands over in one update through an invoke transform, while the identity provider changes", async () => {
+    it("hands over in one update with both kinds of transform, while the identity provider changes", async () => {
         const old = { subjects: ["main"], inlinePolicies: { all: toPolicy("Allow") } };
         const federate = (roles: Record<string, typeof plan>, clientIds = oidc.clientIds) =>
             toProgram(() => {
                 const provider = transformResources();
                 pulumi.runtime.registerInvokeTransform(({ token, args, opts }) =>
-                    token.startsWith("aws:") ? { args, opts: { ...opts, provider } } : undefined,
+                    token.startsWith("aws:")
+                        ? { args, opts: { ...opts, provider: opts.provider ?? provider } }
+                        : undefined,
                 );
                 new FederatedCredentials("ci", { oidc: { ...oidc, clientIds }, roles });
             });

@@ -134,7 +134,7 @@ describe("the AWS role that deploys", () => {
         const lookup = {
             identify: () => undefined,
             source: "",
-            findCurrent: () => Promise.resolve(undefined),
+            findCurrent: () => Promise.resolve({ current: undefined }),
         };
         const { outputs } = await deploy(async () => {
             const parent = new pulumi.ComponentResource("test:index:Gate", "gate");
@@ -160,7 +160,11 @@ describe("the AWS role that deploys", () => {
             recordedNumber: 0,
         };
         const unknown = { reason: "nobody can be asked", fix: "name a provider" };
-        const lookup = { identify: () => undefined, source: "", findCurrent: () => Promise.resolve(unknown) };
+        const lookup = {
+            identify: () => undefined,
+            source: "",
+            findCurrent: () => Promise.resolve({ current: undefined, unknown }),
+        };
         const change = { deployed: [], planned: [], protect: [], allowLockout: undefined, now: new Date() };
         const program = () =>
             findDeployers(lookup, baseline, change, new pulumi.ComponentResource("test:index:Gate", "gate"));

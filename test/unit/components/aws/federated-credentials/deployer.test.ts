@@ -24,6 +24,7 @@ const UNCHANGED = {
     secretRevision: 0,
     now: new Date(),
 };
+const CHOSEN = "urn:pulumi:prod::ci::pulumi:providers:aws::transform::id";
 const NEW_CLIENT = { planned: describeSignIn(["main"], ["aws", "other"]) };
 const LOCKOUT = { planned: describeSignIn(["misspelt"]) };
 const allowLockout = /allowLockout: "(.+?)"/.exec(
@@ -31,7 +32,13 @@ const allowLockout = /allowLockout: "(.+?)"/.exec(
 )?.[1];
 
 /** Each provider runs as the role of its own name. The engine has given the child the provider "transform". */
-function ask(change: object, deployedProvider: string, isDeclared = false, inProgram: string[] = []) {
+function ask(
+    change: object,
+    deployedProvider: string,
+    isDeclared = false,
+    inProgram: string[] = [],
+    lastProvider?: string,
+) {
     return withLocalStorage(async () => {
         await pulumi.runtime.setMocks({
             newResource: () => ({ id: "id", state: {} }),
@@ -43,7 +50,7 @@ function ask(change: object, deployedProvider: string, isDeclared = false, inPro
             invoke: (request: { getTok(): string; getProvider(): string }, reply: Reply) => void;
         };
         const invoke = monitor.invoke.bind(monitor);
-        const registered = { provider: "urn:pulumi:prod::ci::pulumi:providers:aws::transform::id" };
+        const registered = { provider: CHOSEN };
         monitor.invoke = (request, reply) => {
             if (request.getProvider().endsWith("::none"))
                 reply({ details: `unknown provider '${request.getProvider()}'` });
@@ -58,11 +65,14 @@ function ask(change: object, deployedProvider: string, isDeclared = false, inPro
         const lookup = createRoleLookup({ readResources: () => Promise.resolve([deployed]) }, () => child);
         let isReleased = false;
         void lookup.childReleased.then(() => (isReleased = true));
-        const role = await lookup.findCurrent({ ...UNCHANGED, ...change });
-        if (typeof role !== "object") return { role, isReleased };
-        const deployer = { ...lookup, current: undefined, unknown: role };
+        const { current, unknown, provider } = await lookup.findCurrent(
+            { ...UNCHANGED, ...change },
+            lastProvider,
+        );
+        if (unknown === undefined) return { role: current, isReleased, provider };
+        const deployer = { ...lookup, current, unknown };
         const { refusal } = reviewAccess({ ...UNCHANGED, ...change, deployer });
-        return { role: role.fix, isReleased, refusal: refusal?.message };
+        return { role: unknown.fix, isReleased, refusal: refusal?.message };
     });
 }
 
@@ -71,7 +81,11 @@ test.each([
     ["an unchanged program", {}],
     ["a subject's removal", { deployed: describeSignIn(["main", "old"]) }],
 ])("%s asks the provider that the engine has chosen", async (_title, change) => {
-    expect(await ask(change, "default_7_48_0", true)).toEqual({ role: "transform", isReleased: true });
+    expect(await ask(change, "default_7_48_0", true)).toEqual({
+        role: "transform",
+        isReleased: true,
+        provider: CHOSEN,
+    });
 });
 
 test.each([
@@ -92,7 +106,11 @@ const ROLE_REMOVAL = { deployed: describeSignIn(["main"], ["aws"], ["old"]) };
 
 test("a role's removal only lets the identity provider go first if its AWS provider is in doubt", async () => {
     expect(await ask(ROLE_REMOVAL, "default_7_48_0")).toEqual({ role: "default", isReleased: false });
-    expect(await ask(ROLE_REMOVAL, "transform")).toEqual({ role: "transform", isReleased: true });
+    expect(await ask(ROLE_REMOVAL, "transform")).toEqual({
+        role: "transform",
+        isReleased: true,
+        provider: CHOSEN,
+    });
 });
 
 test("if no provider can be asked, a role's removal is refused, and a subject's is not", async () => {
@@ -105,10 +123,42 @@ test("if no provider can be asked, a role's removal is refused, and a subject's 
     expect(await refuse(narrowing)).toBeUndefined();
 });
 
-test("while the identity provider changes, the program's provider is asked if it has only one", async () => {
+test("while the identity provider changes, the deployed provider is asked if there is only one", async () => {
     const unknown = expect.stringContaining("`providers`");
     expect((await ask(NEW_CLIENT, "prod", false, ["prod"])).role).toBe("prod");
-    expect((await ask(NEW_CLIENT, "prod", false, ["prod", "audit"])).role).toEqual(unknown);
+    expect((await ask(NEW_CLIENT, "prod", false, ["audit", "prod"])).role).toBe("prod");
+    expect((await ask(NEW_CLIENT, "prod", false, ["audit"])).role).toEqual(unknown);
     // The provider may be waiting for one of the new roles.
     expect((await ask({ deployed: [], protect: ["nobody"] }, "prod", false, ["prod"])).role).toEqual(unknown);
+});
+
+test.each([
+    ["the program has it", ["audit", "transform"]],
+    ["only the engine has it, as in the plugin", []],
+])("a transform's last provider is asked, and not the default one, if %s", async (_title, inProgram) => {
+    expect(await ask(NEW_CLIENT, "default_7_48_0", false, inProgram, CHOSEN)).toEqual({
+        role: "transform",
+        isReleased: false,
+        provider: CHOSEN,
+    });
+});
+
+test("an update that moves from the default provider to a transform asks the new one", async () => {
+    expect((await ask(ROLE_REMOVAL, "default_7_48_0", false, ["transform"])).role).toBe("transform");
+});
+
+test("a denial for a role that may be deploying says how to find out, too", async () => {
+    const describeRights = (clientIds: string[], rights: string[]) =>
+        describeSignIn(["main"], clientIds, ["old"]).map((gate) => ({
+            ...gate,
+            entries: gate.entries.map((entry) =>
+                entry.groups?.includes("old") ? { ...entry, rights } : entry,
+            ),
+        }));
+    const change = {
+        deployed: describeRights(["aws"], ["* on *"]),
+        planned: describeRights(["aws", "other"], []),
+    };
+    const { refusal } = await ask(change, "transform");
+    expect(refusal).toMatch(/lock out old.*`providers`/s);
 });
