@@ -85,9 +85,10 @@ export function createRoleLookup(
                 return { ...(await askRole(toProvider(chosen))), provider: isGiven ? undefined : chosen };
             }
 
+            // The options are today's, while the last provider may be out of date.
+            if (given !== undefined) return askRole(given);
             // Only ask a provider that the deployed roles use. Any other may be waiting for them.
-            const onlyName =
-                !given && change.deployed.length > 0 && deployed.length === 1 ? deployed[0] : undefined;
+            const onlyName = change.deployed.length > 0 && deployed.length === 1 ? deployed[0] : undefined;
             const lastName = lastProvider === undefined ? onlyName : parseProviderName(lastProvider);
             const [last, ...namesakes] = declared.filter((each) => getResourceName(each) === lastName);
             if (last && namesakes.length === 0) return { ...(await askRole(last)), provider: lastProvider };

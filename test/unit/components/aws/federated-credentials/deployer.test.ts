@@ -162,3 +162,10 @@ test("a denial for a role that may be deploying says how to find out, too", asyn
     const { refusal } = await ask(change, "transform");
     expect(refusal).toMatch(/lock out old.*`providers`/s);
 });
+
+test("an update that moves from a transform to `providers` asks the new provider", async () => {
+    expect(await ask(NEW_CLIENT, "transform", true, ["transform"], CHOSEN)).toEqual({
+        role: "declared",
+        isReleased: false,
+    });
+});
