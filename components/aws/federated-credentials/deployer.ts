@@ -1,13 +1,7 @@
 /** Asks AWS as which IAM role Pulumi runs. The call needs no permission, and no further provider (docs/adr/0078). */
 import type * as pulumi from "@pulumi/pulumi";
 import { hasTestingMocks } from "../../../provider/engine/classes/engine";
-import {
-    fetchProvider,
-    getResourceName,
-    listDeclared,
-    toProvider,
-} from "../../../provider/engine/classes/internals";
-import { parseUrn } from "../../../provider/engine/engine-names";
+import { fetchProvider, listDeclared, toProvider } from "../../../provider/engine/classes/internals";
 import type { Deployer } from "../../../provider/shared/access/deployer";
 import { readCondition } from "../../../provider/shared/access/gate";
 import { reviewAccess, type AccessChange } from "../../../provider/shared/access/review";
@@ -20,18 +14,12 @@ import { aws } from "./aws";
 const ROLE_SESSION = /^arn:[\w-]+:sts::\d+:assumed-role\/([^/]+)\//;
 const PROVIDER_TYPE = "pulumi:providers:aws";
 const DEFAULT_PROVIDER = /^default(_\d|$)/;
-/** A call with this provider fails, and starts no default provider, unless an invoke transform gives it another. */
-const NO_PROVIDER = "urn:pulumi:none::none::pulumi:providers:aws::none::none";
 
 const ROLE: Deployer = {
     identify: ({ conditions }) => readCondition(conditions.role),
     current: undefined,
     source: "sts:GetCallerIdentity",
     fix: "keep this role until `pulumi up` has run as the role that replaces it. To rename the role, list its old name in `formerNames` until then",
-};
-const UNKNOWN_ROLE = {
-    reason: "Pulumi may be using this access, and the component has no AWS provider that it can ask",
-    fix: "change the identity provider and the roles in separate updates, or pass the AWS provider in `providers`",
 };
 
 interface RoleLookup extends DeployerLookup {
@@ -56,55 +44,31 @@ export function createRoleLookup(
     return {
         ...ROLE,
         childReleased: new Promise((resolve) => (releaseChild = resolve)),
-        async findCurrent(change, lastProvider) {
+        async findCurrent(change, startChange) {
             const given = getChild().getProvider("aws:index:getCallerIdentity");
-            const deployed = (await readResources(PROVIDER_TYPE)).map(({ name }) => name);
-            // The cast is safe: only providers have this type.
-            const declared = listDeclared(getChild(), PROVIDER_TYPE) as readonly pulumi.ProviderResource[];
+            const deployed = await readResources(PROVIDER_TYPE);
             // Starting a default provider that has no settings would fail the whole run.
-            const canAskGiven =
-                given !== undefined ||
-                hasTestingMocks() ||
-                (lastProvider === undefined && deployed.some((name) => DEFAULT_PROVIDER.test(name)));
+            const isInUse = given !== undefined || deployed.some(({ name }) => DEFAULT_PROVIDER.test(name));
             const isOnlyProvider =
-                canAskGiven && deployed.length <= 1 && declared.every((each) => each === given);
-            const passesForAnyRole = passesUnconfirmed({
-                ...change,
-                deployer: { ...ROLE, unknown: UNKNOWN_ROLE },
-            });
-            // Nothing has to be registered before a possible refusal.
-            if (isOnlyProvider && !passesForAnyRole) return askRole(given);
+                isInUse &&
+                deployed.length <= 1 &&
+                listDeclared(getChild(), PROVIDER_TYPE).every((each) => each === given);
+            const isChildChanging = changesIdentityProvider(change.deployed, change.planned);
+            const passesForAnyRole = passesUnconfirmed({ ...change, deployer: { ...ROLE, isUnknown: true } });
+            // Mocks have no transforms.
+            if (hasTestingMocks() || (isOnlyProvider && (isChildChanging || !passesForAnyRole)))
+                return askRole(given);
+            // The change is refused, or confirmed, whoever deploys it.
+            if (!passesForAnyRole && !passesUnconfirmed(change))
+                return { current: undefined, isUnknown: true };
 
-            const mayPass = passesForAnyRole || passesUnconfirmed(change);
-            if (mayPass && !changesIdentityProvider(change.deployed, change.planned)) {
-                releaseChild({ isConfirmed: false });
-                const chosen = await fetchProvider((await valueIfKnown(getChild().urn)) ?? "");
-                if (chosen === undefined) return askRole(given);
-                const name = parseProviderName(chosen);
-                const isGiven = given ? getResourceName(given) === name : DEFAULT_PROVIDER.test(name);
-                return { ...(await askRole(toProvider(chosen))), provider: isGiven ? undefined : chosen };
-            }
-
-            // The options are today's, while the last provider may be out of date.
-            if (given !== undefined) return askRole(given);
-            // Only ask a provider that the deployed roles use. Any other may be waiting for them.
-            const onlyName = change.deployed.length > 0 && deployed.length === 1 ? deployed[0] : undefined;
-            const lastName = lastProvider === undefined ? onlyName : parseProviderName(lastProvider);
-            const [last, ...namesakes] = declared.filter((each) => getResourceName(each) === lastName);
-            if (last && namesakes.length === 0) return { ...(await askRole(last)), provider: lastProvider };
-            if (canAskGiven) return askRole(given);
-            const reference = lastProvider ?? NO_PROVIDER;
-            const answer = await askRole(toProvider(reference)).catch((error: unknown) => {
-                if (!String(error).includes(reference)) throw error;
-                return { current: undefined, unknown: UNKNOWN_ROLE };
-            });
-            return { ...answer, provider: lastProvider };
+            // All roles share the identity provider, and one keeps a way in, so its change alone locks none out.
+            if (isChildChanging) await startChange("the identity provider");
+            releaseChild({ isConfirmed: false });
+            const chosen = await fetchProvider((await valueIfKnown(getChild().urn)) ?? "");
+            return askRole(chosen === undefined ? given : toProvider(chosen));
         },
     };
-}
-
-function parseProviderName(reference: string): string {
-    return parseUrn(reference.slice(0, reference.lastIndexOf("::"))).name;
 }
 
 function passesUnconfirmed(change: AccessChange): boolean {

@@ -28,7 +28,7 @@ import { findDeployers, type DeployerLookup } from "./deployer";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
 import { readStoredAccess, type History, type StoredAccess } from "./stored-access";
 import { readSettings, type UncheckedArguments } from "./unchecked-arguments";
-import { UNFINISHED_WARNING, subtractGates } from "../../../provider/shared/access/attempt";
+import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { isPlain } from "../arguments/plain-values";
 import { toDependency } from "../../../provider/engine/classes/internals";
 import { resolveUrn } from "../state/read-state";
@@ -200,28 +200,36 @@ async function decideChange<Inputs extends object, Rights extends object>(
             allowLockout: args.allowLockout,
             now: new Date(),
         };
+        let attempt: Attempt | undefined;
+        const storeAttempt = async (
+            deployers: Attempt["deployers"],
+            isConfirmed = false,
+        ): Promise<Attempt> => {
+            if (!isConfirmed) declaration.checkUnconfirmed?.(children);
+            if (hasUnknown(items.all)) {
+                if (known.isUpdate === true && takesAway(known.deployed, planned))
+                    throw undecidedError("somebody", {
+                        title: `"${context.name}"`,
+                        unknown: ["an item of `protect`"],
+                    });
+                warn(UNKNOWN_ITEM_WARNING, context.parent);
+            }
+            attempt = { ...planAttempt(stored, planned, await listGrants()), deployers };
+            attemptResource?.store(attempt, !hasUnknown(values.all) || !pulumi.runtime.isDryRun());
+            return attempt;
+        };
         const { toStore, ...deployers } = await findDeployers(
             declaration.deployer,
             stored,
             known,
             context.parent,
+            storeAttempt,
         );
         const change = { ...known, ...deployers };
         const { refusal, isConfirmed } = reviewAccess(change);
         if (refusal !== undefined) throw refusal;
-        if (!isConfirmed) declaration.checkUnconfirmed?.(children);
-        if (hasUnknown(items.all)) {
-            if (change.isUpdate === true && takesAway(change.deployed, planned))
-                throw undecidedError("somebody", {
-                    title: `"${context.name}"`,
-                    unknown: ["an item of `protect`"],
-                });
-            warn(UNKNOWN_ITEM_WARNING, context.parent);
-        }
-        const isKnown = !hasUnknown(values.all);
-        const attempt = planAttempt(stored, planned, await listGrants());
-        attemptResource?.store({ ...attempt, deployers: toStore }, isKnown || !pulumi.runtime.isDryRun());
-        return { change, stored, describe, attempt: attempt.number, isConfirmed };
+        const { number } = attempt ?? (await storeAttempt(toStore, isConfirmed));
+        return { change, stored, describe, attempt: number, isConfirmed };
     });
 }
 

@@ -4,51 +4,67 @@ import { canRunProviders, hasTestingMocks } from "../../../provider/engine/class
 import { subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { rememberDeployer, type Deployer } from "../../../provider/shared/access/deployer";
 import type { AccessChange } from "../../../provider/shared/access/review";
+import { PortcullisError } from "../../../provider/shared/errors";
 import { warn } from "../warn";
 import type { Baseline } from "./attempt";
 
-export interface Answer extends Pick<Deployer, "current" | "unknown"> {
-    /** What the next run gets as `lastProvider`. */
-    readonly provider?: string | undefined;
-}
+export type Answer = Pick<Deployer, "current" | "isUnknown">;
 
-export interface DeployerLookup extends Omit<Deployer, "current" | "unknown"> {
+export interface DeployerLookup extends Omit<Deployer, keyof Answer> {
     /**
      * A failure is only a warning.
      * @param change protects no deployer yet
+     * @param startChange must be awaited if the lookup lets a part of the change go ahead of the verdict
      */
-    readonly findCurrent: (change: AccessChange, lastProvider?: string) => Promise<Answer>;
+    readonly findCurrent: (
+        change: AccessChange,
+        startChange: (part: string) => Promise<void>,
+    ) => Promise<Answer>;
 }
 
-interface FoundDeployers extends Pick<AccessChange, "deployer" | "lastDeployer"> {
+type FoundDeployers = Pick<AccessChange, "deployer" | "lastDeployer" | "changedPart"> & {
     readonly toStore?: Attempt["deployers"];
-}
+};
 
+/** @param storeAttempt runs the checks that need no deployer, and stores the attempt */
 export async function findDeployers(
     lookup: DeployerLookup | undefined,
     { deployed, unsettled, attempt }: Baseline,
     change: AccessChange,
     parent: pulumi.Resource,
+    storeAttempt: (deployers: Attempt["deployers"]) => Promise<unknown>,
 ): Promise<FoundDeployers> {
     if (lookup === undefined || !canRunProviders()) return {};
     const { planned } = change;
     const last = attempt?.deployers?.[unsettled === undefined ? "own" : "last"];
     const isAtRisk = subtractGates(deployed, planned).length > 0;
-    let answer: Answer = { current: undefined, provider: attempt?.deployers?.provider };
+    const remember = (current: string | undefined): Attempt["deployers"] => ({
+        own: rememberDeployer({ deployed, planned }, { ...lookup, current }, last),
+        last,
+    });
+    let changedPart: string | undefined;
+    const startChange = async (part: string): Promise<void> => {
+        await storeAttempt(remember(last?.identity));
+        if (change.isUpdate === true) changedPart = part;
+    };
+    let answer: Answer = { current: undefined };
     let ownIdentity = last?.identity;
     try {
         // A preview may have no credentials, so it only asks if the answer matters.
-        if (isAtRisk || !pulumi.runtime.isDryRun())
-            answer = await lookup.findCurrent(change, answer.provider);
-        if (answer.unknown === undefined) ownIdentity = answer.current;
-    } catch {
+        if (isAtRisk || !pulumi.runtime.isDryRun()) answer = await lookup.findCurrent(change, startChange);
+        if (answer.isUnknown !== true) ownIdentity = answer.current;
+    } catch (error) {
+        if (error instanceof PortcullisError) throw error;
         if (isAtRisk && !hasTestingMocks())
             warn(
                 `${lookup.source} has failed, so it is not known whether this change locks out whoever runs it.`,
                 parent,
             );
     }
-    const own = rememberDeployer({ deployed, planned }, { ...lookup, current: ownIdentity }, last);
-    const { provider, ...found } = answer;
-    return { deployer: { ...lookup, ...found }, lastDeployer: last, toStore: { own, last, provider } };
+    return {
+        deployer: { ...lookup, ...answer },
+        lastDeployer: last,
+        changedPart,
+        toStore: remember(ownIdentity),
+    };
 }

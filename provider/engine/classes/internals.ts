@@ -39,7 +39,7 @@ export function getUrnEnd(resource: pulumi.Resource | undefined): string {
     const read = (owner: unknown, key: string): unknown =>
         pulumi.Resource.isInstance(owner) ? Reflect.get(owner, key) : "";
     const types = [read(resource, "__parentResource"), resource].map((each) => read(each, "__pulumiType"));
-    return [types.join("$"), read(resource, "__name")].join("::");
+    return [types.join("$"), resource && getResourceName(resource)].join("::");
 }
 
 /** Lists the resources of a type that this process has so far declared, in the same stack as `resource`. */
@@ -55,7 +55,7 @@ export function listDeclared(resource: pulumi.Resource, type: string): readonly 
     return search(findOutermost(resource)?.resource);
 }
 
-export function getResourceName(resource: pulumi.Resource): unknown {
+function getResourceName(resource: pulumi.Resource): unknown {
     return Reflect.get(resource, "__name");
 }
 

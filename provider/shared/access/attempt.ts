@@ -40,14 +40,7 @@ const attemptSchema = z.object({
     deployers: z
         .string()
         .transform(tryParseJson)
-        .pipe(
-            z.object({
-                /** A reference to the provider that a transform has chosen (docs/adr/0078). */
-                provider: z.string().optional(),
-                own: lastDeployerSchema,
-                last: lastDeployerSchema.optional(),
-            }),
-        )
+        .pipe(z.object({ own: lastDeployerSchema, last: lastDeployerSchema.optional() }))
         .optional()
         .catch(undefined),
 });

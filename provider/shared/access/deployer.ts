@@ -10,8 +10,8 @@ export interface Deployer {
     readonly identify: (entry: Entry) => string | undefined;
     /** The identity of this run. Undefined if it is none of the gate's, or not known. */
     readonly current: string | undefined;
-    /** Set if any of the gate's identities may be this run's, which protects them all. Says how to find out. */
-    readonly unknown?: { readonly reason: string; readonly fix: string } | undefined;
+    /** Whether any of the gate's identities may be this run's, which protects them all. Default: false. */
+    readonly isUnknown?: boolean;
     /** What shows `current`, such as "`address`". */
     readonly source: string;
     /** Completes "To fix it:" if the program no longer has the identity. Default: the gate's own advice. */
@@ -35,8 +35,6 @@ export interface AffectedDeployer {
     readonly reason: string;
     readonly fix: string | undefined;
     readonly isLockedOut: boolean;
-    /** Whether it is only protected because anybody may be deploying. Default: false. */
-    readonly isUnknown?: boolean;
 }
 
 export function findAffectedDeployers(
@@ -44,17 +42,17 @@ export function findAffectedDeployers(
     deployer: Deployer,
     last: LastDeployer | undefined,
 ): readonly AffectedDeployer[] {
-    const { identify, current, source, fix, unknown } = deployer;
+    const { identify, current, source, fix, isUnknown = false } = deployer;
     const affected = new Set([...change.lost, ...listReduced(change)].map(identify));
     const known = [current, last?.identity, last?.former];
-    return [...new Set(unknown ? affected : known)].flatMap((identity) => {
+    return [...new Set(isUnknown ? affected : known)].flatMap((identity) => {
         const ways = change.before.filter((entry) => identity !== undefined && identify(entry) === identity);
         const [way] = ways;
         if (way === undefined || !affected.has(identity)) return [];
         const isLockedOut = ways.every((entry) => change.lost.includes(entry));
         const name = way.isSecret === true ? "[secret]" : getName(way);
-        if (unknown && isLockedOut) return { name, ...unknown, isLockedOut, isUnknown: true };
-        if (!known.includes(identity)) return [];
+        if (isUnknown)
+            return { name, reason: "Pulumi may be using this access", fix: undefined, isLockedOut };
         const isCurrent = identity === current;
         if (!isCurrent && isLockedOut && isHandedOver(way, change, deployer, last)) return [];
         const update = identity === last?.identity ? "the last update" : "a recent update";

@@ -31,6 +31,7 @@ interface RefusedAccess {
     readonly changes: readonly GateChange[];
     /** The value of `allowLockout` that confirms the change. */
     readonly token: string;
+    readonly changedPart: string | undefined;
 }
 
 const MAX_ENTRIES = 6;
@@ -56,7 +57,15 @@ export function undecidedError(
     });
 }
 
-export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAccess): PortcullisError {
+export function lockoutError({
+    lockouts,
+    unmatched,
+    changes,
+    token,
+    changedPart,
+}: RefusedAccess): PortcullisError {
+    const changed =
+        changedPart === undefined ? "Nothing was changed" : `Only ${changedPart} may have changed`;
     const entries = changes.flatMap(({ after }) => after);
     const problem = [
         ...lockouts.flatMap((lockout) => {
@@ -64,7 +73,7 @@ export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAcc
             const who = formatVictims(lockout);
             const reasons = isTotal ? [] : deployers.map(({ name, reason }) => `${name}: ${reason}`);
             return [
-                ...wrapText(`This change would lock out ${who}. Nothing was changed.`, LINE_WIDTH),
+                ...wrapText(`This change would lock out ${who}. ${changed}.`, LINE_WIDTH),
                 ...formatField("Where:", [toShortLine(change.gate.title)]),
                 ...formatField("Always protected:", reasons),
                 ...formatChanges(lockout),
@@ -106,9 +115,9 @@ export function lockoutError({ lockouts, unmatched, changes, token }: RefusedAcc
 /** A caller whose way in is lost, although they can still sign in, has lost all rights. */
 function chooseFix({ change: { gate, lost, after }, deployers, isTotal }: Lockout): string {
     const coverage = createCoverageCheck(after);
-    const deployer = isTotal ? undefined : deployers[0];
-    const losesRights = lost.length > 0 && lost.every(({ conditions }) => coverage(conditions) === "all");
-    return losesRights && deployer?.isUnknown !== true ? RIGHTS_FIX : (deployer?.fix ?? gate.fix);
+    return lost.length > 0 && lost.every(({ conditions }) => coverage(conditions) === "all")
+        ? RIGHTS_FIX
+        : ((isTotal ? undefined : deployers[0]?.fix) ?? gate.fix);
 }
 
 /** Formats one line for each way in, with everyone who has it. */

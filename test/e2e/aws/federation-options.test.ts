@@ -68,16 +68,17 @@ describe("FederatedCredentials under Pulumi's options", function () {
         const { message } = await failureOf(stack.up({ program: federate("misspelt") }));
         assert.match(message, /lock out deploy.*Pulumi itself uses/s);
         const both = await failureOf(stack.up({ program: federate("misspelt", ["aws", "other"]) }));
-        assert.match(both.message, /lock out deploy.*Pulumi itself uses/s);
-        // The last provider is gone, and the engine has not named the new one.
+        assert.match(both.message, /lock out deploy. Only the identity provider.*Pulumi itself uses/s);
+        const { resources } = (await stack.exportState()).deployment as { resources: { type: string }[] };
+        const roles = resources.filter(({ type }) => type === "aws:iam/role:Role");
+        assert.doesNotMatch(JSON.stringify(roles), /misspelt/);
+        await stack.up({ program: federate("main") });
+        assert.doesNotMatch(JSON.stringify(await stack.exportState()), /"aws","other"/);
         const denial = await failureOf(
             stack.up({ program: federate("main", ["aws", "other"], "Deny", "other") }),
         );
-        assert.match(denial.message, /lock out deploy.*may be using/s);
-        assert.doesNotMatch(
-            JSON.stringify(await stack.exportState()),
-            /providers:aws::default|misspelt|Deny/,
-        );
+        assert.match(denial.message, /lock out deploy.*Pulumi itself uses/s);
+        assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default|Deny/);
         await stack.up({ program: federate("main", ["aws", "other"]) });
         assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default/);
     });

@@ -146,7 +146,8 @@ describe("the AWS role that deploys", () => {
                 secretRevision: 0,
                 now: new Date(),
             };
-            return (await findDeployers(lookup, baseline, change, parent)).lastDeployer;
+            return (await findDeployers(lookup, baseline, change, parent, () => Promise.resolve()))
+                .lastDeployer;
         });
         expect(outputs.identity).toBe(identity);
     });
@@ -159,16 +160,21 @@ describe("the AWS role that deploys", () => {
             attempt: undefined,
             recordedNumber: 0,
         };
-        const unknown = { reason: "nobody can be asked", fix: "name a provider" };
         const lookup = {
             identify: () => undefined,
             source: "",
-            findCurrent: () => Promise.resolve({ current: undefined, unknown }),
+            findCurrent: () => Promise.resolve({ current: undefined, isUnknown: true }),
         };
         const change = { deployed: [], planned: [], protect: [], allowLockout: undefined, now: new Date() };
         const program = () =>
-            findDeployers(lookup, baseline, change, new pulumi.ComponentResource("test:index:Gate", "gate"));
-        expect((await deploy(program)).outputs).toMatchObject({ deployer: { unknown } });
+            findDeployers(
+                lookup,
+                baseline,
+                change,
+                new pulumi.ComponentResource("test:index:Gate", "gate"),
+                () => Promise.resolve(),
+            );
+        expect((await deploy(program)).outputs).toMatchObject({ deployer: { isUnknown: true } });
     });
 
     test("keeps its subject after runs as a role with fewer rights, which may be refreshes", async () => {

@@ -1,5 +1,6 @@
 /** Which AWS provider is asked who deploys, and when the identity provider is registered before the verdict. */
-import { expect, test } from "@jest/globals";
+import { setImmediate } from "node:timers/promises";
+import { describe, expect, test } from "@jest/globals";
 import { Provider } from "@pulumi/aws/provider";
 import * as pulumi from "@pulumi/pulumi";
 import { describeGate } from "../../../../../components/aws/federated-credentials/access";
@@ -32,13 +33,7 @@ const allowLockout = /allowLockout: "(.+?)"/.exec(
 )?.[1];
 
 /** Each provider runs as the role of its own name. The engine has given the child the provider "transform". */
-function ask(
-    change: object,
-    deployedProvider: string,
-    isDeclared = false,
-    inProgram: string[] = [],
-    lastProvider?: string,
-) {
+function ask(change: object, deployedProvider: string, isDeclared = false, inProgram: string[] = []) {
     return withLocalStorage(async () => {
         await pulumi.runtime.setMocks({
             newResource: () => ({ id: "id", state: {} }),
@@ -47,14 +42,12 @@ function ask(
             }),
         });
         const monitor = pulumi.runtime.getMonitor() as unknown as {
-            invoke: (request: { getTok(): string; getProvider(): string }, reply: Reply) => void;
+            invoke: (request: { getTok(): string }, reply: Reply) => void;
         };
         const invoke = monitor.invoke.bind(monitor);
         const registered = { provider: CHOSEN };
         monitor.invoke = (request, reply) => {
-            if (request.getProvider().endsWith("::none"))
-                reply({ details: `unknown provider '${request.getProvider()}'` });
-            else if (request.getTok() !== "pulumi:pulumi:getResource") invoke(request, reply);
+            if (request.getTok() !== "pulumi:pulumi:getResource") invoke(request, reply);
             else reply(null, { getReturn: () => ({ toJavaScript: () => registered }) });
         };
         const parent = new pulumi.ComponentResource("test:index:Program", "program");
@@ -63,109 +56,71 @@ function ask(
         const child = new Child("aws:iam/samlProvider:SamlProvider", "child", {}, options);
         const deployed = { name: deployedProvider, urn: "", type: "", types: "", outputs: {} };
         const lookup = createRoleLookup({ readResources: () => Promise.resolve([deployed]) }, () => child);
-        let isReleased = false;
-        void lookup.childReleased.then(() => (isReleased = true));
-        const { current, unknown, provider } = await lookup.findCurrent(
-            { ...UNCHANGED, ...change },
-            lastProvider,
-        );
-        if (unknown === undefined) return { role: current, isReleased, provider };
-        const deployer = { ...lookup, current, unknown };
-        const { refusal } = reviewAccess({ ...UNCHANGED, ...change, deployer });
-        return { role: unknown.fix, isReleased, refusal: refusal?.message };
+        const steps: string[] = [];
+        void lookup.childReleased.then(() => steps.push("child"));
+        const startChange = async () => {
+            await setImmediate();
+            steps.push("attempt");
+        };
+        const { current, isUnknown } = await lookup.findCurrent({ ...UNCHANGED, ...change }, startChange);
+        return [...steps, isUnknown ? "unknown" : current];
     });
 }
+
+const ROLE_REMOVAL = { deployed: describeSignIn(["main"], ["aws"], ["old"]) };
 
 test.each([
     ["a first deployment", { deployed: [] }],
     ["an unchanged program", {}],
     ["a subject's removal", { deployed: describeSignIn(["main", "old"]) }],
 ])("%s asks the provider that the engine has chosen", async (_title, change) => {
-    expect(await ask(change, "default_7_48_0", true)).toEqual({
-        role: "transform",
-        isReleased: true,
-        provider: CHOSEN,
-    });
+    expect(await ask(change, "default_7_48_0", true)).toEqual(["child", "transform"]);
 });
 
 test.each([
     ["a new client ID", NEW_CLIENT],
+    ["a role's removal", ROLE_REMOVAL],
     ["a lock-out", LOCKOUT],
     ["a confirmed lock-out", { ...LOCKOUT, allowLockout }],
-])("%s holds the identity provider back, and starts no unused default provider", async (_title, change) => {
-    expect(await ask(change, "default_7_48_0")).toEqual({ role: "default", isReleased: false });
-    expect(await ask(change, "transform", true)).toEqual({ role: "declared", isReleased: false });
-    for (const name of ["transform", "default-account", "default_account"])
-        expect(await ask(change, name)).toMatchObject({
-            role: expect.stringContaining("`providers`"),
-            isReleased: false,
-        });
+])("%s asks a stack's only provider, and holds the identity provider back", async (_title, change) => {
+    expect(await ask(change, "default_7_48_0")).toEqual(["default"]);
+    expect(await ask(change, "declared", true)).toEqual(["declared"]);
 });
 
-const ROLE_REMOVAL = { deployed: describeSignIn(["main"], ["aws"], ["old"]) };
+describe.each([
+    ["a transform has chosen it", "transform", false, []],
+    ["its name only looks like the default one's", "default_account", false, []],
+    ["the program has added one", "default_7_48_0", false, ["transform"]],
+    ["the program still declares the last one", "prod", false, ["prod"]],
+    ["a transform may override the options", "declared", true, ["transform"]],
+])("if the provider is in doubt because %s", (_title, ...stack) => {
+    test("the engine names it", async () => {
+        expect(await ask(ROLE_REMOVAL, ...stack)).toEqual(["child", "transform"]);
+    });
 
-test("a role's removal only lets the identity provider go first if its AWS provider is in doubt", async () => {
-    expect(await ask(ROLE_REMOVAL, "default_7_48_0")).toEqual({ role: "default", isReleased: false });
-    expect(await ask(ROLE_REMOVAL, "transform")).toEqual({
-        role: "transform",
-        isReleased: true,
-        provider: CHOSEN,
+    test("the attempt is stored before the identity provider changes", async () => {
+        const change = { ...ROLE_REMOVAL, ...NEW_CLIENT };
+        expect(await ask(change, ...stack)).toEqual(["attempt", "child", "transform"]);
+    });
+
+    test.each([
+        LOCKOUT,
+        { ...LOCKOUT, allowLockout },
+        { planned: describeSignIn(["main"], ["other"]) },
+        { ...ROLE_REMOVAL, protect: ["old"] },
+    ])("a lock-out registers nothing, and asks nobody (%#)", async (change) => {
+        expect(await ask(change, ...stack)).toEqual(["unknown"]);
     });
 });
 
-test("if no provider can be asked, a role's removal is refused, and a subject's is not", async () => {
-    const narrowing = { deployed: describeSignIn(["main", "old"]) };
-    const refuse = async (change: object) => (await ask({ ...change, ...NEW_CLIENT }, "transform")).refusal;
-    const refusal = await refuse(ROLE_REMOVAL);
-    expect(refusal).toMatch(/lock out old.*may be using.*separate\s+updates/s);
-    const token = /allowLockout: "(.+?)"/.exec(String(refusal))?.[1];
-    expect(await refuse({ ...ROLE_REMOVAL, allowLockout: token })).toBeUndefined();
-    expect(await refuse(narrowing)).toBeUndefined();
-});
-
-test("while the identity provider changes, the deployed provider is asked if there is only one", async () => {
-    const unknown = expect.stringContaining("`providers`");
-    expect((await ask(NEW_CLIENT, "prod", false, ["prod"])).role).toBe("prod");
-    expect((await ask(NEW_CLIENT, "prod", false, ["audit", "prod"])).role).toBe("prod");
-    expect((await ask(NEW_CLIENT, "prod", false, ["audit"])).role).toEqual(unknown);
-    // The provider may be waiting for one of the new roles.
-    expect((await ask({ deployed: [], protect: ["nobody"] }, "prod", false, ["prod"])).role).toEqual(unknown);
-});
-
-test.each([
-    ["the program has it", ["audit", "transform"]],
-    ["only the engine has it, as in the plugin", []],
-])("a transform's last provider is asked, and not the default one, if %s", async (_title, inProgram) => {
-    expect(await ask(NEW_CLIENT, "default_7_48_0", false, inProgram, CHOSEN)).toEqual({
-        role: "transform",
-        isReleased: false,
-        provider: CHOSEN,
-    });
-});
-
-test("an update that moves from the default provider to a transform asks the new one", async () => {
-    expect((await ask(ROLE_REMOVAL, "default_7_48_0", false, ["transform"])).role).toBe("transform");
-});
-
-test("a denial for a role that may be deploying says how to find out, too", async () => {
-    const describeRights = (clientIds: string[], rights: string[]) =>
-        describeSignIn(["main"], clientIds, ["old"]).map((gate) => ({
-            ...gate,
-            entries: gate.entries.map((entry) =>
-                entry.groups?.includes("old") ? { ...entry, rights } : entry,
-            ),
-        }));
+test("a refusal names each role that may be deploying, and what has gone ahead", () => {
+    const lookup = createRoleLookup({ readResources: () => Promise.resolve([]) }, () => undefined as never);
     const change = {
-        deployed: describeRights(["aws"], ["* on *"]),
-        planned: describeRights(["aws", "other"], []),
+        ...UNCHANGED,
+        ...ROLE_REMOVAL,
+        deployer: { ...lookup, current: undefined, isUnknown: true },
     };
-    const { refusal } = await ask(change, "transform");
-    expect(refusal).toMatch(/lock out old.*`providers`/s);
-});
-
-test("an update that moves from a transform to `providers` asks the new provider", async () => {
-    expect(await ask(NEW_CLIENT, "transform", true, ["transform"], CHOSEN)).toEqual({
-        role: "declared",
-        isReleased: false,
-    });
+    expect(reviewAccess(change).refusal?.message).toMatch(/lock out old. Nothing was changed.*may be using/s);
+    const { refusal } = reviewAccess({ ...change, changedPart: "the identity provider" });
+    expect(refusal?.message).toMatch(/lock out old. Only the identity provider/);
 });
