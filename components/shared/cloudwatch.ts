@@ -24,7 +24,7 @@ export interface Alarm {
     readonly alarmDescription: string;
     readonly namespace: string;
     readonly metricName: pulumi.Input<string>;
-    readonly statistic: "Minimum" | "Maximum" | "Sum";
+    readonly statistic: "Minimum" | "Maximum" | "Sum" | "SampleCount";
     readonly dimensions?: Record<string, pulumi.Input<string>>;
     /** The evaluation period in seconds. Default: 300. */
     readonly period?: number;

@@ -187,8 +187,9 @@ export interface VaultClusterArgs extends LockoutArgs {
      * IPv4 networks to which nodes may send HTTPS. They must include the AWS endpoints (EC2, KMS, Secrets Manager, Auto
      * Scaling, and with `audit` CloudWatch Logs) and the hosts of `binary`'s downloads: a change that cuts one off is
      * refused. The VPC's range is enough only with an interface endpoint for each service, and no download from the
-     * internet. Queries to the VPC's DNS are never filtered. Default: every address, because AWS's public endpoints have
-     * no fixed addresses.
+     * internet. `alarms` also needs CloudWatch. Amazon's DNS and time servers need no rule, but your own do: see
+     * "A company's account" in docs/reference/vault-cluster.md. Default: every address, because AWS's public endpoints
+     * have no fixed addresses.
      */
     egressCidrs?: pulumi.Input<pulumi.Input<string>[]>;
     /**
@@ -257,7 +258,8 @@ export interface VaultClusterArgs extends LockoutArgs {
      */
     audit?: AuditLogArgs;
     /**
-     * Reports that no node is healthy, or fewer than declared, and that an upgrade failed or stalls. With a CloudTrail
+     * Reports that the cluster serves no request, that a disk is filling, that fewer nodes are healthy than declared,
+     * and that an upgrade failed or stalls. The nodes must reach CloudWatch for the first two. With a CloudTrail
      * trail, it reports that the seal key is disabled, to be deleted, or has a new policy, grant or replica. With
      * `audit`, it also reports the use of a root token, and audit entries that do not arrive. Default: no alarms.
      */
@@ -289,7 +291,8 @@ export interface VaultClusterArgs extends LockoutArgs {
      */
     adoptKeyArn?: string;
     /**
-     * Tags for every resource that supports them. Instances and volumes get these tags and the provider's `defaultTags`
+     * Tags for every resource that supports them. Instances, their volumes and network interfaces
+     * get these tags and the provider's `defaultTags`
      * only at launch, so changing tags replaces no node. Default: none.
      */
     tags?: Record<string, pulumi.Input<string>>;

@@ -53,6 +53,7 @@ const toService = (name: string, property?: string): Destination => ({
 });
 /** Nodes boot without these. */
 const TUNNEL_SERVICES = ["ssm", "ssmmessages"].map((name) => toService(name, "enableSsm"));
+const METRICS_SERVICE = toService("monitoring", "alarms");
 const UNFINISHED_NOTE =
     " If this deployment is still creating the network, the next preview checks it again.";
 const UNKNOWN_EGRESS =
@@ -74,9 +75,11 @@ export async function checkReachability(
         context.readChildren(true),
     ]);
     const egress = cidrs?.map(parseRange) ?? [EVERY_ADDRESS];
-    const destinations = [...listBootDestinations(args), ...(args.enableSsm ? TUNNEL_SERVICES : [])].filter(
-        (destination) => !args.assumeReachable.includes(destination.name),
-    );
+    const destinations = [
+        ...listBootDestinations(args),
+        ...(args.enableSsm ? TUNNEL_SERVICES : []),
+        ...(args.alarms ? [METRICS_SERVICE] : []),
+    ].filter((destination) => !args.assumeReachable.includes(destination.name));
     if (destinations.length + sources.length === 0) return;
     await guard(async () => {
         const reader = new NetworkReader(aws, { parent });
@@ -140,7 +143,7 @@ function reviewEgress(
         // One warning covers all that an unknown network leaves open.
         if (obstacle === undefined || (network.isUnknown === true && !obstacle.isCertain)) continue;
         const isExempt =
-            [...unchanged, ...TUNNEL_SERVICES].some(
+            [...unchanged, ...TUNNEL_SERVICES, METRICS_SERVICE].some(
                 ({ name, port }) => name === destination.name && port === destination.port,
             ) ||
             (isUnfinished && obstacle.lacksEndpoint === true);

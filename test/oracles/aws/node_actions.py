@@ -1,6 +1,6 @@
 """Prints the AWS actions that the modules in a folder name in their calls, as a sorted JSON list.
 
-Fails at a call whose action it cannot tell. Skips the downloads and the audit log, which have policies of their own.
+Fails at a call whose action it cannot tell. Skips downloads, metrics and the audit log, which have their own policies.
 """
 import ast
 import json
@@ -26,5 +26,5 @@ def list_actions(path):
 
 
 paths = pathlib.Path(sys.argv[1]).glob("*.py")
-modules = [path for path in paths if path.stem not in ("aws", "download") and not path.stem.startswith("audit")]
+modules = [path for path in paths if path.stem not in ("aws", "download", "metrics") and "audit" not in path.stem]
 json.dump(sorted({action for path in modules for action in list_actions(path)}), sys.stdout)

@@ -98,10 +98,10 @@ describe("a Vault stack of a release", function () {
         assert.deepEqual(await upgradeCluster(this, release), [1, 5]);
     });
 
-    it("keeps the nodes of a VaultCluster of 0.4.0", async function () {
+    it("replaces the nodes of a VaultCluster of 0.5.0 once", async function () {
         this.timeout(OPENING);
-        const installed = foundOrSkip(this, await installRelease("0.4.0", join(directory, "0.4.0")));
-        assert.deepEqual(await upgradeCluster(this, installed), [0, 0]);
+        const installed = foundOrSkip(this, await installRelease("0.5.0", join(directory, "0.5.0")));
+        assert.deepEqual(await upgradeCluster(this, installed), [1, 5]);
     });
 
     it("keeps its OfflineAuthority, which then gets lists, and takes them over after a lost state", async function () {

@@ -15,6 +15,17 @@ import {
 import { readRecordings } from "../../support/shared/releases/releases";
 
 const LIMIT = 120_000;
+/** What 0.6.0 has changed, as its upgrade notes say. Its own record holds the new values. */
+const CHANGED_IN_0_6 = [
+    /:LaunchTemplate \S+ inputs (tagSpecifications|userData packedDigest)/,
+    /:LaunchTemplate \S+ inputs userData files \S+\/(portcullis-boot\.service|aws\.py|server\.hcl) /,
+    /:SecretVersion \S+-service-version inputs secretString/,
+    /:NodeRelease \S+ inputs content$/,
+];
+const EXCUSED: Readonly<Record<string, readonly RegExp[]>> = {
+    "0.4.0": CHANGED_IN_0_6,
+    "0.5.0": CHANGED_IN_0_6,
+};
 
 beforeEach(() => {
     for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();
@@ -32,7 +43,11 @@ describe.each(readRecordings(SURROUNDINGS_FILE, surroundingsSchema))("release $n
     test.each(cases)(
         "$program, run on $from, declares what it did then",
         async ({ file, from }) => {
-            const message = explainDifferences(readRecord(file), await readDeclarations(file, release, from));
+            const message = explainDifferences(
+                readRecord(file),
+                await readDeclarations(file, release, from),
+                EXCUSED[release.name],
+            );
             if (message !== undefined) throw new Error(message);
         },
         LIMIT,

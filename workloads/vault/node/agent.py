@@ -2,7 +2,8 @@
 
 The agent completes the launch lifecycle hook once the node is a voter, renews the TLS files, and leaves Raft before
 termination. It asks the group to replace a node that is lost (removed from Raft, and unable to rejoin). In an upgrade,
-it asks the group to replace the active node (the leader) last. It reports on the console whether the node serves.
+it asks the group to replace the active node (the leader) last. It reports on the console, and to CloudWatch, whether
+the node serves.
 
     agent.py [--settings /etc/portcullis/node.json] fetch-tls | run
 
@@ -30,6 +31,7 @@ from cluster import API_PORT, Cluster
 from decisions import View, find_newer, find_reason_to_stay, get_leader_age, get_next_turn, is_lost, is_replacement_due
 from group import Group
 from loops import PACE, log, repeat, retry_start
+from metrics import Metrics
 from server_report import OUT_OF_RAFT, describe_server
 from tls_files import TLS_FOLDER, fetch_files, install_files
 
@@ -39,6 +41,8 @@ MEMBERSHIP_INTERVAL = 20
 RENEWAL_INTERVAL = 600
 # No decision waits for the report, so it keeps its interval at any pace.
 REPORT_INTERVAL = 10 * PACE
+# With the time that a failing request takes, each minute still gets a value.
+METRICS_INTERVAL = 50
 HEARTBEAT_INTERVAL = 15
 # How long a termination may be delayed while it is unsafe to leave Raft.
 MAX_HOLD = 3600
@@ -49,8 +53,9 @@ TURN_LENGTH = 2
 # A voter sends nothing at the end of its slot, to allow for the removal's duration and for clock skew.
 TURN_MARGIN = 0.5
 # How long a new leader refuses to step down, so that two terminating nodes do not pass leadership back and forth.
-# A former leader cannot be re-elected for ten seconds. This is longer, so the former leader can leave first.
-MIN_LEADER_AGE = 20
+# Its autopilot needs up to ten seconds to find the others healthy. One slot for each voter is added to this, so the
+# former leader can leave first.
+MIN_LEADER_AGE = 14
 # How many consecutive membership checks must find the node lost before it is replaced.
 LOST_AFTER_CHECKS = 3
 
@@ -60,6 +65,8 @@ class Node:
 
     # Whether the node has been seen in Raft, and whether it has left it.
     has_joined = has_left = False
+    # Whether EC2 has sent a spot interruption notice, which no lifecycle hook delays.
+    is_interrupted = False
     tried_step_down = stopped_server = False
     completed_launch_hook = completed_termination_hook = False
     # Whether replacement was requested, by reason.
@@ -84,7 +91,8 @@ class Node:
     def handle_notices(self) -> None:
         """Checks for termination notices, and takes the next step to leave. The process may be killed at any step."""
         is_held = self.aws.read_metadata("autoscaling/target-lifecycle-state") == "Terminated"
-        if not is_held and not self.aws.read_metadata("spot/instance-action"):
+        self.is_interrupted = bool(self.aws.read_metadata("spot/instance-action"))
+        if not is_held and not self.is_interrupted:
             # On a rebalance recommendation, only step down. The termination hook follows once a replacement runs.
             if not self.tried_step_down and self.aws.read_metadata("events/recommendations/rebalance"):
                 self.tried_step_down = self.step_down(self.cluster.read_view())
@@ -131,7 +139,7 @@ class Node:
         if nodes == 1 or self.id not in view.members:
             log("leaving", "this node is out of Raft")
             return True
-        reason_to_stay = find_reason_to_stay(view.voters, view.alive, self.id, nodes)
+        reason_to_stay = find_reason_to_stay(view.voters, view.alive, self.id, nodes, self.is_interrupted)
         if reason_to_stay:
             log("leaving", "this node stays in Raft: " + reason_to_stay)
         if view.leader == self.id and not (reason_to_stay and self.tried_step_down):
@@ -148,7 +156,7 @@ class Node:
         view = self.cluster.read_view(before.active)
         if view is None or view.leader == self.id or sorted(view.voters | {self.id}) != voters:
             return False
-        if find_reason_to_stay(view.voters, view.alive, self.id, self.settings["nodes"]):
+        if find_reason_to_stay(view.voters, view.alive, self.id, self.settings["nodes"], self.is_interrupted):
             return False
         deadline = start + (TURN_LENGTH - TURN_MARGIN) / PACE
         # The server responds only after the removal is complete.
@@ -163,7 +171,7 @@ class Node:
         A standby must not send the call: Vault would forward it, and the leader would step down.
         """
         if view and view.leader == self.id:
-            if get_leader_age(view.since, time.time()) < MIN_LEADER_AGE / PACE:
+            if get_leader_age(view.since, time.time()) < (MIN_LEADER_AGE + TURN_LENGTH * len(view.voters)) / PACE:
                 log("leaving", "this node keeps a lead that has just come to it")
                 return False
             if view.voters & view.alive - {self.id}:
@@ -288,6 +296,7 @@ def main() -> None:
         ("members", MEMBERSHIP_INTERVAL, node.check_membership),
         ("tls", RENEWAL_INTERVAL, node.renew_tls),
         ("server", REPORT_INTERVAL, node.report_server),
+        ("metrics", METRICS_INTERVAL, Metrics(node.aws, node.cluster, settings).publish),
     ]
     for loop in loops:
         threading.Thread(target=repeat, args=loop, daemon=True).start()

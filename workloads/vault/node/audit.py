@@ -15,7 +15,7 @@ import time
 from typing import Any, Mapping, Sequence
 
 from audit_backlog import CHUNK_BYTES, Backlog, Position
-from audit_events import build_batches, build_messages, format_note
+from audit_events import build_batches, build_messages, format_note, has_torn_entry
 from aws import Aws, Failure
 from loops import PACE, log, retry_start
 
@@ -63,6 +63,8 @@ class Shipper:
         self.batches: list[list[str]] = []
         self.end = Position()
         self.last_heartbeat = 0
+        # Why the server cannot write the log, and when that was last reported.
+        self.write_problem, self.reported_at = "", 0.0
         self.stop_by: float | None = None
 
     def send_chunk(self) -> bool:
@@ -70,6 +72,8 @@ class Shipper:
         is_behind = bool(self.batches)
         if not self.batches:
             lines, self.end = self.backlog.read()
+            if has_torn_entry(lines):
+                self.backlog.record_loss(reason="an entry was only written in part")
             self.batches, is_behind = build_batches(build_messages(lines)), len(lines) >= CHUNK_BYTES
         while self.batches:
             self.stream.append(self.batches[0])
@@ -78,8 +82,17 @@ class Shipper:
             self.backlog.advance(self.end)
         return is_behind
 
+    def report_write_problem(self) -> None:
+        """Records a loss when the server can no longer write the log, once a minute after that, and at the end."""
+        problem, now = self.backlog.find_write_problem(), time.time()
+        if problem != self.write_problem or (problem and abs(now - self.reported_at) > HEARTBEAT / PACE):
+            self.backlog.record_loss(reason=problem or self.write_problem)
+            self.backlog.save()
+            self.write_problem, self.reported_at = problem, now
+
     def send_backlog(self) -> None:
         """Sends the losses and the entries, and then, having caught up, a heartbeat if one is due."""
+        self.report_write_problem()
         while self.backlog.losses:
             self.stream.append([format_note("loss", **self.backlog.losses[0])])
             del self.backlog.losses[0]

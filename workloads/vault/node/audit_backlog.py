@@ -21,6 +21,8 @@ CHUNK_BYTES = 900_000
 FINGERPRINT_BYTES = 1024
 # Seconds after which a line without an end counts as torn, by a crash or a full disk.
 TORN_AFTER = 5
+# With less space than this, the server's next entry may not fit.
+MIN_FREE_BYTES = 65_536
 
 
 class Position(NamedTuple):
@@ -118,7 +120,7 @@ class Backlog:
     def read_file(self, file: BinaryIO, was_closed: bool) -> Chunk:
         if find_position(file, self.position.offset) != self.position:
             if not self.is_deleting:
-                self.record_loss(reason="another program changed or deleted the log", until=format_time(time.time()))
+                self.record_loss(reason="another program changed or deleted the log")
             self.advance(Position())
         file.seek(self.position.offset)
         lines = file.read(CHUNK_BYTES) + file.readline()
@@ -128,6 +130,17 @@ class Backlog:
             # The server does not sync its log. After a power cut, the position must not lie beyond the file's end.
             os.fsync(file.fileno())
         return Chunk(lines, find_position(file, self.position.offset + len(lines)))
+
+    def find_write_problem(self) -> str:
+        """Returns why the server cannot write the log, or "". It goes on serving, since it also logs to the journal."""
+        disk = os.statvfs(os.path.dirname(self.log_path))
+        if disk.f_flag & os.ST_RDONLY:
+            return "the disk was read-only"
+        if disk.f_bavail * disk.f_frsize < MIN_FREE_BYTES or (disk.f_files and not disk.f_favail):
+            return "the disk was full"
+        if self.position.offset and not list_files(self.log_path):
+            return "the log was missing"
+        return ""
 
     def discard_oldest(self) -> bool:
         """Deletes the oldest file, and records what it had left to send. Returns False if the server still uses it."""
@@ -144,7 +157,9 @@ class Backlog:
         return True
 
     def record_loss(self, **loss: Any) -> None:
-        self.losses.append(loss)
+        loss.setdefault("until", format_time(time.time()))
+        # A loss that goes on during an outage of the log service is sent once.
+        self.losses = [each for each in self.losses if "bytes" in each or each["reason"] != loss["reason"]] + [loss]
         log("loss", json.dumps(loss))
 
     def delete(self, path: str) -> None:

@@ -29,6 +29,18 @@ def has_root_policy(entry: str) -> bool:
         return False
 
 
+def has_torn_entry(lines: bytes) -> bool:
+    """Returns whether a write of the server ended in the middle of an entry."""
+    for line in lines.split(b"\n"):
+        try:
+            json.loads(line or b"{}")
+        except ValueError:
+            return True
+        except RecursionError:
+            pass
+    return False
+
+
 def split_entry(entry: str) -> list[str]:
     """Returns the entry itself if it fits into an event, and otherwise numbered parts whose texts add up to it."""
     if measure_event(entry) <= MAX_EVENT_BYTES:

@@ -21,7 +21,12 @@ from urllib.parse import urlencode, urlsplit
 
 SOCKET_TIMEOUT = 5
 # The services whose name in AWS_ENDPOINT_URL_<SERVICE> is not just their signing name in upper case.
-ENDPOINT_NAMES = {"secretsmanager": "SECRETS_MANAGER", "autoscaling": "AUTO_SCALING", "logs": "CLOUDWATCH_LOGS"}
+ENDPOINT_NAMES = {
+    "secretsmanager": "SECRETS_MANAGER",
+    "autoscaling": "AUTO_SCALING",
+    "logs": "CLOUDWATCH_LOGS",
+    "monitoring": "CLOUDWATCH",
+}
 Strings = Mapping[str, str]
 
 

@@ -11,7 +11,7 @@ import time
 from typing import Any
 from urllib.parse import urlsplit
 
-from aws import Failure, send_request
+from aws import Failure, Strings, send_request
 from decisions import View
 from group import Group
 from tls_files import TLS_FOLDER, create_context
@@ -31,14 +31,20 @@ class Cluster:
         self.group, self.address, self.server_name = group, address, server_name
 
     def call(
-        self, host: str, method: str, path: str, body: Any = None, deadline: float = math.inf
+        self,
+        host: str,
+        method: str,
+        path: str,
+        body: Any = None,
+        deadline: float = math.inf,
+        headers: Strings | None = None,
     ) -> tuple[int, Any]:
         """Returns the status and JSON response of an API call. The status is 0 if there is no valid response."""
         text = json.dumps(body).encode() if body else b""
         try:
             tls = create_context(ssl.PROTOCOL_TLS_CLIENT, TLS_FOLDER)
             url = f"https://{host}:{API_PORT}/v1/{path}"
-            headers = {"x-vault-token": self.token}
+            headers = headers or {"x-vault-token": self.token}
             status, response = send_request(method, url, headers, text, tls, self.server_name, deadline)
             return status, json.loads(response or "{}")
         except (OSError, http.client.HTTPException, ValueError):
@@ -99,6 +105,13 @@ class Cluster:
         leader = self.call(self.address, "GET", "sys/leader")[1]
         host = urlsplit(leader.get("leader_address") or "").hostname
         return bool(leader.get("is_self") or host and self.call(host, "GET", "sys/leader")[1].get("is_self"))
+
+    def is_serving(self) -> bool:
+        """Returns whether a request to the local server is forwarded if need be, audited, and written to Raft.
+
+        The path needs no token. Wrapping its response makes the active node store it, for one second.
+        """
+        return self.call(self.address, "GET", "sys/internal/ui/mounts", headers={"x-vault-wrap-ttl": "1s"})[0] == 200
 
     def is_new(self) -> bool:
         """Returns whether no running node is initialised yet."""

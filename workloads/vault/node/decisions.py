@@ -19,13 +19,18 @@ class View(NamedTuple):
     alive: frozenset[str]
 
 
-def find_reason_to_stay(voters: frozenset[str], alive: frozenset[str], node: str, nodes: int) -> str:
-    """Returns why the node must not leave a cluster whose declared size is `nodes`, or "" if it may leave."""
+def find_reason_to_stay(
+    voters: frozenset[str], alive: frozenset[str], node: str, nodes: int, is_interrupted: bool = False
+) -> str:
+    """Returns why the node must not leave a cluster whose declared size is `nodes`, or "" if it may leave.
+
+    EC2 takes an interrupted spot instance in any case. If it stayed, it would count against the quorum as a dead voter.
+    """
     others = voters - {node}
     alive_count, quorum = len(others & alive), len(others) // 2 + 1
     if alive_count < quorum:
         return f"{alive_count} of the {len(others)} other voters are alive, and {quorum} are needed"
-    if len(others) < nodes // 2 + 1:
+    if len(others) < nodes // 2 + 1 and not is_interrupted:
         return f"{len(others)} voters would remain of a cluster of {nodes}"
     return ""
 

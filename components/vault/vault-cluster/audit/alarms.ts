@@ -43,7 +43,7 @@ export function createHealthAlarms(
     const watchCount = (nameSuffix: string, threshold: number, minutes: number, problem: string) =>
         createAlarm(context, {
             nameSuffix,
-            alarmDescription: `For ${minutes} minutes, the Vault cluster ${clusterName} has had ${problem}. Nodes are missing, stopped, sealed or not initialised. Check the seal key, and run aws autoscaling describe-scaling-activities --auto-scaling-group-name ${clusterName}.`,
+            alarmDescription: `For ${minutes === 1 ? "a minute" : `${minutes} minutes`}, the Vault cluster ${clusterName} has had ${problem}. Nodes are missing, stopped, sealed or not initialised. Check the seal key, and run aws autoscaling describe-scaling-activities --auto-scaling-group-name ${clusterName}.`,
             namespace: "AWS/NetworkELB",
             metricName: "HealthyHostCount",
             // Each node of the load balancer reports its own count. AWS recommends alarms on the highest.
@@ -61,8 +61,14 @@ export function createHealthAlarms(
         });
     const outage = watchCount("no-healthy-node", 1, 3, "no healthy node");
     if (nodes === 1) return [outage];
-    // The delay lets Auto Scaling replace an instance that ended before its successor was ready.
-    return [outage, watchCount("nodes-missing", nodes, 10, `fewer than ${nodes} healthy nodes`)];
+    const majority = (nodes + 1) / 2;
+    return [
+        outage,
+        // After many spot interruptions, the cluster serves with fewer voters, and may grow back within minutes.
+        watchCount("majority-missing", majority, 1, `fewer than ${majority} healthy nodes of ${nodes}`),
+        // The delay lets Auto Scaling replace an instance that ended before its successor was ready.
+        watchCount("nodes-missing", nodes, 10, `fewer than ${nodes} healthy nodes`),
+    ];
 }
 
 /** CloudWatch knows a load balancer as `net/<name>/<id>`, and a target group as `targetgroup/<name>/<id>`. */

@@ -21,6 +21,7 @@ import {
     type GroupMetric,
 } from "./alarms";
 import { createAuditLog } from "./log-group";
+import { watchNodeMetrics } from "./node-metrics";
 import { checkKeyRegion } from "../seal/rules";
 
 export interface Evidence {
@@ -79,6 +80,7 @@ export function createEvidence(
                 otherRegions,
             }),
             ...createUpgradeAlarms(alarmContext, settings),
+            ...watchNodeMetrics(alarmContext, settings.clusterName, role),
             ...(log ? createAuditAlarms(alarmContext, settings, log.groupName) : []),
         );
     }

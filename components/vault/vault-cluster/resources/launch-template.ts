@@ -64,14 +64,18 @@ export function createLaunchTemplate(context: TaggedContext, args: LaunchArgs): 
             userData: args.userData,
             tagSpecifications: [
                 { resourceType: "volume", tags: args.nodeTags },
-                // Set in the template, not on the Auto Scaling group, to record what each instance was launched with.
+                // Auto Scaling tests the template without the group's tags, and an account may require tags.
                 {
                     resourceType: "instance",
-                    tags: {
-                        [RELEASE_TAG]: rollout.apply(formatRelease),
+                    tags: pulumi.all([args.nodeTags, rollout]).apply(([tags, release]) => ({
+                        ...tags,
+                        // Only in the template, so that they record what each instance was launched with.
+                        [RELEASE_TAG]: formatRelease(release),
                         ...(version !== undefined && { [VERSION_TAG]: version }),
-                    },
+                    })),
                 },
+                // Spot requests get none: EC2 would then refuse every launch of an on-demand instance.
+                { resourceType: "network-interface", tags: args.nodeTags },
             ],
             updateDefaultVersion: true,
             tags: context.tags,
@@ -80,7 +84,7 @@ export function createLaunchTemplate(context: TaggedContext, args: LaunchArgs): 
     );
 }
 
-/** Returns the tags for instances and volumes. Adds the AWS provider's `defaultTags`, which they do not inherit. */
+/** Returns the tags for all that a launch creates. Adds the AWS provider's `defaultTags`, which it does not inherit. */
 export function collectNodeTags(
     { parent, tags }: TaggedContext,
     clusterName: string,

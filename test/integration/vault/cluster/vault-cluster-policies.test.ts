@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { buildDownloadPolicy } from "../../../../components/vault/s3-downloads";
+import { buildMetricsPolicy } from "../../../../components/vault/vault-cluster/audit/node-metrics";
 import { findSimulator, simulate } from "../../../oracles/aws/iam-simulate";
 import { foundOrSkip } from "../../../support/shared/skip";
 import {
@@ -73,7 +74,7 @@ describe("what nodes may fetch at boot, by a simulator of IAM", function () {
 describe("what alarms and the audit log may use, by a simulator of IAM", function () {
     this.timeout(600_000);
 
-    it("is one topic, and keys only through SNS or CloudWatch Logs", async function () {
+    it("is one topic, the cluster's own metrics, and keys only through SNS or CloudWatch Logs", async function () {
         const simulator = foundOrSkip(this, await findSimulator());
         const publish = (resource: string) => ({
             identityPolicy: PUBLISHER,
@@ -91,9 +92,21 @@ describe("what alarms and the audit log may use, by a simulator of IAM", functio
                     ...(service !== undefined && { "kms:ViaService": `${service}.eu-west-3.amazonaws.com` }),
                 },
             }));
-        const allowed = [publish(TOPIC), ...useKey(PUBLISHER, "sns"), ...useKey(AUDIT, "logs")];
+        const putMetric = (namespace: string) => ({
+            identityPolicy: buildMetricsPolicy("vault"),
+            action: "cloudwatch:PutMetricData",
+            resource: "*",
+            context: { "cloudwatch:namespace": namespace },
+        });
+        const allowed = [
+            publish(TOPIC),
+            putMetric("Portcullis/Vault/vault"),
+            ...useKey(PUBLISHER, "sns"),
+            ...useKey(AUDIT, "logs"),
+        ];
         const denied = [
             publish(`${TOPIC}-2`),
+            putMetric("Portcullis/Vault/other"),
             ...useKey(PUBLISHER),
             ...useKey(PUBLISHER, "s3"),
             ...useKey(AUDIT),

@@ -193,6 +193,21 @@ describe("a node that sends its audit log", function () {
         assert.ok(Number(losses[0]?.bytes) > 900_000);
     });
 
+    it("reports the requests that it serves while the log's disk is full", async () => {
+        const countLosses = () =>
+            listNotes(messages(), "loss").filter(({ reason }) => reason === "the disk was full").length;
+        const before = countLosses();
+        await on("sh", "-c", "! cat /dev/zero > /var/log/openbao/filler");
+        await write(20);
+        await waitUntil("the loss is reported", () => countLosses() > before);
+        await on("rm", "/var/log/openbao/filler");
+        await waitUntil("its end is reported", () => countLosses() > before + 1);
+        // This entry ends the line that was torn.
+        await write(1);
+        assert.ok(listMissing().length > 15);
+        written = [];
+    });
+
     it("delays its termination until the log is sent", async () => {
         const countCalls = (action: string): number =>
             aws.calls.filter((call) => call.action === action && call.form.LifecycleHookName === "leave")

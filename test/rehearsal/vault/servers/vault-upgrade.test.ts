@@ -1,8 +1,8 @@
-/** An upgrade of five real servers to the next version: one by one, the active one last, while a client writes. */
+/** An upgrade of five nodes of 0.5.0 to today's, with the next server version: one by one, while a client writes. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, afterEach, before, describe, it } from "mocha";
 import { findMoto } from "../../../../tools/services/aws/moto";
@@ -13,6 +13,8 @@ import {
     findOpenBao,
     type VaultProgram,
 } from "../../../../tools/services/vault/programs";
+import { withFastAutopilot } from "../../../../tools/services/vault/vault-cluster";
+import { buildRelease } from "../../../support/shared/releases/released-package";
 import { foundOrSkip } from "../../../support/shared/skip";
 import { refreshInstances, wantsReplacement } from "../../../support/vault/cluster/instance-refresh";
 import {
@@ -33,8 +35,25 @@ describe("an upgrade by the group's instance refresh", function () {
         const former = foundOrSkip(this, await findOpenBao(PREVIOUS_OPENBAO_VERSION));
         next = foundOrSkip(this, await findOpenBao());
         const moto = foundOrSkip(this, await findMoto());
+        const built = await buildRelease("0.5.0");
+        const { path } = foundOrSkip(this, "why" in built ? { missing: built.why } : built);
+        const firstAgent = join(dirname(path), "dist/workloads/vault/node/agent.py");
+        let isOld = true;
+        // Its servers had the default limits on requests.
+        const change = (text: string) =>
+            withFastAutopilot(
+                isOld ? text.replace(/^ *(http_\w+_timeout|max_request_\w+) .*\n/gm, "") : text,
+            );
         // A look at the members every five seconds, and turns of half a second.
-        agents = await startAgentCluster({ program: former, moto, directory, pace: 4 });
+        agents = await startAgentCluster({
+            program: former,
+            moto,
+            directory,
+            pace: 4,
+            firstAgent,
+            cluster: { change },
+        });
+        isOld = false;
     });
 
     after(async () => {

@@ -121,7 +121,7 @@ export async function startNodeMachine(
         put("etc/systemd/journald.conf.d/console.conf", "[Journal]\nTTYPath=/dev/pts/0\n");
         put("usr/lib/systemd/system/test-console.service", CONSOLE_UNIT);
         put("usr/lib/systemd/system/basic.target.d/console.conf", "[Unit]\nWants=test-console.service\n");
-        const names = ["kms", "secretsmanager", "ec2", "autoscaling", "logs", "programs"];
+        const names = ["kms", "secretsmanager", "ec2", "autoscaling", "logs", "monitoring", "programs"];
         put(
             "etc/hosts",
             `127.0.0.1 localhost\n${SERVICES} ${names.map((name) => `${name}.${domain}`).join(" ")}\n`,

@@ -30,6 +30,7 @@ export async function runOnNode(
         text
             .replaceAll(LIBRARY_FOLDER, programs)
             .replaceAll(data, join(directory, "data"))
+            .replaceAll("/var/log", join(directory, "data", "log"))
             .replaceAll(configuration, join(directory, "server.hcl"))
             .replaceAll(SETTINGS_FILE, join(cluster.directory, "node.json"))
             .replaceAll(`chown -R ${user}:`, `chown -R ${userInfo().username}:`);
@@ -43,6 +44,8 @@ export async function runOnNode(
     const verbs: Readonly<Record<string, () => unknown>> = {
         stop: served.node.stop,
         start: served.startServer,
+        // A process with a thread that waits for its disk does not exit, so this does not wait.
+        kill: () => process.kill(served.node.process().pid, "SIGKILL"),
         reload: () => process.kill(served.node.process().pid, "SIGHUP"),
     };
     const systemd = createServer((request, response) => {
@@ -56,7 +59,7 @@ export async function runOnNode(
     await once(systemd.listen(socket), "listening");
     writeFileSync(
         join(programs, "systemctl"),
-        `#!/bin/sh\nexec curl -sSf --unix-socket ${socket} "http://localhost/$1/$2"\n`,
+        `#!/bin/sh\n[ "$2" = --signal=KILL ] && set -- "$1" "$3"\nexec curl -sSf --unix-socket ${socket} "http://localhost/$1/$2"\n`,
         { mode: 0o755 },
     );
     try {

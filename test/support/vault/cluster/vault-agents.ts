@@ -20,6 +20,7 @@ import { findOpenBao, type VaultProgram } from "../../../../tools/services/vault
 import { startServer, type RunningServer } from "../../../../tools/services/shared/server";
 import {
     startVaultCluster,
+    type ClusterOptions,
     type NodeRelease,
     type VaultCluster,
 } from "../../../../tools/services/vault/vault-cluster";
@@ -65,6 +66,9 @@ export interface AgentsOptions {
     readonly nodes?: 1 | 3 | 5;
     /** What all pauses of the services are divided by: 1 unless given. */
     readonly pace?: number;
+    readonly cluster?: Pick<ClusterOptions, "autopilot" | "change">;
+    /** The service of the first nodes. Default: today's, which later nodes always get. */
+    readonly firstAgent?: string;
 }
 
 export interface AgentCluster {
@@ -99,7 +103,7 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
         credentials: [credentials],
         joinHook: JOIN_HOOK,
     });
-    const cluster = await startVaultCluster({ program, moto, directory, nodes });
+    const cluster = await startVaultCluster({ program, moto, directory, nodes, ...options.cluster });
     await allowNodes(cluster);
     const settings: NodeSettings = {
         product: program.product,
@@ -118,15 +122,17 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
     const settingsFile = join(directory, "node.json");
     writeFileSync(settingsFile, JSON.stringify(settings));
     let served: readonly ServedNode[] = [];
-    const serve = async (node: ClusterNode): Promise<ServedNode> => {
+    const serve = async (node: ClusterNode, ownAgent = AGENT): Promise<ServedNode> => {
         const metadata = await startInstanceMetadata({ id: node.id, address: node.address, credentials });
         const systemctl = join(directory, `${node.id}.systemctl`);
         const environment = {
             AWS_EC2_METADATA_SERVICE_ENDPOINT: metadata.url,
             AWS_ENDPOINT_URL_SECRETS_MANAGER: moto.url,
             AWS_ENDPOINT_URL_AUTO_SCALING: scaling.url,
+            AWS_ENDPOINT_URL_CLOUDWATCH: moto.url,
             AWS_ENDPOINT_URL_EC2: moto.url,
             AWS_ENDPOINT_URL_KMS: moto.url,
+            PORTCULLIS_DISK: join(node.directory, "data"),
             PORTCULLIS_TLS: join(directory, "tls"),
             PORTCULLIS_SYSTEMCTL: systemctl,
             PORTCULLIS_PACE: pace.toString(),
@@ -142,7 +148,7 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
             await node.start();
             writeSystemctl(systemctl, node.process().pid);
         };
-        const startAgent = async (agentProgram = AGENT): Promise<void> => {
+        const startAgent = async (agentProgram = ownAgent): Promise<void> => {
             const before = metadata.requests().length;
             agents.push(
                 await startServer({
@@ -188,7 +194,7 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
         await cluster.close();
         await Promise.all([...served.map(({ metadata }) => metadata.close()), scaling.close(), moto.end()]);
     };
-    const starts = await Promise.allSettled(cluster.nodes().map(serve));
+    const starts = await Promise.allSettled(cluster.nodes().map((node) => serve(node, options.firstAgent)));
     for (const start of starts)
         if (start.status === "rejected") {
             await close();

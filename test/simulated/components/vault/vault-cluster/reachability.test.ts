@@ -204,6 +204,12 @@ test.each<[string, Changes, Lookups, RegExp]>([
         /"ssm", "ssmmessages"/,
     ],
     [
+        "alarms without CloudWatch's endpoint",
+        { ...LIMITED, alarms: { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" } },
+        withEndpoints(CORE),
+        /"monitoring"/,
+    ],
+    [
         "clients elsewhere",
         {},
         { getVpc: { cidrBlock: "172.31.0.0/16" } },

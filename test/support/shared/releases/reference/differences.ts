@@ -17,9 +17,18 @@ const MAX_DIFFERENCES = 6;
 const MAX_LINES = 5;
 const MAX_WIDTH = 150;
 
-/** Returns undefined if nothing differs. */
-export function explainDifferences(released: Declarations, today: Declarations): string | undefined {
-    const differences = listDifferences({ path: [], released, today }).filter((each) => !addsSecrets(each));
+/**
+ * Returns undefined if nothing differs.
+ * @param excused matches the paths that a later release has changed on purpose
+ */
+export function explainDifferences(
+    released: Declarations,
+    today: Declarations,
+    excused: readonly RegExp[] = [],
+): string | undefined {
+    const differences = listDifferences({ path: [], released, today }).filter(
+        (each) => !addsSecrets(each) && !excused.some((path) => path.test(each.path.join(" "))),
+    );
     if (differences.length === 0) return undefined;
     const effects = [...new Set(differences.map(describeEffect))].sort(
         (a, b) => Number(b === NEW_NODES) - Number(a === NEW_NODES),

@@ -1,6 +1,6 @@
 /** Records the programs of examples/reference for a release, with the files that they read and what they declare. */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { Document, parse, visit } from "yaml";
 import { z } from "zod";
 import { metadataOf } from "../../../aws/sign-in/saml-metadata";
@@ -8,24 +8,28 @@ import { currentAuthority, NOW } from "../../../pki/certificates";
 import { HOLDER_A, HOLDER_B, HOLDER_C } from "../../../pki/pgp-keys";
 import { certified, makeTiers } from "../../../pki/tiers";
 import { withRecordedDate, writeRecording, type Release } from "../releases";
-import { OTHER_NODES, readDeclarations, type Declarations } from "./declarations";
+import { OTHER_NODES, readDeclarations, surroundingsSchema, type Declarations } from "./declarations";
 
 const EXAMPLES = resolve(__dirname, "../../../../../examples/reference");
 const FOLDER = "reference";
 export const SURROUNDINGS_FILE = join(FOLDER, "files.json");
 
-/** Writes the release's folder `reference/`. An existing record is kept: it is what users have deployed. */
+/** Adds the programs that the release's folder `reference/` lacks. An existing record is kept: users have deployed it. */
 export async function recordReferencePrograms(release: Release): Promise<void> {
     const folder = join(release.folder, FOLDER);
-    if (existsSync(join(release.folder, SURROUNDINGS_FILE))) return;
+    const surroundingsFile = join(release.folder, SURROUNDINGS_FILE);
     mkdirSync(folder, { recursive: true });
-    for (const name of listPrograms(EXAMPLES)) cpSync(join(EXAMPLES, name), join(folder, name));
-    for (const name of [OTHER_NODES, "other-backups.ts"]) cpSync(join(__dirname, name), join(folder, name));
     const at = NOW.toISOString();
-    const surroundings = { at, files: await withRecordedDate(at, createFiles) };
-    for (const file of listRecordedPrograms(release))
+    if (!existsSync(surroundingsFile))
+        writeRecording(release, SURROUNDINGS_FILE, { at, files: await withRecordedDate(at, createFiles) });
+    const surroundings = surroundingsSchema.parse(JSON.parse(readFileSync(surroundingsFile, "utf8")));
+    const sources = [
+        ...listPrograms(EXAMPLES).map((name) => join(EXAMPLES, name)),
+        ...[OTHER_NODES, "other-backups.ts"].map((name) => join(__dirname, name)),
+    ];
+    for (const source of sources) cpSync(source, join(folder, basename(source)), { force: false });
+    for (const file of listRecordedPrograms(release).filter((each) => !existsSync(getRecordPath(each))))
         writeFileSync(getRecordPath(file), formatRecord(await readDeclarations(file, surroundings)));
-    writeRecording(release, SURROUNDINGS_FILE, surroundings);
 }
 
 /** Returns the paths of a release's programs. */

@@ -147,12 +147,27 @@ test("the launch template, whole", async () => {
             { resourceType: "volume", tags: { Name: CLUSTER, [JOIN_TAG]: CLUSTER } },
             {
                 resourceType: "instance",
-                tags: { "portcullis:release": await settled(declared.cluster.nodeRelease) },
+                tags: {
+                    Name: CLUSTER,
+                    [JOIN_TAG]: CLUSTER,
+                    "portcullis:release": await settled(declared.cluster.nodeRelease),
+                },
             },
+            { resourceType: "network-interface", tags: { Name: CLUSTER, [JOIN_TAG]: CLUSTER } },
         ],
         updateDefaultVersion: true,
         tags: {},
     });
+});
+
+test("the template itself puts `tags` on all that a launch creates", async () => {
+    const { inputs } = await declare(tls, { tags: { CostCenter: "42" } });
+    expect(inputs("template").tagSpecifications).toMatchObject(
+        ["volume", "instance", "network-interface"].map((resourceType) => ({
+            resourceType,
+            tags: { CostCenter: "42" },
+        })),
+    );
 });
 
 test("user data is encoded exactly once, is what cloud-init reads, and is small enough", () => {

@@ -16,9 +16,11 @@ import agent
 import audit
 import boot
 import bootstrap
+import metrics
 import tls_files
 from audit_events import build_batches, build_messages
 from aws import Failure, send_request
+from cluster import Cluster
 from decisions import View
 
 with patch.object(Path, "read_text", return_value='{"data": "", "configuration": "", "unit": "", "user": "vault"}'):
@@ -31,6 +33,11 @@ NOW = 6000
 def build_view(leader="b", voters="abc", alive="abc", since=""):
     """Each letter is a node, and "a" is the one under test."""
     return View("active", since, leader, frozenset(voters), frozenset(voters), frozenset(alive))
+
+
+def build_disk(**changes):
+    healthy = {"f_flag": 0, "f_frsize": 4096, "f_blocks": 1000, "f_bavail": 900, "f_files": 100, "f_favail": 99}
+    return Mock(**{**healthy, **changes})
 
 
 class Isolated(unittest.TestCase):
@@ -277,6 +284,39 @@ class AuditLog(Isolated):
         self.shipper.send_chunk()
         self.assertRegex(str(self.shipper.backlog.losses), "another program")
 
+    def send_losses(self):
+        self.send.reset_mock()
+        self.shipper.send_backlog()
+        messages = [event["message"] for each in self.send.call_args_list for event in each.args[2]["logEvents"]]
+        return [json.loads(message)["reason"] for message in messages if "portcullis-loss" in message]
+
+    def test_reports_a_log_that_the_server_cannot_write_until_it_can_again(self):
+        disk, clock = patch("os.statvfs").start(), patch("audit.time").start()
+        clock.time.return_value = NOW
+        for fault, reason in (({"f_bavail": 0}, "full"), ({"f_favail": 0}, "full"), ({"f_flag": 1}, "read-only")):
+            counts = []
+            for state, seconds in (({}, 100), (fault, 1), (fault, 1), (fault, 60), ({}, 1), ({"f_bavail": 20}, 100)):
+                disk.return_value = build_disk(**state)
+                clock.time.return_value += seconds
+                counts.append(self.send_losses().count("the disk was " + reason))
+            self.assertEqual(counts, [0, 1, 0, 1, 1, 0])
+
+    def test_reports_a_disk_that_was_full_between_two_looks_by_its_torn_entry(self):
+        self.assertEqual(self.send_losses() + self.send_losses() + self.send_losses(), [])
+        self.log.write_text('{"entry": 2}\n{"ent{"entry": 4}\n')
+        self.assertEqual(self.send_losses() + self.send_losses(), ["an entry was only written in part"])
+
+    def test_reports_a_deleted_log_that_the_server_still_has_open(self):
+        self.send_losses()
+        self.send_losses()
+        self.log.unlink()
+        self.assertEqual(self.send_losses(), ["the log was missing"])
+
+    def test_keeps_one_report_of_a_lasting_loss_and_each_of_a_deleted_file(self):
+        for loss in ({"reason": "full"}, {"reason": "deleted", "bytes": 1}) * 2:
+            self.shipper.backlog.record_loss(**loss)
+        self.assertEqual(self.send_losses(), ["deleted", "full", "deleted"])
+
     def test_sends_neither_a_heartbeat_nor_its_last_note_while_entries_are_refused(self):
         messages = []
 
@@ -304,6 +344,42 @@ class AuditLog(Isolated):
 
     def test_puts_no_more_lines_into_a_batch_than_aws_takes(self):
         self.assertEqual([len(batch) for batch in build_batches(["1"] * 12_000)], [10_000, 2_000])
+
+
+class Metrics(Isolated):
+    def setUp(self):
+        super().setUp()
+        self.disks = {"/var/lib/vault": build_disk(), "/var/log/vault": build_disk(f_files=0, f_favail=0)}
+        patch("os.statvfs", self.disks.get).start()
+        patch("cluster.create_context").start()
+        self.request = patch("cluster.send_request", return_value=(200, "{}")).start()
+        self.aws = Mock()
+        self.metrics = metrics.Metrics(self.aws, Cluster(Mock(), "own", ""), {"clusterName": "a", "product": "vault"})
+
+    def publish(self):
+        self.metrics.publish()
+        namespace, *data = self.aws.call_query.call_args.args[3].values()
+        self.assertEqual(namespace, "Portcullis/Vault/a")
+        return dict(zip(data[::2], map(float, data[1::2])))
+
+    def test_counts_only_a_successful_write_as_serving(self):
+        self.publish()
+        self.assertEqual(self.publish(), {"DiskUsed": 10, "Serving": 1})
+        self.assertEqual(self.request.call_args.args[2], {"x-vault-wrap-ttl": "1s"})
+        for answer in ((500, "{}"), (503, "{}"), (429, "{}"), (307, ""), TimeoutError(), ssl.SSLError()):
+            self.request.side_effect = [answer]
+            self.assertEqual(self.publish()["Serving"], 0)
+
+    def test_takes_the_fuller_disk_by_blocks_or_inodes(self):
+        self.disks["/var/log/vault"] = build_disk(f_bavail=200)
+        self.assertEqual(self.publish()["DiskUsed"], 80)
+        self.disks["/var/lib/vault"] = build_disk(f_favail=5)
+        self.assertEqual(self.publish()["DiskUsed"], 95)
+
+    def test_asks_the_server_only_while_it_may_publish(self):
+        denial = Failure("denied", "AccessDenied")
+        self.aws.call_query.side_effect = [denial, "", ConnectionError(), denial, denial]
+        self.assertEqual(["Serving" in self.publish() for _ in range(5)], [False, False, True, True, False])
 
 
 class Installation(Isolated):

@@ -1,10 +1,11 @@
-/** Runs the tests in guards.py and console.py, which call the node service's Python code directly. */
+/** Runs the tests in this folder's Python files, which call the node service's Python code directly. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 
 test.each([
     ["a node leaves, is replaced, takes the lead and changes files only when that is safe", "guards.py"],
+    ["spot notices keep the quorum, however many nodes get one", "notices.py"],
     ["a node's console is true, brief and without secrets", "console.py"],
 ])("%s", (_title, file) => {
     const { stderr } = spawnSync("python3", ["-B", join(__dirname, file)], {

@@ -60,7 +60,7 @@ test("without them, nothing is added, and only a highly available cluster warns"
     const stack = await deployCluster(() => ({}));
     expect(warnings.join()).toContain('is deleted with its instance. Set audit: { retention: "400d" }');
     expect(stack.outputs.auditLogGroupName).toBeUndefined();
-    expect(JSON.stringify(stack.resources)).not.toMatch(/aws:cloudwatch|logs:|enabledMetrics/);
+    expect(JSON.stringify(stack.resources)).not.toMatch(/aws:cloudwatch|cloudwatch:Put|logs:|enabledMetrics/);
     expect(readUserData(stack)).not.toContain("portcullis-audit");
     warnings = [];
     await deployCluster(() => ({ mode: "development" }));
@@ -115,12 +115,16 @@ test("alarms leave the nodes alone, and those for the log need audit", async () 
     expect(readUserData(watched)).toBe(readUserData(plain));
     expect(listMonitoring(watched)).toEqual(
         [
+            "disk-filling",
             "joining-stalled",
             "key-alarm",
             "key-alarm-undelivered",
             "leaving-stalled",
+            "majority-missing",
+            "metrics-missing",
             "no-healthy-node",
             "nodes-missing",
+            "not-serving",
             "upgrade-failed",
             "upgrade-failed-undelivered",
         ].map((name) => `vault-${name}`),
@@ -153,8 +157,20 @@ test.each([3, 5, 7])(
 
 test.each<[Partial<VaultClusterArgs>, { threshold: number; evaluationPeriods: number }[]]>([
     [{ mode: "development" }, []],
-    [{ nodes: 3 }, [{ threshold: 3, evaluationPeriods: 10 }]],
-    [{}, [{ threshold: 5, evaluationPeriods: 10 }]],
+    [
+        { nodes: 3 },
+        [
+            { threshold: 2, evaluationPeriods: 1 },
+            { threshold: 3, evaluationPeriods: 10 },
+        ],
+    ],
+    [
+        {},
+        [
+            { threshold: 3, evaluationPeriods: 1 },
+            { threshold: 5, evaluationPeriods: 10 },
+        ],
+    ],
 ])("with %j, too few healthy nodes raise an alarm, and so does no count at all", async (size, fewer) => {
     const { resources } = await deployCluster(() => ({ ...size, alarms: { topicArn } }));
     const alarms = resources
@@ -175,6 +191,33 @@ test.each<[Partial<VaultClusterArgs>, { threshold: number; evaluationPeriods: nu
             alarmActions: [topicArn],
         })),
     );
+});
+
+test("failed requests, silence and a filling disk each alarm, from metrics that the nodes may publish", async () => {
+    const stack = await deployCluster(() => ({ alarms: { topicArn } }));
+    const common = { namespace: "Portcullis/Vault/vault", period: 60, alarmActions: [topicArn] };
+    const serving = {
+        ...common,
+        metricName: "Serving",
+        comparisonOperator: "LessThanThreshold",
+        threshold: 1,
+        evaluationPeriods: 3,
+    };
+    expect(
+        ["not-serving", "metrics-missing", "disk-filling"].map((name) => inputsOf(stack, `vault-${name}`)),
+    ).toMatchObject([
+        { ...serving, statistic: "Maximum", treatMissingData: "ignore" },
+        { ...serving, statistic: "SampleCount", treatMissingData: "breaching" },
+        {
+            ...common,
+            metricName: "DiskUsed",
+            statistic: "Maximum",
+            threshold: 75,
+            comparisonOperator: "GreaterThanOrEqualToThreshold",
+        },
+    ]);
+    expect(inputsOf(stack, "vault-role-metrics").policy).toContain(`"${common.namespace}"`);
+    expect(inputsOf(stack, "vault-group").healthCheckType).toBe("EC2");
 });
 
 test("rules publish with a role within the boundary, and a failed delivery is an alarm", async () => {
@@ -225,9 +268,14 @@ test("the nodes depend on their permission and on the alarms, so that a refused 
     const { child } = await declare(tls, BOTH);
     expect(child("group").dependsOn).toEqual(
         expect.arrayContaining(
-            ["role-audit", "key-alarm-target", "root-token", "no-healthy-node"].map(
-                (name) => `example-vault-${name}`,
-            ),
+            [
+                "role-audit",
+                "role-metrics",
+                "not-serving",
+                "key-alarm-target",
+                "root-token",
+                "no-healthy-node",
+            ].map((name) => `example-vault-${name}`),
         ),
     );
 });
