@@ -259,6 +259,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
         planned,
         unsettled,
         wasConfirmed: isConfirmed,
+        ...(change.isUpdate === true && { outcome: "Its policies are unchanged" }),
     });
     // A role's remaining policy has turned out to be only a denial. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;

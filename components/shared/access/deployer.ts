@@ -22,7 +22,7 @@ export interface DeployerLookup extends Omit<Deployer, keyof Answer> {
     ) => Promise<Answer>;
 }
 
-type FoundDeployers = Pick<AccessChange, "deployer" | "lastDeployer" | "changedPart"> & {
+type FoundDeployers = Pick<AccessChange, "deployer" | "lastDeployer" | "outcome"> & {
     readonly toStore?: Attempt["deployers"];
 };
 
@@ -42,10 +42,10 @@ export async function findDeployers(
         own: rememberDeployer({ deployed, planned }, { ...lookup, current }, last),
         last,
     });
-    let changedPart: string | undefined;
+    let outcome: string | undefined;
     const startChange = async (part: string): Promise<void> => {
         await storeAttempt(remember(last?.identity));
-        if (change.isUpdate === true) changedPart = part;
+        if (change.isUpdate === true) outcome = `Only ${part} may have changed`;
     };
     let answer: Answer = { current: undefined };
     let ownIdentity = last?.identity;
@@ -64,7 +64,7 @@ export async function findDeployers(
     return {
         deployer: { ...lookup, ...answer },
         lastDeployer: last,
-        changedPart,
+        outcome,
         toStore: remember(ownIdentity),
     };
 }

@@ -31,7 +31,7 @@ interface RefusedAccess {
     readonly changes: readonly GateChange[];
     /** The value of `allowLockout` that confirms the change. */
     readonly token: string;
-    readonly changedPart: string | undefined;
+    readonly outcome: string;
 }
 
 const MAX_ENTRIES = 6;
@@ -62,10 +62,8 @@ export function lockoutError({
     unmatched,
     changes,
     token,
-    changedPart,
+    outcome,
 }: RefusedAccess): PortcullisError {
-    const changed =
-        changedPart === undefined ? "Nothing was changed" : `Only ${changedPart} may have changed`;
     const entries = changes.flatMap(({ after }) => after);
     const problem = [
         ...lockouts.flatMap((lockout) => {
@@ -73,7 +71,7 @@ export function lockoutError({
             const who = formatVictims(lockout);
             const reasons = isTotal ? [] : deployers.map(({ name, reason }) => `${name}: ${reason}`);
             return [
-                ...wrapText(`This change would lock out ${who}. ${changed}.`, LINE_WIDTH),
+                ...wrapText(`This change would lock out ${who}. ${outcome}.`, LINE_WIDTH),
                 ...formatField("Where:", [toShortLine(change.gate.title)]),
                 ...formatField("Always protected:", reasons),
                 ...formatChanges(lockout),

@@ -26,8 +26,8 @@ export interface AccessChange {
     /** How Pulumi itself gets in. That way is protected, and so is the one of the last finished update. */
     readonly deployer?: Deployer | undefined;
     readonly lastDeployer?: LastDeployer | undefined;
-    /** What this update has let go ahead of the verdict, such as "the identity provider". */
-    readonly changedPart?: string | undefined;
+    /** What a refusal says if a part of the update has gone ahead of this review. Default: "Nothing was changed". */
+    readonly outcome?: string | undefined;
     /** Whether an update is running, in which a value that is unknown now stays so. Default: false. */
     readonly isUpdate?: boolean;
     /** Whether an earlier review of the same change, before all rights were known, was confirmed. Default: false. */
@@ -85,7 +85,7 @@ export function reviewAccess(change: AccessChange): AccessReview {
                       unmatched,
                       changes,
                       token: computeLockoutToken(toConfirm, secretRevision),
-                      changedPart: change.changedPart,
+                      outcome: change.outcome ?? "Nothing was changed",
                   }),
         isConfirmed: verdicts.some(({ isConfirmed }) => isConfirmed),
     };

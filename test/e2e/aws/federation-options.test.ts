@@ -77,7 +77,7 @@ describe("FederatedCredentials under Pulumi's options", function () {
         const denial = await failureOf(
             stack.up({ program: federate("main", ["aws", "other"], "Deny", "other") }),
         );
-        assert.match(denial.message, /lock out deploy.*Pulumi itself uses/s);
+        assert.match(denial.message, /lock out deploy. Its policies are unchanged.*Pulumi itself uses/s);
         assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default|Deny/);
         await stack.up({ program: federate("main", ["aws", "other"]) });
         assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default/);

@@ -121,6 +121,6 @@ test("a refusal names each role that may be deploying, and what has gone ahead",
         deployer: { ...lookup, current: undefined, isUnknown: true },
     };
     expect(reviewAccess(change).refusal?.message).toMatch(/lock out old. Nothing was changed.*may be using/s);
-    const { refusal } = reviewAccess({ ...change, changedPart: "the identity provider" });
+    const { refusal } = reviewAccess({ ...change, outcome: "Only the identity provider may have changed" });
     expect(refusal?.message).toMatch(/lock out old. Only the identity provider/);
 });
