@@ -1,7 +1,6 @@
 /** The IAM policies in examples/permissions: against AWS's reference, and against what no life in CI declares. */
 import assert from "node:assert/strict";
 import { execFileSync, execFile } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { after, before, describe, it } from "mocha";
 import { buildListTemplate, createList } from "../../../cli/pki/sign/list-template";
@@ -13,8 +12,10 @@ import { startAwsMock, type AwsMock } from "../../../tools/services/aws/mock";
 import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { findMoto, type Moto } from "../../../tools/services/aws/moto";
 import { findPythonTool } from "../../../tools/services/shared/python";
+import { findSimulator, type Simulator } from "../../oracles/aws/iam-simulate";
 import { awsStacks } from "../../support/aws/aws-stacks";
-import { isAllowed, readActions, watchPermissions } from "../../support/aws/lives/permissions";
+import { listActions, POLICY_FILES, readPolicy, type Names } from "../../support/aws/deployer-policies";
+import { watchPermissions } from "../../support/aws/lives/permissions";
 import { makeTiers, SERVER_NAMES, signerOf } from "../../support/pki/tiers";
 import { OPENING } from "../../support/shared/deployment";
 import { requireProviders } from "../../support/shared/providers";
@@ -23,7 +24,8 @@ import { clusterArgs, tlsFiles } from "../../support/vault/cluster/cluster-argum
 import { carryOutRefreshes } from "../../support/vault/cluster/mock-refreshes";
 import { backup } from "../../support/vault/snapshot/backup-arguments";
 
-const POLICIES = readdirSync("examples/permissions").flatMap((file) => /^(.*)\.json$/.exec(file)?.[1] ?? []);
+const POLICIES = POLICY_FILES.filter((file) => !file.endsWith("-compute"));
+const readActions = (policy: string) => listActions(readPolicy(policy));
 /** Dependent actions that only external key stores, capacity providers, images named in SSM and multi-region keys need. */
 const UNUSED =
     /needs (ec2:DescribeVpcEndpointServices|lambda:PassCapacityProvider|ssm:GetParameters)$|^(ssh-.*|vault-backup): kms:CreateKey needs iam:CreateServiceLinkedRole$/;
@@ -34,10 +36,12 @@ describe("the printed IAM policies", function () {
     this.timeout(OPENING);
     const open = awsStacks();
     let moto: Moto;
+    let simulator: Simulator;
     let aws: AwsMock;
 
     before(async function () {
         moto = foundOrSkip(this, await findMoto());
+        simulator = foundOrSkip(this, await findSimulator());
         await requireProviders(this, "aws");
         aws = await startAwsMock(moto);
     });
@@ -45,6 +49,7 @@ describe("the printed IAM policies", function () {
 
     async function assertLifePermitted(
         component: string,
+        names: Names,
         declare: (isChanged: boolean, tags: Record<string, string>) => unknown,
     ) {
         // There is no Kubernetes cluster here. The backup's anchor depends on its objects.
@@ -62,21 +67,11 @@ describe("the printed IAM policies", function () {
         await stack.refresh();
         await stack.destroy();
         // The test makes this call, in place of Auto Scaling.
-        assertPermitted(component, ["autoscaling:TerminateInstanceInAutoScalingGroup"]);
+        await assertPermitted(simulator, component, {
+            names,
+            otherCalls: [/^autoscaling:TerminateInstance/],
+        });
     }
-
-    it("fit into a managed policy, and only read in previews", () => {
-        for (const policy of POLICIES) {
-            assert.ok(
-                readFileSync(`examples/permissions/${policy}.json`, "utf8").replaceAll(/\s/g, "").length <=
-                    6_144,
-                policy,
-            );
-            if (policy.endsWith("-preview"))
-                for (const action of readActions(policy))
-                    assert.match(action, /:(Describe|List|Get(?!SecretValue))/);
-        }
-    });
 
     it("name only actions that exist, with their dependent actions", async function () {
         const { python } = foundOrSkip(this, await findPythonTool("policy-sentry"));
@@ -90,7 +85,7 @@ describe("the printed IAM policies", function () {
                 reference[action] === null
                     ? `${action} does not exist`
                     : (reference[action]?.dependents ?? [])
-                          .filter((other) => !isAllowed(other, all))
+                          .filter((other) => !all.includes(other))
                           .map((other) => `${policy}: ${action} needs ${other}`),
             ),
         );
@@ -109,8 +104,15 @@ describe("the printed IAM policies", function () {
         const { serverName, clients } = clusterArgs(tls);
         await assertLifePermitted(
             "VaultCluster",
+            {
+                component: ["example-vault"],
+                cluster: ["production"],
+                zone: [stdout.trim().replace("/hostedzone/", "")],
+                host: [String(serverName)],
+            },
             (isChanged, tags) =>
                 new VaultCluster("example-vault", {
+                    clusterName: "production",
                     mode: "ha",
                     nodes: 3,
                     serverName,
@@ -137,6 +139,7 @@ describe("the printed IAM policies", function () {
         const more = { copyTo: { region: "eu-central-1" }, alarms, deletionProtection: false };
         await assertLifePermitted(
             "VaultBackup",
+            { component: ["backup"], bucket: ["example-vault-backup"] },
             (_isChanged, tags) => new VaultBackup("backup", backup(authorities, { ...more, tags })),
         );
     });
@@ -151,6 +154,7 @@ describe("the printed IAM policies", function () {
         const lists = { root: (await createList(template, signerOf(root.key))).toString("base64") };
         await assertLifePermitted(
             "OfflineAuthority",
+            { bucket: ["lists"] },
             () =>
                 new OfflineAuthority("pki", {
                     intermediate: { request: intermediate.request },
@@ -168,6 +172,7 @@ describe("the printed IAM policies", function () {
     it("allow CertIssuers with a role for DNS challenges", () =>
         assertLifePermitted(
             "CertIssuers",
+            { component: ["certs"], eks: ["blue", "green"] },
             (isChanged, tags) =>
                 new CertIssuers("certs", {
                     certManager: { existingVersion: "v1.21.3" },
@@ -187,6 +192,7 @@ describe("the printed IAM policies", function () {
     it("allow FederatedCredentials with OIDC", () =>
         assertLifePermitted(
             "FederatedCredentials",
+            { role: ["reader"], provider: ["login.example.org"] },
             (_isChanged, tags) =>
                 new FederatedCredentials("sso", {
                     oidc: { issuer: "https://login.example.org", clientIds: ["aws"] },

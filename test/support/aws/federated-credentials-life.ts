@@ -24,7 +24,10 @@ interface Facts {
 
 export const FEDERATED_CREDENTIALS: Life<Facts> = {
     component: "FederatedCredentials",
-    otherActions: ["iam:CreatePolicy", "iam:DeletePolicy", "iam:GetPolicy*", "iam:ListPolicyVersions"],
+    deployer: {
+        names: { role: ["reader", "viewer"], provider: ["keycloak"] },
+        otherCalls: [/^iam:(Create|Delete|Get|List)Policy/],
+    },
     async prepare({ aws }) {
         const { alice, bob } = await makeHolders();
         const callOrganizations = (action: string, body: object) =>

@@ -9,7 +9,7 @@ import { createCloudHsm } from "../../../tools/services/aws/mock/cloudhsm";
 import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { callJson, callQuery } from "../../../tools/services/aws/moto-calls";
 import { hsmRequest } from "./hsm-control-plane";
-import { declareGroup, listElements } from "../aws/lives/account";
+import { declareGroup, listElements, ACCOUNT_CALLS } from "../aws/lives/account";
 import type { Life } from "../aws/lives/life";
 
 const CLUSTERS = z.object({
@@ -41,7 +41,7 @@ function signRequest(directory: string, request: string): { cluster: string; aut
 
 export const HSM_CLUSTER: Life<Facts> = {
     component: "HsmCluster",
-    otherActions: ["ec2:DescribeSecurityGroups"],
+    deployer: { names: {}, otherCalls: ACCOUNT_CALLS },
     lockout: "another security group for its only client",
     ownCase: "does not report success for a password that KMS has not accepted",
     prepare({ aws, directory }) {

@@ -4,7 +4,14 @@ import { SETTINGS_VARIABLE } from "../../../workloads/ssh/certificates/settings"
 import { SshCertificates } from "../../../sdk/aws";
 import { parseBody } from "../../../tools/services/aws/mock/calls";
 import { NETWORK } from "../../../tools/services/aws/mock/network";
-import { countSigningKeys, declareGroup, declareRole, listFunctions, listGrants } from "../aws/lives/account";
+import {
+    countSigningKeys,
+    declareGroup,
+    declareRole,
+    listFunctions,
+    listGrants,
+    ACCOUNT_CALLS,
+} from "../aws/lives/account";
 import type { Life } from "../aws/lives/life";
 
 const EVENT = z.object({ authorities: z.array(z.string()), tf: z.object({ action: z.string() }) });
@@ -22,7 +29,7 @@ interface Facts {
 
 export const SSH_CERTIFICATES: Life<Facts> = {
     component: "SshCertificates",
-    otherActions: ["ec2:*SecurityGroup", "ec2:DescribeSecurityGroups", "ec2:RevokeSecurityGroupEgress"],
+    deployer: { names: { component: ["cluster"], role: ["master", "late"] }, otherCalls: ACCOUNT_CALLS },
     lockout: "another principal",
     replaceable: ["aws:lambda/invocation:Invocation"],
     prepare({ aws }) {

@@ -5,7 +5,14 @@ import { z } from "zod";
 import { SshKeyRotation } from "../../../sdk/aws";
 import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { callJson, callQuery } from "../../../tools/services/aws/moto-calls";
-import { declareGroup, declareRole, listElements, listFunctions, listGrants } from "../aws/lives/account";
+import {
+    declareGroup,
+    declareRole,
+    listElements,
+    listFunctions,
+    listGrants,
+    ACCOUNT_CALLS,
+} from "../aws/lives/account";
 import type { Life } from "../aws/lives/life";
 
 const SECRETS = z.object({ SecretList: z.array(z.object({ ARN: z.string() })) });
@@ -20,12 +27,10 @@ interface Facts {
 
 export const SSH_KEY_ROTATION: Life<Facts> = {
     component: "SshKeyRotation",
-    otherActions: [
-        "ec2:*SecurityGroup",
-        "ec2:DescribeSecurityGroups",
-        "ec2:RevokeSecurityGroupEgress",
-        "sns:*",
-    ],
+    deployer: {
+        names: { component: ["aws-workers"], role: ["master", "late"], trail: ["trail"] },
+        otherCalls: [...ACCOUNT_CALLS, /^sns:/, /^logs:(?!\w+MetricFilter).*:trail$/],
+    },
     prepare({ aws }) {
         const callSecrets = (action: string, body: object) =>
             callJson(aws.url, "secretsmanager", `secretsmanager.${action}`, body);
@@ -45,7 +50,10 @@ export const SSH_KEY_ROTATION: Life<Facts> = {
                             securityGroupIds: [declareGroup("late").id, group],
                         },
                         readers: { late: declareRole("late").name, primary: master },
-                        alarms: { topicArn: new Topic("ops").arn, trailLogGroup: new LogGroup("trail").name },
+                        alarms: {
+                            topicArn: new Topic("ops").arn,
+                            trailLogGroup: new LogGroup("trail", { name: "trail" }).name,
+                        },
                         window: "3h",
                         keyOptions: "restrict",
                         logRetentionDays: 30,

@@ -20,6 +20,12 @@ export function declareGroup(name: string): SecurityGroup {
     return new SecurityGroup(name, { name, description: name, vpcId: NETWORK.vpcId });
 }
 
+/** The calls for the roles and groups above, which are not a component's. Their inline policies are. */
+export const ACCOUNT_CALLS = [
+    /^iam:(?!\w+RolePolicy ).*:role\/(master|late)$/,
+    /^ec2:(\w+SecurityGroups?|RevokeSecurityGroupEgress) /,
+];
+
 /** The contents of all elements of this name, sorted. */
 export function listElements(xml: string, name: string): string[] {
     return (xml.match(new RegExp(`(?<=<${name}>).*?(?=</${name}>)`, "gs")) ?? []).sort();

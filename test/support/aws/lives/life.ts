@@ -9,13 +9,14 @@ import type { EngineStack, RunResult } from "../../../../tools/pulumi/engine";
 import { startAwsMock, type AwsMock } from "../../../../tools/services/aws/mock";
 import { errorResponse } from "../../../../tools/services/aws/mock/calls";
 import { findMoto } from "../../../../tools/services/aws/moto";
+import { findSimulator } from "../../../oracles/aws/iam-simulate";
 import { changesOf, OPENING } from "../../shared/deployment";
 import { requireProviders } from "../../shared/providers";
 import { failureOf } from "../../shared/secrets";
 import { foundOrSkip, type Skippable } from "../../shared/skip";
 import { assertFinding, runChecks } from "../../status/findings";
 import { awsStacks, type AwsStackOptions } from "../aws-stacks";
-import { watchPermissions } from "./permissions";
+import { watchPermissions, type Deployer } from "./permissions";
 
 /**
  * The versions of a program. "extended" has a new resource's output as an argument, more optional arguments, other labels
@@ -56,8 +57,7 @@ export interface Life<Facts> {
     readonly lockout?: string;
     /** The title of a case that this component alone has. */
     readonly ownCase?: string;
-    /** The IAM actions that only the program's other resources need. */
-    readonly otherActions?: readonly string[];
+    readonly deployer: Deployer;
     prepare(surroundings: Surroundings): Promise<Scenario<Facts>>;
 }
 
@@ -206,8 +206,8 @@ export function describeLife<Facts>(life: Life<Facts>): void {
             await assertFacts("destroyed");
         });
 
-        it("has made no call that its printed IAM policies lack", () => {
-            assertPermitted(life.component, life.otherActions);
+        it("has made only calls that its printed IAM policies allow, and that a stranger's deny", async function () {
+            await assertPermitted(foundOrSkip(this, await findSimulator()), life.component, life.deployer);
         });
     });
 }

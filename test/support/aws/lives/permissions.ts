@@ -1,58 +1,40 @@
-/** Holds the IAM policies in examples/permissions against the calls that a stack makes. Only actions are compared. */
+/** Holds the IAM policies in examples/permissions against the calls that a stack makes, with their resources. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { z } from "zod";
+import { toExportedState } from "../../../../provider/engine/exported-state";
 import type { EngineStack } from "../../../../tools/pulumi/engine";
 import type { AwsMock } from "../../../../tools/services/aws/mock";
 import type { LoggedCall } from "../../../../tools/services/aws/mock/moto-proxy";
 import type { Moto } from "../../../../tools/services/aws/moto";
+import type { Simulator } from "../../../oracles/aws/iam-simulate";
+import { assertVerdicts, formatRequest, isUnlimited, readPolicy, type Names } from "../deployer-policies";
+import type { Attempted } from "../used-rights";
+import { resolveRequests, type KnownContexts } from "./requests";
 
-/** The operations that another action than their name authorises, by each service's API reference. */
-const ACTIONS: readonly (readonly [RegExp, string])[] = [
-    [/^monitoring:/, "cloudwatch:"],
-    [/^lambda:Invoke$/, "lambda:InvokeFunction"],
-    [/^s3:HeadBucket$/, "s3:ListBucket"],
-    [/^s3:HeadObject$/, "s3:GetObject"],
-    [/^s3:Delete(?=Bucket(Encryption|Lifecycle|OwnershipControls|Tagging)|PublicAccessBlock)/, "s3:Put"],
-    [/^s3:(Get|Put)Bucket(Accelerate|Encryption|Lifecycle|Replication).*/, "s3:$1$2Configuration"],
-    [/^s3:(Get|Put)(?=ObjectLockConfiguration|PublicAccessBlock)/, "s3:$1Bucket"],
-];
-/** The provider asks for its account's id with the first, and if that is denied with the second, which nothing can deny. */
-const OPTIONAL = /^(iam:GetUser|sts:GetCallerIdentity)$/;
-
-export function readActions(policy: string): string[] {
-    const text = readFileSync(`examples/permissions/${policy}.json`, "utf8");
-    return (JSON.parse(text) as { Statement: { Action: string[] }[] }).Statement.flatMap(
-        ({ Action }) => Action,
-    );
+export interface Deployer {
+    /** The names in the program. The ids that AWS chooses come from the state. */
+    readonly names: Names;
+    /** The calls that only the program's other resources need, as `<action> <resource>`. */
+    readonly otherCalls?: readonly RegExp[];
 }
 
-export function isAllowed(action: string, allowed: readonly string[]): boolean {
-    return allowed.some((pattern) => new RegExp(`^${pattern.replace("*", ".*")}$`, "i").test(action));
-}
-
-function listActions(moto: Moto, calls: readonly LoggedCall[]): string[] {
-    const named = calls.map((call) => ({
-        ...call,
-        action: /\/operation\/(\w+)$/.exec(call.path)?.[1] ?? call.action,
-    }));
-    const rest = named.filter(({ action }) => /^[A-Z]+$/.test(action));
-    const input = JSON.stringify(rest.map(({ service, action, path }) => [service, action, path]));
-    const names = JSON.parse(
-        execFileSync(moto.python, ["test/oracles/aws/rest_operations.py"], { input, encoding: "utf8" }),
-    ) as string[];
-    const actions = named.map((call) =>
-        ACTIONS.reduce(
-            (text, [from, to]) => text.replace(from, to),
-            `${call.service}:${names[rest.indexOf(call)] ?? call.action}`,
-        ),
-    );
-    return [...new Set(actions)].filter((action) => !OPTIONAL.test(action)).sort();
-}
+const resourceSchema = z.object({
+    type: z.string(),
+    id: z.string(),
+    outputs: z
+        .object({
+            securityGroupId: z.string(),
+            targetId: z.string(),
+            functionArn: z.string(),
+            tags: z.object({ Name: z.string().optional() }).nullable(),
+        })
+        .partial(),
+});
+type Resource = z.infer<typeof resourceSchema>;
 
 /**
  * Notes the calls of the stack's runs from now on.
- * @returns a function that asserts that a component's policies allow them, except those of the program's other resources
+ * @returns a function that asserts that a component's policies allow them, and that they deny them with other names
  */
 export function watchPermissions(stack: EngineStack, aws: AwsMock, moto: Moto) {
     const calls: Record<"preview" | "refresh" | "up" | "destroy", LoggedCall[]> = {
@@ -61,29 +43,85 @@ export function watchPermissions(stack: EngineStack, aws: AwsMock, moto: Moto) {
         up: [],
         destroy: [],
     };
+    const resources: Resource[] = [];
     for (const run of ["preview", "refresh", "up", "destroy"] as const) {
         const start = stack[run].bind(stack);
-        Reflect.set(stack, run, (options?: never) => {
+        Reflect.set(stack, run, async (options?: never) => {
             const first = aws.calls.length;
-            return start(options).finally(() => calls[run].push(...aws.calls.slice(first)));
+            const result = await start(options).finally(() => calls[run].push(...aws.calls.slice(first)));
+            if (run === "up") resources.push(...(await readResources(stack)));
+            return result;
         });
     }
-    return (component: string, others: readonly string[] = []): void => {
+    return async (simulator: Simulator, component: string, deployer: Deployer): Promise<void> => {
         const name = component.replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
-        const listDenied = (policy: string, made: readonly LoggedCall[], more: readonly string[] = []) =>
-            listActions(moto, made).filter(
-                (action) => !isAllowed(action, [...readActions(policy), ...others, ...more]),
+        const names = { ...listIds(resources), ...deployer.names };
+        const resolve = resolveRequests(moto, Object.values(calls).flat(), listContexts(resources));
+        const listOwn = (made: readonly LoggedCall[]) =>
+            resolve(made).filter(
+                (each) => !deployer.otherCalls?.some((rule) => rule.test(formatRequest(each))),
             );
-        assert.ok([calls.up, calls.refresh].every((made) => listActions(moto, made).length > 0));
-        // The manual says that only the deployer may read the cluster's TLS key.
-        const withheld = component === "VaultCluster" ? ["secretsmanager:GetSecretValue"] : [];
-        assert.deepEqual(
+        assert.ok([calls.up, calls.refresh].every((made) => listOwn(made).length > 0));
+        const all = listOwn(Object.values(calls).flat());
+        const limited = all.filter((request) => !isUnlimited(request));
+        assert.ok(limited.length > 0);
+        const preview = readPolicy(`${name}-preview`, names);
+        // The manual says that only the deployer may read the cluster's TLS key, and that it may remove no boundary.
+        const secret = component === "VaultCluster" ? "secretsmanager:GetSecretValue" : undefined;
+        await assertVerdicts(simulator, [
             {
-                deployer: listDenied(name, Object.values(calls).flat()),
-                preview: listDenied(`${name}-preview`, calls.preview),
-                refresh: listDenied(`${name}-preview`, calls.refresh, withheld),
+                label: "deployer",
+                policy: readPolicy(name, names),
+                ...withhold(all, "iam:DeleteRolePermissionsBoundary"),
             },
-            { deployer: [], preview: [], refresh: [] },
-        );
+            { label: "preview", policy: preview, allows: listOwn(calls.preview) },
+            { label: "refresh", policy: preview, ...withhold(listOwn(calls.refresh), secret) },
+            // With its placeholders, a file is the policy of another component, to which this one is a stranger.
+            { label: "another deployer", policy: readPolicy(name), denies: limited },
+            { label: "another preview", policy: readPolicy(`${name}-preview`), denies: limited },
+        ]);
     };
+}
+
+function withhold(requests: readonly Attempted[], withheld: string | undefined) {
+    return {
+        allows: requests.filter(({ action }) => action !== withheld),
+        denies: requests.filter(({ action }) => action === withheld),
+    };
+}
+
+async function readResources(stack: EngineStack): Promise<Resource[]> {
+    const { resources } = toExportedState(await stack.exportState(), "the state");
+    return resources.flatMap((resource) => resourceSchema.safeParse(resource).data ?? []);
+}
+
+function listIds(resources: readonly Resource[]): Names {
+    const list = (type: string, read = ({ id }: Resource): string | undefined => id) => [
+        ...new Set(
+            resources
+                .filter((each) => each.type.startsWith(`aws:${type}:`))
+                .flatMap((each) => read(each) ?? []),
+        ),
+    ];
+    return {
+        "key-id": list("kms/key"),
+        // The manual has `*` here until the template exists.
+        "template-id": ["new", ...list("ec2/launchTemplate")],
+        "policy-id": list("organizations/policy"),
+        "hsm-id": list("cloudhsmv2/cluster"),
+        "group-id": list("cloudhsmv2/cluster", ({ outputs }) => outputs.securityGroupId),
+        target: list("organizations/policyAttachment", ({ outputs }) => outputs.targetId),
+    };
+}
+
+function listContexts(resources: readonly Resource[]): KnownContexts {
+    return new Map(
+        resources.map(({ id, outputs: { tags, functionArn } }) => [
+            id,
+            {
+                ...(tags?.Name !== undefined && { "aws:ResourceTag/Name": tags.Name }),
+                ...(functionArn !== undefined && { "lambda:FunctionArn": functionArn }),
+            },
+        ]),
+    );
 }

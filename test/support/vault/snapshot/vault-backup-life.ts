@@ -36,6 +36,7 @@ function expectFacts(cluster: string, jobs: readonly string[], lock: readonly st
 
 export const VAULT_BACKUP: Life<Facts> = {
     component: "VaultBackup",
+    deployer: { names: { component: ["backup"], bucket: [BUCKET], eks: ["blue", "green"] } },
     plugins: { providers: ["aws", "kubernetes"] },
 
     async prepare({ aws, directory, hook, onEnd }) {

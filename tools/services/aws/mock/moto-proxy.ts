@@ -5,6 +5,8 @@ import { buffer } from "node:stream/consumers";
 import { errorResponse, type AwsResponse, type AwsCall, type Form, type Handlers } from "./calls";
 
 export interface LoggedCall extends Omit<AwsCall, "body"> {
+    /** Empty for S3, whose objects can be large. */
+    readonly body: string;
     readonly status: number;
 }
 
@@ -58,8 +60,8 @@ export class MotoProxy {
         const result = await this.dispatch(this.layers, call, incoming).catch((error: unknown) =>
             errorResponse(call, "MockFailure", String(error)),
         );
-        const { body, ...logged } = call;
-        this.calls.push({ ...logged, status: result.status });
+        const body = call.service === "s3" ? "" : call.body.toString();
+        this.calls.push({ ...call, body, status: result.status });
         // Drop the headers that no longer apply, because a handler may have changed the body.
         const { connection, "transfer-encoding": encoding, "x-amz-crc32": crc, ...headers } = result.headers;
         if (incoming.method !== "HEAD") headers["content-length"] = String(result.body.length);
