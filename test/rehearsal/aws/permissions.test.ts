@@ -108,7 +108,7 @@ describe("the printed IAM policies", function () {
                 component: ["example-vault"],
                 cluster: ["production"],
                 zone: [stdout.trim().replace("/hostedzone/", "")],
-                host: [String(serverName)],
+                host: [serverName],
             },
             (isChanged, tags) =>
                 new VaultCluster("example-vault", {
