@@ -252,9 +252,12 @@ export interface DrillArgs {
     auth: { jwt: JwtAuthArgs } | { appRole: BackupAppRoleArgs };
     /** The drill's cron schedule, in UTC. Default: "37 2 * * sun". */
     schedule?: string;
-    /** How long one run may take, including pulling its images and two retries, from "1m" to "1d". Default: "2h". */
+    /** How long one run may take, including pulling its images and two retries, from "1m" to "1d". Default: "3h". */
     timeout?: string;
-    /** Memory request and limit, in Mi or Gi, at least "512Mi". Default: "1Gi". */
+    /**
+     * Memory request and limit, in Mi or Gi, at least "512Mi". Allow four times the snapshot's size, plus 256Mi.
+     * Default: "1Gi".
+     */
     memory?: string;
     /**
      * Disk space to request for the restored data, in Mi or Gi, at least "1Gi". Allow four times the size of Vault's
@@ -332,10 +335,10 @@ export interface VaultBackupArgs {
     permissionsBoundary?: pulumi.Input<string>;
     /** The cron schedule for saving snapshots, in UTC. Default: "17 1 * * *". */
     schedule?: string;
-    /** How long one run may take, including pulling its image and two retries, from "1m" to "1d". Default: "1h". */
+    /** How long one run may take, including pulling its image and two retries, from "1m" to "1d". Default: "2h". */
     timeout?: string;
     retention?: BackupRetentionArgs;
-    /** The jobs' image: the official Node image (or a mirror), 20.19 or later. Default: a tag of Node 22. */
+    /** The jobs' image: the official Node image (or a mirror), 20.19 or later. Default: a tag of Node 24. */
     image?: pulumi.Input<string>;
     /** Settings for the pods of all jobs. Default: none. */
     pod?: BackupPodArgs;

@@ -43,8 +43,8 @@ import { MAX_BUCKET_NAME_WITH_DRILL } from "./storage/identity";
 
 export type ParsedBackupArgs = Settings<VaultBackupArgs, typeof createBackupSchema>;
 
-/** The newest Node 22 release at the time of writing. */
-const DEFAULT_IMAGE = "docker.io/library/node:22.22.0-bookworm-slim";
+/** The release of Node 24 that the tests run on. */
+const DEFAULT_IMAGE = "docker.io/library/node:24.21.0-bookworm-slim";
 /** A CronJob's name has at most 52 characters. The rest is reserved for suffixes such as "-prune". */
 const MAX_NAME_LENGTH = 40;
 const NAME_REMEDY = `Use at most ${MAX_NAME_LENGTH} lower-case letters, digits and hyphens.`;
@@ -90,7 +90,7 @@ const fields = {
     auth: authSchema,
     pod: podSchema,
     schedule: scheduleField.default("17 1 * * *"),
-    timeout: timeoutField("1h"),
+    timeout: timeoutField("2h"),
     retention: schemaFor<BackupRetentionArgs>()
         .fields({ schedule: scheduleField.default("47 4 * * *"), keepLast: keepLastField.default(30) })
         .prefault({}),

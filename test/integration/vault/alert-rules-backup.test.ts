@@ -44,20 +44,20 @@ describe("the alerts of VaultBackup", function () {
         assert.equal(await checker.check(groups), "");
     });
 
-    const SAVED = "No snapshot of Vault's cluster backup was saved for 1d 3h 20m 0s.";
+    const SAVED = "No snapshot of Vault's cluster backup was saved for 1d 4h 20m 0s.";
     const scenes: readonly (readonly [string, Scene])[] = [
         ["silent while all jobs succeed", { series: jobs({}), at: "30h", firing: {} }],
         [
             "silent as long as the last save may be ago: a day, its time, and two hours",
-            { series: jobs({ save: ONCE }), at: "27h10m", firing: {} },
+            { series: jobs({ save: ONCE }), at: "28h10m", firing: {} },
         ],
         [
             "heard once it is longer ago",
-            { series: jobs({ save: ONCE }), at: "27h30m", firing: { VaultBackupTooOld: SAVED } },
+            { series: jobs({ save: ONCE }), at: "28h30m", firing: { VaultBackupTooOld: SAVED } },
         ],
         [
             "the same where the monitor puts the exporter's namespace before the jobs'",
-            { series: jobs({ save: ONCE }, exported), at: "27h30m", firing: { VaultBackupTooOld: SAVED } },
+            { series: jobs({ save: ONCE }, exported), at: "28h30m", firing: { VaultBackupTooOld: SAVED } },
         ],
         ["silent there too while all is well", { series: jobs({}, exported), at: "30h", firing: {} }],
         [
@@ -76,14 +76,14 @@ describe("the alerts of VaultBackup", function () {
             "heard of a drill after a week, its time, and two hours",
             {
                 series: jobs({ drill: ONCE }),
-                at: "172h30m",
+                at: "173h30m",
                 firing: {
                     VaultRestoreDrillTooOld:
-                        "No snapshot of Vault's cluster backup has passed a restore drill for 7d 4h 20m 0s.",
+                        "No snapshot of Vault's cluster backup has passed a restore drill for 7d 5h 20m 0s.",
                 },
             },
         ],
-        ["silent of a drill until then", { series: jobs({ drill: ONCE }), at: "172h10m", firing: {} }],
+        ["silent of a drill until then", { series: jobs({ drill: ONCE }), at: "173h10m", firing: {} }],
         ["silent of a new backup until its jobs had their time", { series: {}, at: "26h20m", firing: {} }],
         [
             "heard of jobs that never succeeded once they had it",

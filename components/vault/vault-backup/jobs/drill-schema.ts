@@ -57,7 +57,7 @@ const sealPluginSchema = schemaFor<DrillSealPluginArgs>()
 export const drillSchema = schemaFor<DrillArgs>()
     .fields({
         schedule: scheduleField.default("37 2 * * sun"),
-        timeout: timeoutField("2h"),
+        timeout: timeoutField("3h"),
         memory: sizeField(512, "1Gi"),
         storage: sizeField(1_024, "8Gi"),
         egressCidrs: z

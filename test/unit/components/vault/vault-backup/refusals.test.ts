@@ -53,11 +53,11 @@ describe("VaultBackup", () => {
         ["nothing kept", { retention: { keepLast: 0 } }, KEEP],
         ["part of one kept", { retention: { keepLast: 1.5 } }, KEEP],
         ["no number kept", { retention: { keepLast: Number.NaN } }, KEEP],
-        ["no time", { timeout: "30s" }, 'timeout: Give a duration from "1m" to "1d", for example "1h".'],
+        ["no time", { timeout: "30s" }, 'timeout: Give a duration from "1m" to "1d", for example "2h".'],
         [
             "words for time",
             { timeout: "an hour" },
-            'timeout: Give a duration from "1m" to "1d", for example "1h".',
+            'timeout: Give a duration from "1m" to "1d", for example "2h".',
         ],
         ["no versions kept", { noncurrentDays: 0 }, `noncurrentDays: ${DAYS}`],
         [
@@ -129,7 +129,7 @@ describe("VaultBackup", () => {
         [
             "an age that is always reached",
             { alerts: { maxAge: "24h" } },
-            "alerts.maxAge: Up to 25 h can pass between two successful runs, so this limit would cause false alerts. Use a longer time.",
+            "alerts.maxAge: Up to 26 h can pass between two successful runs, so this limit would cause false alerts. Use a longer time.",
         ],
         [
             "an age of pruning that is always reached",

@@ -29,8 +29,8 @@ test("warns of each unwise argument", async () => {
     });
     expect(warnings).toEqual(
         [
-            "alerts.maxAge: Up to 1.2 h can pass",
-            "alerts.maxDrillAge: Up to 2.1 h can pass",
+            "alerts.maxAge: Up to 2.2 h can pass",
+            "alerts.maxDrillAge: Up to 3.1 h can pass",
             "alerts.maxPruneAge: Up to 0.6 h can pass",
             "copyTo.region: A copy in the same region and account",
             "copyTo.schedule: Runs are only 5 min apart",
@@ -46,7 +46,7 @@ test("warns of each unwise argument", async () => {
 test("warns of a drill from the copy only if its key is in the first region", async () => {
     const withKey = (kmsKeyArn: string) => ({
         schedule: "*/10 * * * *",
-        alerts: { maxAge: "2h" },
+        alerts: { maxAge: "3h" },
         copyTo: { region: "eu-central-1" },
         drill: { ...DRILL, source: "copy", seal: { kmsKeyArn } },
     });

@@ -13,7 +13,7 @@ import {
 
 const SEAL =
     'drill.seal.kmsKeyArn: Not the ARN of a KMS key. Use the full form "arn:aws:kms:eu-west-3:123456789012:key/…", with the key that unseals the cluster, not the one that encrypts the snapshots.';
-const TIME = 'drill.timeout: Give a duration from "1m" to "1d", for example "2h".';
+const TIME = 'drill.timeout: Give a duration from "1m" to "1d", for example "3h".';
 const MEMORY = 'drill.memory: Give a whole number of Mi or Gi, at least 512Mi, for example "1Gi".';
 const STORAGE = 'drill.storage: Give a whole number of Mi or Gi, at least 1024Mi, for example "8Gi".';
 const WAY =
@@ -97,7 +97,7 @@ describe("a drill", () => {
         ]);
         expect(refusals(backup(tls.authorities, { bucketName }))).toEqual([]);
         expect(refusals(drilled({}, { alerts: { maxDrillAge: "7d" } }))).toEqual([
-            "alerts.maxDrillAge: Up to 170 h can pass between two successful runs, so this limit would cause false alerts. Use a longer time.",
+            "alerts.maxDrillAge: Up to 171 h can pass between two successful runs, so this limit would cause false alerts. Use a longer time.",
         ]);
         expect(refusals(drilled({}, { alerts: { maxDrillAge: "a week" } }))).toEqual([
             'alerts.maxDrillAge: Invalid duration. Use a value such as "9d".',

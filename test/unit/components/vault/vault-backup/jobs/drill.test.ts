@@ -69,7 +69,7 @@ describe("the job", () => {
         });
         expect(jobTemplate.metadata).toEqual({ labels: LABELS });
         const { template, ...spec } = jobTemplate.spec;
-        expect(spec).toEqual({ activeDeadlineSeconds: 7_200, backoffLimit: 2 });
+        expect(spec).toEqual({ activeDeadlineSeconds: 10_800, backoffLimit: 2 });
         expect(template.metadata).toEqual({ labels: LABELS });
         const { containers, initContainers, volumes, ...pod } = template.spec;
         expect(pod).toEqual({
@@ -88,7 +88,7 @@ describe("the job", () => {
         expect(containers).toEqual([
             {
                 name: "drill",
-                image: "docker.io/library/node:22.22.0-bookworm-slim",
+                image: "docker.io/library/node:24.21.0-bookworm-slim",
                 command: ["node", "/opt/portcullis/portcullis-snapshot.cjs", "drill"],
                 env: Object.entries({
                     PORTCULLIS_SNAPSHOT_BUCKET: "example-vault-backup",

@@ -81,7 +81,7 @@ const pod = (
     containers: [
         {
             name: command,
-            image: "docker.io/library/node:22.22.0-bookworm-slim",
+            image: "docker.io/library/node:24.21.0-bookworm-slim",
             command: ["node", "/opt/portcullis/portcullis-snapshot.cjs", command],
             env: parts.env,
             volumeMounts: [...COMMON_MOUNTS, ...parts.mounts],
@@ -268,7 +268,7 @@ describe("alerts", () => {
     const DRILLED = ["VaultRestoreDrill", "drill", "critical"] as const;
 
     test("after the longest time between two runs, the time of one, and two hours more", () => {
-        expect(rules({})).toEqual([both(SAVE, 27 * 3_600), both(PRUNE, 26.5 * 3_600)]);
+        expect(rules({})).toEqual([both(SAVE, 28 * 3_600), both(PRUNE, 26.5 * 3_600)]);
         const others = { schedule: "0 3 * * sat,sun", timeout: "30m", clusterName: "main" };
         expect(rules({ ...others, retention: { schedule: "@weekly" } })).toEqual([
             both(SAVE, 6 * 86_400 + 9_000, "main"),
