@@ -18,6 +18,7 @@ import type { ObjectStore } from "../../../../provider/shared/bucket/store";
 import { checkSealKey } from "../restore/seal-key";
 import { StateReader } from "../restore/state-reader";
 import { verifySnapshot, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
+import { findMemoryWarning } from "./memory";
 import { withNode, type DrillNode, type NodeOptions } from "./node";
 import { assertNoExternalEffects } from "./external-effects";
 
@@ -80,6 +81,8 @@ export async function drillSnapshot(options: DrillOptions): Promise<DrillResult>
     }
     if (mayBeShamir) assertNoExternalEffects(inventories, isolated);
     report({ event: "whole", sha256 });
+    const warning = findMemoryWarning(snapshot.manifest.size);
+    if (warning !== undefined) report({ event: "warning", text: warning });
     report({ event: "starting", program: node.program });
     return withNode(node, (startedNode) => restoreAndCompare(startedNode, options, sealKey), stopped);
 }

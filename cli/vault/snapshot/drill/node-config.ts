@@ -1,5 +1,6 @@
 /** Generates the configuration of the temporary Vault server for a drill (a test restore): one node on loopback. */
 import { basename, dirname, join } from "node:path";
+import { LISTENER_LIMITS } from "../../../../provider/vault/snapshot/limits";
 import { formatSealBlock, type SealBlock } from "./seal-block";
 import type { PluginFile } from "./seal-plugin";
 
@@ -38,6 +39,7 @@ listener "tcp" {
   tls_cert_file   = ${JSON.stringify(paths.certificate)}
   tls_key_file    = ${JSON.stringify(paths.privateKey)}
   tls_min_version = "tls12"
+${LISTENER_LIMITS.map(([name, value]) => `  ${name} = "${value}"`).join("\n")}
 }
 storage "raft" {
   path                   = ${JSON.stringify(paths.data)}

@@ -8,6 +8,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorCode } from "../../../../provider/shared/error-code";
 import { createVaultClient, type VaultTarget } from "../../../../provider/vault/client/client";
+import { VaultUnreachable } from "../../../../provider/vault/client/errors";
 import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import { invalidSettingError, SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { locatePage } from "../../../../provider/shared/manual";
@@ -15,10 +16,13 @@ import { createNodeCertificate } from "./certificate";
 import { startWatchdog, type Watchdog } from "./watchdog";
 import { formatNodeConfig, getNodePaths } from "./node-config";
 import { buildNodeEnvironment, buildProxyEnvironment, readTrustedCas } from "./node-environment";
+import { killedError } from "./memory";
 import { createNodeLog, type NodeLog } from "./node-log";
 import { listSealSecrets, type SealBlock } from "./seal-block";
 import { preparePlugin, type PluginFile, type SealPlugin } from "./seal-plugin";
 import { resolveProgram } from "../../../../provider/shared/files/find-program";
+
+const EXIT_DELAY_MS = 2_000;
 
 export interface NodeOptions {
     /** The Vault or OpenBao executable: a path, or a name on PATH. */
@@ -75,6 +79,11 @@ export async function withNode<T>(
                 ...interruptions,
             ]);
             return await Promise.race([work(node), ...interruptions]);
+        } catch (error) {
+            // A dying server's connections close before its exit is reported, which says more.
+            const cause = error instanceof Error ? (error.cause ?? error) : error;
+            if (cause instanceof VaultUnreachable) await Promise.race([node.failed, sleep(EXIT_DELAY_MS)]);
+            throw error;
         } finally {
             await node.stop();
         }
@@ -215,6 +224,7 @@ function spawnError(program: string, error: Error): Error {
 }
 
 function unexpectedExitError(exitStatus: string, log: NodeLog): Error {
+    if (exitStatus === "SIGKILL") return killedError();
     return new SnapshotRefused(
         `The drill's server exited unexpectedly (${exitStatus}).${quoteLog(log)}`,
         "Check the server's log. Usually the server cannot use its seal key: the key is missing, access is denied, or the key service is unreachable. From 2.7 on, OpenBao also needs the seal's plugin: set --seal-plugin, or `drill.sealPlugin` of VaultBackup.",

@@ -30,7 +30,7 @@ export async function uploadWithMarker(node: ActiveNode, options: UploadOptions)
     });
     if (uploadResult === "sealed") return uploadResult;
     const assumeAppliedAt = Date.now() + APPLY_DELAY_MS;
-    return waitUntilRestored(async () => {
+    return waitUntilRestored(options.size, async () => {
         await node.confirmActive();
         // Returning undefined keeps polling. Without a marker, only the elapsed time suggests success.
         if (nonce === undefined) return Date.now() < assumeAppliedAt ? undefined : "accepted";

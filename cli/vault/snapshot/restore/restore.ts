@@ -136,7 +136,7 @@ export async function uploadAndWait(
     if (uploadResult === "sealed") return uploadResult;
     // If the server had this snapshot's canary before the restore, finding it proves nothing. Wait a fixed time first.
     const notBefore = Date.now() + (previousCanary?.nonce === canary.nonce ? APPLY_DELAY_MS : 0);
-    return waitUntilRestored(async () =>
+    return waitUntilRestored(size, async () =>
         Date.now() < notBefore ? undefined : checkRestored(node, token, clusterId, canary),
     );
 }

@@ -1,20 +1,25 @@
 /** Streams a snapshot archive to Vault's restore endpoint, with backpressure. */
 import type { ClientRequest, IncomingMessage } from "node:http";
+import { PortcullisError } from "../../../../provider/shared/errors";
 import type { Connection } from "../../../../provider/vault/client/client";
-import type { VaultUnreachable } from "../../../../provider/vault/client/errors";
+import { VaultRefusal, type VaultUnreachable } from "../../../../provider/vault/client/errors";
 import { RAFT_SNAPSHOT_PATH, startRaftCall } from "../../../../provider/vault/snapshot/raft-call";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
+import { DEFAULT_READ_TIMEOUT_MS, READ_TIMEOUT } from "../../../../provider/vault/snapshot/limits";
+import { locatePage } from "../../../../provider/shared/manual";
 
 /** How long to wait for "100 Continue" before sending anyway. A proxy may drop that response. */
 const CONTINUE_TIMEOUT_MS = 2_000;
+const CHECK_FIRST =
+    "Check the server before you try again: read something that has changed since the snapshot was taken.";
 
 /**
  * Sends an archive, and resolves once the server has accepted it. If `chunks` ends early or throws, the request is
  * incomplete and the server changes nothing.
  * @param size size of the archive, in bytes
  * @param force whether to restore even if the server's seal cannot open the snapshot
- * @throws SnapshotRefused if everything was sent but no response came; VaultRefusal, VaultUnreachable, and any error of
- * `chunks`
+ * @throws SnapshotRefused if everything was sent but no response came; PortcullisError if the upload met a limit or was
+ * cut off; VaultRefusal, VaultUnreachable, and any error of `chunks`
  */
 export async function sendSnapshot(
     connection: Connection,
@@ -57,17 +62,56 @@ export async function sendSnapshot(
             throw noResponseError(call.toUnreachableError(error), bytesSent === size);
         });
         const { statusCode = 0 } = response;
-        if (statusCode < 200 || statusCode > 299) throw await call.readRefusalError(response);
+        if (statusCode < 200 || statusCode > 299) throw explainRefusal(await call.readRefusalError(response));
     } finally {
         request.destroy();
     }
 }
 
+/** Says what to do about an upload that outlasts the limit of a VaultCluster's nodes. Neither way needs a working Vault. */
+export function describeTimeoutRemedy(limitMs = DEFAULT_READ_TIMEOUT_MS): string {
+    const moveCloser = "Run the command on a host with a faster link, such as one in Vault's own network.";
+    if (limitMs > DEFAULT_READ_TIMEOUT_MS) return moveCloser;
+    return `${moveCloser} Or, for a VaultCluster of 0.5.0 or earlier, first deploy this package's nodes: "A slow link" in ${locatePage("docs/operate/snapshots.md")} shows how, also while Vault is down.`;
+}
+
+function describeTimeLimit(): string {
+    return `A server ends an upload after its listener's \`http_read_timeout\`, by default ${DEFAULT_READ_TIMEOUT_MS / 1_000} s. ${describeTimeoutRemedy()} On a server that you configure, set \`http_read_timeout = "${READ_TIMEOUT}"\` and restart it, and raise the limit of any proxy before it.`;
+}
+
+function explainRefusal(error: Error): Error {
+    if (!(error instanceof VaultRefusal)) return error;
+    const remedy = findLimitRemedy(error);
+    return remedy === undefined
+        ? error
+        : new PortcullisError({ code: error.code, problem: error.problem, remedy, cause: error });
+}
+
+function findLimitRemedy({ status, problem, remedy }: VaultRefusal): string | undefined {
+    if (status === 408 || problem.includes("i/o timeout")) return describeTimeLimit();
+    if (status === 502 || status === 504) return `${CHECK_FIRST} ${describeTimeLimit()}`;
+    if (status === 413 || problem.includes("request body too large"))
+        return "Raise `max_request_size` in the server's listener above the snapshot's size, and the limit of any proxy before it.";
+    if (/no space left|quota exceeded/.test(problem))
+        return "The server unpacks the snapshot in its TMPDIR. Make room there: see `volumeSize` of VaultCluster, or `drill.storage` of VaultBackup.";
+    if (status !== 403) return undefined;
+    return `${remedy} If the token expired while the command ran, sign in again, and first run \`bao token renew -increment=4h\`.`;
+}
+
+/** A server that stops reading closes the connection, and its answer is often lost. */
 function noResponseError(cause: VaultUnreachable, isFullySent: boolean): Error {
-    if (!isFullySent || cause.reason === "untrustedServer") return cause;
+    if (cause.reason === "untrustedServer") return cause;
+    if (!isFullySent) {
+        return new PortcullisError({
+            code: cause.code,
+            problem: `The upload was cut off, so nothing was restored. ${cause.problem}`,
+            remedy: `Check that the server still runs, and that any tunnel is open. ${describeTimeLimit()}`,
+            cause,
+        });
+    }
     return new SnapshotRefused(
         `The whole snapshot was sent, but no answer came: it may have been restored. ${cause.problem}`,
-        "Check the server before you try again: read something that has changed since the snapshot was taken.",
+        `${CHECK_FIRST} ${describeTimeLimit()}`,
         cause,
     );
 }

@@ -8,6 +8,7 @@ import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node
 import { checkArchive } from "../../../../provider/vault/snapshot/archive/archive";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { requireOnlyActiveNode } from "../../../../provider/vault/snapshot/http-balancer";
+import { getSlowTransferMs } from "../../../../provider/vault/snapshot/limits";
 import { sendSnapshot } from "./send";
 import { StateReader } from "./state-reader";
 
@@ -30,8 +31,10 @@ export interface UploadOptions {
 
 /** How long a server may take to start applying a snapshot that it has accepted. */
 export const APPLY_DELAY_MS = 5_000;
-/** Time limit for the server to apply a snapshot. */
+/** Time limit for the server to apply a small snapshot. A large one must also reach the other nodes. */
 const APPLY_TIMEOUT_MS = 300_000;
+/** The shortest lifetime that this package gives a token. */
+const SHORT_UPLOAD_MS = 60_000;
 const POLL_INTERVAL_MS = 200;
 
 /**
@@ -42,7 +45,11 @@ const POLL_INTERVAL_MS = 200;
  */
 export async function uploadArchive(node: ActiveNode, options: UploadOptions): Promise<"taken" | "sealed"> {
     try {
+        const startedAt = Date.now();
         await sendWithProgress(node, options, false);
+        // Callers take a refused token as a sign of the restore, but this one may have expired meanwhile. Once the server
+        // has begun to apply the snapshot, it answers only when it has finished, or has sealed itself.
+        if (Date.now() - startedAt > SHORT_UPLOAD_MS) await sleep(APPLY_DELAY_MS);
         return "taken";
     } catch (error) {
         const isSealMismatch =
@@ -63,7 +70,7 @@ export async function uploadArchive(node: ActiveNode, options: UploadOptions): P
     // A forced restore seals the cluster, so poll this node directly instead of looking for an active one.
     const server = createVaultClient(node.target, undefined, { retryWindowMs: 0 });
     try {
-        return await waitUntilRestored(async () =>
+        return await waitUntilRestored(options.size, async () =>
             (await readSealStatus(server)).sealed ? "sealed" : undefined,
         );
     } finally {
@@ -113,10 +120,10 @@ export function findSealMismatchError(
 
 /**
  * Calls `poll` until it returns a result. Errors are retried, because the server restarts its services meanwhile.
- * @throws SnapshotRefused after five minutes
+ * @throws SnapshotRefused after five minutes, plus the time of `size` bytes on a slow link
  */
-export async function waitUntilRestored<T>(poll: () => Promise<T | undefined>): Promise<T> {
-    const deadline = Date.now() + APPLY_TIMEOUT_MS;
+export async function waitUntilRestored<T>(size: number, poll: () => Promise<T | undefined>): Promise<T> {
+    const deadline = Date.now() + APPLY_TIMEOUT_MS + getSlowTransferMs(size);
     while (Date.now() < deadline) {
         const result = await poll().catch((error: unknown) => {
             if (error instanceof PortcullisError) return undefined;
@@ -127,6 +134,6 @@ export async function waitUntilRestored<T>(poll: () => Promise<T | undefined>): 
     }
     throw new SnapshotRefused(
         "The server accepted the snapshot, but is not serving the restored data.",
-        "Check in the server's log whether it unseals, and with which key. Its previous data has been replaced.",
+        "Check in the server's log whether it ran out of memory or disk space, whether it unseals, and with which key. Its previous data has been replaced.",
     );
 }

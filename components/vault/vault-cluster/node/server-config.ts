@@ -1,5 +1,6 @@
 /** Renders the HCL configuration of a Vault or OpenBao server. Nodes on AWS and in tests share this template. */
 import { posix } from "node:path";
+import { LISTENER_LIMITS } from "../../../../provider/vault/snapshot/limits";
 import { JOIN_TAG, getNodePaths, PORTS, type NodePaths, type NodeSettings } from "./settings";
 
 /** Placeholders that the node's boot script (boot.py) replaces with the instance's address and id. */
@@ -90,7 +91,12 @@ export function renderServerConfig(configuration: ServerConfiguration): string {
     ] as const;
     const apiListener = renderBlock(
         'listener "tcp"',
-        [["address", `${address}:${PORTS.api}`], ["cluster_address", `${address}:${PORTS.cluster}`], ...tls],
+        [
+            ["address", `${address}:${PORTS.api}`],
+            ["cluster_address", `${address}:${PORTS.cluster}`],
+            ...tls,
+            ...LISTENER_LIMITS,
+        ],
         telemetry && product === "openbao" ? [renderBlock("telemetry", [["disallow_metrics", true]])] : [],
     );
     const blocks = [

@@ -23,6 +23,7 @@ const createFolder = useTemporaryFolders();
 const inventory = { mounts: { "kv/": "kv" }, auth: {}, policies: [], issuers: {}, namespaces: [] };
 let workDir: string;
 let archive: Buffer;
+let warnings: string[];
 
 /** The temporary root token is not in the snapshot, so only the drill's role can read the canary. */
 const serveCanary = (nonce?: string): Script => ({
@@ -31,6 +32,7 @@ const serveCanary = (nonce?: string): Script => ({
 });
 
 beforeEach(async () => {
+    warnings = [];
     workDir = createFolder();
     archive = await buildArchive();
     vault.answer({
@@ -76,7 +78,9 @@ async function drill(changes: Partial<Manifest> = {}, node: Partial<NodeOptions>
         },
         namespace,
         isolated: false,
-        report: () => undefined,
+        report: (event) => {
+            if (event.event === "warning") warnings.push(event.text);
+        },
     });
 }
 
@@ -173,4 +177,37 @@ test.each([
     const program = writeRelay();
     appendFileSync(program, `console.error(${JSON.stringify(`[ERROR] core: ${line}`)});`);
     await expect(drill({}, { program })).rejects.toThrow("file_path=stdout");
+});
+
+test.each([
+    ["SIGKILL", /ran out of memory.*drill\.memory/s],
+    ["SIGTERM", /exited unexpectedly/],
+])("a server that drops the upload, and then ends with %s, fails with %s", async (signal, reason) => {
+    const [program, trigger] = [writeRelay(), join(createFolder(), "end")];
+    appendFileSync(
+        program,
+        `setInterval(() => require("node:fs").existsSync(${JSON.stringify(trigger)}) && process.kill(process.pid, "${signal}"), 20);`,
+    );
+    vault.answer({
+        [RESTORE]: () => {
+            setTimeout(() => {
+                writeFileSync(trigger, "");
+            }, 100);
+            throw new Error("The connection is cut.");
+        },
+    });
+    await expect(drill({}, { program })).rejects.toThrow(reason);
+    expect(readdirSync(workDir)).toEqual([]);
+});
+
+test.each([
+    [3, 1],
+    [4, 0],
+    [undefined, 0],
+])("memory for %s copies of the snapshot gives %d warnings", async (copies, count) => {
+    jest.spyOn(process, "constrainedMemory").mockReturnValue(
+        copies === undefined ? 0 : 2 ** 28 + copies * archive.length,
+    );
+    await drill();
+    expect(warnings).toEqual(Array(count).fill(expect.stringContaining("drill.memory")));
 });

@@ -1,10 +1,12 @@
 /** Tests what `portcullis snapshot restore` checks before it replaces a server's data, and what it waits for. */
+import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { devNull } from "node:os";
 import { join } from "node:path";
+import timers from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { restore, restoreFromFile } from "../../../../../../cli/vault/snapshot/restore/command";
-import { APPLY_DELAY_MS } from "../../../../../../cli/vault/snapshot/restore/upload";
+import { APPLY_DELAY_MS, waitUntilRestored } from "../../../../../../cli/vault/snapshot/restore/upload";
 import type { RestoreFlags } from "../../../../../../cli/vault/snapshot/settings";
 import type { Manifest } from "../../../../../../provider/vault/snapshot/manifest";
 import { useEnvironment, useTemporaryFolders } from "../../../../cleanup";
@@ -249,7 +251,7 @@ test("a snapshot is not sent again after a lost answer", async () => {
             throw new Error("The connection is cut.");
         },
     });
-    await expect(restoreLocal()).rejects.toThrow("it may have been restored");
+    await expect(restoreLocal()).rejects.toThrow(/it may have been restored.*http_read_timeout/s);
     expect(listRestores()).toEqual([RESTORE]);
 });
 
@@ -292,4 +294,62 @@ test("a token that cannot write the marker is not told that the data was replace
         clock.mockRestore();
     });
     expect(printed).toContain('"replaced":false');
+});
+
+describe("a slow or large upload", () => {
+    afterEach(() => void jest.restoreAllMocks());
+
+    test.each([
+        [500, "read tcp: i/o timeout", "http_read_timeout = "],
+        [504, "", "Check the server before"],
+        [413, "", "max_request_size"],
+        [500, "no space left on device", "TMPDIR"],
+        [403, "permission denied", "token renew"],
+        [500, "another fault", "Check the server's log"],
+    ])("that ends with HTTP %d %s gets the remedy: %s", async (status, message, remedy) => {
+        vault.answer({ [RESTORE]: refuse(status, message) });
+        await expect(restoreLocal()).rejects.toThrow(remedy);
+    });
+
+    test("that is cut off names the server's limit", async () => {
+        // More than the sockets buffer.
+        const entries = Array.from(
+            { length: 800 },
+            (_, index) => [index, randomBytes(10_000).toString("base64")] as const,
+        );
+        archive = await buildArchive(Object.fromEntries(entries));
+        const serve = vault.serve.bind(vault);
+        jest.spyOn(vault, "serve").mockImplementation((request, response) =>
+            request.headers.expect === undefined
+                ? serve(request, response)
+                : Promise.reject(new Error("cut")),
+        );
+        await expect(restoreLocal()).rejects.toThrow(/nothing was restored.*http_read_timeout/s);
+    });
+
+    test.each([
+        [0, false],
+        [61_000, true],
+    ])("of %d ms is followed by a pause, as its token may have expired: %s", async (ms, pauses) => {
+        const sleep = jest.spyOn(timers, "setTimeout");
+        vault.answer({
+            [RESTORE]: () => {
+                const later = Date.now() + ms;
+                jest.spyOn(Date, "now").mockReturnValue(later);
+                sleep.mockResolvedValueOnce(undefined);
+                return {};
+            },
+        });
+        await restoreLocal();
+        expect(sleep.mock.calls.some(([delay]) => delay === APPLY_DELAY_MS)).toBe(pauses);
+    });
+
+    test("gets more time to be applied", async () => {
+        const applyInAnHour = (size: number) => {
+            jest.spyOn(Date, "now").mockReturnValueOnce(0).mockReturnValue(3_600_000);
+            return waitUntilRestored(size, () => Promise.resolve("applied"));
+        };
+        expect(await applyInAnHour(2 ** 31)).toBe("applied");
+        await expect(applyInAnHour(1e6)).rejects.toThrow("not serving");
+    });
 });

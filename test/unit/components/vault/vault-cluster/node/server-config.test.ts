@@ -35,11 +35,13 @@ storage "raft" {
 }
 
 listener "tcp" {
-  address         = "@ADDRESS@:8200"
-  cluster_address = "@ADDRESS@:8201"
-  tls_cert_file   = "/etc/portcullis/tls/certificate.pem"
-  tls_key_file    = "/etc/portcullis/tls/private-key.pem"
-  tls_min_version = "tls12"
+  address                  = "@ADDRESS@:8200"
+  cluster_address          = "@ADDRESS@:8201"
+  tls_cert_file            = "/etc/portcullis/tls/certificate.pem"
+  tls_key_file             = "/etc/portcullis/tls/private-key.pem"
+  tls_min_version          = "tls12"
+  http_read_timeout        = "90m"
+  http_read_header_timeout = "10s"
 }
 
 seal "awskms" {
