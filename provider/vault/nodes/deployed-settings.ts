@@ -2,6 +2,7 @@
 import { gunzipSync } from "node:zlib";
 import { z } from "zod";
 import { parseYaml } from "../../shared/input/yaml";
+import { tryParseJson } from "../../shared/json";
 
 /** Key of the tag by which nodes find one another; its value is the cluster's name. */
 export const JOIN_TAG = "portcullis:vault-cluster";
@@ -13,11 +14,16 @@ const cloudConfigSchema = z.object({
 
 /** Parses the settings file in plain or gzipped user data. Returns undefined if the user data has none. */
 export function readSettingsFile(userData: string): unknown {
+    return tryParseJson(readNodeFile(userData, SETTINGS_FILE) ?? "");
+}
+
+/** Returns the text of the file that the user data writes to a path with this ending, if any. */
+export function readNodeFile(userData: string, pathEnding: string): string | undefined {
     try {
         const bytes = Buffer.from(userData, "base64");
         const text = (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes).toString();
         const files = cloudConfigSchema.parse(parseYaml(text, "The user data")).write_files;
-        return JSON.parse(files.find(({ path }) => path === SETTINGS_FILE)?.content ?? "");
+        return files.find(({ path }) => path.endsWith(pathEnding))?.content;
     } catch {
         return undefined;
     }

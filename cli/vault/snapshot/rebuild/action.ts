@@ -39,8 +39,9 @@ export async function rebuild(choice: SnapshotChoice, flags: RebuildFlags): Prom
                 vault,
                 source,
                 discard: flags.discard,
-                async confirm(start, situation) {
-                    const plan = formatPlan(start, situation, group.size);
+                async confirm(start, situation, warning) {
+                    const steps = formatPlan(start, situation, group.size);
+                    const plan = warning === undefined ? steps : `${steps}\n${warning}`;
                     // A person who is asked must read the plan, also if standard error is no terminal.
                     if (flags.confirm === undefined) process.stderr.write(`${escapeMultiline(plan)}\n`);
                     else report.log({ event: "plan", plan }, plan);

@@ -15,13 +15,14 @@ const READ_BACK_SECONDS = 30;
 
 /** @throws PortcullisError `InvalidConfiguration` unless VaultCluster created a group of this name */
 export async function openGroup(aws: AwsApi, name: string): Promise<Group> {
-    const { nodes: size, kmsKeyArn: keyArn, binary } = await readDeclaredSettings(aws, name);
+    const { nodes: size, kmsKeyArn: keyArn, binary, readTimeoutMs } = await readDeclaredSettings(aws, name);
     const changeGroup = (action: string, parameters: Readonly<Record<string, string>> = {}) =>
         aws.query("autoscaling", action, { AutoScalingGroupName: name, ...parameters });
     return {
         name,
         size,
         keyArn,
+        readTimeoutMs,
         serverVersion: getServerVersion(binary),
         async readKeyState() {
             const key = await aws.callJson("kms", "DescribeKey", { KeyId: keyArn });

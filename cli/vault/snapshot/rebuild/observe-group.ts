@@ -1,8 +1,10 @@
 /** Reads a Vault cluster's Auto Scaling group, its instances and the snapshots of their volumes from AWS. */
 import type { Element } from "@xmldom/xmldom";
 import { z } from "zod";
-import { JOIN_TAG, readSettingsFile } from "../../../../provider/vault/nodes/deployed-settings";
+import { JOIN_TAG, readNodeFile, readSettingsFile } from "../../../../provider/vault/nodes/deployed-settings";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
+import { DEFAULT_READ_TIMEOUT_MS } from "../../../../provider/vault/snapshot/limits";
+import { tryParseDuration } from "../../../../provider/shared/duration";
 import type { AwsApi } from "../../../../provider/aws/api/calls";
 import { listChildren, listElements, readChildText, readText } from "../../../../provider/aws/api/xml";
 import { parseProgress, PROGRESS_TAG, type Progress } from "./progress";
@@ -23,9 +25,9 @@ const settingsSchema = z.object({
 
 /** Reads what the program declared, from the user data of the group's next instance. */
 export async function readDeclaredSettings(
-    aws: AwsApi,
+    aws: Pick<AwsApi, "query" | "region">,
     name: string,
-): Promise<z.infer<typeof settingsSchema>> {
+): Promise<z.infer<typeof settingsSchema> & { readonly readTimeoutMs: number }> {
     const [template] = listChildren(await describeGroup(aws, name), TEMPLATE_PATH);
     const xml =
         template &&
@@ -33,8 +35,12 @@ export async function readDeclaredSettings(
             LaunchTemplateId: readChildText(template, "LaunchTemplateId"),
             "LaunchTemplateVersion.1": readChildText(template, "Version") || "$Default",
         }));
-    const settings = settingsSchema.safeParse(xml && readSettingsFile(readText(xml, "userData"))).data;
-    if (settings !== undefined) return settings;
+    const userData = xml === undefined ? "" : readText(xml, "userData");
+    const settings = settingsSchema.safeParse(readSettingsFile(userData)).data;
+    const [, timeout = ""] =
+        /http_read_timeout *= "(\w+)"/.exec(readNodeFile(userData, "/server.hcl") ?? "") ?? [];
+    if (settings !== undefined)
+        return { ...settings, readTimeoutMs: tryParseDuration(timeout) ?? DEFAULT_READ_TIMEOUT_MS };
     throw invalidSettingError(
         "--group",
         `The Auto Scaling group ${name} was not created by VaultCluster. Nothing was changed.`,
@@ -78,7 +84,7 @@ export async function observeGroup(aws: AwsApi, name: string): Promise<Omit<Situ
     };
 }
 
-async function describeGroup(aws: AwsApi, name: string): Promise<Element> {
+async function describeGroup(aws: Pick<AwsApi, "query" | "region">, name: string): Promise<Element> {
     const xml = await aws.query("autoscaling", "DescribeAutoScalingGroups", {
         "AutoScalingGroupNames.member.1": name,
     });

@@ -11,6 +11,7 @@ import {
     type Request,
     type Start,
 } from "./start";
+import { checkUploadTime } from "./upload-time";
 
 /** The cluster's Auto Scaling group, and its instances. */
 export interface Group {
@@ -20,6 +21,8 @@ export interface Group {
     readonly keyArn: string;
     /** The version that new nodes run, if the program says it. */
     readonly serverVersion: string | undefined;
+    /** How long an upload to a new node may take. */
+    readonly readTimeoutMs: number;
     readKeyState(): Promise<string | undefined>;
     observe(): Promise<Omit<Situation, "answers">>;
     /** Says why launches have failed since this time, if they have. Never rejects. */
@@ -38,6 +41,8 @@ export interface Group {
 export interface Vault {
     /** Asks on so many connections, each of which the load balancer may route to another node. */
     probe(connections: number): Promise<readonly Answer[]>;
+    /** Estimates how long so many bytes take to reach a node. Returns undefined if no node answers. */
+    estimateUploadMs(size: number): Promise<number | undefined>;
     /** Initialises a node, and waits until it is active. */
     initialise(): Promise<{ readonly token: string; readonly active: ActiveAnswer }>;
     /** Lists the instance ids of Raft's voters. Returns undefined if no administrator can sign in to ask. */
@@ -49,6 +54,8 @@ export interface Source {
     readonly id: string;
     /** The beginning of the snapshot's SHA-256. */
     readonly digest: string;
+    /** In bytes. */
+    readonly size: number;
     /** The version of the server that saved it. A file does not say. */
     readonly serverVersion?: string | undefined;
     /** Checks the whole snapshot, and returns the id of its seal key. */
@@ -62,7 +69,7 @@ export interface RebuildOptions {
     readonly source: Source;
     readonly discard: string | undefined;
     /** Shows what is about to happen, and rejects unless the user agrees. */
-    readonly confirm: (start: Start, situation: Situation) => Promise<void>;
+    readonly confirm: (start: Start, situation: Situation, warning: string | undefined) => Promise<void>;
     readonly report: (step: Step) => void;
     readonly now: () => Date;
     readonly sleep: (ms: number) => Promise<void>;
@@ -77,7 +84,7 @@ export interface RebuildResult {
 }
 
 const POLL_INTERVAL_MS = 3_000;
-/** The limit for one step. The group gives a new node 30 minutes to join. */
+/** The limit for one step, apart from the upload. The group gives a new node 30 minutes to join. */
 const STEP_TIMEOUT_MS = 40 * 60_000;
 /** A reboot is asynchronous, and EC2 forces it after four minutes. */
 const REBOOT_INTERVAL_MS = 10 * 60_000;
@@ -94,9 +101,7 @@ export async function rebuildCluster(options: RebuildOptions): Promise<RebuildRe
     const situation = await observe(options);
     const start = decideStart(situation, request);
     if (start.kind === "done") return { hasChanged: false, situation };
-    assertServerReadsSnapshot(group.serverVersion, source.serverVersion);
-    assertKeyOpensSnapshot(group.keyArn, await group.readKeyState(), await source.verify());
-    await options.confirm(start, situation);
+    await options.confirm(start, situation, await checkSource(options, start));
     // The question may have been open for hours, so the decision is made again.
     for (let attempt = 0; attempt <= MAX_REASSESSMENTS; attempt += 1) {
         const current = await observe(options);
@@ -110,6 +115,27 @@ export async function rebuildCluster(options: RebuildOptions): Promise<RebuildRe
         "The first new node disappeared several times during the rebuild.",
         "Make sure that nobody else is rebuilding this cluster or running `pulumi up`. Read the Auto Scaling group's activity history, and run again.",
     );
+}
+
+/** Checks that new nodes can restore the snapshot, and returns a warning if that is in doubt. */
+async function checkSource(
+    { group, vault, source, now }: RebuildOptions,
+    start: Start,
+): Promise<string | undefined> {
+    assertServerReadsSnapshot(group.serverVersion, source.serverVersion);
+    const keyState = await group.readKeyState();
+    const readFrom = now().getTime();
+    assertKeyOpensSnapshot(group.keyArn, keyState, await source.verify());
+    const readMs = now().getTime() - readFrom;
+    // A refusal would no longer save the old nodes.
+    if (start.kind === "resume") return undefined;
+    const { size } = source;
+    return checkUploadTime({
+        size,
+        limitMs: group.readTimeoutMs,
+        readMs,
+        sendMs: await vault.estimateUploadMs(size),
+    });
 }
 
 async function observe({ group, vault }: RebuildOptions): Promise<Situation> {

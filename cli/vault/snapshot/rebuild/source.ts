@@ -31,6 +31,7 @@ export function openStoredSnapshot(
     const { id, cluster, savedAt, size, sha256, serverVersion } = snapshot.manifest;
     return {
         id,
+        size,
         digest: sha256.slice(0, DIGEST_LENGTH),
         serverVersion,
         location: snapshot.key,
@@ -53,6 +54,7 @@ export async function openSnapshotFile(path: string, destination: Destination): 
     const file = await checkSnapshotFile(path);
     return {
         id: FILE_ID,
+        size: file.size,
         digest: file.sha256.slice(0, DIGEST_LENGTH),
         location: path,
         description: `${path}: ${formatSize(file.size)}, index ${file.index}`,

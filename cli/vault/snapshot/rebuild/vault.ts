@@ -1,4 +1,5 @@
 /** Makes the calls of a rebuild to Vault's address. It never needs a node's own address, so a tunnel will do. */
+import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { PortcullisError } from "../../../../provider/shared/errors";
@@ -17,6 +18,8 @@ import type { Vault } from "./rebuild";
 import { TEMPORARY_SHARES, type Answer } from "./situation";
 
 const initSchema = z.object({ root_token: z.string().min(1) });
+/** A node says that the key is missing only once it has read the whole body. */
+const missingKeySchema = z.object({ errors: z.tuple([z.string().includes("'key'")]) });
 const raftSchema = z.object({
     data: z.object({
         config: z.object({ servers: z.array(z.object({ node_id: z.string(), voter: z.boolean() })) }),
@@ -26,6 +29,10 @@ const raftSchema = z.object({
 const PROBE_OPTIONS = { retryWindowMs: 0, timeoutMs: 10_000 };
 const PARALLEL_PROBES = 10;
 const STARTUP_TIMEOUT_MS = 120_000;
+const MEASURING_MS = 5_000;
+/** The pieces of a test upload stay below the servers' limits for a JSON string, and for a request. */
+const PIECE_BYTES = 128 * 1024;
+const MAX_PIECES = 64;
 
 /** @param identity an administrator's certificate, with which the voters are listed */
 export function openVault(target: VaultTarget, identity: ClientIdentity | undefined): Vault {
@@ -42,6 +49,10 @@ export function openVault(target: VaultTarget, identity: ClientIdentity | undefi
             } while (answers.length < connections && !isSettled());
             return answers;
         },
+        estimateUploadMs: (size) =>
+            withServer(createVaultClient(target, undefined, { retryWindowMs: 0 }), (server) =>
+                measureLink(server, size),
+            ),
         async initialise() {
             const body = { recovery_shares: TEMPORARY_SHARES, recovery_threshold: TEMPORARY_SHARES };
             const { data } = await withServer(createVaultClient(target, undefined), (server) =>
@@ -87,6 +98,33 @@ async function askNode(server: VaultServer): Promise<Answer> {
         if (error instanceof VaultUnreachable && isPermanentFailure(error.reason)) throw error;
         if (!(error instanceof PortcullisError)) throw error;
         return { kind: "none", reason: error.problem };
+    }
+}
+
+/**
+ * Times ever larger uploads of random text. They go to `sys/unseal`, which even a sealed or uninitialised node reads
+ * without a token, and which does nothing without a key.
+ */
+async function measureLink(server: VaultServer, size: number): Promise<number | undefined> {
+    const piece = randomBytes(PIECE_BYTES).toString("base64").slice(0, PIECE_BYTES);
+    let [sent, elapsedMs] = [0, 0];
+    try {
+        // Connects before the clock starts.
+        await readSealStatus(server);
+        const startedAt = Date.now();
+        for (
+            let count = 1;
+            sent < size && elapsedMs < MEASURING_MS;
+            count = Math.min(count * 2, MAX_PIECES)
+        ) {
+            const body = { padding: Array<string>(count).fill(piece) };
+            await server.call("POST", "sys/unseal", missingKeySchema, { body, acceptStatuses: [400] });
+            [sent, elapsedMs] = [sent + count * PIECE_BYTES, Date.now() - startedAt];
+        }
+        return (elapsedMs * size) / sent;
+    } catch (error) {
+        if (error instanceof PortcullisError) return undefined;
+        throw error;
     }
 }
 

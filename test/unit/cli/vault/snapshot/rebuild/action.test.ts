@@ -5,9 +5,10 @@ import timers from "node:timers/promises";
 import { afterEach, expect, jest, test } from "@jest/globals";
 import { rebuild, type RebuildFlags } from "../../../../../../cli/vault/snapshot/rebuild/action";
 import { openVault } from "../../../../../../cli/vault/snapshot/rebuild/vault";
+import { formatNodeConfig } from "../../../../../../cli/vault/snapshot/drill/node-config";
 import { SETTINGS_FILE } from "../../../../../../provider/vault/nodes/deployed-settings";
 import { useTemporaryFolders } from "../../../../cleanup";
-import { Reply, useScriptedServer, type Script } from "../../../../provider/vault/scripted-server";
+import { refuse, Reply, useScriptedServer, type Script } from "../../../../provider/vault/scripted-server";
 import { buildArchive, MemoryStore, SEAL_KEY } from "../../../../provider/vault/snapshot/fixture";
 import { runAction } from "../run-action";
 
@@ -29,7 +30,7 @@ const settings = {
     content: JSON.stringify({ nodes: 3, kmsKeyArn: SEAL_KEY, binary: {} }),
 };
 const ARCHIVE = "GET backup/vault/20260101T000000Z-42.snap";
-const listChanges = () => server.listCalls(/^(?!GET|Describe)/);
+const listChanges = () => server.listCalls(/^(?!GET|Describe|POST sys\/unseal)/);
 
 /** Rebuilds a group without nodes. AWS denies the first change, which ends the run. */
 async function run(flags: Partial<RebuildFlags>, script: Script): Promise<string> {
@@ -109,4 +110,51 @@ test("a new node that stays sealed is initialised only once", async () => {
     });
     await expect(openVault(server.target, undefined).initialise()).rejects.toThrow("does not become active");
     expect(listChanges()).toEqual(["POST sys/init"]);
+});
+
+/** Lets each test upload take as long as on a link of this speed. */
+function serveLink(bytesPerSecond: number): Script {
+    let now = Date.now();
+    jest.spyOn(Date, "now").mockImplementation(() => Math.round(now));
+    return {
+        "GET sys/seal-status": { initialized: false, sealed: true },
+        "POST sys/unseal": ({ bytes }) => {
+            now += (bytes.length / bytesPerSecond) * 1_000;
+            return refuse(400, "'key' must be specified");
+        },
+    };
+}
+
+test("a link's speed is estimated from a sample, which has neither a key nor a reset", async () => {
+    server.answer(serveLink(500_000));
+    expect(await openVault(server.target, undefined).estimateUploadMs(40e6)).toBeCloseTo(80_000, -2);
+    expect(server.listBodies("POST sys/unseal").flatMap(Object.keys)).toEqual(Array(5).fill("padding"));
+});
+
+test.each([400, 503])(
+    "a link's speed is unknown if HTTP %d may have come before the body's end",
+    async (status) => {
+        server.answer({ ...serveLink(500_000), "POST sys/unseal": refuse(status, "other") });
+        expect(await openVault(server.target, undefined).estimateUploadMs(1)).toBeUndefined();
+    },
+);
+
+test.each([
+    ["end an upload after 30 s", "", []],
+    [
+        "AWS refused",
+        formatNodeConfig({
+            folder: "/",
+            seal: { type: "awskms", settings: [] },
+            ports: { api: 1, cluster: 2 },
+        }),
+        ["CreateOrUpdateTags"],
+    ],
+])("the launch template decides whether a slow link will do: %s", async (reason, content, changes) => {
+    const files = [settings, { path: "/usr/local/lib/portcullis/server.hcl", content }];
+    const template = buildXml("userData", btoa(JSON.stringify({ write_files: files })));
+    await expect(run({}, { ...serveLink(5), DescribeLaunchTemplateVersions: template })).rejects.toThrow(
+        reason,
+    );
+    expect(listChanges()).toEqual(changes);
 });

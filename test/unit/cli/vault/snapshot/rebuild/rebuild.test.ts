@@ -283,3 +283,53 @@ test("a rebuild whose node cannot launch gives Auto Scaling's reason, and goes o
     await world.run();
     expectRebuilt(world);
 });
+
+describe("the upload's time", () => {
+    const withLink = (uploadMs: number | undefined, readTimeoutMs = 30_000) =>
+        Object.assign(working(), { uploadMs, readTimeoutMs });
+    const delayCall = (world: World, call: string, seconds: number) => (name: string) => {
+        for (let passed = 0; name === call && passed < seconds; passed += 3) world.tick();
+    };
+
+    test.each([
+        [28_000, 0, 30_000, /after 30 s.*about 28 s.*"A slow link"/s],
+        [undefined, 30, 30_000, /about 30 s/],
+        [6_000_000, 0, 5_400_000, /after 5400 s.*own network\.$/s],
+    ])(
+        "of %d ms, from a bucket that takes %d s, is refused by a limit of %d ms",
+        async (ms, read, limit, reason) => {
+            const world = withLink(ms, limit);
+            await expect(
+                world.run({ discard: "i-1", onCall: delayCall(world, "verify", read) }),
+            ).rejects.toThrow(reason);
+            expect(world.changes).toEqual([]);
+        },
+    );
+
+    test.each([
+        [26_000, 1e9, /^$/],
+        [undefined, 13e6, /^$/],
+        [undefined, 15e6, /may fail.*500.0 kB a second/],
+    ])("of %d ms for %d bytes is accepted, with the warning %s", async (ms, size, expected) => {
+        const world = withLink(ms);
+        const confirm: Run["confirm"] = (_start, _situation, warning = "") => {
+            expect(warning).toMatch(expected);
+            return Promise.resolve();
+        };
+        await world.run({ discard: "i-1", size, confirm });
+        expectRebuilt(world);
+    });
+
+    test("does not count against the limit for a step", async () => {
+        const world = withLink(72 * 60_000, 5_400_000);
+        await world.run({ discard: "i-1", onCall: delayCall(world, "restore", 72 * 60) });
+        expectRebuilt(world);
+    });
+
+    test("does not stop a rebuild that has restored its snapshot", async () => {
+        const world = await runUntil(working(), "reboot", { discard: "i-1" });
+        world.uploadMs = 60_000;
+        await world.run();
+        expectRebuilt(world);
+    });
+});

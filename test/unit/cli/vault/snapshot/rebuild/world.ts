@@ -3,6 +3,7 @@ import { formatProgress, parseProgress } from "../../../../../../cli/vault/snaps
 import {
     rebuildCluster,
     type Group,
+    type RebuildOptions,
     type RebuildResult,
     type Vault,
 } from "../../../../../../cli/vault/snapshot/rebuild/rebuild";
@@ -32,7 +33,8 @@ export interface Run {
     readonly digest?: string;
     readonly savedBy?: string;
     readonly snapshotKey?: string | undefined;
-    readonly confirm?: () => Promise<void>;
+    readonly confirm?: RebuildOptions["confirm"];
+    readonly size?: number;
     /** Ends the run at this moment. Each call has two: before its effect, and after it. */
     readonly stopAt?: number;
     /** Called before each call. */
@@ -50,6 +52,9 @@ export class World {
     /** Why no instance can be launched. */
     launchFailure: string | undefined;
     hasAdministrator = true;
+    readTimeoutMs = 30_000;
+    /** What a test of the link finds. */
+    uploadMs: number | undefined = 1;
     /** The calls that changed something. */
     readonly changes: string[] = [];
     /** The data of each node that was terminated, and whether its volume had a complete snapshot. */
@@ -132,6 +137,7 @@ export class World {
             vault: this.#openVault(read, change),
             source: {
                 id: "name",
+                size: run.size ?? 1,
                 digest,
                 serverVersion: run.savedBy ?? "2.6.2",
                 verify: () => read("verify", () => ("snapshotKey" in run ? run.snapshotKey : KEY)),
@@ -154,6 +160,7 @@ export class World {
             name: "vault",
             size: this.size,
             keyArn: KEY,
+            readTimeoutMs: this.readTimeoutMs,
             serverVersion: "2.6.1",
             readKeyState: () => read("key", () => this.keyState),
             explainLaunchFailure: () => Promise.resolve(this.launchFailure),
@@ -214,6 +221,7 @@ export class World {
     #openVault(read: Call, change: Call): Vault {
         return {
             probe: (length) => read("probe", () => Array.from({ length }, () => this.#answer())),
+            estimateUploadMs: () => read("estimate", () => this.uploadMs),
             initialise: () =>
                 change("initialise", () => {
                     const [node] = this.#routed;
