@@ -13,6 +13,6 @@ export function renderStaticSeal(directory: string): string {
 }
 
 /** Renders a seal that uses a KMS key in moto, the AWS mock. */
-export function renderKmsSeal({ url }: RunningMoto, keyArn: string): string {
+export function renderKmsSeal({ url }: Pick<RunningMoto, "url">, keyArn: string): string {
     return `seal "awskms" {\n  region = "${REGION}"\n  kms_key_id = "${keyArn}"\n  endpoint = "${url}"\n}`;
 }

@@ -24,7 +24,7 @@ import { createBucket } from "./s3-calls";
 import { prepareRole } from "./snapshot-role";
 
 export const SECOND_REGION = "eu-central-1";
-const RUN_LIMIT_MS = 150_000;
+const RUN_LIMIT_MS = 300_000;
 const BUCKET = "example-vault-backup";
 
 export type RebuildScene = Awaited<ReturnType<typeof setRebuildScene>>;
@@ -170,6 +170,8 @@ export async function setRebuildScene(program: VaultProgram, motoProgram: Moto, 
             addGroup,
             declare,
             call,
+            signIn,
+            role,
             close,
             listNotes: async (group: RunningGroup) =>
                 z

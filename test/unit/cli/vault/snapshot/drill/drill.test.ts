@@ -186,13 +186,11 @@ test.each([
     const [program, trigger] = [writeRelay(), join(createFolder(), "end")];
     appendFileSync(
         program,
-        `setInterval(() => require("node:fs").existsSync(${JSON.stringify(trigger)}) && process.kill(process.pid, "${signal}"), 20);`,
+        `setInterval(() => require("node:fs").existsSync(${JSON.stringify(trigger)}) && setTimeout(() => process.kill(process.pid, "${signal}"), 100), 20);`,
     );
     vault.answer({
         [RESTORE]: () => {
-            setTimeout(() => {
-                writeFileSync(trigger, "");
-            }, 100);
+            writeFileSync(trigger, "");
             throw new Error("The connection is cut.");
         },
     });

@@ -1,0 +1,115 @@
+/** The manual's way to give a ProductionVault of 0.5.0 today's launch template while no node answers. */
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, describe, it } from "mocha";
+import { readDeclaredSettings } from "../../../../cli/vault/snapshot/rebuild/observe-group";
+import * as current from "../../../../sdk/vault";
+import { startAwsMock } from "../../../../tools/services/aws/mock";
+import { NETWORK } from "../../../../tools/services/aws/mock/network";
+import { findMoto } from "../../../../tools/services/aws/moto";
+import { REGION } from "../../../../tools/services/aws/moto-calls";
+import { findOpenBao } from "../../../../tools/services/vault/programs";
+import { awsStacks } from "../../../support/aws/aws-stacks";
+import { certified, makeTiers } from "../../../support/pki/tiers";
+import { shellBlocks } from "../../../support/shared/pages";
+import { requireProviders } from "../../../support/shared/providers";
+import { installRelease } from "../../../support/shared/releases/released-package";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { LateNode } from "../../../support/vault/cluster/late-node";
+import { carryOutRefreshes } from "../../../support/vault/cluster/mock-refreshes";
+import { MotoGroup } from "../../../support/vault/cluster/moto-group";
+import {
+    createAdministrator,
+    HOLDER_FILES,
+    PRODUCTION_ARGS,
+    writeFiles,
+} from "../../../support/vault/production-files";
+import { outputOf } from "../../../support/vault/vault-pki-program";
+
+describe("a ProductionVault of 0.5.0 that is down", function () {
+    this.timeout(1_800_000);
+    const open = awsStacks();
+    const closers: (() => unknown)[] = [];
+    after(async () => {
+        for (const close of closers.reverse()) await close();
+    });
+
+    it("gets a launch template that takes slow uploads, and keeps its instances", async function () {
+        const providers = ["aws", "tls", "vault"] as const;
+        await requireProviders(this, ...providers);
+        const directory = mkdtempSync(join(tmpdir(), "portcullis-down-"));
+        closers.push(() => {
+            rmSync(directory, { recursive: true, force: true });
+        });
+        const release = foundOrSkip(this, await installRelease("0.5.0", join(directory, "release")));
+        const node = await LateNode.reserve(foundOrSkip(this, await findOpenBao()), join(directory, "node"));
+        const awsMock = await startAwsMock(foundOrSkip(this, await findMoto()));
+        closers.push(
+            () => awsMock.end(),
+            () => node.end(),
+        );
+        const refreshes = carryOutRefreshes(awsMock);
+        const { query } = new MotoGroup(awsMock.url, REGION);
+        const readLimit = async () =>
+            (await readDeclaredSettings({ query, region: REGION }, "main")).readTimeoutMs;
+        const folder = join(directory, "files");
+        mkdirSync(folder);
+        const [ada, ben] = [await createAdministrator("ada"), await createAdministrator("ben")];
+        writeFiles(folder, { ...HOLDER_FILES, "ada.pem": ada.certificatePem, "ben.pem": ben.certificatePem });
+        writeFiles(directory, { "key.pem": ada.privateKeyPem });
+        const environment = {
+            VAULT_CLIENT_CERT: join(folder, "ada.pem"),
+            VAULT_CLIENT_KEY: join(directory, "key.pem"),
+        };
+        const { root, intermediate } = await makeTiers();
+        const declare = ({ ProductionVault }: typeof current, upgrades = {}) => {
+            const { requests, issuerRequest } = new ProductionVault("main", {
+                ...PRODUCTION_ARGS,
+                folder,
+                authority: {
+                    intermediate: { request: intermediate.request, permittedDnsDomains: ["example.org"] },
+                },
+                address: node.address,
+                subnetIds: NETWORK.subnets.map(({ id }) => id),
+                cluster: { ...PRODUCTION_ARGS.cluster, image: { id: awsMock.imageId }, upgrades },
+            });
+            return Promise.resolve({ server: requests.server, issuerRequest });
+        };
+
+        const options = { awsMock, providers, environment };
+        const old = await open(
+            () => {
+                node.watchProgram();
+                return declare(release.load("vault") as typeof current);
+            },
+            { ...options, workDir: release.workDir },
+        );
+        const request = outputOf((await old.up()).outputs, "server");
+        writeFiles(folder, {
+            "root-ca.pem": root.pem,
+            "intermediate-ca.pem": intermediate.pem,
+            "vault.pem": await certified("server", request, intermediate),
+        });
+        const issuerRequest = outputOf((await old.up()).outputs, "issuerRequest");
+        writeFiles(folder, { "issuer.pem": await certified("issuer", issuerRequest, intermediate) });
+        await old.up();
+        assert.equal(await readLimit(), 30_000);
+        const instances = await refreshes.instances();
+        await node.end();
+
+        const [, target] =
+            /--target '(.+)'/.exec(shellBlocks("docs/operate/snapshots.md", "A slow link").join()) ?? [];
+        assert.ok(target);
+        const stack = await open(
+            () => declare(current, { rolling: false, snapshotFolder: directory }),
+            options,
+        );
+        await stack.importState(await old.exportState());
+        await stack.preview({ target: [target] });
+        await stack.up({ target: [target] });
+        assert.equal(await readLimit(), 90 * 60_000);
+        assert.deepEqual([refreshes.count(), await refreshes.instances()], [0, instances]);
+    });
+});
