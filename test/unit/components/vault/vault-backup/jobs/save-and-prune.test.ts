@@ -274,7 +274,7 @@ describe("alerts", () => {
             both(SAVE, 6 * 86_400 + 9_000, "main"),
             both(PRUNE, 7 * 86_400 + 9_000, "main"),
         ]);
-        expect(rules({ drill: DRILL })[2]).toEqual(both(DRILLED, 7 * 86_400 + 4 * 3_600));
+        expect(rules({ drill: DRILL })[2]).toEqual(both(DRILLED, 7 * 86_400 + 5 * 3_600));
     });
 
     test("after the ages, and with the severities, that are given", () => {
