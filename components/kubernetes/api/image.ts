@@ -6,7 +6,7 @@ const IMAGE_PATTERN =
 
 export function findImageProblem(image: string): string | undefined {
     if (IMAGE_PATTERN.test(image)) return undefined;
-    return 'Invalid image name. Use a name such as "docker.io/library/node:22.22.0-bookworm-slim", followed by "@sha256:…" to pin it.';
+    return 'Invalid image name. Use a name such as "docker.io/library/node:24.21.0-bookworm-slim", followed by "@sha256:…" to pin it.';
 }
 
 /** Returns a warning if the name has neither a digest nor a tag other than "latest". */

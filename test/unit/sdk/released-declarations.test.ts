@@ -18,9 +18,11 @@ const LIMIT = 120_000;
 /** What 0.6.0 has changed, as its upgrade notes say. Its own record holds the new values. */
 const CHANGED_IN_0_6 = [
     /:LaunchTemplate \S+ inputs (tagSpecifications|userData packedDigest)/,
-    /:LaunchTemplate \S+ inputs userData files \S+\/(portcullis-boot\.service|aws\.py|server\.hcl) /,
+    /:LaunchTemplate \S+ inputs userData files \S+\/((portcullis-boot|openbao|vault)\.service|aws\.py|server\.hcl) /,
     /:SecretVersion \S+-service-version inputs secretString/,
     /:NodeRelease \S+ inputs content$/,
+    /:CronJob \S+ inputs .* (activeDeadlineSeconds|containers 0 image)$/,
+    /:PrometheusRule (?!vault-monitoring)\S+ inputs .* rules \d+ (expr|for)$/,
 ];
 const EXCUSED: Readonly<Record<string, readonly RegExp[]>> = {
     "0.4.0": CHANGED_IN_0_6,

@@ -113,6 +113,8 @@ function renderServerUnit(settings: NodeSettings): readonly string[] {
         `User=${user}`,
         `Group=${user}`,
         `ExecStart=${program} server -config=${configuration}`,
+        // A restore unpacks the whole snapshot there, and some distributions keep /tmp in memory.
+        "Environment=TMPDIR=/var/tmp",
         "ExecReload=/bin/kill -HUP $MAINPID",
         // Only the main process gets the stop signal. systemd then kills any seal plugin that is left.
         "KillMode=mixed",
