@@ -7,7 +7,7 @@ import { policyDocument, type PolicyDocument } from "../../../shared/iam-policie
 /** Below the 80% at which a node gives up audit entries that it cannot send. */
 const MAX_DISK_PERCENT = 75;
 const MINUTES = 3;
-const MANUAL = 'See "Vault serves nothing" in docs/emergency/lost.md of Portcullis.';
+const MANUAL = 'See "Vault serves nothing" on the page "Something is lost" of the Portcullis manual.';
 
 /** IAM can only limit metrics by their namespace, so each cluster has its own. */
 function getNamespace(clusterName: string): string {
