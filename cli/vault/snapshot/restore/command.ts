@@ -42,7 +42,7 @@ export async function restore(snapshotName: string, flags: RestoreFlags & Bucket
             );
             const canary = outcome === "read" ? "read" : "not-read";
             return {
-                json: { restored: key, address, canary, sealed: outcome === "sealed", durationMs, manifest },
+                json: { restored: key, address, canary, ...describeState(outcome), durationMs, manifest },
                 text: formatSummary(key, address, outcome, savedAt),
             };
         });
@@ -72,7 +72,7 @@ export async function restoreFromFile(path: string, flags: RestoreFlags): Promis
         const { address, outcome, durationMs } = await trackRestore(report, (onEvent) =>
             restoreFile({ vault, token, file, forceShamir: flags.forceShamir, report: onEvent }),
         );
-        const state = { replaced: outcome === "replaced", sealed: outcome === "sealed" };
+        const state = describeState(outcome);
         return {
             json: { restored: path, address, ...state, durationMs, size, sha256, index },
             text: formatSummary(path, address, outcome, "the snapshot"),
@@ -110,14 +110,20 @@ const OUTCOME_MESSAGES: Readonly<Record<RestoreOutcome, string>> = {
         "The server has the snapshot's cluster ID. The canary was not checked: the token is not in the snapshot, or lacks permission.",
     replaced: "The server has replaced its data.",
     accepted:
-        "The server accepted the snapshot and is active. The data was not checked, as the token has no cubbyhole for a test value.",
+        "The server accepted the snapshot and is active. The data was not checked, as the token may have expired, or has no cubbyhole for a test value. Read something that has changed since the snapshot.",
     sealed: "The server is sealed now: restart it, and unseal it with the snapshot's unseal keys.",
 };
 
+function describeState(outcome: RestoreOutcome): { readonly replaced: boolean; readonly sealed: boolean } {
+    return { replaced: outcome !== "accepted" && outcome !== "sealed", sealed: outcome === "sealed" };
+}
+
 function formatSummary(name: string, address: string, outcome: RestoreOutcome, savedAt: string): string {
+    const [verb, data] =
+        outcome === "accepted" ? ["Sent", "Once it is applied, all data"] : ["Restored", "All data"];
     return (
-        `Restored ${name} to ${address}. ${OUTCOME_MESSAGES[outcome]}\n` +
-        `All data is from ${savedAt}, including tokens, secret IDs, policies and recovery keys. Anything revoked or rotated ` +
+        `${verb} ${name} to ${address}. ${OUTCOME_MESSAGES[outcome]}\n` +
+        `${data} is from ${savedAt}, including tokens, secret IDs, policies and recovery keys. Anything revoked or rotated ` +
         "since then is valid again: revoke and rotate it again.\n"
     );
 }

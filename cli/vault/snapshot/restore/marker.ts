@@ -3,11 +3,12 @@ import { z } from "zod";
 import { anySchema, type VaultServer } from "../../../../provider/vault/client/client";
 import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { generateNonce } from "../../../../provider/vault/snapshot/canary";
-import { APPLY_DELAY_MS, uploadArchive, waitUntilRestored, type UploadOptions } from "./upload";
+import { uploadAndConfirm, type Sign } from "./outcome";
+import type { UploadOptions } from "./upload";
 
 /**
  * - `replaced`: a marker that was written just before the restore is gone.
- * - `accepted`: the server accepted the snapshot and is active, but the token could not write a marker.
+ * - `accepted`: the server accepted the snapshot and is active, but the token could not write a marker, or has expired.
  * - `sealed`: the snapshot was forced, and the server waits for its unseal keys.
  */
 export type MarkerOutcome = "replaced" | "accepted" | "sealed";
@@ -19,27 +20,23 @@ const markerSchema = z.object({ data: z.object({ nonce: z.string() }).optional()
 export async function uploadWithMarker(node: ActiveNode, options: UploadOptions): Promise<MarkerOutcome> {
     const { token } = options;
     const nonce = await writeMarker(node.server, token);
-    const upload = uploadArchive(node, options);
-    const uploadResult = await upload.catch(async (error: unknown) => {
+    const readSign = async (): Promise<Sign<MarkerOutcome> | undefined> => {
+        if (nonce === undefined) return { outcome: "accepted", evidence: "none" };
+        // After the restore, Vault responds with 403 if the snapshot does not contain the token.
+        const { status, data } = await node.server.call("GET", MARKER_PATH, markerSchema, {
+            token,
+            acceptStatuses: [403, 404],
+        });
+        if (data.data?.nonce === nonce) return undefined;
+        return { outcome: "replaced", evidence: status === 403 ? "refusal" : "data" };
+    };
+    return uploadAndConfirm(node, options, readSign).catch(async (error: unknown) => {
         const markerDeletion = node.server.call("DELETE", MARKER_PATH, anySchema, {
             token,
             retryWindowMs: 0,
         });
         await markerDeletion.catch(() => undefined);
         throw error;
-    });
-    if (uploadResult === "sealed") return uploadResult;
-    const assumeAppliedAt = Date.now() + APPLY_DELAY_MS;
-    return waitUntilRestored(options.size, async () => {
-        await node.confirmActive();
-        // Returning undefined keeps polling. Without a marker, only the elapsed time suggests success.
-        if (nonce === undefined) return Date.now() < assumeAppliedAt ? undefined : "accepted";
-        // After the restore, Vault responds with 403 if the snapshot does not contain the token.
-        const { data } = await node.server.call("GET", MARKER_PATH, markerSchema, {
-            token,
-            acceptStatuses: [403, 404],
-        });
-        return data.data?.nonce === nonce ? undefined : "replaced";
     });
 }
 

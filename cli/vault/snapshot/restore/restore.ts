@@ -11,7 +11,8 @@ import { readCanary, type Canary } from "../../../../provider/vault/snapshot/can
 import { canaryPath } from "../../../../provider/vault/snapshot/canary-path";
 import { requireSameClusterOrSingleNode } from "./target-cluster";
 import { uploadWithMarker, type MarkerOutcome } from "./marker";
-import { APPLY_DELAY_MS, uploadArchive, waitUntilRestored, type UploadEvent } from "./upload";
+import { uploadAndConfirm } from "./outcome";
+import type { UploadEvent } from "./upload";
 import { requireUnsealed } from "./health";
 import type { Manifest } from "../../../../provider/vault/snapshot/manifest";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
@@ -44,7 +45,7 @@ export type RestoreEvent =
 /**
  * - `read`: the snapshot's canary was read back from the server.
  * - `not-read`: the server has the snapshot's cluster id, but the token can no longer read the canary.
- * - Otherwise the restore was forced, or the snapshot has no canary.
+ * - Otherwise the restore was forced, the snapshot has no canary, or the token has expired.
  */
 export type RestoreOutcome = "read" | "not-read" | MarkerOutcome;
 
@@ -132,13 +133,12 @@ export async function uploadAndWait(
     const { canary, clusterId, size } = manifest;
     const upload = { token, size, read, forceShamir, report };
     if (canary === undefined) return uploadWithMarker(node, upload);
-    const uploadResult = await uploadArchive(node, upload);
-    if (uploadResult === "sealed") return uploadResult;
-    // If the server had this snapshot's canary before the restore, finding it proves nothing. Wait a fixed time first.
-    const notBefore = Date.now() + (previousCanary?.nonce === canary.nonce ? APPLY_DELAY_MS : 0);
-    return waitUntilRestored(size, async () =>
-        Date.now() < notBefore ? undefined : checkRestored(node, token, clusterId, canary),
-    );
+    return uploadAndConfirm(node, upload, async () => {
+        const outcome = await checkRestored(node, token, clusterId, canary);
+        if (outcome === "not-read") return { outcome, evidence: "refusal" };
+        // If the server had this snapshot's canary before the restore, finding it proves nothing.
+        return outcome && { outcome, evidence: previousCanary?.nonce === canary.nonce ? "none" : "data" };
+    });
 }
 
 /**
@@ -168,14 +168,13 @@ async function checkRestored(
     clusterId: string,
     { mount, nonce }: NonNullable<Manifest["canary"]>,
 ): Promise<RestoreOutcome | undefined> {
-    await node.confirmActive();
     const health = await readHealth(node.server);
     if (health.sealed || health.cluster_id !== clusterId) return undefined;
     try {
         const canary = await readCanary(node.server, token, mount);
         return canary?.nonce === nonce ? "read" : undefined;
     } catch (error) {
-        // The token could read the canary before the restore, so a 403 means that the snapshot has replaced the tokens.
+        // The token could read the canary before the restore, so the snapshot has replaced it, or it has expired.
         if (error instanceof VaultRefusal && error.status === 403) return "not-read";
         throw error;
     }

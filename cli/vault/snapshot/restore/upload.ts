@@ -33,8 +33,6 @@ export interface UploadOptions {
 export const APPLY_DELAY_MS = 5_000;
 /** Time limit for the server to apply a small snapshot. A large one must also reach the other nodes. */
 const APPLY_TIMEOUT_MS = 300_000;
-/** The shortest lifetime that this package gives a token. */
-const SHORT_UPLOAD_MS = 60_000;
 const POLL_INTERVAL_MS = 200;
 
 /**
@@ -45,11 +43,7 @@ const POLL_INTERVAL_MS = 200;
  */
 export async function uploadArchive(node: ActiveNode, options: UploadOptions): Promise<"taken" | "sealed"> {
     try {
-        const startedAt = Date.now();
         await sendWithProgress(node, options, false);
-        // Callers take a refused token as a sign of the restore, but this one may have expired meanwhile. Once the server
-        // has begun to apply the snapshot, it answers only when it has finished, or has sealed itself.
-        if (Date.now() - startedAt > SHORT_UPLOAD_MS) await sleep(APPLY_DELAY_MS);
         return "taken";
     } catch (error) {
         const isSealMismatch =
@@ -134,6 +128,6 @@ export async function waitUntilRestored<T>(size: number, poll: () => Promise<T |
     }
     throw new SnapshotRefused(
         "The server accepted the snapshot, but is not serving the restored data.",
-        "Check in the server's log whether it ran out of memory or disk space, whether it unseals, and with which key. Its previous data has been replaced.",
+        "Check in the server's log whether it ran out of memory or disk space, whether it unseals, and with which key. Its previous data may have been replaced.",
     );
 }

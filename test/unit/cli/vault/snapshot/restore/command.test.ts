@@ -3,7 +3,6 @@ import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { devNull } from "node:os";
 import { join } from "node:path";
-import timers from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { restore, restoreFromFile } from "../../../../../../cli/vault/snapshot/restore/command";
 import { APPLY_DELAY_MS, waitUntilRestored } from "../../../../../../cli/vault/snapshot/restore/upload";
@@ -327,21 +326,48 @@ describe("a slow or large upload", () => {
         await expect(restoreLocal()).rejects.toThrow(/nothing was restored.*http_read_timeout/s);
     });
 
-    test.each([
-        [0, false],
-        [61_000, true],
-    ])("of %d ms is followed by a pause, as its token may have expired: %s", async (ms, pauses) => {
-        const sleep = jest.spyOn(timers, "setTimeout");
-        vault.answer({
-            [RESTORE]: () => {
-                const later = Date.now() + ms;
-                jest.spyOn(Date, "now").mockReturnValue(later);
-                sleep.mockResolvedValueOnce(undefined);
-                return {};
+    describe.each([
+        ["a file", restoreLocal],
+        ["a bucket", restoreStored],
+    ])("from %s", (_source, run) => {
+        /** The upload takes ten minutes. Afterwards, the server refuses the token, unless it has kept its data. */
+        function runSlowly(ttl: number | undefined, nextLeader: string, keepsData = false): Promise<string> {
+            let now = Date.now();
+            jest.spyOn(Date, "now").mockImplementation(() => now);
+            const isSent = () => listRestores().length > 0;
+            const read = () => {
+                if (!isSent()) return undefined;
+                now += APPLY_DELAY_MS;
+                const marker = vault.calls.find(({ line }) => line === `POST ${MARKER}`)?.body ?? {};
+                return keepsData ? { data: { nonce: "later", written_at: "", ...marker } } : refuse(403);
+            };
+            vault.answer({
+                "GET auth/token/lookup-self": ttl === undefined ? refuse(403) : { data: { ttl } },
+                "GET sys/leader": () => ({ ...LEADER, leader_cluster_address: isSent() ? nextLeader : "a" }),
+                [RESTORE]: () => ({ at: (now += 600_000) }),
+                [READ_CANARY]: read,
+                [`GET ${MARKER}`]: read,
+            });
+            return run();
+        }
+
+        test.each([0, 3_600])(
+            "counts as restored if a token of %d s is refused, by any leader",
+            async (ttl) => {
+                expect(await runSlowly(ttl, "b")).toContain('"replaced":true');
             },
+        );
+
+        test.each([300, undefined])("is unchecked if a token of %s s may have expired", async (ttl) => {
+            expect(await runSlowly(ttl, "a")).toContain('"replaced":false');
         });
-        await restoreLocal();
-        expect(sleep.mock.calls.some(([delay]) => delay === APPLY_DELAY_MS)).toBe(pauses);
+
+        test.each([
+            [300, false],
+            [3_600, true],
+        ])("fails after a hand-over, with a token of %d s", async (ttl, keepsData) => {
+            await expect(runSlowly(ttl, "b", keepsData)).rejects.toThrow("Another node became active");
+        });
     });
 
     test("gets more time to be applied", async () => {
