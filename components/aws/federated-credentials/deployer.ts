@@ -4,7 +4,7 @@ import { hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { fetchProvider, listDeclared, toProvider } from "../../../provider/engine/classes/internals";
 import type { Deployer } from "../../../provider/shared/access/deployer";
 import { readCondition } from "../../../provider/shared/access/gate";
-import { reviewAccess, type AccessChange } from "../../../provider/shared/access/review";
+import { passesUnconfirmed } from "../../../provider/shared/access/review";
 import type { Answer, DeployerLookup } from "../../shared/access/deployer";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
@@ -58,20 +58,19 @@ export function createRoleLookup(
             // Mocks have no transforms.
             if (hasTestingMocks() || (isOnlyProvider && (isChildChanging || !passesForAnyRole)))
                 return askRole(given);
+            // Right, unless a transform overrides it. Its answer may stop a change, but never lets one pass.
+            const askLikely = async () => (isInUse ? askRole(given).catch(() => undefined) : undefined);
+            const unknown = { current: undefined, isUnknown: true };
             // The change is refused, or confirmed, whoever deploys it.
-            if (!passesForAnyRole && !passesUnconfirmed(change))
-                return { current: undefined, isUnknown: true };
-
-            // All roles share the identity provider, and one keeps a way in, so its change alone locks none out.
-            if (isChildChanging) await startChange("the identity provider");
+            if (!passesForAnyRole && !passesUnconfirmed(change)) return (await askLikely()) ?? unknown;
+            if (isChildChanging) {
+                const likely = await askLikely();
+                // All roles share the identity provider, and one keeps a way in, so its change alone locks none out.
+                if (!(await startChange("the identity provider", likely))) return likely ?? unknown;
+            }
             releaseChild({ isConfirmed: false });
             const chosen = await fetchProvider((await valueIfKnown(getChild().urn)) ?? "");
             return askRole(chosen === undefined ? given : toProvider(chosen));
         },
     };
-}
-
-function passesUnconfirmed(change: AccessChange): boolean {
-    const { refusal, isConfirmed } = reviewAccess(change);
-    return refusal === undefined && !isConfirmed;
 }

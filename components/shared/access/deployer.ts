@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { rememberDeployer, type Deployer } from "../../../provider/shared/access/deployer";
-import type { AccessChange } from "../../../provider/shared/access/review";
+import { passesUnconfirmed, type AccessChange } from "../../../provider/shared/access/review";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { warn } from "../warn";
 import type { Baseline } from "./attempt";
@@ -14,11 +14,12 @@ export interface DeployerLookup extends Omit<Deployer, keyof Answer> {
     /**
      * A failure is only a warning.
      * @param change protects no deployer yet
-     * @param startChange must be awaited if the lookup lets a part of the change go ahead of the verdict
+     * @param startChange must be awaited if the lookup lets a part of the change go ahead of the verdict. It
+     * returns false, and starts nothing, if the likely answer makes the change a lock-out.
      */
     readonly findCurrent: (
         change: AccessChange,
-        startChange: (part: string) => Promise<void>,
+        startChange: (part: string, likely: Answer | undefined) => Promise<boolean>,
     ) => Promise<Answer>;
 }
 
@@ -43,9 +44,15 @@ export async function findDeployers(
         last,
     });
     let outcome: string | undefined;
-    const startChange = async (part: string): Promise<void> => {
-        await storeAttempt(remember(last?.identity));
+    const startChange = async (part: string, likely: Answer | undefined): Promise<boolean> => {
+        if (
+            likely &&
+            !passesUnconfirmed({ ...change, deployer: { ...lookup, ...likely }, lastDeployer: last })
+        )
+            return false;
+        await storeAttempt(remember(likely?.current ?? last?.identity));
         if (change.isUpdate === true) outcome = `Only ${part} may have changed`;
+        return true;
     };
     let answer: Answer = { current: undefined };
     let ownIdentity = last?.identity;

@@ -91,6 +91,11 @@ export function reviewAccess(change: AccessChange): AccessReview {
     };
 }
 
+export function passesUnconfirmed(change: AccessChange): boolean {
+    const { refusal, isConfirmed } = reviewAccess(change);
+    return refusal === undefined && !isConfirmed;
+}
+
 export const UNKNOWN_ITEM_WARNING =
     "An item of `protect` is an output that the preview does not know yet. `pulumi up` checks it before it changes any access.";
 const UNUSED_TOKEN_WARNING = "`allowLockout` is set, but confirms no lock-out in this change. Remove it.";

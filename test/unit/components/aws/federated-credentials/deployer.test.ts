@@ -5,7 +5,9 @@ import { Provider } from "@pulumi/aws/provider";
 import * as pulumi from "@pulumi/pulumi";
 import { describeGate } from "../../../../../components/aws/federated-credentials/access";
 import { createRoleLookup } from "../../../../../components/aws/federated-credentials/deployer";
+import { findDeployers, type DeployerLookup } from "../../../../../components/shared/access/deployer";
 import { reviewAccess } from "../../../../../provider/shared/access/review";
+import { deploy } from "../../../../../sdk/testing";
 import { withLocalStorage } from "../../../../../sdk/testing/sdk-internals";
 
 class Child extends pulumi.CustomResource {}
@@ -58,9 +60,11 @@ function ask(change: object, deployedProvider: string, isDeclared = false, inPro
         const lookup = createRoleLookup({ readResources: () => Promise.resolve([deployed]) }, () => child);
         const steps: string[] = [];
         void lookup.childReleased.then(() => steps.push("child"));
-        const startChange = async () => {
+        const startChange = async (_part: string, likely?: { current: string | undefined }) => {
+            if (likely?.current === "declared" && "locksOutLikely" in change) return false;
             await setImmediate();
             steps.push("attempt");
+            return true;
         };
         const { current, isUnknown } = await lookup.findCurrent({ ...UNCHANGED, ...change }, startChange);
         return [...steps, isUnknown ? "unknown" : current];
@@ -108,9 +112,35 @@ describe.each([
         { ...LOCKOUT, allowLockout },
         { planned: describeSignIn(["main"], ["other"]) },
         { ...ROLE_REMOVAL, protect: ["old"] },
-    ])("a lock-out registers nothing, and asks nobody (%#)", async (change) => {
-        expect(await ask(change, ...stack)).toEqual(["unknown"]);
+    ])("a lock-out registers nothing, and starts no unused provider (%#)", async (change) => {
+        const inUse: Record<string, string> = { default_7_48_0: "default", declared: "declared" };
+        expect(await ask(change, ...stack)).toEqual([inUse[stack[0]] ?? "unknown"]);
     });
+});
+
+test("the identity provider stays as it is if the provider in the options shows a lock-out", async () => {
+    const change = { ...ROLE_REMOVAL, ...NEW_CLIENT, locksOutLikely: true };
+    expect(await ask(change, "declared", true, ["audit"])).toEqual(["declared"]);
+});
+
+test.each([
+    ["old", []],
+    ["deploy", ["deploy"]],
+])("if %s probably deploys the removal of old, the early attempts remember %j", async (current, expected) => {
+    const remembered: unknown[] = [];
+    const change = { ...UNCHANGED, ...ROLE_REMOVAL };
+    const baseline = { ...change, unsettled: undefined, children: [], attempt: undefined, recordedNumber: 0 };
+    const lookup: DeployerLookup = {
+        ...createRoleLookup({ readResources: () => Promise.resolve([]) }, () => undefined as never),
+        findCurrent: (_change, start) => start("it", { current }).then(() => ({ current })),
+    };
+    await deploy(async () => {
+        const parent = new pulumi.ComponentResource("test:index:Gate", "gate");
+        await findDeployers(lookup, baseline, change, parent, (stored) =>
+            Promise.resolve(remembered.push(stored?.own.identity)),
+        );
+    });
+    expect(remembered.slice(-1)).toEqual(expected);
 });
 
 test("a refusal names each role that may be deploying, and what has gone ahead", () => {
