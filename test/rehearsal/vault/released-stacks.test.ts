@@ -48,7 +48,11 @@ describe("a Vault stack of a release", function () {
     ): Promise<EngineStack> {
         const upgraded = await open(program, options);
         await upgraded.importState(await stack.exportState());
-        assert.deepEqual(listRemoved(await upgraded.preview()), []);
+        // A new service is a new version of its secret. Secrets Manager keeps the replaced one.
+        const removed = listRemoved(await upgraded.preview()).filter(
+            (urn) => !urn.endsWith("-service-version"),
+        );
+        assert.deepEqual(removed, []);
         return upgraded;
     }
 

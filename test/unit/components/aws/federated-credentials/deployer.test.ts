@@ -137,7 +137,7 @@ test.each([
     await deploy(async () => {
         const parent = new pulumi.ComponentResource("test:index:Gate", "gate");
         await findDeployers(lookup, baseline, change, parent, (stored) =>
-            Promise.resolve(remembered.push(stored?.own.identity)),
+            Promise.resolve(remembered.push(stored?.own.identity ?? "nobody")),
         );
     });
     expect(remembered.slice(-1)).toEqual(expected);
