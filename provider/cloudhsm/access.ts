@@ -5,7 +5,7 @@ import { hasUnknown, isKnown } from "../engine/inputs";
 import { UNKNOWN, type CheckResult, type Planned, type PlannedInputs } from "../engine/resource";
 import { hideSecretInputs } from "../engine/secret-gates";
 import type { Access, Entry, Gate } from "../shared/access/gate";
-import { reviewAccess, UNKNOWN_ITEM_WARNING, type AccessChange } from "../shared/access/review";
+import { reviewAccess, type AccessChange } from "../shared/access/review";
 import { markWarnings } from "../shared/access/text";
 import { approvalPolicySchema, listKeyIds, type ApprovalPolicy, type Approver } from "./quorum/policy";
 
@@ -57,9 +57,8 @@ export function reviewApprovers(
         planned: after,
         // The HSMs ignore the case of user names.
         protect: listKnown<string>(protect).map((username) => username.toLowerCase()),
-        lastProtect: hasUnknown(protect)
-            ? []
-            : (last?.protect ?? []).map((username) => username.toLowerCase()),
+        hasUnknownItem: hasUnknown(protect),
+        lastProtect: (last?.protect ?? []).map((username) => username.toLowerCase()),
         allowLockout: allowLockout === UNKNOWN ? undefined : allowLockout,
         now,
     });
@@ -68,11 +67,7 @@ export function reviewApprovers(
         isKnown<ApprovalPolicy["approvals"]>(approvals) && !hasUnknown(approvers) ? approvals.user : 0;
     const lines = [
         ...tables,
-        ...markWarnings([
-            ...warnings,
-            ...formatShortfallWarning(before[0], after[0], needed),
-            ...(hasUnknown(protect) ? [UNKNOWN_ITEM_WARNING] : []),
-        ]),
+        ...markWarnings([...warnings, ...formatShortfallWarning(before[0], after[0], needed)]),
     ];
     return { failures: [], note: lines.length === 0 ? undefined : lines.join("\n") };
 }

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import type { Expiry } from "../../../provider/shared/access/gate";
-import type { AccessDeclaration } from "../../shared/access/check-access";
+import type { AccessDeclaration } from "../../shared/access/facts";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
@@ -111,8 +111,8 @@ export function declareSignIn(
                 expiries: expiries === UNKNOWN ? [] : (expiries as Expiry[]),
             };
         },
-        readDeployed: (children) => readDeployedGates(name, children, adoptedRoleNames),
-        completeDeployed: addDeployedRights,
+        readDeployed: ({ recorded, children }) =>
+            addDeployedRights(recorded ?? readDeployedGates(name, children, adoptedRoleNames), children),
         checkUnconfirmed: (children) => {
             if (args.deletionProtection !== false)
                 throwIfFailures(context.kind, name, checkRolePaths(filterRoles(children), args.roles));

@@ -79,7 +79,7 @@ export class HsmCluster extends GateComponent {
             unchecked: HSM_UNCHECKED,
             describe: ({ clients, certificate }) =>
                 describeClusterAccess(name, clients, signed && { ...signed, cluster: certificate }),
-            readDeployed: (children) => readDeployedClients(name, children),
+            readDeployed: ({ recorded, children }) => recorded ?? readDeployedClients(name, children),
         });
 
         const cluster = createCluster(context, inputs.subnetIds);

@@ -9,6 +9,7 @@ import {
     subtractGates,
     type Attempt,
 } from "../../../provider/shared/access/attempt";
+import { takesAway } from "../../../provider/shared/access/compare";
 import type { Gate } from "../../../provider/shared/access/gate";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import type { ComponentContext } from "../component-context";
@@ -41,7 +42,10 @@ export class AccessAttempt extends pulumi.ComponentResource {
         return parseAttempt(outputs);
     }
 
-    /** @param isKnown whether the deployment will store the same as this preview, as a saved plan demands */
+    /**
+     * Only the first call in a run has an effect.
+     * @param isKnown whether the deployment will store the same as this preview, as a saved plan demands
+     */
     public store({ gates, secretGates, deployers, ...others }: Attempt, isKnown: boolean): void {
         const unknown = pulumi.output(pulumi.unknown);
         const outputs = {
@@ -82,7 +86,7 @@ export function planAttempt(baseline: Baseline, planned: Gate[], grants: Declare
         ({ type, suffix, isAmbiguous }) =>
             isGrant(type) &&
             !grants.has(suffix) &&
-            (last === undefined ? !isAmbiguous && removed.length > 0 : known.has(suffix)),
+            (last === undefined ? !isAmbiguous && takesAway(removed, planned) : known.has(suffix)),
     );
     const hasSecrets = [...planned, ...removed].some(({ entries }) =>
         entries.some(({ isSecret }) => isSecret === true),

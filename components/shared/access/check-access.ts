@@ -1,82 +1,41 @@
 /**
- * Checks a component's change of who gets in against its last finished deployment: prints who gains and loses access,
- * refuses a lock-out, and records the result for the next run (docs/adr/0043).
+ * Checks a component's change of who gets in (docs/adr/0043, 0052 and 0074). A run goes through ten steps:
+ *
+ *  1. The stack's state is read before the component registers, because an update rewrites it.
+ *  2. The engine hands the component its last outputs, which identify its children in that state.
+ *  3. The component describes its arguments as gates: who gets in, and on which conditions.
+ *  4. It describes them once more without the secrets. What is missing then is never printed.
+ *  5. Today's gates come from the record, `<name>-access`, and from the service for what is being adopted.
+ *  6. `reviewAccess` compares the two, for everybody, for `protect`, and for whoever deploys. It has no I/O.
+ *  7. Every grant waits for that verdict. A refusal is a resource that always fails.
+ *  8. A change that passes is stored in `<name>-attempt`. It is reviewed again once its policies are known.
+ *  9. The record depends on all grants. If Pulumi skips it, the run is ended before it deletes anything.
+ * 10. The change has finished once the record has the attempt's number, and the removed grants are gone.
  */
 import * as pulumi from "@pulumi/pulumi";
 import { AccessRecord } from "../../../provider/engine/classes/access-record";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
-import { hasUnknown } from "../../../provider/engine/inputs";
-import type { Planned, PlannedInputs } from "../../../provider/engine/resource";
-import { undecidedError } from "../../../provider/shared/access/lockout-error";
-import { markSecretEntries, type Access, type Expiry, type Gate } from "../../../provider/shared/access/gate";
-import {
-    changesSecretEntries,
-    reviewAccess,
-    UNKNOWN_ITEM_WARNING,
-    type AccessChange,
-} from "../../../provider/shared/access/review";
+import { toDependency } from "../../../provider/engine/classes/internals";
+import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
+import { takesAway } from "../../../provider/shared/access/compare";
+import type { Access, Expiry } from "../../../provider/shared/access/gate";
+import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
 import { reviewSettings } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { isPlain } from "../arguments/plain-values";
+import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import { listDependencies, type Children } from "../chain";
 import type { Context } from "../component";
-import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
-import { inform, warn } from "../warn";
-import type { LockoutArgs } from "./args";
-import { type DeclaredGrants, AccessAttempt, isGrant, planAttempt } from "./attempt";
-import { stopIfIncomplete, takesAway } from "./completion";
-import { findDeployers, type DeployerLookup } from "./deployer";
-import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
-import { readStoredAccess, type History, type StoredAccess } from "./stored-access";
-import { readSettings, type UncheckedArguments } from "./unchecked-arguments";
-import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
-import { isPlain } from "../arguments/plain-values";
-import { toDependency } from "../../../provider/engine/classes/internals";
+import { RECORD_SUFFIX } from "../state/find-deployment";
 import { resolveUrn } from "../state/read-state";
-import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
-import { inheritSecrecy, markSecrets } from "./secret-entries";
-
-type Values<Inputs> = PlannedInputs<pulumi.Unwrap<Inputs>>;
-
-export interface AccessDeclaration<Inputs extends object, Rights extends object = object> {
-    /** All of the component's arguments. */
-    readonly args: LockoutArgs & {
-        readonly protect?: pulumi.Input<readonly pulumi.Input<string>[]> | undefined;
-    };
-    /** The values that decide who gets in. They may contain outputs. */
-    readonly inputs: Inputs;
-    /**
-     * The values that decide what callers may do. The verdict does not wait for their outputs, which may depend on the
-     * component's own: a role's policy may name a key whose policy names the role. Default: none.
-     */
-    readonly rights?: Rights;
-    /** Tells how Pulumi itself gets in. Default: the component cannot know. */
-    readonly deployer?: DeployerLookup;
-    /** The other arguments that can affect who gets in. */
-    readonly unchecked: UncheckedArguments;
-    /**
-     * Describes the gates. It must leave out each entry that depends on an `UNKNOWN` input, and name that argument in
-     * the gate's `unknown`. If there are secrets, it is called again with `UNKNOWN` in their place.
-     */
-    readonly describe: (inputs: Values<Inputs>, rights: Values<Rights>) => Access;
-    /**
-     * Reconstructs the gates from the deployed children, for a stack that has no record: one that an older release
-     * deployed, or whose first deployment failed. The children include those whose owner is ambiguous.
-     */
-    readonly readDeployed: (children: readonly DeployedChild[], inputs: Values<Inputs>) => readonly Gate[];
-    /** Adds what the records of older releases lack. Default: they lack nothing. */
-    readonly completeDeployed?: (
-        gates: readonly Gate[],
-        children: readonly DeployedChild[],
-    ) => readonly Gate[];
-    /** Adjusts the deployed gates, recorded or reconstructed, before they are compared. Default: they stay as they are. */
-    readonly reviseDeployed?: (
-        gates: readonly Gate[],
-        children: readonly DeployedChild[],
-        planned: readonly Gate[],
-    ) => readonly Gate[] | Promise<readonly Gate[]>;
-    /** Throws to refuse a change that has passed, unless it is a confirmed lock-out. Default: no further check. */
-    readonly checkUnconfirmed?: (children: readonly DeployedChild[]) => void;
-}
+import { inform, warn } from "../warn";
+import { type DeclaredGrants, AccessAttempt, isGrant, planAttempt } from "./attempt";
+import { stopIfIncomplete } from "./completion";
+import { findDeployers } from "./deployer";
+import { gatherFacts, type AccessDeclaration, type Description, type Facts } from "./facts";
+import { resolvePlanned } from "./planned-values";
+import type { History } from "./stored-access";
+import { readSettings } from "./unchecked-arguments";
 
 export interface Completion {
     /** The children that must have succeeded before the deployment counts as finished. */
@@ -93,18 +52,9 @@ export interface AccessCheck {
 
 type AccessContext = Omit<Context, "tags">;
 
-interface Description {
-    readonly access: Access;
-    /** The complete description, if a part of it is secret. */
-    readonly secretAccess: Access | undefined;
-}
-
 /** A change that has passed. */
-interface Decision {
-    readonly change: AccessChange;
-    readonly stored: StoredAccess;
-    readonly describe: (rights: PlannedValues<unknown>) => Description;
-    readonly attempt: number;
+interface Decision extends Facts {
+    readonly attempt: Attempt;
     readonly isConfirmed: boolean;
 }
 
@@ -115,7 +65,23 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     listGrants: () => Promise<DeclaredGrants>,
 ): AccessCheck {
     const attempt = canRunProviders() ? new AccessAttempt(context) : undefined;
-    const decided = decideChange(context, declaration, listGrants, attempt);
+    const decideAndStore = async (facts: Facts, deployers: Attempt["deployers"]): Promise<Decision> => {
+        const decision = decideChange(facts, await listGrants(), declaration);
+        attempt?.store({ ...decision.attempt, deployers }, facts.isKnown);
+        return decision;
+    };
+    const decided = gatherFacts(context, declaration, attempt).then((facts) =>
+        context.guard(async () => {
+            const { toStore, ...deployers } = await findDeployers(
+                declaration.deployer,
+                facts.stored,
+                facts.change,
+                context.parent,
+                (likely) => decideAndStore(facts, likely),
+            );
+            return decideAndStore({ ...facts, change: { ...facts.change, ...deployers } }, toStore);
+        }),
+    );
     const result = decided.then((decision) =>
         context.guard(() => reportChange(context, declaration, decision)),
     );
@@ -133,7 +99,7 @@ export function checkAccess<Inputs extends object, Rights extends object>(
                 ]);
                 const grants = await listGrants();
                 return (
-                    takesAway([...stored.deployed, ...change.deployed], secretAccess.gates) ||
+                    takesAway([...(stored.recorded ?? []), ...change.deployed], secretAccess.gates) ||
                     stored.children.some(({ type, suffix }) => isGrant(type) && !grants.has(suffix))
                 );
             });
@@ -142,95 +108,17 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     };
 }
 
-/** Refuses a lock-out. Otherwise stores the attempt. */
-async function decideChange<Inputs extends object, Rights extends object>(
-    context: AccessContext,
-    declaration: AccessDeclaration<Inputs, Rights>,
-    listGrants: () => Promise<DeclaredGrants>,
-    attemptResource: AccessAttempt | undefined,
-): Promise<Decision> {
-    const { args, inputs, rights = {}, readDeployed, completeDeployed, reviseDeployed } = declaration;
-    const [values, items, children, lastAttempt] = await Promise.all([
-        resolvePlanned(inputs),
-        resolvePlanned(args.protect ?? []),
-        context.readChildren(true),
-        context.guard(() => attemptResource?.readLast()),
-    ]);
-    const unwrapped = getUnwrappedSecrets(context.parent);
-    const describe = (knownRights: PlannedValues<unknown>): Description => {
-        // The casts are safe: both are plain objects, so only their properties can be unknown.
-        const build = (variant: "all" | "nonSecret"): Access => {
-            const { gates, expiries } = declaration.describe(
-                values[variant] as Values<Inputs>,
-                knownRights[variant] as Values<Rights>,
-            );
-            return { gates: markSecretEntries(gates, (entry) => quotesSecret(entry, unwrapped)), expiries };
-        };
-        const access = build("nonSecret");
-        const hasSecrets = values.hasSecrets || knownRights.hasSecrets;
-        return { access, secretAccess: hasSecrets ? markSecrets(build("all"), access) : undefined };
-    };
-    return context.guard(async () => {
-        const plainRights = hideDeferred(rights);
-        const { access, secretAccess } = describe({
-            all: plainRights,
-            nonSecret: plainRights,
-            hasSecrets: false,
-        });
-        const planned = (secretAccess ?? access).gates;
-        // The children do not show which argument was secret, so all that they reveal is hidden if any is.
-        const found = readStoredAccess(children, lastAttempt, () =>
-            markSecretEntries(
-                readDeployed(children, values.all as Values<Inputs>),
-                () => values.hasSecrets || unwrapped.length > 0,
-            ),
-        );
-        const stored = { ...found, deployed: completeDeployed?.(found.deployed, children) ?? found.deployed };
-        const [protect, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
-        const revised = await reviseDeployed?.(stored.deployed, children, planned);
-        const known: AccessChange = {
-            isUpdate: canRunProviders() && !pulumi.runtime.isDryRun(),
-            deployed: revised === undefined ? stored.deployed : inheritSecrecy(revised, stored.deployed),
-            planned,
-            unsettled: stored.unsettled ?? [],
-            secretRevision: stored.secretRevision,
-            protect,
-            lastProtect: hasUnknown(items.all) ? [] : stored.protect,
-            secretItems: protect.filter((item) => !publicItems.includes(item)),
-            allowLockout: args.allowLockout,
-            now: new Date(),
-        };
-        let attempt: Attempt | undefined;
-        const storeAttempt = async (
-            deployers: Attempt["deployers"],
-            isConfirmed = false,
-        ): Promise<Attempt> => {
-            if (!isConfirmed) declaration.checkUnconfirmed?.(children);
-            if (hasUnknown(items.all)) {
-                if (known.isUpdate === true && takesAway(known.deployed, planned))
-                    throw undecidedError("somebody", {
-                        title: `"${context.name}"`,
-                        unknown: ["an item of `protect`"],
-                    });
-                warn(UNKNOWN_ITEM_WARNING, context.parent);
-            }
-            attempt = { ...planAttempt(stored, planned, await listGrants()), deployers };
-            attemptResource?.store(attempt, !hasUnknown(values.all) || !pulumi.runtime.isDryRun());
-            return attempt;
-        };
-        const { toStore, ...deployers } = await findDeployers(
-            declaration.deployer,
-            stored,
-            known,
-            context.parent,
-            storeAttempt,
-        );
-        const change = { ...known, ...deployers };
-        const { refusal, isConfirmed } = reviewAccess(change);
-        if (refusal !== undefined) throw refusal;
-        const { number } = attempt ?? (await storeAttempt(toStore, isConfirmed));
-        return { change, stored, describe, attempt: number, isConfirmed };
-    });
+/** Throws the refusal of a lock-out. Otherwise returns what to store. It has no I/O. */
+function decideChange(
+    facts: Facts,
+    grants: DeclaredGrants,
+    { checkUnconfirmed }: Pick<AccessDeclaration<object>, "checkUnconfirmed">,
+): Decision {
+    const { change, stored } = facts;
+    const { refusal, isConfirmed } = reviewAccess(change);
+    if (refusal !== undefined) throw refusal;
+    if (!isConfirmed) checkUnconfirmed?.(stored.children);
+    return { ...facts, attempt: planAttempt(stored, [...change.planned], grants), isConfirmed };
 }
 
 interface Result extends Description {
@@ -276,8 +164,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const protect = change.protect.filter(
         (item) => change.secretItems?.includes(item) !== true && !quotesSecret(item, unwrapped),
     );
-    const isKnown =
-        known.length === settings.length && !hasUnknown((await resolvePlanned(declaration.args.protect)).all);
+    const isKnown = known.length === settings.length && change.hasUnknownItem !== true;
     const history = canonicalJson({
         previous: stored.previous,
         protect,
@@ -286,7 +173,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     return {
         ...description,
         secretRevision,
-        attempt,
+        attempt: attempt.number,
         history: isKnown ? history : undefined,
     };
 }
@@ -340,8 +227,4 @@ async function countItems(list: unknown = []): Promise<number> {
     const { all } = await resolvePlanned(list);
     // The cast is safe: the SDK's marker makes the output unknown.
     return Array.isArray(all) ? all.length : (pulumi.unknown as number);
-}
-
-function listKnown(items: Planned<readonly unknown[]>): readonly string[] {
-    return Array.isArray(items) ? items.filter((item) => typeof item === "string") : [];
 }

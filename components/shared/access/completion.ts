@@ -2,8 +2,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { fetchResource, keepRunning } from "../../../provider/engine/classes/internals";
-import type { Gate } from "../../../provider/shared/access/gate";
-import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { valueIfKnown } from "../arguments/plain-values";
 import { listDependencies } from "../chain";
@@ -43,18 +41,6 @@ export async function wasSkipped(record: pulumi.CustomResource): Promise<boolean
         () => false,
         () => true,
     );
-}
-
-/** Returns whether a caller, or one of its rights, goes away or moves to another label. */
-export function takesAway(deployed: readonly Gate[], planned: readonly Gate[]): boolean {
-    const listWays = (gates: readonly Gate[]): readonly string[] =>
-        gates.flatMap(({ id, entries }) =>
-            entries.flatMap(({ who, conditions, rights = [] }) =>
-                ["", ...rights].map((right) => canonicalJson([id, who, conditions, right])),
-            ),
-        );
-    const kept = new Set(listWays(planned));
-    return listWays(deployed).some((way) => !kept.has(way));
 }
 
 /**

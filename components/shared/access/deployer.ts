@@ -1,7 +1,8 @@
 /** Finds out how Pulumi gets in at a component's gate, in this run and in the last finished update (docs/adr/0074). */
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
-import { subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
+import type { Attempt } from "../../../provider/shared/access/attempt";
+import { takesAway } from "../../../provider/shared/access/compare";
 import { rememberDeployer, type Deployer } from "../../../provider/shared/access/deployer";
 import { passesUnconfirmed, type AccessChange } from "../../../provider/shared/access/review";
 import { PortcullisError } from "../../../provider/shared/errors";
@@ -38,7 +39,7 @@ export async function findDeployers(
     if (lookup === undefined || !canRunProviders()) return {};
     const { planned } = change;
     const last = attempt?.deployers?.[unsettled === undefined ? "own" : "last"];
-    const isAtRisk = subtractGates(deployed, planned).length > 0;
+    const isAtRisk = takesAway(deployed, planned);
     const remember = (current: string | undefined): Attempt["deployers"] => ({
         own: rememberDeployer({ deployed, planned }, { ...lookup, current }, last),
         last,

@@ -3,7 +3,8 @@ import type * as pulumi from "@pulumi/pulumi";
 import { waitForCheck } from "../chain";
 import { Component, type ComponentKind, type Context } from "../component";
 import { isGrant } from "./attempt";
-import { checkAccess, type AccessCheck, type AccessDeclaration, type Completion } from "./check-access";
+import { checkAccess, type AccessCheck, type Completion } from "./check-access";
+import type { AccessDeclaration } from "./facts";
 import { withTransformation } from "../transformations";
 
 interface GateInternals {

@@ -1,10 +1,10 @@
 /** Marks the entries of gates that are derived from secrets, so that no table shows them. */
-import { markSecretEntries, type Access, type Gate } from "../../../provider/shared/access/gate";
+import { markSecretEntries, type Access, type Entry, type Gate } from "../../../provider/shared/access/gate";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 
 /** Marks the entries of `complete` that are missing from `nonSecret`, which was described without the secrets. */
 export function markSecrets(complete: Access, nonSecret: Access): Access {
-    return { ...complete, gates: markDifferences(complete.gates, nonSecret.gates) };
+    return { ...complete, gates: markDifferences(complete.gates, nonSecret.gates, canonicalJson) };
 }
 
 /** A revision may rebuild entries from the deployed children, which do not show what was secret. */
@@ -12,12 +12,20 @@ export function inheritSecrecy(revised: readonly Gate[], recorded: readonly Gate
     return revised.flatMap((gate) => {
         const original = recorded.find(({ id }) => id === gate.id);
         return original?.entries.some(({ isSecret }) => isSecret)
-            ? markDifferences([gate], [original])
+            ? markDifferences([gate], [original], ({ who, how, conditions }) =>
+                  canonicalJson([who, how, conditions]),
+              )
             : gate;
     });
 }
 
-function markDifferences(gates: readonly Gate[], others: readonly Gate[]): Gate[] {
-    const known = new Set(others.flatMap(({ entries }) => entries.map(canonicalJson)));
-    return markSecretEntries(gates, (entry) => !known.has(canonicalJson(entry)));
+function markDifferences(
+    gates: readonly Gate[],
+    others: readonly Gate[],
+    identify: (entry: Entry) => string,
+): Gate[] {
+    const known = new Set(
+        others.flatMap(({ entries }) => entries.filter(({ isSecret }) => isSecret !== true).map(identify)),
+    );
+    return markSecretEntries(gates, (entry) => !known.has(identify(entry)));
 }

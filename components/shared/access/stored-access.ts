@@ -27,15 +27,14 @@ const recordSchema = z.object({
     history: z.string().transform(tryParseJson).pipe(historySchema).nullish(),
 });
 
-export interface StoredAccess extends Baseline, History {
+export interface StoredAccess extends Omit<Baseline, "deployed">, History {
+    readonly recorded: readonly Gate[] | undefined;
     readonly secretRevision: number;
 }
 
-/** @param reconstruct describes the gates from the children, if there is no record */
 export function readStoredAccess(
     children: readonly DeployedChild[],
     attempt: Attempt | undefined,
-    reconstruct: () => readonly Gate[],
 ): StoredAccess {
     const child = children.find(
         ({ type, suffix }) => suffix === RECORD_SUFFIX && type.endsWith("shared:AccessRecord"),
@@ -45,11 +44,11 @@ export function readStoredAccess(
     const attempted = children.length === 0 ? (attempt?.secretGates ?? attempt?.gates)?.planned : undefined;
     const recordedNumber = record?.attempt ?? 0;
     const childIds = new Set(children.map(identifyChild));
-    const deployed = (record?.secretAccess ?? record?.access)?.gates ?? attempted ?? reconstruct();
+    const recorded = (record?.secretAccess ?? record?.access)?.gates ?? attempted;
     // The plugin of 0.3.0 encrypted the secrets in `access`, but did not mark the entries that have them.
     const hasUnmarkedSecrets = child?.secretNames?.includes("access") === true && !record?.history;
     return {
-        deployed: markSecretEntries(deployed, () => hasUnmarkedSecrets),
+        recorded: recorded && markSecretEntries(recorded, () => hasUnmarkedSecrets),
         unsettled:
             attempt && attempted === undefined ? findUnsettled(attempt, recordedNumber, childIds) : undefined,
         children,

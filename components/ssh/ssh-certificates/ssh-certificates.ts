@@ -91,7 +91,7 @@ export class SshCertificates extends GateComponent {
             inputs: { roles: retained.then(() => callers), scope, principals, sourceAddresses },
             unchecked: CERTIFICATES_UNCHECKED,
             describe: (planned) => describeAccess(name, config, planned),
-            readDeployed: (children) => readDeployedGates(name, children),
+            readDeployed: ({ recorded, children }) => recorded ?? readDeployedGates(name, children),
         });
         const afterChecks = createInputGate(passed);
         const createPrerequisites = (suffix: string) =>

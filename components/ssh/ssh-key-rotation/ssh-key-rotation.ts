@@ -78,8 +78,8 @@ export class SshKeyRotation extends GateComponent {
             },
             unchecked: ROTATION_UNCHECKED,
             describe: (planned) => describeAccess(name, config, planned),
-            readDeployed: (children) => readDeployedGates(name, children),
-            reviseDeployed: reviseDeployedGates,
+            readDeployed: ({ recorded, children, planned }) =>
+                reviseDeployedGates(recorded ?? readDeployedGates(name, children), children, planned),
         });
         const afterChecks = createInputGate(passed);
 

@@ -72,8 +72,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
                 return { gates: describeGates(name, planned, path), expiries: [] };
             },
             // Every finished deployment has a record. Correcting a first one that failed is no lock-out.
-            readDeployed: () => [],
-            reviseDeployed: (gates, _children, planned) =>
+            readDeployed: ({ recorded: gates = [], planned }) =>
                 followRenamedPolicies(deployed, people ? alignPeople(gates, people) : gates, planned),
         });
         const explained = passed.then(() => explainPrerequisites(deployed, reader, settings));

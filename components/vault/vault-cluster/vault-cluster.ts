@@ -11,7 +11,7 @@ import { recordImages } from "./node/image-record";
 import { PORTS } from "./node/settings";
 import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
-import type { AccessDeclaration } from "../../shared/access/check-access";
+import type { AccessDeclaration } from "../../shared/access/facts";
 import { withImports, type FindId } from "../../shared/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
 import { isPlain } from "../../shared/arguments/plain-values";
@@ -163,6 +163,6 @@ function declareClients(name: string, args: ClusterSettings): AccessDeclaration<
         deployer: createTunnelLookup(args.upgrades.address),
         unchecked: CLUSTER_UNCHECKED,
         describe: (inputs) => describeClusterAccess(name, inputs),
-        readDeployed: (children) => readDeployedNetwork(name, children),
+        readDeployed: ({ recorded, children }) => recorded ?? readDeployedNetwork(name, children),
     };
 }

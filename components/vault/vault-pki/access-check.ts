@@ -1,7 +1,7 @@
 /** Tells the lock-out check what decides about VaultPki's AppRoles, and when their secret ids expire. */
 import * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import type { AccessDeclaration } from "../../shared/access/check-access";
+import type { AccessDeclaration } from "../../shared/access/facts";
 import {
     PKI_UNCHECKED,
     describeAppRoles,
@@ -55,9 +55,10 @@ export function declareAppRoleAccess(
             const hasAppRoles = APP_ROLE_PROPERTIES.some((property) => settings[property] !== undefined);
             return { gates: hasAppRoles ? [gate] : [], expiries };
         },
-        reviseDeployed: (gates, children) => releaseMovedAppRoles(gates, children, args),
-        readDeployed: (children, inputs) =>
-            readDeployedAppRoles(name, children, toText(inputs.lastNamespace)),
+        readDeployed: ({ recorded, children, inputs }) => {
+            const gates = recorded ?? readDeployedAppRoles(name, children, toText(inputs.lastNamespace));
+            return releaseMovedAppRoles(gates, children, args);
+        },
     };
 }
 

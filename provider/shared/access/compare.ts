@@ -1,4 +1,5 @@
 /** Compares a gate with its last finished deployment, to find who gains and who loses access. */
+import { canonicalJson } from "../canonical-json";
 import { createCoverageCheck } from "./coverage";
 import { listValidEntries, type Entry, type Gate } from "./gate";
 import { compareRights, identifyEntry, toCaller, toRule, type RightsChange } from "./rights";
@@ -51,6 +52,22 @@ export function compareGates(
                 .flatMap((entry) => compareRights(entry, after) ?? []),
         };
     });
+}
+
+/**
+ * Returns whether a change may take access away: a way in or one of its rights goes, is limited, or is replaced. A wider
+ * replacement counts, because it may fail. If this returns false, `compareGates` finds no loss.
+ */
+export function takesAway(deployed: readonly Gate[], planned: readonly Gate[]): boolean {
+    const listWays = (gates: readonly Gate[]): readonly string[] =>
+        gates.flatMap(({ id, entries }) =>
+            entries.flatMap(({ who, conditions, rights = [], limits = [], notBefore, notAfter }) => {
+                const way = canonicalJson([id, who, conditions, limits, notBefore, notAfter]);
+                return ["", ...rights].map((right) => way + right);
+            }),
+        );
+    const kept = new Set(listWays(planned));
+    return listWays(deployed).some((way) => !kept.has(way));
 }
 
 /** Returns the entries that `others` does not have with the same conditions and rights. */

@@ -2,7 +2,14 @@
 import { canonicalJson } from "../canonical-json";
 import type { PortcullisError } from "../errors";
 import { joinNames } from "../text/join-names";
-import { compareGates, countRegular, listReduced, losesEverybody, type GateChange } from "./compare";
+import {
+    compareGates,
+    countRegular,
+    listReduced,
+    losesEverybody,
+    takesAway,
+    type GateChange,
+} from "./compare";
 import { findAffectedDeployers, type Deployer, type LastDeployer } from "./deployer";
 import { type Entry, listValidEntries, isFullyKnown, type Gate } from "./gate";
 import { formatVictims, lockoutError, undecidedError, type Lockout } from "./lockout-error";
@@ -21,6 +28,8 @@ export interface AccessChange {
     readonly unsettled?: readonly Gate[];
     /** The known items of the `protect` argument. */
     readonly protect: readonly string[];
+    /** Whether `protect` has further items, which are not known yet. Default: false. */
+    readonly hasUnknownItem?: boolean;
     /** The items of the last deployment. One that leaves the list and loses access at once gets a warning. */
     readonly lastProtect?: readonly string[];
     /** How Pulumi itself gets in. That way is protected, and so is the one of the last finished update. */
@@ -61,8 +70,6 @@ export function reviewAccess(change: AccessChange): AccessReview {
         )
         .map((item) => hideItem(item, change));
     const lockouts = verdicts.flatMap(({ refused }) => refused ?? []);
-    const undecided =
-        change.isUpdate === true ? verdicts.find((verdict) => verdict.undecided)?.undecided : undefined;
     const toConfirm = verdicts.filter(({ needsToken }) => needsToken).map((verdict) => verdict.change);
     const isTokenUnused =
         allowLockout !== undefined &&
@@ -76,10 +83,11 @@ export function reviewAccess(change: AccessChange): AccessReview {
         warnings: [
             ...verdicts.flatMap(({ warnings }) => warnings),
             ...(isTokenUnused ? [UNUSED_TOKEN_WARNING] : []),
+            ...(change.hasUnknownItem === true ? [UNKNOWN_ITEM_WARNING] : []),
         ],
         refusal:
             lockouts.length + unmatched.length === 0
-                ? undecided && undecidedError(formatVictims(undecided), undecided.change.gate)
+                ? refuseUndecided(change, verdicts)
                 : lockoutError({
                       lockouts,
                       unmatched,
@@ -91,12 +99,22 @@ export function reviewAccess(change: AccessChange): AccessReview {
     };
 }
 
+/** A value that is unknown in an update stays so, and then must not decide whether somebody is locked out. */
+function refuseUndecided(change: AccessChange, verdicts: readonly Verdict[]): PortcullisError | undefined {
+    const { isUpdate = false, hasUnknownItem = false, deployed, planned } = change;
+    if (!isUpdate) return undefined;
+    const lockout = verdicts.find(({ undecided }) => undecided)?.undecided;
+    if (lockout) return undecidedError(formatVictims(lockout), lockout.change.gate);
+    const gate = deployed.find((each) => hasUnknownItem && takesAway([each], planned));
+    return gate && undecidedError("somebody", { ...gate, unknown: ["an item of `protect`"] });
+}
+
 export function passesUnconfirmed(change: AccessChange): boolean {
     const { refusal, isConfirmed } = reviewAccess(change);
     return refusal === undefined && !isConfirmed;
 }
 
-export const UNKNOWN_ITEM_WARNING =
+const UNKNOWN_ITEM_WARNING =
     "An item of `protect` is an output that the preview does not know yet. `pulumi up` checks it before it changes any access.";
 const UNUSED_TOKEN_WARNING = "`allowLockout` is set, but confirms no lock-out in this change. Remove it.";
 
@@ -141,7 +159,7 @@ function decideGate(change: GateChange, request: AccessChange): Verdict {
     const lockout = isConfirmed ? { ...found, isTotal: false, replaced: [], deployers: [] } : found;
     const isLockout = (isConfirmable && !isConfirmed) || found.removed.length > 0;
     const kept = request.protect.filter((item) => results.get(item) === "kept");
-    const unprotected = (request.lastProtect ?? [])
+    const unprotected = (request.hasUnknownItem === true ? [] : (request.lastProtect ?? []))
         .filter((item) => !request.protect.includes(item) && keepsWholeWay(item, entries) === false)
         .map((item) => hideItem(item, request));
     const narrowing = formatNarrowingWarning(change, entries, kept, request);

@@ -9,12 +9,7 @@ import { isSecretInput } from "../../engine/secret-inputs";
 import { compareGates, losesEverybody } from "../../shared/access/compare";
 import { rememberDeployer } from "../../shared/access/deployer";
 import { readCondition, type Gate } from "../../shared/access/gate";
-import {
-    reviewAccess,
-    UNKNOWN_ITEM_WARNING,
-    type AccessChange,
-    type AccessReview,
-} from "../../shared/access/review";
+import { reviewAccess, type AccessChange, type AccessReview } from "../../shared/access/review";
 import { markWarnings } from "../../shared/access/text";
 import { PortcullisError } from "../../shared/errors";
 import { RECOVERY_TOKEN_VARIABLE, type VaultAccess } from "../client/connect";
@@ -130,7 +125,8 @@ function reviewGates(
     const change = {
         ...gates,
         lastDeployer: state?.lastDeployer,
-        lastProtect: hasUnknown(protect) ? [] : (state?.protect ?? []),
+        hasUnknownItem: hasUnknown(protect),
+        lastProtect: state?.protect ?? [],
         protect: items
             .filter((item) => typeof item === "string")
             .filter((item) => !staysExpired(item, gates, now)),
@@ -138,8 +134,7 @@ function reviewGates(
         now,
     };
     const getInputName = ({ id }: Gate) => (id === ADMINISTRATORS_GATE ? "administrators" : "node");
-    const review = reviewAccess(hideSecretInputs(change, getInputName, inputs, state));
-    return hasUnknown(protect) ? { ...review, warnings: [...review.warnings, UNKNOWN_ITEM_WARNING] } : review;
+    return reviewAccess(hideSecretInputs(change, getInputName, inputs, state));
 }
 
 /** A protected caller who has expired must not block the deployments that renew the server, or another caller. */

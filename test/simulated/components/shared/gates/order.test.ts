@@ -59,7 +59,7 @@ class Example extends GateComponent {
                     expiries: [],
                 };
             },
-            readDeployed: () => [],
+            readDeployed: ({ recorded = [] }) => recorded,
             checkUnconfirmed() {
                 if (objection !== undefined) throw new Error(objection);
             },

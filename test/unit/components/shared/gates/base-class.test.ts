@@ -19,7 +19,7 @@ class Example extends GateComponent {
                 inputs: { input },
                 unchecked: {},
                 describe: () => ({ gates: [], expiries: [] }),
-                readDeployed: () => [],
+                readDeployed: ({ recorded = [] }) => recorded,
             });
         const grant = new RolePolicyAttachment(
             "example-grant",

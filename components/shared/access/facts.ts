@@ -1,0 +1,140 @@
+/** Gathers what the check of a gate decides on: the component's arguments, its children, its record and its attempt. */
+import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { hasUnknown } from "../../../provider/engine/inputs";
+import type { Planned, PlannedInputs } from "../../../provider/engine/resource";
+import { markSecretEntries, type Access, type Gate } from "../../../provider/shared/access/gate";
+import type { AccessChange } from "../../../provider/shared/access/review";
+import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
+import type { Context } from "../component";
+import type { DeployedChild } from "../state/find-deployment";
+import type { LockoutArgs } from "./args";
+import type { AccessAttempt, Baseline } from "./attempt";
+import type { DeployerLookup } from "./deployer";
+import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
+import { inheritSecrecy, markSecrets } from "./secret-entries";
+import { readStoredAccess, type StoredAccess } from "./stored-access";
+import type { UncheckedArguments } from "./unchecked-arguments";
+
+type Values<Inputs> = PlannedInputs<pulumi.Unwrap<Inputs>>;
+
+export interface AccessDeclaration<Inputs extends object, Rights extends object = object> {
+    /** All of the component's arguments. */
+    readonly args: LockoutArgs & {
+        readonly protect?: pulumi.Input<readonly pulumi.Input<string>[]> | undefined;
+    };
+    /** The values that decide who gets in. They may contain outputs. */
+    readonly inputs: Inputs;
+    /**
+     * The values that decide what callers may do. The verdict does not wait for their outputs, which may depend on the
+     * component's own: a role's policy may name a key whose policy names the role. Default: none.
+     */
+    readonly rights?: Rights;
+    /** Tells how Pulumi itself gets in. Default: the component cannot know. */
+    readonly deployer?: DeployerLookup;
+    /** The other arguments that can affect who gets in. */
+    readonly unchecked: UncheckedArguments;
+    /**
+     * Describes the gates. It must leave out each entry that depends on an `UNKNOWN` input, and name that argument in
+     * the gate's `unknown`. If there are secrets, it is called again with `UNKNOWN` in their place.
+     */
+    readonly describe: (inputs: Values<Inputs>, rights: Values<Rights>) => Access;
+    /** Returns who gets in today. */
+    readonly readDeployed: (evidence: Evidence<Values<Inputs>>) => readonly Gate[] | Promise<readonly Gate[]>;
+    /** Throws to refuse a change that has passed, unless it is a confirmed lock-out. Default: no further check. */
+    readonly checkUnconfirmed?: (children: readonly DeployedChild[]) => void;
+}
+
+interface Evidence<Inputs> {
+    /** The record's gates. Undefined if an older release deployed the stack, or no deployment has finished. */
+    readonly recorded: readonly Gate[] | undefined;
+    /** They include those whose owner is ambiguous. */
+    readonly children: readonly DeployedChild[];
+    readonly inputs: Inputs;
+    readonly planned: readonly Gate[];
+}
+
+export interface Description {
+    readonly access: Access;
+    /** The complete description, if a part of it is secret. */
+    readonly secretAccess: Access | undefined;
+}
+
+export interface Facts {
+    /** It has no deployer yet, and lacks the rights that are outputs. */
+    readonly change: AccessChange;
+    readonly stored: StoredAccess & Baseline;
+    readonly describe: (rights: PlannedValues<unknown>) => Description;
+    /** Whether the deployment will have the same inputs as this run. */
+    readonly isKnown: boolean;
+}
+
+export async function gatherFacts<Inputs extends object, Rights extends object>(
+    context: Omit<Context, "tags">,
+    declaration: AccessDeclaration<Inputs, Rights>,
+    attempt: AccessAttempt | undefined,
+): Promise<Facts> {
+    const { args, rights = {} } = declaration;
+    const [values, items, children, lastAttempt] = await Promise.all([
+        resolvePlanned(declaration.inputs),
+        resolvePlanned(args.protect ?? []),
+        context.readChildren(true),
+        context.guard(() => attempt?.readLast()),
+    ]);
+    const unwrapped = getUnwrappedSecrets(context.parent);
+    const describe = (knownRights: PlannedValues<unknown>): Description => {
+        // The casts are safe: both are plain objects, so only their properties can be unknown.
+        const build = (variant: "all" | "nonSecret"): Access => {
+            const { gates, expiries } = declaration.describe(
+                values[variant] as Values<Inputs>,
+                knownRights[variant] as Values<Rights>,
+            );
+            return { gates: markSecretEntries(gates, (entry) => quotesSecret(entry, unwrapped)), expiries };
+        };
+        const access = build("nonSecret");
+        const hasSecrets = values.hasSecrets || knownRights.hasSecrets;
+        return { access, secretAccess: hasSecrets ? markSecrets(build("all"), access) : undefined };
+    };
+    return context.guard(async () => {
+        const plainRights = hideDeferred(rights);
+        const { access, secretAccess } = describe({
+            all: plainRights,
+            nonSecret: plainRights,
+            hasSecrets: false,
+        });
+        const planned = (secretAccess ?? access).gates;
+        const stored = readStoredAccess(children, lastAttempt);
+        const { recorded } = stored;
+        const inputs = values.all as Values<Inputs>;
+        const found = await declaration.readDeployed({ recorded, children, inputs, planned });
+        // The children do not show which argument was secret, so all that they reveal is hidden if any is.
+        const deployed = recorded
+            ? inheritSecrecy(found, recorded)
+            : markSecretEntries(found, () => values.hasSecrets || unwrapped.length > 0);
+        const [protect, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
+        const isPreview = pulumi.runtime.isDryRun();
+        const change: AccessChange = {
+            isUpdate: canRunProviders() && !isPreview,
+            deployed,
+            planned,
+            unsettled: stored.unsettled ?? [],
+            secretRevision: stored.secretRevision,
+            protect,
+            hasUnknownItem: hasUnknown(items.all),
+            lastProtect: stored.protect,
+            secretItems: protect.filter((item) => !publicItems.includes(item)),
+            allowLockout: args.allowLockout,
+            now: new Date(),
+        };
+        return {
+            change,
+            stored: { ...stored, deployed },
+            describe,
+            isKnown: !isPreview || !hasUnknown(inputs),
+        };
+    });
+}
+
+function listKnown(items: Planned<readonly unknown[]>): readonly string[] {
+    return Array.isArray(items) ? items.filter((item) => typeof item === "string") : [];
+}
