@@ -146,10 +146,11 @@ async function reportChange<Inputs extends object, Rights extends object>(
         ...change,
         planned,
         unsettled,
+        removals: description.removals,
         wasConfirmed: isConfirmed,
         ...(change.isUpdate === true && { outcome: "Its policies are unchanged" }),
     });
-    // A role's remaining policy has turned out to be only a denial. The role's policies have waited for this.
+    // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
     const unchecked = reviewSettings(stored.settings, settings);
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.

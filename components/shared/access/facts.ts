@@ -4,6 +4,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Planned, PlannedInputs } from "../../../provider/engine/resource";
 import { markSecretEntries, type Access, type Gate } from "../../../provider/shared/access/gate";
+import type { Removal } from "../../../provider/shared/access/removals";
 import type { AccessChange } from "../../../provider/shared/access/review";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
@@ -41,6 +42,8 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly describe: (inputs: Values<Inputs>, rights: Values<Rights>) => Access;
     /** Returns who gets in today. */
     readonly readDeployed: (evidence: Evidence<Values<Inputs>>) => readonly Gate[] | Promise<readonly Gate[]>;
+    /** Compares the objects that the update takes over with the program. Default: it takes none over. */
+    readonly listRemovals?: (inputs: Values<Inputs>, rights: Values<Rights>) => readonly Removal[];
     /** Throws to refuse a change that has passed, unless it is a confirmed lock-out. Default: no further check. */
     readonly checkUnconfirmed?: (children: readonly DeployedChild[]) => void;
 }
@@ -58,6 +61,7 @@ export interface Description {
     readonly access: Access;
     /** The complete description, if a part of it is secret. */
     readonly secretAccess: Access | undefined;
+    readonly removals: readonly Removal[] | undefined;
 }
 
 export interface Facts {
@@ -82,8 +86,9 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
         context.guard(() => attempt?.readLast()),
     ]);
     const unwrapped = getUnwrappedSecrets(context.parent);
+    // The casts are safe: inputs and rights are plain objects, so only their properties can be unknown.
+    const inputs = values.all as Values<Inputs>;
     const describe = (knownRights: PlannedValues<unknown>): Description => {
-        // The casts are safe: both are plain objects, so only their properties can be unknown.
         const build = (variant: "all" | "nonSecret"): Access => {
             const { gates, expiries } = declaration.describe(
                 values[variant] as Values<Inputs>,
@@ -93,11 +98,15 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
         };
         const access = build("nonSecret");
         const hasSecrets = values.hasSecrets || knownRights.hasSecrets;
-        return { access, secretAccess: hasSecrets ? markSecrets(build("all"), access) : undefined };
+        return {
+            access,
+            secretAccess: hasSecrets ? markSecrets(build("all"), access) : undefined,
+            removals: declaration.listRemovals?.(inputs, knownRights.all as Values<Rights>),
+        };
     };
     return context.guard(async () => {
         const plainRights = hideDeferred(rights);
-        const { access, secretAccess } = describe({
+        const { access, secretAccess, removals } = describe({
             all: plainRights,
             nonSecret: plainRights,
             hasSecrets: false,
@@ -105,7 +114,6 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
         const planned = (secretAccess ?? access).gates;
         const stored = readStoredAccess(children, lastAttempt);
         const { recorded } = stored;
-        const inputs = values.all as Values<Inputs>;
         const found = await declaration.readDeployed({ recorded, children, inputs, planned });
         // The children do not show which argument was secret, so all that they reveal is hidden if any is.
         const deployed = recorded
@@ -117,6 +125,7 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             isUpdate: canRunProviders() && !isPreview,
             deployed,
             planned,
+            removals,
             unsettled: stored.unsettled ?? [],
             secretRevision: stored.secretRevision,
             protect,

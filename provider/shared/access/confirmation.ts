@@ -4,27 +4,33 @@ import { canonicalJson } from "../canonical-json";
 import type { GateChange } from "./compare";
 import { conditionsOverlap } from "./coverage";
 import type { Entry } from "./gate";
+import type { Removal } from "./removals";
 
 const TOKEN_PREFIX = "from-";
 const PART_LENGTH = 8;
 
 /**
- * Returns the value of `allowLockout` that confirms these losses. It has a part for each gate, because a preview may
- * know only some of the gates that its deployment knows.
+ * Returns the value of `allowLockout` that confirms these losses. It has a part for each gate and adopted object,
+ * because a preview may know only some of those that its deployment knows.
  */
-export function computeLockoutToken(changes: readonly GateChange[], secretRevision: number): string {
+export function computeLockoutToken(
+    changes: readonly (GateChange | Removal)[],
+    secretRevision: number,
+): string {
     return TOKEN_PREFIX + changes.map((change) => digestLosses(change, secretRevision)).join("");
 }
 
 export function confirmsLosses(
     token: string | undefined,
-    change: GateChange,
+    change: GateChange | Removal,
     secretRevision: number,
 ): boolean {
     return token?.startsWith(TOKEN_PREFIX) === true && token.includes(digestLosses(change, secretRevision));
 }
 
-function digestLosses({ gate, before, after, lost, narrowed }: GateChange, secretRevision: number): string {
+function digestLosses(change: GateChange | Removal, secretRevision: number): string {
+    if ("items" in change) return digestValue([change.from, change.items.toSorted()]).slice(0, PART_LENGTH);
+    const { gate, before, after, lost, narrowed } = change;
     // A short digest of a secret address could be reversed by trying all addresses, so its position stands for it.
     const identify = (entry: Entry): string =>
         canonicalJson(entry.isSecret === true ? [secretRevision, before.indexOf(entry)] : entry.conditions);

@@ -7,6 +7,7 @@ import { wrapText } from "../text/wrap";
 import type { GateChange } from "./compare";
 import type { AffectedDeployer } from "./deployer";
 import type { Entry, Gate } from "./gate";
+import { formatRemoval, type Removal } from "./removals";
 import { formatField, formatManualLine, LINE_WIDTH } from "./table";
 import { formatItems, formatNames, toRow } from "./text";
 import { formatDiff, listRows } from "./rows";
@@ -28,6 +29,7 @@ interface RefusedAccess {
     readonly lockouts: readonly Lockout[];
     /** The items of `protect` that no gate admits, before or after the change. */
     readonly unmatched: readonly string[];
+    readonly removals: readonly Removal[];
     readonly changes: readonly GateChange[];
     /** The value of `allowLockout` that confirms the change. */
     readonly token: string;
@@ -60,6 +62,7 @@ export function undecidedError(
 export function lockoutError({
     lockouts,
     unmatched,
+    removals,
     changes,
     token,
     outcome,
@@ -77,6 +80,13 @@ export function lockoutError({
                 ...formatChanges(lockout),
             ];
         }),
+        ...(removals.length === 0
+            ? []
+            : wrapText(
+                  `This change would remove what the program does not declare. ${outcome}.`,
+                  LINE_WIDTH,
+              )),
+        ...removals.flatMap(formatRemoval),
         ...(unmatched.length === 0
             ? []
             : [
@@ -91,7 +101,7 @@ export function lockoutError({
               ]),
     ];
     const fixes = [
-        ...new Set(lockouts.map(chooseFix)),
+        ...new Set(removals.length > 0 ? removals.map(({ fix }) => fix) : lockouts.map(chooseFix)),
         ...unmatched.slice(0, MAX_ENTRIES).map((item) => suggestItem(item, entries)),
     ];
     const toUnprotect = [...new Set([...lockouts.flatMap(({ removed }) => removed), ...unmatched])];
@@ -100,7 +110,7 @@ export function lockoutError({
     );
     const overrides = [
         ...(toUnprotect.length === 0 ? [] : [`leave ${formatItems(toUnprotect)} out of \`protect\``]),
-        ...(needsToken ? [`set \`allowLockout: "${token}"\``] : []),
+        ...(needsToken || removals.length > 0 ? [`set \`allowLockout: "${token}"\``] : []),
     ];
     const remedy = [
         ...formatField("To fix it:", fixes),

@@ -16,6 +16,7 @@ import { formatVictims, lockoutError, undecidedError, type Lockout } from "./loc
 import { keepsWholeWay, type GateEntries, checkProtection, type Protection } from "./protect";
 import { formatItems, formatGateChange, formatNames, formatUnprotectedWarning } from "./text";
 import { computeLockoutToken, confirmsLosses } from "./confirmation";
+import { formatRemoval, type Removal } from "./removals";
 import { toCaller, toRule } from "./rights";
 import { isRange } from "../ranges";
 import { CONFIRMED_LOCKOUT } from "./table";
@@ -26,6 +27,8 @@ export interface AccessChange {
     readonly planned: readonly Gate[];
     /** Who may get in besides `deployed`, after a deployment that did not finish. They never count as survivors. */
     readonly unsettled?: readonly Gate[];
+    /** What the update removes from the objects that it takes over. Default: nothing. */
+    readonly removals?: readonly Removal[] | undefined;
     /** The known items of the `protect` argument. */
     readonly protect: readonly string[];
     /** Whether `protect` has further items, which are not known yet. Default: false. */
@@ -71,7 +74,11 @@ export function reviewAccess(change: AccessChange): AccessReview {
         .map((item) => hideItem(item, change));
     const lockouts = verdicts.flatMap(({ refused }) => refused ?? []);
     const toConfirm = verdicts.filter(({ needsToken }) => needsToken).map((verdict) => verdict.change);
+    const removals = (change.removals ?? []).filter(({ items }) => items.length > 0);
+    const confirmed = removals.filter((removal) => confirmsLosses(allowLockout, removal, secretRevision));
+    const unconfirmed = removals.filter((removal) => !confirmed.includes(removal));
     const isTokenUnused =
+        confirmed.length === 0 &&
         allowLockout !== undefined &&
         planned.every(isFullyKnown) &&
         !verdicts.some(({ isConfirmed }) => isConfirmed);
@@ -82,17 +89,21 @@ export function reviewAccess(change: AccessChange): AccessReview {
         }),
         warnings: [
             ...verdicts.flatMap(({ warnings }) => warnings),
+            ...(confirmed.length > 0
+                ? [[CONFIRMED_REMOVAL, ...confirmed.flatMap(formatRemoval)].join("\n")]
+                : []),
             ...(isTokenUnused ? [UNUSED_TOKEN_WARNING] : []),
             ...(change.hasUnknownItem === true ? [UNKNOWN_ITEM_WARNING] : []),
         ],
         refusal:
-            lockouts.length + unmatched.length === 0
+            lockouts.length + unmatched.length + unconfirmed.length === 0
                 ? refuseUndecided(change, verdicts)
                 : lockoutError({
                       lockouts,
                       unmatched,
+                      removals: unconfirmed,
                       changes,
-                      token: computeLockoutToken(toConfirm, secretRevision),
+                      token: computeLockoutToken([...toConfirm, ...removals], secretRevision),
                       outcome: change.outcome ?? "Nothing was changed",
                   }),
         isConfirmed: verdicts.some(({ isConfirmed }) => isConfirmed),
@@ -116,6 +127,7 @@ export function passesUnconfirmed(change: AccessChange): boolean {
 
 const UNKNOWN_ITEM_WARNING =
     "An item of `protect` is an output that the preview does not know yet. `pulumi up` checks it before it changes any access.";
+const CONFIRMED_REMOVAL = `${CONFIRMED_LOCKOUT}: this change removes the following. Remove \`allowLockout\` after this deployment.`;
 const UNUSED_TOKEN_WARNING = "`allowLockout` is set, but confirms no lock-out in this change. Remove it.";
 
 interface Verdict {

@@ -1,4 +1,5 @@
 /** Compares two AWS policy documents. AWS may reorder lists, and unwrap those with one item, so neither counts. */
+import { parseStatements } from "../../../../provider/aws/api/policy";
 import { canonicalJson } from "../../../../provider/shared/canonical-json";
 import { describeSetChange } from "../probe";
 
@@ -10,23 +11,6 @@ export function comparePolicies(subject: string, deployed: string, live: string)
     const [before, after] = [parseStatements(deployed), parseStatements(live)];
     if (canonicalJson(before) === canonicalJson(after)) return [];
     return [`${subject} ${describeSetChange(listValues(before), listValues(after)) ?? "was changed"}.`];
-}
-
-function parseStatements(text: string): unknown {
-    const policy: unknown = text === "" ? {} : JSON.parse(text);
-    const hasStatements = typeof policy === "object" && policy !== null && "Statement" in policy;
-    return normalize(hasStatements ? policy.Statement : []);
-}
-
-/** Turns every value into a sorted list without duplicates, and drops the statements' labels. */
-function normalize(value: unknown): unknown[] {
-    const items = (Array.isArray(value) ? value : [value]).map((item: unknown) => {
-        if (typeof item !== "object" || item === null) return String(item);
-        const entries = Object.entries(item).filter(([key]) => key !== "Sid");
-        return Object.fromEntries(entries.map(([key, part]) => [key, normalize(part)]));
-    });
-    const byJson = new Map(items.map((item) => [canonicalJson(item), item]));
-    return [...byJson.keys()].sort().map((json) => byJson.get(json));
 }
 
 /** Lists the values with the keys that they are under, such as `Action=sts:TagSession`. */

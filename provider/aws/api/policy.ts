@@ -1,0 +1,20 @@
+/** Normalises AWS policy documents. AWS may reorder lists, and unwrap those with one item. */
+import { canonicalJson } from "../../shared/canonical-json";
+
+/** @param document an object or JSON text. An empty text means no policy. */
+export function parseStatements(document: unknown): unknown {
+    const policy: unknown = typeof document === "string" ? JSON.parse(document || "{}") : document;
+    const hasStatements = typeof policy === "object" && policy !== null && "Statement" in policy;
+    return normalize(hasStatements ? policy.Statement : []);
+}
+
+/** Turns every value into a sorted list without duplicates, and drops the statements' labels. */
+function normalize(value: unknown): unknown[] {
+    const items = (Array.isArray(value) ? value : [value]).map((item: unknown) => {
+        if (typeof item !== "object" || item === null) return String(item);
+        const entries = Object.entries(item).filter(([key]) => key !== "Sid");
+        return Object.fromEntries(entries.map(([key, part]) => [key, normalize(part)]));
+    });
+    const byJson = new Map(items.map((item) => [canonicalJson(item), item]));
+    return [...byJson.keys()].sort().map((json) => byJson.get(json));
+}
