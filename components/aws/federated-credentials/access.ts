@@ -1,6 +1,13 @@
 /** Describes who can sign in through FederatedCredentials, and what expires there (docs/adr/0043). */
 import { UNKNOWN, type Unknown } from "../../../provider/engine/resource";
-import type { Condition, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
+import {
+    listExceptions,
+    readCondition,
+    type Entry,
+    type Expiry,
+    type Gate,
+} from "../../../provider/shared/access/gate";
+import { matchesAny, parsePattern, patternsOverlap } from "../../../provider/shared/access/patterns";
 import type { FederatedRoleArgs } from "./args";
 import type { SamlConditions, TrustConditions } from "./policies";
 import { summarizeMetadata } from "./saml-metadata";
@@ -13,14 +20,26 @@ export type TrustedProvider =
     | { readonly oidc: { readonly issuer: string; readonly clientIds: readonly string[] } }
     | {
           readonly samlName: string;
-          /** The metadata documents, by the name of their argument. */
-          readonly documents: Readonly<Record<string, string | undefined | Unknown>>;
+          /** The metadata documents, by the name of their argument. Absent if the provider has another owner. */
+          readonly documents?: Readonly<Record<string, string | undefined | Unknown>>;
       };
 
 /** A role in IAM, with all that its trust policy depends on. Each former name is a role of its own. */
-export type TrustingRole = { readonly name: string } & TrustConditions &
-    Pick<FederatedRoleArgs, "path" | "adopt"> &
-    SamlConditions;
+export interface TrustingRole
+    extends TrustConditions, SamlConditions, Pick<FederatedRoleArgs, "path" | "adopt"> {
+    readonly name: string;
+    /** Patterns for the provider's clients that it admits. Default: all. */
+    readonly clientIds?: readonly string[];
+    /** Whom it trusts in place of the provider. */
+    readonly principal?: string;
+    /** The conditions that are only compared as text. */
+    readonly restrictions?: readonly string[];
+    /** Whether its trust policy is not known, so that it may admit anybody. Default: false. */
+    readonly isUnread?: boolean;
+}
+
+/** Stands for a provider with another owner in the gate's `unmanaged`. No role can have this name. */
+export const SHARED_PROVIDER = "the provider";
 
 /** One alternative for a part of a sign-in, such as one of the client IDs. An entry combines one for each part. */
 interface Alternative {
@@ -41,17 +60,17 @@ export function describeGate(
     roles: readonly TrustingRole[],
     unknown: readonly string[] = [],
 ): Gate {
-    const sortedRoles = [...roles].sort((a, b) => (a.name < b.name ? -1 : 1));
+    const sortedRoles = [...roles].sort((a, b) => Number(a.name > b.name) - Number(a.name < b.name));
     const credentials = listCredentials(provider);
     const isOidc = "oidc" in provider;
-    const documents = isOidc ? {} : provider.documents;
+    const documents = isOidc ? {} : (provider.documents ?? {});
     const hasOwnRole = roles.some(({ adopt = false }) => !adopt);
     return {
         id: "sign-in",
         title: `AWS sign-in "${name}"`,
         entries: sortedRoles.flatMap((role) =>
             listEntries(role, credentials, isOidc).map((entry) =>
-                // An adopted role may admit nobody, so it does not make up for the loss of the other roles.
+                // Nobody may use an adopted role, so it does not make up for the loss of the other roles.
                 role.adopt === true && hasOwnRole ? { ...entry, isAuxiliary: true } : entry,
             ),
         ),
@@ -77,24 +96,42 @@ export function describeGate(
 }
 
 function listEntries(role: TrustingRole, credentials: readonly Alternative[], isOidc: boolean): Entry[] {
-    // An adopted role keeps its path and its trust policy, so the program's conditions do not apply to it.
-    const isAdopted = role.adopt === true;
-    const parts = [credentials, ...(isAdopted ? [] : listRoleParts(role, isOidc))];
+    const { name, principal, clientIds, isUnread = false } = role;
+    if (principal !== undefined) {
+        const conditions = {
+            role: { equals: name },
+            protocol: { equals: "other" },
+            principal: { equals: principal },
+        };
+        return [{ who: principal, how: `as role ${name}`, groups: [name], conditions, isAuxiliary: true }];
+    }
+    const accepted = credentials.filter(({ conditions }) => {
+        const id = readCondition(conditions.clientId) ?? "";
+        return clientIds === undefined || clientIds.includes(id) || matchesAny(clientIds, id);
+    });
+    const subjects =
+        isOidc && !isUnread
+            ? listPatterns("subject", "", role.subjects ?? ["*"], role.excludedClaims?.sub)
+            : [ANY];
+    const parts = [accepted, ...(isUnread ? [] : listRoleParts(role, isOidc))];
     const combinations = parts.reduce<readonly (readonly Alternative[])[]>(
         (found, part) => found.flatMap((chosen) => part.map((alternative) => [...chosen, alternative])),
         [[]],
     );
-    const subjects = isOidc && !isAdopted ? sortDistinct(role.subjects ?? []) : [undefined];
-    return subjects.flatMap((subject) =>
+    return subjects.flatMap(({ conditions: own }) =>
         combinations.map((chosen) => {
-            const texts = chosen.flatMap(({ text }) => text ?? []);
+            const subject = readCondition(own.subject)?.replace(/^\?\*$/, "*");
+            const texts = [
+                ...listExceptions(own.subject).map((each) => `except ${each}`),
+                ...chosen.flatMap(({ text }) => text ?? []),
+            ];
             return {
                 who: subject ?? `role ${role.name}`,
                 how: (subject === undefined ? texts : [`as role ${role.name}`, ...texts]).join(", "),
                 groups: [role.name],
                 conditions: {
                     role: { equals: role.name },
-                    ...(subject !== undefined && { subject: toPatternCondition(subject) }),
+                    ...own,
                     ...Object.fromEntries(chosen.flatMap(({ conditions }) => Object.entries(conditions))),
                 },
             };
@@ -103,7 +140,9 @@ function listEntries(role: TrustingRole, credentials: readonly Alternative[], is
 }
 
 /** Lists what the provider accepts: a token for one of the clients, or an assertion signed with one of the keys. */
-function listCredentials(provider: TrustedProvider): readonly Alternative[] {
+export function listCredentials(
+    provider: TrustedProvider,
+): readonly (Alternative & { readonly name: string })[] {
     if ("oidc" in provider) {
         const { issuer, clientIds } = provider.oidc;
         return sortDistinct(clientIds).map((clientId) => ({
@@ -113,8 +152,13 @@ function listCredentials(provider: TrustedProvider): readonly Alternative[] {
                 clientId: { equals: clientId },
             },
             text: `from ${issuer}, client ${clientId}`,
+            name: `the client ID ${clientId}`,
         }));
     }
+    // The assertion names the provider's ARN, so it fails at a provider with another name.
+    const common = { protocol: { equals: "saml" }, providerName: { equals: provider.samlName } };
+    if (provider.documents === undefined)
+        return [{ conditions: common, text: `from the provider ${provider.samlName}`, name: "its keys" }];
     const summaries = Object.values(provider.documents).flatMap(
         (text) => (typeof text === "string" ? summarizeMetadata(text) : undefined) ?? [],
     );
@@ -123,14 +167,9 @@ function listCredentials(provider: TrustedProvider): readonly Alternative[] {
     // Expired certificates count too: IAM does not evaluate their dates.
     const keyIds = summaries.flatMap(({ certificates }) => certificates.map(({ keyId }) => keyId));
     return sortDistinct(keyIds).map((keyId) => ({
-        conditions: {
-            protocol: { equals: "saml" },
-            // The assertion names the provider's ARN, so it fails at a provider with another name.
-            providerName: { equals: provider.samlName },
-            issuer: { equals: entityId },
-            signingKey: { equals: keyId },
-        },
+        conditions: { ...common, issuer: { equals: entityId }, signingKey: { equals: keyId } },
         text: `from ${entityId}, key ${keyId.slice(0, SHORT_KEY_LENGTH)}`,
+        name: `the signing key ${keyId.slice(0, SHORT_KEY_LENGTH)} of ${entityId}`,
     }));
 }
 
@@ -139,7 +178,7 @@ export function changesIdentityProvider(deployed: readonly Gate[], planned: read
     const listAccepted = (gates: readonly Gate[]): string =>
         sortDistinct(
             gates
-                .flatMap(({ entries }) => entries)
+                .flatMap(({ entries }) => entries.filter(({ conditions }) => !conditions.principal))
                 .map(({ conditions: { issuer, clientId, providerName, signingKey } }) =>
                     JSON.stringify([issuer, clientId, providerName, signingKey]),
                 ),
@@ -154,12 +193,18 @@ function listRoleParts(role: TrustingRole, isOidc: boolean): readonly (readonly 
     const { sessionNames, sourceIdentities } = hasTooManyCombinations(role)
         ? { sessionNames: undefined, sourceIdentities: role.sourceIdentities && ["*"] }
         : role;
-    const listPatterns = (attribute: string, label: string, patterns: readonly string[]): Alternative[] =>
-        sortDistinct(patterns).map((pattern) => ({
-            // A value that is present is never empty, which keeps "*" apart from a missing source identity.
-            conditions: { [attribute]: toPatternCondition(pattern.replace(/^\*+$/, "?*")) },
-            text: `${label} ${pattern}`,
-        }));
+    const { claims = {}, excludedClaims = {}, restrictions = [] } = role;
+    const restrict = (text: string): Alternative[] => [
+        { conditions: { [text]: { equals: "applies" } }, text },
+    ];
+    const claimParts = sortDistinct(Object.keys({ ...claims, ...excludedClaims }))
+        .filter((claim) => claim !== "sub")
+        .map((claim) => {
+            const alternatives = listPatterns(claim, claim, claims[claim], excludedClaims[claim]);
+            return alternatives.length > 1 && hasTooManyCombinations(role)
+                ? restrict(alternatives.map(({ text }) => text).join(" or "))
+                : alternatives;
+        });
     const allowFeature = (attribute: string, isAllowed: boolean, text: string): Alternative[] => [
         isAllowed ? { conditions: {}, text } : { conditions: { [attribute]: { equals: "false" } } },
     ];
@@ -172,6 +217,8 @@ function listRoleParts(role: TrustingRole, isOidc: boolean): readonly (readonly 
             ? [{ conditions: { sourceIdentity: { equals: "" } } }]
             : listPatterns("sourceIdentity", "source identity", sourceIdentities),
         allowFeature("hasSessionTags", allowSessionTags, "session tags allowed"),
+        ...claimParts,
+        ...restrictions.map(restrict),
     ];
     if (isOidc) return commonParts;
     return [
@@ -183,21 +230,53 @@ function listRoleParts(role: TrustingRole, isOidc: boolean): readonly (readonly 
     ];
 }
 
-function hasTooManyCombinations({ subjects, sessionNames, sourceIdentities }: TrustingRole): boolean {
-    const lengths = [subjects, sessionNames, sourceIdentities].map((list) => list?.length ?? 1);
+function hasTooManyCombinations({
+    subjects,
+    sessionNames,
+    sourceIdentities,
+    claims = {},
+}: TrustingRole): boolean {
+    const lengths = [subjects, sessionNames, sourceIdentities, ...Object.values(claims)].map(
+        (list) => list?.length ?? 1,
+    );
     return lengths.reduce((product, length) => product * length) > Math.max(MAX_COMBINATIONS, ...lengths);
 }
 
 function listUncheckedConditions(role: TrustingRole): readonly string[] {
-    if (role.adopt === true) return [`whom the trust policy of the adopted role ${role.name} admits`];
+    if (role.isUnread === true) return [`whom the trust policy of the adopted role ${role.name} admits`];
     return hasTooManyCombinations(role)
-        ? [`who has which of the many session names and source identities of the role ${role.name}`]
+        ? [
+              `who has which of the many ${role.claims ? "claims, " : ""}session names and source identities of the role ${role.name}`,
+          ]
         : [];
 }
 
-/** Converts a value of IAM's `StringLike`. */
-function toPatternCondition(pattern: string): Condition {
-    return /[*?]/.test(pattern) ? { like: pattern } : { equals: pattern };
+/**
+ * Converts the values of IAM's `StringLike` and `StringNotLike` for one key.
+ * @param patterns undefined if the value may also be missing
+ */
+function listPatterns(
+    attribute: string,
+    label: string,
+    patterns: readonly string[] | undefined,
+    excluded: readonly string[] = [],
+): Alternative[] {
+    return sortDistinct(patterns ?? ["*"]).flatMap((pattern) => {
+        // A value that is present is never empty, which keeps "*" apart from a missing one.
+        const requirePresence = (each: string): string => each.replace(/^[*]+$/, "?*");
+        const like = patterns ? requirePresence(pattern) : pattern;
+        const except = sortDistinct(excluded.map(requirePresence)).filter((each) =>
+            patternsOverlap(parsePattern(each), parsePattern(like)),
+        );
+        if (matchesAny(except, like)) return [];
+        const condition = /[*?]/.test(like)
+            ? { like, ...(except.length > 0 && { except }) }
+            : { equals: like };
+        return {
+            conditions: { [attribute]: condition },
+            text: [`${label} ${pattern}`, ...except].join(" except "),
+        };
+    });
 }
 
 function sortDistinct(values: readonly string[]): readonly string[] {

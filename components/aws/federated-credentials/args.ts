@@ -4,12 +4,8 @@ import type { LockoutArgs } from "../../shared/access/args";
 
 /** A SAML identity provider. AWS does not need to reach it, so it can be in a private network. */
 export interface SamlTrustArgs {
-    /**
-     * The provider's metadata, as XML text.
-     *
-     * @remedy Set it to the text of the identity provider's metadata.
-     */
-    metadata: pulumi.Input<string>;
+    /** The provider's metadata, as XML text. Required, except with `existingArn`. */
+    metadata?: pulumi.Input<string>;
     /**
      * The previous metadata, for a rotation of the provider's signing key: AWS then accepts both keys. Set it to the
      * old text when you update `metadata`, and remove it once the provider signs with the new key.
@@ -17,7 +13,12 @@ export interface SamlTrustArgs {
     formerMetadata?: pulumi.Input<string>;
     /** The provider's name in IAM, which appears in the SAML `Role` attribute. Default: the component's name. */
     name?: string;
-    /** The ARN of an existing provider to adopt. `name` and `metadata` must match that provider. */
+    /** The ARN of a provider to use without owning it, in place of `metadata`. No update or `destroy` changes it. */
+    existingArn?: pulumi.Input<string>;
+    /**
+     * The ARN of an existing provider to adopt, which `destroy` then deletes. `name` must match. The update is refused
+     * if the program lacks one of the provider's signing keys or tags.
+     */
     adoptArn?: string;
     /** @deprecated It is called `adoptArn` now. */
     adopt?: string;
@@ -44,7 +45,15 @@ export interface OidcTrustArgs {
      * @remedy Set it to a list of client IDs at the provider.
      */
     clientIds: pulumi.Input<pulumi.Input<string>[]>;
-    /** The ARN of an existing provider to adopt. `clientIds` must match that provider. */
+    /**
+     * The ARN of the account's provider for this issuer, to use without owning it. No update or `destroy` changes it, so
+     * it must have the `clientIds` already.
+     */
+    existingArn?: pulumi.Input<string>;
+    /**
+     * The ARN of an existing provider to adopt, which `destroy` then deletes. The update is refused if the program lacks
+     * one of the provider's client IDs or tags.
+     */
     adoptArn?: string;
     /** @deprecated It is called `adoptArn` now. */
     adopt?: string;
@@ -60,7 +69,8 @@ export interface FederatedRoleArgs {
     inlinePolicies?: Record<string, pulumi.Input<string | object>>;
     /**
      * Whether to adopt an existing role. The role gets the listed policies, and is otherwise unchanged. Remove `adopt`
-     * afterwards: the next preview then shows what else the program would change. Default: false.
+     * afterwards: that update is refused if the program lacks anything that the role has, so give its present `path`
+     * too. Policies that the program does not list stay on the role. Default: false.
      */
     adopt?: boolean;
     /** The ARN of a managed policy that limits the role's permissions, in place of the component's boundary. */
@@ -86,6 +96,17 @@ export interface FederatedRoleArgs {
      * assume the role.
      */
     subjects?: pulumi.Input<pulumi.Input<string>[]>;
+    /**
+     * Further claims that the ID token must have, each with patterns of which one must match:
+     * `{ job_workflow_ref: ["example/ci/.github/workflows/deploy.yml@*"] }`. A token without the claim is refused. AWS
+     * can test only some claims of each issuer, and another name is an error that lists them. Default: none.
+     */
+    claims?: Record<string, pulumi.Input<pulumi.Input<string>[]>>;
+    /**
+     * Patterns that claims must not match: `{ sub: ["repo:*:pull_request"] }`. A token without the claim is admitted,
+     * unless `claims` requires it, for example with `["*"]`. Default: none.
+     */
+    excludedClaims?: Record<string, pulumi.Input<pulumi.Input<string>[]>>;
     /**
      * Previous names of the role. Each remains a role with the same permissions. Remove a name once the identity
      * provider sends the new name for all users.

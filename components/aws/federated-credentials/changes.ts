@@ -7,33 +7,45 @@ import type { AccessDeclaration } from "../../shared/access/facts";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import { formatStateDeleteCommand, assertSafeRename } from "../../shared/labels";
-import { FEDERATION_UNCHECKED, describeGate, listExpiries, type TrustedProvider } from "./access";
-import type { FederationContext } from "./context";
-import { filterRoles, readDeployedGates } from "./deployed-access";
+import { isPlain } from "../../shared/arguments/plain-values";
+import { assertSafeRename } from "../../shared/labels";
+import { FEDERATION_UNCHECKED, listExpiries } from "./access";
+import { describeDeployed, describePlanned, listAdoptionWarnings, listRemovals } from "./adoption";
+import type { CheckContext } from "./context";
+import { readDeclared } from "./declared";
+import { filterRoles } from "./deployed-access";
+import type { RoleLookup } from "./deployer";
+import { listMissingClients, readExisting, type Existing } from "./existing";
 import { listQuotaWarnings } from "./quotas";
-import { listRoleNames, type FederationSettings } from "./schema";
-import {
-    listUnknownArguments,
-    readKnownConditions,
-    readKnownOidc,
-    readKnownSaml,
-    selectTrust,
-    type PartlyKnownTrust,
-} from "./trust";
-import { addDeployedRights, describeRights, selectPolicies, withRights, type PolicyInputs } from "./rights";
+import { describeRights, selectBoundary, selectPolicies, withRights, type PolicyInputs } from "./rights";
+import { listRoles, type FederationSettings } from "./schema";
+import { selectTrust, type PartlyKnownTrust } from "./trust";
 
 const OVERRIDE_HINT = "If this change is intended, set `deletionProtection: false` for this deployment.";
 const SECRET_ISSUER =
     "`oidc.issuer` is secret, but it is part of the provider's ID, which Pulumi does not encrypt. Use a value that need not be secret.";
 
-type CheckContext = Omit<FederationContext, "gate" | "policyGate" | "expectGrants">;
+interface TrustInputs {
+    readonly metadata: pulumi.Input<string>;
+    readonly formerMetadata: pulumi.Input<string> | undefined;
+    readonly trust: PartlyKnownTrust;
+}
 
-/** Refuses to rename the component or to move a role in a way that would delete what people sign in with. */
-async function checkMovedResources(context: CheckContext, args: FederationSettings): Promise<void> {
-    const adoptedRoleNames = recordAdoptedRoles(args.roles);
+interface SignInInputs extends TrustInputs {
+    readonly dates: pulumi.Output<Expiry[]>;
+    readonly earlierChecks: Promise<void>;
+}
+
+/** Runs the checks that come before that for lock-outs, and returns what the component takes over. */
+async function checkArguments(
+    context: CheckContext,
+    args: FederationSettings,
+    inputs: TrustInputs,
+    lookup: RoleLookup,
+): Promise<Existing> {
+    const { kind, name, parent, guard } = context;
     // Without `saml.name`, the SAML provider is named after the component, so renaming the component changes its ARN.
-    if (args.saml !== undefined && args.saml.name === undefined) {
+    if (args.saml?.metadata !== undefined && args.saml.name === undefined) {
         await assertSafeRename(context, {
             property: "saml.name",
             planned: context.name,
@@ -42,77 +54,80 @@ async function checkMovedResources(context: CheckContext, args: FederationSettin
             effect: "AWS would get a new provider, whose ARN the identity provider does not send.",
         });
     }
-    const deployedRoles = filterRoles(await context.readChildren(true));
-    const failures = checkRolesAdoptedElsewhere(deployedRoles, args.roles, adoptedRoleNames);
-    await context.guard(() => {
-        throwIfFailures(context.kind, context.name, failures);
+    // The cast is safe: the objects are plain, so only their properties can be unknown.
+    const values = (await resolvePlanned(inputs)).all as Parameters<typeof readDeclared>[2] &
+        Pick<TrustInputs, "trust">;
+    if ((await resolvePlanned(args.oidc?.issuer)).hasSecrets) warn(SECRET_ISSUER, parent);
+    for (const warning of listQuotaWarnings(name, args, values.trust)) warn(warning, parent);
+    const declared = readDeclared(name, args, values);
+    const existing = await readExisting(context, args, declared.provider, lookup.findAwsProvider);
+    // An owner in the same program may add the client ID during the update.
+    const isFinal = isPlain(args.oidc?.existingArn) || !pulumi.runtime.isDryRun();
+    const failures = (
+        declared.isShared && isFinal ? listMissingClients(existing.provider, declared.provider) : []
+    ).map((id) => ({
+        property: "oidc.clientIds",
+        reason: `The provider in \`existingArn\` lacks the client ID ${id}, so AWS would refuse its tokens. Have the provider's owner add it, or remove it here.`,
+    }));
+    await guard(() => {
+        throwIfFailures(kind, name, failures);
     });
-}
-
-interface SignInInputs {
-    readonly metadata: pulumi.Input<string>;
-    readonly formerMetadata: pulumi.Input<string> | undefined;
-    readonly dates: pulumi.Output<Expiry[]>;
-    readonly trust: PartlyKnownTrust;
-    readonly earlierChecks: readonly Promise<void>[];
+    const boundaries = listRoles(args.roles)
+        .filter(({ adopt }) => adopt)
+        .map(async (role) => [role.name, (await resolvePlanned(selectBoundary(role, args))).all] as const);
+    // A boundary may depend on a role, so nothing waits for this. The role reports its failure.
+    Promise.all(boundaries).then(
+        (known) => {
+            for (const text of listAdoptionWarnings(declared, existing, Object.fromEntries(known)))
+                warn(text, parent);
+        },
+        () => undefined,
+    );
+    return existing;
 }
 
 /** Three checks run in turn, so that a change gets the most specific refusal, and needs only one override. */
 export function declareSignIn(
     context: CheckContext,
     args: FederationSettings,
+    lookup: RoleLookup,
 ): AccessDeclaration<SignInInputs, Record<string, PolicyInputs>> {
     const { name } = context;
     const { saml } = args;
-    const trust = selectTrust(args);
-    const warned = resolvePlanned(trust).then(async ({ all }) => {
-        if ((await resolvePlanned(args.oidc?.issuer)).hasSecrets) warn(SECRET_ISSUER, context.parent);
-        // The cast is safe: the objects are plain, so only their properties can be unknown.
-        for (const warning of listQuotaWarnings(name, args, all as PartlyKnownTrust))
-            warn(warning, context.parent);
-    });
-    const earlierChecks = [checkMovedResources(context, args), warned];
-    const roles = Object.entries(args.roles).flatMap(([label, role]) =>
-        [label, ...role.formerNames].map((iamName) => ({ ...role, label, name: iamName })),
-    );
+    const roles = listRoles(args.roles);
     // A former name is a role of its own, whose unchecked arguments may change too.
     const withAllRoles = { ...args, roles: Object.fromEntries(roles.map((role) => [role.name, role])) };
-    const adoptedRoleNames = roles.filter(({ adopt }) => adopt).map((role) => role.name);
     const documents = { metadata: saml?.metadata ?? "", formerMetadata: saml?.formerMetadata };
     // The dates are public even if the metadata is a secret, so that `portcullis status` can read them.
     const dates = pulumi.unsecret(
         pulumi.output(documents).apply((texts) => listExpiries(name, texts.metadata, texts.formerMetadata)),
     );
+    const inputs = { ...documents, trust: selectTrust(args) };
+    let existing: Existing;
+    const earlierChecks = checkArguments(context, args, inputs, lookup).then(
+        (found) => void (existing = found),
+    );
     return {
         args: withAllRoles,
-        inputs: { ...documents, dates, trust, earlierChecks },
+        inputs: { ...inputs, dates, earlierChecks },
         rights: Object.fromEntries(roles.map((role) => [role.name, selectPolicies(role, args)])),
         unchecked: FEDERATION_UNCHECKED,
-        describe: ({ metadata, formerMetadata, dates: expiries, trust: resolved }, policies) => {
-            // The cast is safe: the objects are plain, so only their properties can be unknown.
-            const planned = resolved as PartlyKnownTrust;
-            const provider: TrustedProvider = planned.oidc
-                ? { oidc: readKnownOidc(planned.oidc) }
-                : {
-                      samlName: saml?.name ?? name,
-                      documents: { "saml.metadata": metadata, "saml.formerMetadata": formerMetadata },
-                  };
-            const knownRoles = roles.map(({ name: iamName, label, path, adopt }) => ({
-                name: iamName,
-                path,
-                adopt,
-                ...readKnownConditions(planned.roles[label]),
-                ...readKnownSaml(planned.saml),
-            }));
-            const gate = describeGate(name, provider, knownRoles, listUnknownArguments(planned));
-            return {
-                gates: withRights([gate], (role) => describeRights(policies[role])),
-                // The cast is safe: the list comes from one output, so it is either known or unknown as a whole.
-                expiries: expiries === UNKNOWN ? [] : (expiries as Expiry[]),
-            };
-        },
-        readDeployed: ({ recorded, children }) =>
-            addDeployedRights(recorded ?? readDeployedGates(name, children, adoptedRoleNames), children),
+        describe: (values, policies) => ({
+            gates: withRights([describePlanned(name, readDeclared(name, args, values), existing)], (role) =>
+                describeRights(
+                    policies[role],
+                    withAllRoles.roles[role]?.adopt
+                        ? existing.roles.get(role)?.properties.permissionsBoundary
+                        : undefined,
+                ),
+            ),
+            // The cast is safe: the list comes from one output, so it is either known or unknown as a whole.
+            expiries: values.dates === UNKNOWN ? [] : (values.dates as Expiry[]),
+        }),
+        readDeployed: (evidence) =>
+            describeDeployed(name, readDeclared(name, args, evidence.inputs), existing, evidence),
+        listRemovals: (values, policies) =>
+            listRemovals(readDeclared(name, args, values), existing, policies),
         checkUnconfirmed: (children) => {
             if (args.deletionProtection !== false)
                 throwIfFailures(context.kind, name, checkRolePaths(filterRoles(children), args.roles));
@@ -121,30 +136,6 @@ export function declareSignIn(
 }
 
 type Roles = FederationSettings["roles"];
-
-/** The names of the existing IAM roles that any component adopts (imports). The key identifies the Pulumi run. */
-const adoptedRolesByStack = new WeakMap<pulumi.Resource, Set<string>>();
-
-function recordAdoptedRoles(roles: Roles): ReadonlySet<string> {
-    const stack = pulumi.runtime.getStackResource();
-    const names = (stack && adoptedRolesByStack.get(stack)) ?? new Set<string>();
-    for (const [name, { adopt }] of Object.entries(roles)) if (adopt) names.add(name);
-    if (stack !== undefined) adoptedRolesByStack.set(stack, names);
-    return names;
-}
-
-function checkRolesAdoptedElsewhere(
-    deployed: readonly DeployedChild[],
-    roles: Roles,
-    adoptedRoleNames: ReadonlySet<string>,
-): readonly CheckFailure[] {
-    return deployed
-        .filter(({ suffix }) => adoptedRoleNames.has(suffix) && !listRoleNames(roles).includes(suffix))
-        .map(({ suffix, urn }) => ({
-            property: `roles["${suffix}"]`,
-            reason: `Another component takes this role over, and this component would then delete the role. First run \`${formatStateDeleteCommand(urn)}\`.`,
-        }));
-}
 
 /** Refuses to change the ARN of a role while the identity provider still sends the old one, even if other roles remain. */
 function checkRolePaths(children: readonly DeployedChild[], roles: Roles): readonly CheckFailure[] {

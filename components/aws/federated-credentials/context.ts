@@ -10,3 +10,5 @@ export interface FederationContext extends ComponentContext, DeployedContext {
     readonly policyGate: InputGate;
     readonly expectGrants: (suffixes: Promise<readonly string[]>) => void;
 }
+
+export type CheckContext = Omit<FederationContext, "gate" | "policyGate" | "expectGrants">;

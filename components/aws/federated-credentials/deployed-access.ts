@@ -1,38 +1,19 @@
-/** Reconstructs who can sign in from the deployed provider and roles, for a stack that has no access record. */
+/** Reads who can sign in from the properties of a provider and of roles, as IAM or the stack's state has them. */
 import { z } from "zod";
-import type { Gate } from "../../../provider/shared/access/gate";
+import { matchesAny } from "../../../provider/shared/access/patterns";
+import { formatClause, formatCondition, listClauses, type Clause } from "../../shared/iam-statements";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import { describeGate, type TrustedProvider, type TrustingRole } from "./access";
-import { TRUST_STATEMENT_ID } from "./policies";
+import type { TrustedProvider, TrustingRole } from "./access";
+
+export type Properties = DeployedChild["outputs"];
 
 const samlProviderSchema = z.object({ name: z.string(), samlMetadataDocument: z.string() });
 const oidcProviderSchema = z.object({ url: z.string(), clientIdLists: z.array(z.string()) });
 
-/** IAM returns a list of one value as that value. */
-const valuesSchema = z.union([z.string().transform((value) => [value]), z.array(z.string())]);
-const trustPolicySchema = z.object({
-    Statement: z.tuple([
-        z.object({
-            Sid: z.literal(TRUST_STATEMENT_ID),
-            Action: valuesSchema,
-            Condition: z.object({ StringLike: z.record(z.string(), valuesSchema) }),
-        }),
-    ]),
-});
-
-/** @param adoptedRoleNames the roles that have `adopt` in the program */
-export function readDeployedGates(
-    name: string,
-    children: readonly DeployedChild[],
-    adoptedRoleNames: readonly string[],
-): readonly Gate[] {
-    const provider = readProvider(children);
-    if (provider === undefined) return [];
-    const roles = filterRoles(children).map((child) =>
-        adoptedRoleNames.includes(child.suffix) ? { name: child.suffix, adopt: true } : readRole(child),
-    );
-    return [describeGate(name, provider, roles)];
-}
+const STRING_OPERATOR = /^(?:For(All|Any)Values?:)?String(Not)?(Equals|Like)(IfExists)?$/;
+const SIGN_IN_PAGE = /^https:\/\/(?:([^.]+)\.)?signin\.[\w.-]+\/saml(\/acs\/.+)?$/;
+/** Every sign-in has one value for each of these, so an operator's prefix and suffix make no difference. */
+const ALWAYS_PRESENT = ["sub", "aud", "iss", "saml:aud", "sts:rolesessionname"];
 
 /**
  * Returns the component's own roles. Children are named `<component>-<suffix>`, and a role's suffix is its IAM name, so
@@ -44,45 +25,99 @@ export function filterRoles(children: readonly DeployedChild[]): readonly Deploy
     );
 }
 
-function readProvider(children: readonly DeployedChild[]): TrustedProvider | undefined {
-    const outputs = children.find(
-        ({ type, suffix }) => suffix === "provider" && type.endsWith("Provider"),
-    )?.outputs;
-    const saml = samlProviderSchema.safeParse(outputs).data;
+export function readProvider(properties: Properties | undefined): TrustedProvider | undefined {
+    const saml = samlProviderSchema.safeParse(properties).data;
     if (saml !== undefined)
         return { samlName: saml.name, documents: { "saml.metadata": saml.samlMetadataDocument } };
-    const oidc = oidcProviderSchema.safeParse(outputs).data;
+    const oidc = oidcProviderSchema.safeParse(properties).data;
     if (oidc === undefined) return undefined;
     // IAM returns the URL without its scheme.
     const issuer = `https://${oidc.url.replace(/^https:\/\//, "")}`;
     return { oidc: { issuer, clientIds: oidc.clientIdLists } };
 }
 
-/** A role whose trust policy the component did not write counts as adopted. */
-function readRole({ suffix: name, outputs: { path, assumeRolePolicy } }: DeployedChild): TrustingRole {
-    const [statement] = trustPolicySchema.safeParse(parseJson(assumeRolePolicy)).data?.Statement ?? [];
-    if (statement === undefined) return { name, adopt: true };
-    const conditions = statement.Condition.StringLike;
-    const subjects = Object.entries(conditions).find(([key]) => key.endsWith(":sub"))?.[1];
-    const { "sts:RoleSessionName": sessionNames, "sts:SourceIdentity": sourceIdentities } = conditions;
-    const pages = conditions["SAML:aud"] ?? [];
-    const signInRegions = pages.flatMap((page) => /^https:\/\/([^.]+)\.signin\./.exec(page)?.[1] ?? []);
-    return {
-        name,
-        ...(typeof path === "string" && { path }),
-        ...(subjects !== undefined && { subjects }),
-        ...(sessionNames !== undefined && { sessionNames }),
-        ...(sourceIdentities !== undefined && { sourceIdentities }),
-        ...(!signInRegions.includes("*") && { signInRegions }),
-        allowSessionTags: statement.Action.includes("sts:TagSession"),
-        encryptedAssertions: pages.some((page) => page.endsWith("/acs/*")),
-    };
+/** Returns the role once for each way in which its trust policy admits somebody. */
+export function readRole(
+    name: string,
+    properties: Properties,
+    provider: TrustedProvider,
+): readonly TrustingRole[] {
+    const clauses = listClauses(properties.assumeRolePolicy);
+    if (clauses.length === 0) return [{ name, isUnread: true }];
+    const [resource, signIn] =
+        "oidc" in provider
+            ? [
+                  `:oidc-provider/${provider.oidc.issuer.slice("https://".length)}`,
+                  "sts:assumerolewithwebidentity",
+              ]
+            : [`:saml-provider/${provider.samlName}`, "sts:assumerolewithsaml"];
+    const allowed = clauses.filter(({ effect }) => effect === "Allow");
+    const own = allowed.filter(
+        ({ principal, action }) => principal.endsWith(resource) && !action.includes(" "),
+    );
+    const select = (wanted: string) => own.filter(({ action }) => matchesAny([action.toLowerCase()], wanted));
+    const [signIns, tagging, identifying] = [
+        select(signIn),
+        select("sts:tagsession"),
+        select("sts:setsourceidentity"),
+    ];
+    // A second statement often allows the tags or the source identity, on the same conditions or fewer.
+    const appliesTo = (extra: Clause, { conditions }: Clause): boolean =>
+        extra.conditions.every((each) => conditions.map(formatCondition).includes(formatCondition(each)));
+    const restrictions = [
+        ...clauses.filter((clause) => !allowed.includes(clause)),
+        ...[...tagging, ...identifying].filter((extra) => !signIns.some((each) => appliesTo(extra, each))),
+    ].map(formatClause);
+    const ways = signIns.flatMap((clause): TrustingRole[] => {
+        const role = {
+            name,
+            ...(typeof properties.path === "string" && { path: properties.path }),
+            allowSessionTags: tagging.some((extra) => appliesTo(extra, clause)),
+            ...readConditions(clause, restrictions),
+        };
+        const isIdentityOptional =
+            !role.sourceIdentities && identifying.some((extra) => appliesTo(extra, clause));
+        return isIdentityOptional ? [role, { ...role, sourceIdentities: ["*"] }] : [role];
+    });
+    const principals = new Set(allowed.flatMap((clause) => (own.includes(clause) ? [] : clause.principal)));
+    return [...ways, ...[...principals].map((principal) => ({ name, principal }))];
 }
 
-function parseJson(text: unknown): unknown {
-    try {
-        return JSON.parse(String(text));
-    } catch {
-        return undefined;
+/** Sorts a statement's conditions into a role's arguments. Those that no argument can express become `restrictions`. */
+function readConditions(
+    { principal, conditions }: Clause,
+    common: readonly string[],
+): Omit<TrustingRole, "name"> {
+    const host = principal.slice(principal.indexOf("/") + 1).toLowerCase();
+    const required: Record<string, string[]> = {};
+    const excludedClaims: Record<string, string[]> = {};
+    const restrictions = [...common];
+    for (const condition of conditions) {
+        const { operator, key, values } = condition;
+        const isClaim = principal.includes(":oidc-provider/") && key.startsWith(`${host}:`);
+        const name = isClaim ? key.slice(host.length + 1) : key;
+        const [, quantifier, not, test, ifExists] = STRING_OPERATOR.exec(operator) ?? [];
+        const isPresent = ALWAYS_PRESENT.includes(name);
+        const admitsMissing =
+            ifExists !== undefined || (quantifier ? quantifier === "All" : not !== undefined);
+        const isPatterns =
+            (test === "Like" || (test === "Equals" && !/[*?]/.test(values.join()))) &&
+            (isPresent || admitsMissing === (not !== undefined)) &&
+            (isClaim || isPresent || name === "sts:sourceidentity") &&
+            (name !== "saml:aud" || values.every((page) => SIGN_IN_PAGE.test(page)));
+        // The provider only accepts its own issuer anyway.
+        if (name === "iss" && !not && values.some((url) => url.toLowerCase().endsWith(`//${host}`))) continue;
+        if (isPresent && operator === "Null" && values.join() === "false") continue;
+        if (isPatterns && not && isClaim) (excludedClaims[name] ??= []).push(...values);
+        else if (isPatterns && !not && !(name in required)) required[name] = [...values];
+        else restrictions.push(`the condition ${formatCondition(condition)}`);
     }
+    const { sub: subjects, aud: clientIds, "saml:aud": pages, ...others } = required;
+    const { "sts:rolesessionname": sessionNames, "sts:sourceidentity": sourceIdentities, ...claims } = others;
+    const signInRegions = pages?.flatMap((page) => SIGN_IN_PAGE.exec(page)?.[1] ?? []);
+    return {
+        ...{ subjects, clientIds, sessionNames, sourceIdentities, claims, excludedClaims, restrictions },
+        ...(signInRegions?.includes("*") === false && { signInRegions }),
+        encryptedAssertions: pages?.some((page) => page.includes("/acs/")) ?? false,
+    };
 }

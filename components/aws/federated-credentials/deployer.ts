@@ -11,48 +11,78 @@ import type { DeployedContext } from "../../shared/labels";
 import { changesIdentityProvider } from "./access";
 import { aws } from "./aws";
 
+type Provider = pulumi.ProviderResource | undefined;
+
 const ROLE_SESSION = /^arn:[\w-]+:sts::\d+:assumed-role\/([^/]+)\//;
 const PROVIDER_TYPE = "pulumi:providers:aws";
 const DEFAULT_PROVIDER = /^default(_\d|$)/;
 
 const ROLE: Deployer = {
-    identify: ({ conditions }) => readCondition(conditions.role),
+    identify: ({ conditions }) => (conditions.principal ? undefined : readCondition(conditions.role)),
     current: undefined,
     source: "sts:GetCallerIdentity",
     fix: "keep this role until `pulumi up` has run as the role that replaces it. To rename the role, list its old name in `formerNames` until then",
 };
 
-interface RoleLookup extends DeployerLookup {
+export interface RoleLookup extends DeployerLookup {
     /** Resolves if the identity provider need not wait for the check. The lookup then waits for it instead. */
     readonly childReleased: Promise<{ readonly isConfirmed: false }>;
+    /**
+     * Returns the children's AWS provider, for reads, which transforms do not reach.
+     * @param heldArn the identity provider's ARN, if that must wait for the check. Its account then decides.
+     */
+    readonly findAwsProvider: (heldArn: string | undefined) => Promise<Provider>;
 }
 
 /**
  * A transform may choose a child's AWS provider, and the engine only names that once the child is registered.
  * @param getChild returns the identity provider
+ * @param parent the component. Only providers that were declared before it are tried: others may wait for its roles.
  */
 export function createRoleLookup(
     { readResources }: Pick<DeployedContext, "readResources">,
     getChild: () => pulumi.Resource,
+    parent?: pulumi.Resource,
 ): RoleLookup {
+    // The cast is safe: they have the type of a provider.
+    const earlier = (parent ? listDeclared(parent, PROVIDER_TYPE) : []) as readonly Provider[];
     let releaseChild: (verdict: { readonly isConfirmed: false }) => void;
-    const askRole = async (provider: pulumi.ProviderResource | undefined): Promise<Answer> => {
-        const options = { parent: getChild(), ...(provider && { provider }) };
-        const { arn } = await aws("getCallerIdentity").getCallerIdentity({}, options);
-        return { current: ROLE_SESSION.exec(arn)?.[1] };
+    const askCaller = (provider: Provider) =>
+        aws("getCallerIdentity").getCallerIdentity({}, { parent: getChild(), ...(provider && { provider }) });
+    const askRole = async (provider: Provider): Promise<Answer> => ({
+        current: ROLE_SESSION.exec((await askCaller(provider)).arn)?.[1],
+    });
+    const surveyProviders = async () => {
+        const given = getChild().getProvider("aws:index:getCallerIdentity");
+        const deployed = await readResources(PROVIDER_TYPE);
+        // Starting a default provider that has no settings would fail the whole run.
+        const isInUse = given !== undefined || deployed.some(({ name }) => DEFAULT_PROVIDER.test(name));
+        const isOnlyProvider =
+            isInUse &&
+            deployed.length <= 1 &&
+            listDeclared(getChild(), PROVIDER_TYPE).every((each) => each === given);
+        return { given, isInUse, isOnlyProvider };
+    };
+    const askEngine = async (given: Provider): Promise<Provider> => {
+        releaseChild({ isConfirmed: false });
+        const chosen = await fetchProvider((await valueIfKnown(getChild().urn)) ?? "");
+        return chosen === undefined ? given : toProvider(chosen);
     };
     return {
         ...ROLE,
         childReleased: new Promise((resolve) => (releaseChild = resolve)),
+        async findAwsProvider(heldArn) {
+            const { given, isInUse, isOnlyProvider } = await surveyProviders();
+            if (isOnlyProvider) return given;
+            if (heldArn === undefined) return askEngine(given);
+            for (const candidate of new Set([...(isInUse ? [given] : []), ...earlier])) {
+                const caller = await askCaller(candidate).catch(() => undefined);
+                if (caller?.accountId === heldArn.split(":")[4]) return candidate;
+            }
+            return given;
+        },
         async findCurrent(change, startChange) {
-            const given = getChild().getProvider("aws:index:getCallerIdentity");
-            const deployed = await readResources(PROVIDER_TYPE);
-            // Starting a default provider that has no settings would fail the whole run.
-            const isInUse = given !== undefined || deployed.some(({ name }) => DEFAULT_PROVIDER.test(name));
-            const isOnlyProvider =
-                isInUse &&
-                deployed.length <= 1 &&
-                listDeclared(getChild(), PROVIDER_TYPE).every((each) => each === given);
+            const { given, isInUse, isOnlyProvider } = await surveyProviders();
             const isChildChanging = changesIdentityProvider(change.deployed, change.planned);
             const passesForAnyRole = passesUnconfirmed({ ...change, deployer: { ...ROLE, isUnknown: true } });
             // Mocks have no transforms.
@@ -68,9 +98,7 @@ export function createRoleLookup(
                 // All roles share the identity provider, and one keeps a way in, so its change alone locks none out.
                 if (!(await startChange("the identity provider", likely))) return likely ?? unknown;
             }
-            releaseChild({ isConfirmed: false });
-            const chosen = await fetchProvider((await valueIfKnown(getChild().urn)) ?? "");
-            return askRole(chosen === undefined ? given : toProvider(chosen));
+            return askRole(await askEngine(given));
         },
     };
 }

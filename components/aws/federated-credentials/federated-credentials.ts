@@ -11,6 +11,7 @@ import { aws } from "./aws";
 import { declareSignIn } from "./changes";
 import type { FederationContext } from "./context";
 import { createRoleLookup } from "./deployer";
+import { getProviderClass } from "./existing";
 import { createFederationSchema, type FederationSettings } from "./schema";
 import { listKnownTexts } from "./trust";
 import { buildGuardPolicy } from "./policies";
@@ -63,10 +64,10 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         const settings = this.parseArgs(given, createFederationSchema(name, given));
         const checkContext = this.createChildContext(settings);
         const guard = explainProtocolSwitch(checkContext, settings.oidc === undefined ? "saml" : "oidc");
-        const deployer = createRoleLookup(checkContext, () => provider);
+        const deployer = createRoleLookup(checkContext, () => provider, this);
         const passed = this.startAccessCheck(
             { ...checkContext, guard },
-            { ...declareSignIn(checkContext, settings), deployer },
+            { ...declareSignIn(checkContext, settings, deployer), deployer },
         );
         const context: FederationContext = {
             ...checkContext,
@@ -81,7 +82,9 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
             buildProviderProtection(context.protection, settings, providerPassed),
         );
         // The ARN contains the issuer, and so is a secret if that is.
-        const providerArn = pulumi.all([provider.arn, settings.oidc?.issuer]).apply(([arn]) => arn);
+        const providerArn = pulumi
+            .all([provider.arn, (settings.saml ?? settings.oidc)?.existingArn, settings.oidc?.issuer])
+            .apply(([arn, existingArn]) => existingArn ?? arn);
         const children: Children[number][] = [];
         const roles = Object.entries(settings.roles).map(([roleName, roleArgs]) => {
             // Each former name remains an IAM role of its own. The outputs describe only the current name.
@@ -112,10 +115,14 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
 
 function createIamProvider(
     { name, parent, tags, gate }: FederationContext,
-    { saml, oidc }: FederationSettings,
+    settings: FederationSettings,
     protection: pulumi.CustomResourceOptions,
 ): pulumi.Resource & { readonly arn: pulumi.Output<string> } {
-    const adoptArn = (saml ?? oidc)?.adoptArn;
+    const { saml, oidc } = settings;
+    const { adoptArn, existingArn } = saml ?? oidc ?? {};
+    // Under this name, a read also makes Pulumi let go of a provider that the component has owned so far.
+    if (existingArn !== undefined)
+        return getProviderClass(settings).get(`${name}-provider`, gate(existingArn), undefined, { parent });
     const opts = { parent, ...protection, ...(adoptArn !== undefined && { import: adoptArn }) };
     if (oidc !== undefined) {
         return new (aws("iam/openIdConnectProvider").OpenIdConnectProvider)(

@@ -8,6 +8,7 @@ import {
 } from "../../shared/iam-policies";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { FederatedRoleArgs, SamlTrustArgs } from "./args";
+import { toClaimName } from "./claims";
 
 /** AWS's sign-in hosts by partition. Regional hosts are subdomains, such as eu-west-3.signin.aws.amazon.com. */
 const SIGN_IN_HOSTS: Readonly<Record<string, string | undefined>> = {
@@ -24,7 +25,7 @@ export const TRUST_STATEMENT_ID = "PeopleWhoSignedIn";
 /** The arguments of a role that affect its trust policy. */
 export type TrustConditions = Pick<
     pulumi.Unwrap<FederatedRoleArgs>,
-    "sessionNames" | "sourceIdentities" | "allowSessionTags" | "subjects"
+    "sessionNames" | "sourceIdentities" | "allowSessionTags" | "subjects" | "claims" | "excludedClaims"
 >;
 export type SamlConditions = Pick<pulumi.Unwrap<SamlTrustArgs>, "signInRegions" | "encryptedAssertions">;
 
@@ -56,7 +57,9 @@ export function buildSamlTrust(
     ].map((page) => `https://${page}/saml`);
     // AWS receives encrypted assertions at separate URLs, under `/saml/acs/`.
     return buildTrustPolicy(providerArn, "sts:AssumeRoleWithSAML", conditions, {
-        "SAML:aud": encryptedAssertions ? [...pages, ...pages.map((page) => `${page}/acs/*`)] : pages,
+        StringLike: {
+            "SAML:aud": encryptedAssertions ? [...pages, ...pages.map((page) => `${page}/acs/*`)] : pages,
+        },
     });
 }
 
@@ -68,17 +71,25 @@ export function buildOidcTrust(
 ): PolicyDocument {
     // The ARN ends with `oidc-provider/<issuer>`.
     const issuer = providerArn.slice(providerArn.indexOf("/") + 1);
-    const subjects = { [`${issuer}:sub`]: conditions.subjects ?? [] };
-    const audiences = { [`${issuer}:aud`]: clientIds };
-    return buildTrustPolicy(providerArn, "sts:AssumeRoleWithWebIdentity", conditions, subjects, audiences);
+    const { subjects = [], claims, excludedClaims = {} } = conditions;
+    const tests: Record<string, ConditionValues> = { StringEquals: { [`${issuer}:aud`]: clientIds } };
+    const add = (patternsByClaim: ConditionValues, operator: string, quantifier: string): void => {
+        for (const [key, patterns] of Object.entries(patternsByClaim)) {
+            // Only `amr` is a list.
+            const test = toClaimName(key) === "amr" ? `${quantifier}:${operator}` : operator;
+            tests[test] = { ...tests[test], [`${issuer}:${toClaimName(key)}`]: patterns };
+        }
+    };
+    add({ sub: subjects, ...claims }, "StringLike", "ForAnyValue");
+    add(excludedClaims, "StringNotLike", "ForAllValues");
+    return buildTrustPolicy(providerArn, "sts:AssumeRoleWithWebIdentity", conditions, tests);
 }
 
 function buildTrustPolicy(
     providerArn: string,
     action: string,
     conditions: TrustConditions,
-    stringLike: ConditionValues,
-    stringEquals?: ConditionValues,
+    tests: Readonly<Record<string, ConditionValues>>,
 ): PolicyDocument {
     const { sessionNames, sourceIdentities, allowSessionTags = false } = conditions;
     const statement: Statement = {
@@ -91,9 +102,9 @@ function buildTrustPolicy(
             ...(allowSessionTags ? ["sts:TagSession"] : []),
         ],
         Condition: {
-            ...(stringEquals !== undefined && { StringEquals: stringEquals }),
+            ...tests,
             StringLike: {
-                ...stringLike,
+                ...tests.StringLike,
                 ...(sessionNames !== undefined && { "sts:RoleSessionName": sessionNames }),
                 ...(sourceIdentities !== undefined && { "sts:SourceIdentity": sourceIdentities }),
             },

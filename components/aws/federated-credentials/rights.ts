@@ -56,8 +56,8 @@ export function selectPolicies(role: RoleSettings, component: Bounded): PolicyIn
 }
 
 /** @param policies the `PolicyInputs` of a role, with `UNKNOWN` for what is unknown or secret */
-export function describeRights(policies: unknown): Rights {
-    const { managed, inline, boundary } = isObject(policies) ? policies : {};
+export function describeRights(policies: unknown, adoptedBoundary?: unknown): Rights {
+    const { managed, inline, boundary = adoptedBoundary } = isObject(policies) ? policies : {};
     const list = (
         byLabel: unknown,
         describe: (value: unknown) => readonly Permission[],
@@ -138,8 +138,28 @@ export function withRights(gates: readonly Gate[], describe: (role: string) => R
     });
 }
 
-/** Completes gates that have no rights, as those of releases up to 0.3.0, from the deployed policies. */
-export function addDeployedRights(gates: readonly Gate[], children: readonly DeployedChild[]): Gate[] {
+const inlinePoliciesSchema = z.array(z.object({ name: z.string(), policy: z.string() }).partial()).catch([]);
+
+/** Reads the documents in a role's properties, by name. */
+export function readInlinePolicies(
+    role: DeployedChild["outputs"] | undefined,
+): ReadonlyMap<unknown, string | undefined> {
+    return new Map(
+        inlinePoliciesSchema.parse(role?.inlinePolicies ?? []).map(({ name, policy }) => [name, policy]),
+    );
+}
+
+/**
+ * Completes entries that have no rights, as those of releases up to 0.3.0, from the deployed policies.
+ * @param readAdopted returns a role's boundary in IAM, and the policies that the update takes over
+ */
+export function addDeployedRights(
+    gates: readonly Gate[],
+    children: readonly DeployedChild[],
+    readAdopted?: (
+        role: string,
+    ) => (Record<"managed" | "inline", unknown[]> & { boundary: unknown }) | undefined,
+): Gate[] {
     return withRights(gates, (role) => {
         // The children may include those of a sibling with a longer name, and those that the program has added.
         const own = children.filter(({ urn, type, suffix, outputs }) =>
@@ -147,18 +167,19 @@ export function addDeployedRights(gates: readonly Gate[], children: readonly Dep
                 ? suffix === role
                 : outputs.role === role && suffix.startsWith(`${role}-`) && urn.includes(`$${ROLE_TYPE}$`),
         );
-        const read = (output: string): Record<string, unknown> =>
-            Object.fromEntries(
-                own
-                    .filter(({ outputs }) => output in outputs)
-                    .map(({ urn, outputs }) => [urn, outputs[output]]),
-            );
-        const [boundary] = Object.values(read("permissionsBoundary"));
+        const read = (output: string, more: unknown[] = []): Record<string, unknown> =>
+            Object.fromEntries([...own.flatMap(({ outputs }) => outputs[output] ?? []), ...more].entries());
+        const adopted = readAdopted?.(role);
+        const boundary = adopted ? adopted.boundary : read("permissionsBoundary")[0];
         const isSecret = own.some(({ secretNames = [] }) =>
             secretNames.some((output) => ["policyArn", "policy", "permissionsBoundary"].includes(output)),
         );
         return {
-            ...describeRights({ managed: read("policyArn"), inline: read("policy"), boundary }),
+            ...describeRights({
+                managed: read("policyArn", adopted?.managed),
+                inline: read("policy", adopted?.inline),
+                boundary,
+            }),
             ...(isSecret && { isSecret }),
         };
     });

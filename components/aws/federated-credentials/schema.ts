@@ -10,7 +10,14 @@ import {
 } from "../../shared/arguments/aws-fields";
 import { protectField, checkedText, durationBetween, textField } from "../../shared/arguments/fields";
 import { isPlain } from "../../shared/arguments/plain-values";
-import { ifKnown, isGiven, knownEntries, refuseIf, rule } from "../../shared/arguments/rules";
+import {
+    ifKnown,
+    isGiven,
+    knownEntries,
+    refuseDuplicates,
+    refuseIf,
+    rule,
+} from "../../shared/arguments/rules";
 import { mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
 import type {
     FederatedCredentialsArgs,
@@ -19,9 +26,10 @@ import type {
     OidcTrustArgs,
     SamlTrustArgs,
 } from "./args";
+import { findClaimProblem, toClaimName } from "./claims";
 import { buildGuardPolicy } from "./policies";
 import { findFormerMetadataProblem, findMetadataProblem } from "./saml-metadata";
-import { estimateTrustLengths, listKnownTexts } from "./trust";
+import { CLAIM_MAPS, estimateTrustLengths, listKnownTexts } from "./trust";
 
 export type FederationSettings = Settings<FederatedCredentialsArgs, typeof createFederationSchema>;
 export type RoleSettings = FederationSettings["roles"][string];
@@ -35,6 +43,9 @@ const LIMITS = { managedPolicies: 25, trust: 8_192, inline: 10_240, guard: 5_120
 const PRINCIPAL_ARN = /^arn:(?:aws[a-z-]*|\*):iam::(?:[0-9]{12}|\*):(?:root|(?:role|user)\/[\w+=,.@/*?-]+)$/;
 const CLIENTS_REMEDY = "Use one or more client IDs, without spaces, * or ?";
 const PATTERNS_REMEDY = "Use patterns of letters, digits and _ + = , . @ - with * and ?, or remove it.";
+const CLAIM_REMEDY = "List one or more patterns, or remove the claim.";
+const NOT_OWNED =
+    "It has no effect with `existingArn`, which leaves the provider as it is. Remove one of the two.";
 const ANY_SUBJECT =
     "Anyone with an account at the issuer could assume the role. List the token subjects that may assume it.";
 
@@ -44,6 +55,7 @@ const nameField = textField(
     "Invalid role name. Use 1 to 64 letters, digits and _ + = . @ -",
 );
 const patternsField = z.array(textField(/^[\w+=,.@*?-]{1,64}$/, PATTERNS_REMEDY)).min(1, PATTERNS_REMEDY);
+const claimsField = z.record(z.string(), z.array(textField(/./, CLAIM_REMEDY)).min(1, CLAIM_REMEDY));
 const policyNameField = textField(
     /^[\w+=,.@-]{1,128}$/,
     "Invalid key: each key becomes a policy name in IAM. Use 1 to 128 letters, digits and _ + = , . @ -",
@@ -58,10 +70,21 @@ const createSamlSchema = (componentName: string) =>
         .fields({
             metadata: checkedText(findMetadataProblem),
             formerMetadata: z.string(),
+            existingArn: textField(
+                isSamlProviderArn,
+                'Use the form "arn:aws:iam::123456789012:saml-provider/…".',
+            ),
             signInRegions: z.array(regionField),
         })
         .check(
             rule((saml, refuse) => {
+                if (!isGiven(saml, "existingArn") && !isGiven(saml, "metadata"))
+                    refuse(
+                        "metadata",
+                        "It is missing. Set it to the text of the identity provider's metadata.",
+                    );
+                for (const key of ["metadata", "formerMetadata", "name", "adoptArn"] as const)
+                    if (isGiven(saml, "existingArn") && isGiven(saml, key)) refuse(key, NOT_OWNED);
                 const former = saml.formerMetadata;
                 const problem = former && findFormerMetadataProblem(ifKnown(saml, "metadata") ?? "", former);
                 if (problem) refuse("formerMetadata", problem);
@@ -75,14 +98,25 @@ const createSamlSchema = (componentName: string) =>
             }),
         );
 
-const oidcSchema = schemaFor<OidcTrustArgs>().fields({
-    issuer: textField(
-        isIssuerUrl,
-        "AWS only accepts https URLs on port 443, without a user, query or fragment. Use such a URL, or use saml for a provider in a private network.",
-    ),
-    clientIds: z.array(textField(/^[^\s*?]{1,255}$/, CLIENTS_REMEDY)).min(1, CLIENTS_REMEDY),
-    adoptArn: oidcProviderArnField,
-});
+const oidcSchema = schemaFor<OidcTrustArgs>()
+    .fields({
+        issuer: textField(
+            isIssuerUrl,
+            "AWS only accepts https URLs on port 443, without a user, query or fragment. Use such a URL, or use saml for a provider in a private network.",
+        ),
+        clientIds: z.array(textField(/^[^\s*?]{1,255}$/, CLIENTS_REMEDY)).min(1, CLIENTS_REMEDY),
+        adoptArn: oidcProviderArnField,
+        existingArn: oidcProviderArnField,
+    })
+    .check(
+        refuseIf((oidc) => isGiven(oidc, "existingArn") && isGiven(oidc, "adoptArn"), "adoptArn", NOT_OWNED),
+        refuseIf(
+            ({ existingArn, issuer }) =>
+                existingArn?.endsWith(`:oidc-provider/${issuer.slice("https://".length)}`) === false,
+            "existingArn",
+            "This is the provider of another issuer. The ARN must end with `issuer`, without https://.",
+        ),
+    );
 
 const roleSchema = schemaFor<FederatedRoleArgs>()
     .fields({
@@ -95,6 +129,8 @@ const roleSchema = schemaFor<FederatedRoleArgs>()
         sessionNames: patternsField,
         sourceIdentities: patternsField,
         subjects: z.array(textField(/[^*?]/, ANY_SUBJECT)).min(1, ANY_SUBJECT),
+        claims: claimsField,
+        excludedClaims: claimsField,
         formerNames: z.array(nameField).default([]),
     })
     .check(
@@ -170,6 +206,29 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
                         );
                 }
             }),
+            rule(({ oidc, roles }, refuse) => {
+                for (const [label, role] of knownEntries(roles))
+                    for (const map of CLAIM_MAPS) {
+                        const keys = Object.keys(ifKnown(role, map) ?? {});
+                        const locate = (key: string): string => `roles["${label}"].${map}["${key}"]`;
+                        for (const key of keys) {
+                            const problem = oidc
+                                ? findClaimProblem(oidc.issuer, key)
+                                : "Only OpenID Connect tokens have claims. Remove it.";
+                            if (map === "claims" && ["sub", "aud"].includes(toClaimName(key)))
+                                refuse(
+                                    locate(key),
+                                    "Use `subjects` for the subject, and `oidc.clientIds` for the audience.",
+                                );
+                            else if (problem) refuse(locate(key), problem);
+                        }
+                        refuseDuplicates(
+                            refuse,
+                            keys.map((key) => [locate(key), toClaimName(key)]),
+                            "Combine the two lists.",
+                        );
+                    }
+            }),
             rule((args, refuse) => {
                 for (const [role, length] of estimateTrustLengths(name, args)) {
                     const reason = `The role's trust policy would have ${length} characters, and IAM allows at most ${LIMITS.trust}. Use patterns with * in sessionNames, sourceIdentities or subjects.`;
@@ -185,11 +244,20 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
         );
 
 /** Lists the roles' current and former names. */
-export function listRoleNames(roles: Readonly<Record<string, { formerNames: string[] }>>): string[] {
+function listRoleNames(roles: Readonly<Record<string, { formerNames: string[] }>>): string[] {
     const formerNames = knownEntries(roles).flatMap(([, role]) =>
         listKnownTexts(ifKnown(role, "formerNames")),
     );
     return [...Object.keys(roles), ...formerNames];
+}
+
+/** Lists the roles in IAM. A former name is a role of its own, with the arguments under `label`. */
+export function listRoles(
+    roles: FederationSettings["roles"],
+): (RoleSettings & Record<"name" | "label", string>)[] {
+    return Object.entries(roles).flatMap(([label, role]) =>
+        [label, ...role.formerNames].map((name) => ({ ...role, label, name })),
+    );
 }
 
 function isArnOfAny(arn: string, roleNames: readonly string[]): boolean {

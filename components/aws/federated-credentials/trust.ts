@@ -1,4 +1,6 @@
 /** Reads the arguments that decide whom the roles trust, any part of which may be unknown. */
+import { isObject } from "../../shared/arguments/type-guards";
+import { toClaimName } from "./claims";
 import { ifKnown, isGiven, knownEntries } from "../../shared/arguments/rules";
 import type { FederatedCredentialsArgs, FederatedRoleArgs, OidcTrustArgs, SamlTrustArgs } from "./args";
 import { buildOidcTrust, buildSamlTrust, type SamlConditions, type TrustConditions } from "./policies";
@@ -13,11 +15,12 @@ export interface PartlyKnownTrust {
 }
 
 const ROLE_LISTS = ["subjects", "sessionNames", "sourceIdentities"] as const;
+export const CLAIM_MAPS = ["claims", "excludedClaims"] as const;
 
 /** Leaves out the roles' policies, which may depend on the component's outputs and must not be waited for. */
 export function selectTrust({ saml, oidc, roles }: FederatedCredentialsArgs): PartlyKnownTrust {
     return {
-        saml: saml && pick(saml, ["name", "signInRegions", "encryptedAssertions"]),
+        saml: saml && pick(saml, ["name", "existingArn", "signInRegions", "encryptedAssertions"]),
         oidc: oidc && pick(oidc, ["issuer", "clientIds"]),
         roles: Object.fromEntries(
             Object.entries(roles).map(([name, role]) => [name, selectConditions(role)]),
@@ -26,7 +29,7 @@ export function selectTrust({ saml, oidc, roles }: FederatedCredentialsArgs): Pa
 }
 
 export function selectConditions(role: FederatedRoleArgs): Pick<FederatedRoleArgs, keyof TrustConditions> {
-    return pick(role, [...ROLE_LISTS, "allowSessionTags"]);
+    return pick(role, [...ROLE_LISTS, ...CLAIM_MAPS, "allowSessionTags"]);
 }
 
 function pick<Args extends object, Key extends keyof Args>(args: Args, keys: Key[]): Pick<Args, Key> {
@@ -46,6 +49,16 @@ export function readKnownConditions(role: Partly<FederatedRoleArgs> = {}): Trust
     const conditions: TrustConditions = { allowSessionTags: ifKnown(role, "allowSessionTags") === true };
     for (const key of ROLE_LISTS)
         if (isGiven(role, key)) conditions[key] = listKnownTexts(ifKnown(role, key));
+    for (const key of CLAIM_MAPS) {
+        const claims = ifKnown(role, key);
+        if (isObject(claims))
+            conditions[key] = Object.fromEntries(
+                Object.keys(claims).map((claim) => [
+                    toClaimName(claim),
+                    listKnownTexts(ifKnown(claims, claim)),
+                ]),
+            );
+    }
     return conditions;
 }
 
@@ -70,7 +83,9 @@ export function listUnknownArguments({ saml, oidc, roles }: PartlyKnownTrust): s
     const list = (prefix: string, args: object = {}): string[] =>
         Object.entries(args)
             .filter(([, value]) =>
-                [value].flat().some((part) => !["string", "boolean"].includes(typeof part)),
+                [isObject(value) ? Object.values(value) : value]
+                    .flat(2)
+                    .some((part) => !["string", "boolean"].includes(typeof part)),
             )
             .map(([key]) => `${prefix}.${key}`);
     const ofRoles = Object.entries(roles).flatMap(([name, role]) => list(`roles["${name}"]`, role));

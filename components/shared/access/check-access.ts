@@ -28,7 +28,7 @@ import { listDependencies, type Children } from "../chain";
 import type { Context } from "../component";
 import { RECORD_SUFFIX } from "../state/find-deployment";
 import { resolveUrn } from "../state/read-state";
-import { inform, warn } from "../warn";
+import { inform, warn, warnWithoutSecrets } from "../warn";
 import { type DeclaredGrants, AccessAttempt, isGrant, planAttempt } from "./attempt";
 import { stopIfIncomplete } from "./completion";
 import { findDeployers } from "./deployer";
@@ -155,7 +155,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const unchecked = reviewSettings(stored.settings, settings);
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
     for (const text of canRunProviders() ? [...unchecked.notes, ...tables] : []) inform(text, parent);
-    for (const warning of [...warnings, ...unchecked.warnings]) warn(warning, parent);
+    await warnWithoutSecrets([...warnings, ...unchecked.warnings], parent);
     if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
 
     const secretRevision = stored.secretRevision + (changesSecretEntries({ ...change, planned }) ? 1 : 0);

@@ -1,7 +1,7 @@
 /** Decides whether the callers that one entry of a gate admits are also admitted by other entries. */
 import { canonicalJson } from "../canonical-json";
 import { containsRange, coversRange, isRange, parseRange, rangesOverlap } from "../ranges";
-import type { Condition, Entry } from "./gate";
+import { listExceptions, type Condition, type Entry } from "./gate";
 import { containsPattern, parsePattern, patternsOverlap, toLiteralPattern, type Pattern } from "./patterns";
 
 export type Conditions = Entry["conditions"];
@@ -50,6 +50,7 @@ function coversTarget(candidates: readonly Conditions[], target: Conditions): bo
 }
 
 function contains(outer: Condition, inner: Condition | undefined): boolean {
+    if (listExceptions(outer).some((like) => overlaps({ like }, inner ?? { like: "*" }))) return false;
     if (inner === undefined) return "like" in outer && outer.like === "*";
     if ("within" in outer || "within" in inner)
         return (
@@ -66,7 +67,9 @@ function overlaps(a: Condition, b: Condition): boolean {
     if ("within" in a || "within" in b)
         return "within" in a && "within" in b && rangesOverlap(parseRange(a.within), parseRange(b.within));
     if ("equals" in a && "equals" in b) return a.equals === b.equals;
-    return patternsOverlap(toPattern(a), toPattern(b));
+    const isExcluded = (like: string): boolean =>
+        [a, b].some((each) => containsPattern(parsePattern(like), toPattern(each)));
+    return patternsOverlap(toPattern(a), toPattern(b)) && ![a, b].flatMap(listExceptions).some(isExcluded);
 }
 
 function toPattern(condition: Exclude<Condition, { within: string }>): Pattern {

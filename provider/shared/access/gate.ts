@@ -5,7 +5,7 @@ const conditionSchema = z.union([
     /** Exactly this value. */
     z.strictObject({ equals: z.string() }),
     /** Any value that matches this pattern, in which `*` stands for any text and `?` for one character. */
-    z.strictObject({ like: z.string() }),
+    z.strictObject({ like: z.string(), except: z.array(z.string()).optional() }),
     /** Any IP address in this CIDR range. */
     z.strictObject({ within: z.string() }),
 ]);
@@ -27,6 +27,8 @@ const entrySchema = z.object({
     conditions: z.record(z.string(), conditionSchema),
     /** What the caller may do once inside, such as a role's policies. Losing the last of them is losing the way in. */
     rights: z.array(z.string()).optional(),
+    /** Rights that something else has given. The program does not lose them by leaving them out. */
+    otherRights: z.array(z.string()).optional(),
     /** What takes rights away again, such as a permissions boundary. */
     limits: z.array(z.string()).optional(),
     /** Whether the entry allows everything, and so makes up for any other rights, and any condition on `policy`. */
@@ -55,6 +57,8 @@ export const gateSchema = z.object({
     unknown: z.array(z.string()).optional(),
     /** What Portcullis cannot check, such as "who is in the identity provider's groups". */
     unchecked: z.array(z.string()).optional(),
+    /** The objects whose settings the component has left as they were, such as a role with `adopt`. */
+    unmanaged: z.array(z.string()).optional(),
     /** How to make a refused change safely. It completes "To fix it:". */
     fix: z.string(),
     /** How to recover from a lock-out. */
@@ -113,7 +117,12 @@ export function mapEntries(gates: readonly Gate[], replace: (entry: Entry, gate:
 
 /** Returns the value, pattern or range of a condition. */
 export function readCondition(condition: Condition | undefined): string | undefined {
-    return Object.values<string>(condition ?? {})[0];
+    return condition && "like" in condition ? condition.like : Object.values<string>(condition ?? {})[0];
+}
+
+/** Lists the patterns that a value must not match. */
+export function listExceptions(condition: Condition | undefined): readonly string[] {
+    return (condition && "like" in condition ? condition.except : undefined) ?? [];
 }
 
 export function markSecretEntries(gates: readonly Gate[], isSecret: (entry: Entry) => boolean): Gate[] {

@@ -47,7 +47,7 @@ export function compareRights(entry: Entry, after: readonly Entry[]): RightsChan
         ...(readEnd(next) < readEnd(entry) ? [`after ${String(next.notAfter)}`] : []),
     ];
     const gained = [
-        ...subtract(next.rights, entry.rights),
+        ...subtract(subtract(next.rights, entry.rights), entry.otherRights),
         ...subtract(entry.limits, next.limits).map((limit) => `no longer limited by ${limit}`),
         ...(readEnd(next) > readEnd(entry) ? [`also after ${String(entry.notAfter)}`] : []),
     ];

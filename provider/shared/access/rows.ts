@@ -3,7 +3,7 @@ import { toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
 import { excludeEqual, type GateChange } from "./compare";
 import { conditionsOverlap, createCoverageCheck } from "./coverage";
-import { isFullyKnown, readCondition, type Entry } from "./gate";
+import { isFullyKnown, listExceptions, readCondition, type Entry } from "./gate";
 import { LINE_WIDTH } from "./table";
 
 export interface Row {
@@ -121,6 +121,11 @@ function describeEntry(
         const isWorded = WORDED_ATTRIBUTES.includes(name) && entry.how !== counterpart?.how;
         return isWorded || shown.has(value) ? [] : `${name} ${value}`;
     });
+    const admitted = Object.entries(counterpart?.conditions ?? {}).flatMap(([name, condition]) =>
+        listExceptions(condition)
+            .filter((like) => conditionsOverlap(entry.conditions, { [name]: { like } }))
+            .map((like) => `including ${like}`),
+    );
     const hasSameRights =
         counterpart?.who === entry.who &&
         String(describeRights(counterpart)) === String(describeRights(entry));
@@ -131,6 +136,7 @@ function describeEntry(
     return [
         ...words,
         ...values,
+        ...admitted,
         ...(hasSameRights ? [] : describeRights(entry)),
         ...(isStripped
             ? [counterpart.limits === undefined ? "and is left without any policy" : "and is allowed nothing"]

@@ -1,0 +1,175 @@
+/** Compares a program with the provider and the roles that it takes over (docs/adr/0082). It has no I/O. */
+import { hasUnknown } from "../../../provider/engine/inputs";
+import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
+import type { Removal } from "../../../provider/shared/access/removals";
+import { joinNames } from "../../../provider/shared/text/join-names";
+import { isObject } from "../../shared/arguments/type-guards";
+import type { DeployedChild } from "../../shared/state/find-deployment";
+import { describeGate, SHARED_PROVIDER, type TrustedProvider, type TrustingRole } from "./access";
+import type { Declared } from "./declared";
+import { filterRoles, readProvider, readRole } from "./deployed-access";
+import {
+    compareBoundary,
+    compareInlinePolicies,
+    compareProvider,
+    compareRole,
+    compareTrust,
+    listLostTags,
+    toRemoval,
+} from "./differences";
+import type { Existing } from "./existing";
+import { addDeployedRights, readInlinePolicies } from "./rights";
+import { listKnownTexts } from "./trust";
+
+type Policies = Readonly<Record<string, unknown>>;
+
+/** The keys of a shared SAML provider are its owner's matter. */
+function selectProvider({ provider, isShared }: Declared, existing: Existing): TrustedProvider {
+    return (isShared && "samlName" in provider ? undefined : readProvider(existing.provider)) ?? provider;
+}
+
+/** Describes who gets in after the update. A role with `adopt` keeps the trust policy that it has. */
+export function describePlanned(name: string, declared: Declared, existing: Existing): Gate {
+    const { isShared, roles, unknown } = declared;
+    const adopted = roles.filter(({ adopt }) => adopt);
+    // An adopted role may admit more of a shared provider's clients than the program lists.
+    const provider =
+        isShared && adopted.some(({ isKnown }) => isKnown)
+            ? selectProvider(declared, existing)
+            : declared.provider;
+    const ways = roles.flatMap((role): readonly TrustingRole[] => {
+        if (!role.adopt) return [role];
+        // The policy would reveal an argument that is secret.
+        const properties = role.isKnown ? existing.roles.get(role.name)?.properties : undefined;
+        return readRole(role.name, properties ?? {}, provider).map((way) => ({ ...way, adopt: true }));
+    });
+    const unmanaged = [...(isShared ? [SHARED_PROVIDER] : []), ...adopted.map((role) => role.name)].sort();
+    return { ...describeGate(name, provider, ways, unknown), ...(unmanaged.length > 0 && { unmanaged }) };
+}
+
+/** Describes who gets in today: by the record, except at the roles that have something of a former owner's. */
+export function describeDeployed(
+    name: string,
+    declared: Declared,
+    existing: Existing,
+    {
+        recorded,
+        children,
+        planned,
+    }: {
+        recorded: readonly Gate[] | undefined;
+        children: readonly DeployedChild[];
+        planned: readonly Gate[];
+    },
+): readonly Gate[] {
+    if (existing.provider === undefined) return addDeployedRights(recorded ?? [], children);
+    const provider = selectProvider(declared, existing);
+    const [gate] = recorded ?? [];
+    // A provider that changes hands is described differently, although it accepts the same keys.
+    const changesHands =
+        existing.isSameProvider &&
+        declared.isShared !== (gate?.unmanaged?.includes(SHARED_PROVIDER) ?? false);
+    const adopted = new Set(declared.roles.flatMap((role) => (role.adopt ? role.name : [])));
+    const roles = new Map([
+        ...(gate && !changesHands ? [] : filterRoles(children)).map(
+            ({ suffix, outputs }) => [suffix, adopted.has(suffix) ? {} : outputs] as const,
+        ),
+        ...[...existing.roles].map(([role, { properties }]) => [role, properties] as const),
+    ]);
+    const ways = [...roles].flatMap(([role, properties]) => readRole(role, properties, provider));
+    const getRole = ({ conditions }: Entry): string => readCondition(conditions.role) ?? "";
+    const next = planned.flatMap(({ entries }) => entries);
+    const hasOwnRole = filterRoles(children).some(({ suffix }) => !adopted.has(suffix));
+    const [read] = mapEntries([describeGate(name, provider, ways)], (entry) => ({
+        ...entry,
+        ...(hasOwnRole && adopted.has(getRole(entry)) && { isAuxiliary: true }),
+        ...(next.some((each) => each.isSecret === true && getRole(each) === getRole(entry)) && {
+            isSecret: true,
+        }),
+        ...(existing.roles.has(getRole(entry)) && {
+            otherRights: listKnownTexts(roles.get(getRole(entry))?.managedPolicyArns),
+        }),
+    }));
+    const kept = (gate?.entries ?? []).filter((entry) => !roles.has(getRole(entry)));
+    return addDeployedRights(
+        read ? [{ ...read, entries: [...kept, ...read.entries] }] : [],
+        children,
+        (role) => {
+            const { properties, newPolicies = [] } = existing.roles.get(role) ?? {};
+            const { rights = [], limits = [] } = next.find((entry) => getRole(entry) === role) ?? {};
+            return (
+                properties && {
+                    managed: listKnownTexts(properties.managedPolicyArns).filter((arn) =>
+                        [...rights, ...limits].includes(arn),
+                    ),
+                    inline: newPolicies.map((policy) => readInlinePolicies(properties).get(policy)),
+                    boundary: properties.permissionsBoundary,
+                }
+            );
+        },
+    );
+}
+
+/** @param policies each role's `PolicyInputs`, as far as they are known */
+export function listRemovals(declared: Declared, existing: Existing, policies: Policies): readonly Removal[] {
+    const { provider: properties = {}, adoptsProvider, tags } = existing;
+    const ofRoles = declared.roles.flatMap((role) => {
+        const [found, own] = [existing.roles.get(role.name), policies[role.name]];
+        if (found === undefined || !isObject(own)) return [];
+        const ofPolicies = compareInlinePolicies(role.name, found, own.inline);
+        if (role.adopt || !found.isAdopted || !role.isKnown) return ofPolicies;
+        return [
+            toRemoval(
+                `the role "${role.name}"`,
+                compareRole(found.properties, role, selectProvider(declared, existing), tags),
+            ),
+            toRemoval(
+                `the permissions of the role "${role.name}"`,
+                compareBoundary(found.properties, own.boundary),
+            ),
+            ...ofPolicies,
+        ];
+    });
+    return [
+        ...(adoptsProvider && declared.isProviderKnown
+            ? [compareProvider(properties, declared.provider, tags)]
+            : []),
+        ...ofRoles,
+    ];
+}
+
+/** Warns about the arguments that `adopt` keeps from taking effect. */
+export function listAdoptionWarnings(
+    declared: Declared,
+    existing: Existing,
+    boundaries: Policies,
+): readonly string[] {
+    return declared.roles.flatMap((role) => {
+        const { properties } = existing.roles.get(role.name) ?? {};
+        if (!role.adopt || !role.isKnown || properties?.assumeRolePolicy === undefined) return [];
+        const [provider, boundary = ""] = [selectProvider(declared, existing), boundaries[role.name]];
+        // The program only adds what none of the policy's statements has.
+        const [added = [], ...others] = readRole(role.name, properties, provider)
+            .filter(({ principal }) => principal === undefined)
+            .map((way) => compareTrust(role, way));
+        const names = new Set([
+            ...compareRole(properties, role, provider, existing.tags).map(([argument]) => argument),
+            ...added
+                .filter(([, text]) => others.every((each) => each.flat().includes(text)))
+                .map(([argument]) => argument),
+            (role.description ?? "") === (properties.description ?? "") ? "" : "description",
+            hasUnknown(boundary) || boundary === (properties.permissionsBoundary ?? "")
+                ? ""
+                : "permissionsBoundary",
+            listLostTags(existing.tags, properties.tagsAll ?? properties.tags ?? {}).length === 0
+                ? ""
+                : "tags",
+        ]);
+        const list = [...names]
+            .filter(Boolean)
+            .sort()
+            .map((argument) => `\`${argument}\``);
+        if (list.length === 0) return [];
+        return `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has \`adopt\`, that part of the program has no effect. After this deployment, a preview without \`adopt\` shows each difference.`;
+    });
+}

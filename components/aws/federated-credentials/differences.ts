@@ -1,0 +1,172 @@
+/** Names what an existing role or identity provider has, and a program does not declare (docs/adr/0082). */
+import { hasUnknown } from "../../../provider/engine/inputs";
+import { matchesAny } from "../../../provider/shared/access/patterns";
+import type { Removal } from "../../../provider/shared/access/removals";
+import { parseDuration } from "../../../provider/shared/duration";
+import { isObject } from "../../shared/arguments/type-guards";
+import { listLostStatements } from "../../shared/iam-statements";
+import { listCredentials, type TrustedProvider, type TrustingRole } from "./access";
+import type { DeclaredRole } from "./declared";
+import { readProvider, readRole, type Properties } from "./deployed-access";
+import type { ExistingRole } from "./existing";
+import { readInlinePolicies } from "./rights";
+
+/** What is lost, after the argument that would keep it. That is empty if no argument can. */
+export type Difference = readonly [argument: string, lost: string];
+
+const OWN_ROLE =
+    "A role trusts one provider, on the conditions that its arguments offer: keep any other principal or condition on a role of its own, or leave `adopt: true` on this one";
+
+export function compareProvider(properties: Properties, planned: TrustedProvider, tags: unknown): Removal {
+    const existing = readProvider(properties);
+    const kept = listCredentials(planned).map(({ name }) => name);
+    const names = existing
+        ? listCredentials(existing).map(({ name }) => name)
+        : ["its settings, which could not be read"];
+    return {
+        from: "the identity provider",
+        items: [...names.filter((name) => !kept.includes(name)), ...listLostTags(properties.tags, tags)],
+        fix: `use \`existingArn\` in place of \`adoptArn\`, which leaves the provider as it is. Or declare all that it has in \`${"oidc" in planned ? "oidc.clientIds" : "saml.metadata"}\` and \`tags\``,
+    };
+}
+
+/** Compares all that the end of `adopt` overwrites, except the boundary, which may be an output. */
+export function compareRole(
+    properties: Properties,
+    declared: DeclaredRole,
+    provider: TrustedProvider,
+    tags: unknown,
+): readonly Difference[] {
+    const { description, path = "/", maxSessionDuration: seconds = 3_600 } = properties;
+    const clientIds = "oidc" in provider ? provider.oidc.clientIds : [];
+    return [
+        ...readRole(declared.name, properties, provider).flatMap((way) =>
+            compareTrust(
+                { ...way, clientIds: clientIds.filter((id) => matchesAny(way.clientIds ?? ["*"], id)) },
+                declared,
+            ),
+        ),
+        ...listIf(path !== (declared.path ?? "/"), "path", `the path ${String(path)}`),
+        ...listIf(
+            seconds !== parseDuration(declared.maxSessionDuration) / 1_000,
+            "maxSessionDuration",
+            `the longest session of ${Number(seconds) % 3_600 === 0 ? `${Number(seconds) / 3_600}h` : `${Number(seconds)}s`}`,
+        ),
+        ...listIf(
+            Boolean(description) && !declared.description,
+            "description",
+            `the description ${JSON.stringify(description)}`,
+        ),
+        ...listLostTags(properties.tags, tags).map((tag): Difference => ["tags", tag]),
+    ];
+}
+
+export function compareBoundary(
+    { permissionsBoundary: arn }: Properties,
+    declared: unknown,
+): readonly Difference[] {
+    return listIf(
+        Boolean(arn) && arn !== declared && !hasUnknown(declared),
+        "permissionsBoundary",
+        `the boundary ${String(arn)}`,
+    );
+}
+
+/** IAM overwrites an inline policy that has the name of a new one. */
+export function compareInlinePolicies(
+    role: string,
+    { properties, newPolicies }: ExistingRole,
+    declared: unknown,
+): readonly Removal[] {
+    return newPolicies.map((name) => {
+        const [before, after] = [
+            readInlinePolicies(properties).get(name),
+            isObject(declared) ? declared[name] : undefined,
+        ];
+        return {
+            from: `the inline policy "${name}" of the role "${role}"`,
+            items: before === undefined || hasUnknown(after) ? [] : listLostStatements(before, after),
+            fix: "declare these statements in `inlinePolicies`, or give the new policy another name",
+        };
+    });
+}
+
+export function toRemoval(from: string, differences: readonly Difference[]): Removal {
+    const items = differences.map(([argument, lost]) =>
+        argument === "" ? lost : `${lost} (\`${argument}\`)`,
+    );
+    const fixes = differences.map(([argument]) =>
+        argument === "" ? OWN_ROLE : "Declare each in the argument beside it",
+    );
+    return { from, items: [...new Set(items)], fix: [...new Set(fixes)].join(". ") };
+}
+
+/** Names the callers that `way` admits and `other` does not, and the restrictions that only `way` has. */
+export function compareTrust(way: TrustingRole, other: TrustingRole): readonly Difference[] {
+    if (way.isUnread === true) return [["", "its trust policy, which could not be read"]];
+    if (way.principal !== undefined) return [["", `the principal ${way.principal}`]];
+    const compare = (
+        argument: string,
+        noun: string,
+        read: (role: TrustingRole) => readonly string[] | undefined,
+    ) => {
+        const [own = ["*"], kept] = [read(way), read(other)];
+        if (kept === undefined)
+            return listIf(!own.includes("*"), argument, `the condition that ${noun} is ${own.join(" or ")}`);
+        return own.flatMap((value) =>
+            listIf(!matchesAny(kept, value), argument, `access with ${noun} ${value || "(none)"}`),
+        );
+    };
+    const listExclusions = (
+        { excludedClaims = {} }: TrustingRole,
+        rival: TrustingRole,
+        format: (claim: string, value: string) => string,
+    ) =>
+        Object.entries(excludedClaims).flatMap(([claim, values]) =>
+            values.flatMap((value) =>
+                listIf(
+                    !matchesAny(rival.excludedClaims?.[claim] ?? [], value),
+                    "excludedClaims",
+                    format(claim, value),
+                ),
+            ),
+        );
+    return [
+        ...compare("subjects", "the subject", (role) => role.subjects),
+        ...compare("oidc.clientIds", "the client ID", (role) => role.clientIds ?? ["*"]),
+        ...Object.keys({ ...way.claims, ...other.claims }).flatMap((claim) =>
+            compare("claims", claim, (role) => role.claims?.[claim]),
+        ),
+        ...listExclusions(way, other, (claim, value) => `the condition that ${claim} is not ${value}`),
+        ...listExclusions(other, way, (claim) => `access with the newly excluded values of ${claim}`),
+        ...compare("sessionNames", "the session name", (role) => role.sessionNames),
+        ...compare(
+            "sourceIdentities",
+            "the source identity",
+            (role) => role.sourceIdentities?.map((value) => value.replace(/^\*+$/, "?*")) ?? [""],
+        ),
+        ...compare("saml.signInRegions", "the sign-in region", (role) => role.signInRegions ?? ["*"]),
+        ...listIf(
+            way.allowSessionTags === true && other.allowSessionTags !== true,
+            "allowSessionTags",
+            "the action sts:TagSession",
+        ),
+        ...listIf(
+            way.encryptedAssertions === true && other.encryptedAssertions !== true,
+            "saml.encryptedAssertions",
+            "access with encrypted assertions",
+        ),
+        ...(way.restrictions ?? []).map((restriction): Difference => ["", restriction]),
+    ];
+}
+
+export function listLostTags(tags: unknown, declared: unknown): readonly string[] {
+    if (!isObject(tags) || !isObject(declared)) return [];
+    return Object.entries(tags)
+        .filter(([key, value]) => declared[key] !== value && !hasUnknown([value, declared[key]]))
+        .map(([key, value]) => `the tag ${key}=${String(value)}`);
+}
+
+function listIf(isDifferent: boolean, ...difference: Difference): readonly Difference[] {
+    return isDifferent ? [difference] : [];
+}

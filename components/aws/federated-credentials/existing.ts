@@ -1,0 +1,164 @@
+/** Reads the provider and the roles that FederatedCredentials takes over, before anything changes (docs/adr/0082). */
+import { isDeepStrictEqual } from "node:util";
+import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
+import { readCondition, type Gate } from "../../../provider/shared/access/gate";
+import { resolvePlanned } from "../../shared/access/planned-values";
+import { readStoredAccess } from "../../shared/access/stored-access";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
+import type { DeployedChild } from "../../shared/state/find-deployment";
+import { listCredentials, SHARED_PROVIDER, type TrustedProvider } from "./access";
+import { aws } from "./aws";
+import type { CheckContext } from "./context";
+import { filterRoles, readProvider, type Properties } from "./deployed-access";
+import type { RoleLookup } from "./deployer";
+import { TRUST_STATEMENT_ID } from "./policies";
+import { readInlinePolicies } from "./rights";
+import { listRoles, type FederationSettings } from "./schema";
+import { listKnownTexts } from "./trust";
+
+export interface ExistingRole {
+    readonly properties: Properties;
+    /** Whether its trust policy and settings are still those of its former owner. */
+    readonly isAdopted: boolean;
+    /** The declared inline policies that this component has not written yet. */
+    readonly newPolicies: readonly string[];
+}
+
+export interface Existing {
+    /** Undefined if there is none yet, and empty if it could not be read. */
+    readonly provider: Properties | undefined;
+    /** Whether the stack has that provider already, as its own or not. */
+    readonly isSameProvider: boolean;
+    readonly adoptsProvider: boolean;
+    /** The program's tags, if there is anything to compare them with. */
+    readonly tags?: unknown;
+    readonly roles: ReadonlyMap<string, ExistingRole>;
+}
+
+const PROVIDER_OUTPUTS = ["url", "clientIdLists", "name", "samlMetadataDocument", "tags"];
+const ROLE_OUTPUTS =
+    "assumeRolePolicy description inlinePolicies managedPolicyArns maxSessionDuration path permissionsBoundary tags tagsAll".split(
+        " ",
+    );
+
+/** Unlike the provider's functions, `get` returns a role's policies too, and needs only the rights of an import. */
+export async function readExisting(
+    { name, parent, guard, readChildren }: CheckContext,
+    args: FederationSettings,
+    planned: TrustedProvider,
+    findAwsProvider: RoleLookup["findAwsProvider"],
+): Promise<Existing> {
+    const children = await readChildren(true);
+    const deployed = children.find(
+        ({ type, suffix }) => suffix === "provider" && type.endsWith("Provider"),
+    )?.outputs;
+    const { adoptArn, existingArn } = args.saml ?? args.oidc ?? {};
+    const arn = adoptArn ?? (await valueIfKnown(pulumi.output(existingArn)));
+    const isNew = arn !== deployed?.arn;
+    // Users' unit tests have no account, and count the resources.
+    if (!canRunProviders() || hasTestingMocks())
+        return { provider: deployed, isSameProvider: !isNew, adoptsProvider: false, roles: new Map() };
+    const [gate] = await guard(() => readStoredAccess(children, undefined).recorded ?? []);
+    const roles = selectRoles(args, children, gate);
+    const adoptsProvider =
+        adoptArn !== undefined && (isNew || !gate || gate.unmanaged?.includes(SHARED_PROVIDER) === true);
+    const readsRoles = roles.some(({ mustRead }) => mustRead);
+    const readsProvider =
+        adoptsProvider ||
+        (arn !== undefined &&
+            adoptArn === undefined &&
+            (isNew || readsRoles || listMissingClients(deployed, planned).length > 0));
+    const isUnchanged =
+        !adoptsProvider &&
+        isDeepStrictEqual(listCredentials(readProvider(deployed) ?? planned), listCredentials(planned));
+    const provider =
+        (readsRoles || readsProvider) && existingArn === undefined
+            ? await findAwsProvider(isUnchanged ? undefined : String(arn ?? deployed?.arn))
+            : undefined;
+    const read = async (
+        type: Readable,
+        label: string,
+        id: string,
+        outputs: string[],
+    ): Promise<Properties> => {
+        // The program may declare the same values as secrets. The colon keeps the name apart from those of the children.
+        const opts = { parent, additionalSecretOutputs: outputs, ...(provider && { provider }) };
+        const resource = type.get(`${name}:${label}`, id, undefined, opts);
+        const { all } = await resolvePlanned(
+            Object.fromEntries(outputs.map((key) => [key, Reflect.get(resource, key)])),
+        );
+        return Object.fromEntries(Object.entries(all).filter(([, value]) => typeof value !== "symbol"));
+    };
+    const found = roles.map(async ({ name: role, stored, mustRead, ...others }) => {
+        const live = mustRead ? await read(aws("iam/role").Role, role, role, ROLE_OUTPUTS) : {};
+        return [
+            role,
+            { ...others, properties: live.assumeRolePolicy === undefined ? stored : live },
+        ] as const;
+    });
+    const properties = readsProvider
+        ? await read(getProviderClass(args), "provider", arn ?? "", PROVIDER_OUTPUTS)
+        : deployed;
+    return {
+        provider: properties,
+        isSameProvider: !isNew,
+        // A preview reads nothing while its AWS provider's settings are unknown.
+        adoptsProvider:
+            adoptsProvider && (readProvider(properties) !== undefined || !pulumi.runtime.isDryRun()),
+        tags: adoptsProvider || roles.length > 0 ? (await resolvePlanned(args.tags ?? {})).all : {},
+        roles: new Map(await Promise.all(found)),
+    };
+}
+
+interface Readable {
+    get(
+        name: string,
+        id: pulumi.Input<string>,
+        state: undefined,
+        opts: pulumi.CustomResourceOptions,
+    ): pulumi.CustomResource & { readonly arn: pulumi.Output<string> };
+}
+
+export function getProviderClass({ oidc }: FederationSettings): Readable {
+    return oidc
+        ? aws("iam/openIdConnectProvider").OpenIdConnectProvider
+        : aws("iam/samlProvider").SamlProvider;
+}
+
+/** Lists the program's client IDs that a provider is known to lack. */
+export function listMissingClients(
+    provider: Properties | undefined,
+    planned: TrustedProvider,
+): readonly string[] {
+    if (provider?.clientIdLists === undefined || !("oidc" in planned)) return [];
+    return planned.oidc.clientIds.filter((id) => !listKnownTexts(provider.clientIdLists).includes(id));
+}
+
+/** Selects the roles that have something of a former owner's. The state will do while the update leaves that alone. */
+function selectRoles(args: FederationSettings, children: readonly DeployedChild[], gate: Gate | undefined) {
+    const deployed = new Map(filterRoles(children).map(({ suffix, outputs }) => [suffix, outputs]));
+    const suffixes = new Set(children.map(({ suffix }) => suffix));
+    const recorded = new Map(
+        gate?.entries.map(({ conditions }) => [readCondition(conditions.role), conditions]),
+    );
+    const wasAdopted = (role: string, { assumeRolePolicy }: Properties): boolean => {
+        if (gate?.unmanaged?.includes(role) === true) return true;
+        // Releases up to 0.5.0 recorded no path for an adopted role.
+        if (recorded.has(role)) return recorded.get(role)?.rolePath === undefined;
+        return !String(assumeRolePolicy).includes(TRUST_STATEMENT_ID);
+    };
+    return listRoles(args.roles).flatMap(({ name, adopt, inlinePolicies }) => {
+        const stored = deployed.get(name);
+        const isAdopted = adopt || (stored !== undefined && wasAdopted(name, stored));
+        const newPolicies = Object.keys(inlinePolicies).filter(
+            (policy) =>
+                !suffixes.has(`${name}-${policy}-policy`) &&
+                (isAdopted || readInlinePolicies(stored).has(policy)),
+        );
+        const mustRead = !adopt || stored === undefined || newPolicies.length > 0;
+        return isAdopted || newPolicies.length > 0
+            ? [{ name, stored: stored ?? {}, isAdopted, newPolicies, mustRead }]
+            : [];
+    });
+}
