@@ -1,6 +1,6 @@
 /** Compares the statements of IAM policies, however they are spelt. Nothing here evaluates a policy. */
 import { z } from "zod";
-import { parseStatements } from "../../provider/aws/api/policy";
+import { parseStatements } from "../../provider/shared/iam-policy";
 import { matchesAny } from "../../provider/shared/access/patterns";
 import { canonicalJson } from "../../provider/shared/canonical-json";
 

@@ -6,7 +6,7 @@
  */
 import { z } from "zod";
 import { UNKNOWN, type Planned } from "../../provider/engine/resource";
-import type { Condition, Entry, Gate } from "../../provider/shared/access/gate";
+import { readCondition, type Condition, type Entry, type Gate } from "../../provider/shared/access/gate";
 import { tryParseJson } from "../../provider/shared/json";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import type { DeployedChild } from "../shared/state/find-deployment";
@@ -89,7 +89,7 @@ export interface Login {
 export function buildLoginEntry(login: Login): Entry {
     const { principal, authority, address, tag, hasForcedCommand } = login;
     const workers = `${tag.key}=${tag.value}`;
-    const [source = "anywhere"] = Object.values<string>(address ?? {});
+    const source = readCondition(address) ?? "anywhere";
     const how = [
         authority === undefined ? "with the key" : `by the authority ${authority}`,
         `from ${login.addressText ?? source}`,

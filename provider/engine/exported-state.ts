@@ -25,6 +25,8 @@ export interface ExportedResource {
     readonly outputs: Readonly<Record<string, unknown>>;
     /** Whether the resource was replaced and is waiting for the next deployment to delete it. */
     readonly isPendingDelete: boolean;
+    /** Set if the stack only reads the object. */
+    readonly isExternal?: true;
 }
 
 export interface ExportedState {
@@ -62,6 +64,7 @@ const resourceSchema = z.object({
     custom: z.boolean().default(false),
     outputs: z.record(z.string(), z.unknown()).default({}),
     delete: z.boolean().default(false),
+    external: z.boolean().default(false),
     pendingReplacement: z.boolean().default(false),
     initErrors: z.array(z.unknown()).nullish(),
 });
@@ -180,6 +183,7 @@ function buildState({ resources, operations }: Deployment, readSecret: ReadSecre
                 ...(entry.id !== undefined && { id: entry.id }),
                 outputs: unwrapProperties(entry.outputs, readSecret),
                 isPendingDelete: entry.delete,
+                ...(entry.external && { isExternal: true as const }),
             })),
         interrupted: operations.map((entry) => `${entry.type} ${parseResourceName(entry.resource.urn)}`),
     };

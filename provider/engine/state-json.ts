@@ -16,6 +16,7 @@ const USED_KEYS = new Set([
     "custom",
     "outputs",
     "delete",
+    "external",
     "pendingReplacement",
     "initErrors",
 ]);

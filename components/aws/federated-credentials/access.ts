@@ -262,8 +262,6 @@ function listPatterns(
     excluded: readonly string[] = [],
 ): Alternative[] {
     return sortDistinct(patterns ?? ["*"]).flatMap((pattern) => {
-        // A value that is present is never empty, which keeps "*" apart from a missing one.
-        const requirePresence = (each: string): string => each.replace(/^[*]+$/, "?*");
         const like = patterns ? requirePresence(pattern) : pattern;
         const except = sortDistinct(excluded.map(requirePresence)).filter((each) =>
             patternsOverlap(parsePattern(each), parsePattern(like)),
@@ -277,6 +275,11 @@ function listPatterns(
             text: [`${label} ${pattern}`, ...except].join(" except "),
         };
     });
+}
+
+/** A value that is present is never empty, which keeps "*" apart from a missing one. */
+export function requirePresence(pattern: string): string {
+    return pattern.replace(/^\*+$/, "?*");
 }
 
 function sortDistinct(values: readonly string[]): readonly string[] {

@@ -95,8 +95,9 @@ export function declareSignIn(
     const { name } = context;
     const { saml } = args;
     const roles = listRoles(args.roles);
-    // A former name is a role of its own, whose unchecked arguments may change too.
-    const withAllRoles = { ...args, roles: Object.fromEntries(roles.map((role) => [role.name, role])) };
+    // The unchecked arguments of an adopted role have no effect.
+    const managed = new Map(roles.filter(({ adopt }) => !adopt).map((role) => [role.name, role]));
+    const withManagedRoles = { ...args, roles: Object.fromEntries(managed) };
     const documents = { metadata: saml?.metadata ?? "", formerMetadata: saml?.formerMetadata };
     // The dates are public even if the metadata is a secret, so that `portcullis status` can read them.
     const dates = pulumi.unsecret(
@@ -108,7 +109,7 @@ export function declareSignIn(
         (found) => void (existing = found),
     );
     return {
-        args: withAllRoles,
+        args: withManagedRoles,
         inputs: { ...inputs, dates, earlierChecks },
         rights: Object.fromEntries(roles.map((role) => [role.name, selectPolicies(role, args)])),
         unchecked: FEDERATION_UNCHECKED,
@@ -116,9 +117,7 @@ export function declareSignIn(
             gates: withRights([describePlanned(name, readDeclared(name, args, values), existing)], (role) =>
                 describeRights(
                     policies[role],
-                    withAllRoles.roles[role]?.adopt
-                        ? existing.roles.get(role)?.properties.permissionsBoundary
-                        : undefined,
+                    managed.has(role) ? undefined : existing.roles.get(role)?.properties.permissionsBoundary,
                 ),
             ),
             // The cast is safe: the list comes from one output, so it is either known or unknown as a whole.

@@ -42,7 +42,7 @@ export function readDeclared(
     const isShared = (args.saml ?? args.oidc)?.existingArn !== undefined;
     const oidc = planned.oidc && readKnownOidc(planned.oidc);
     const [sharedName] = listKnownTexts([planned.saml?.existingArn]).map((arn) => arn.split("/")[1]);
-    const saml =
+    const saml: TrustedProvider =
         sharedName === undefined
             ? {
                   samlName: args.saml?.name ?? componentName,

@@ -115,8 +115,10 @@ function readConditions(
     const { sub: subjects, aud: clientIds, "saml:aud": pages, ...others } = required;
     const { "sts:rolesessionname": sessionNames, "sts:sourceidentity": sourceIdentities, ...claims } = others;
     const signInRegions = pages?.flatMap((page) => SIGN_IN_PAGE.exec(page)?.[1] ?? []);
+    const lists = { subjects, clientIds, sessionNames, sourceIdentities, claims, excludedClaims };
     return {
-        ...{ subjects, clientIds, sessionNames, sourceIdentities, claims, excludedClaims, restrictions },
+        ...lists,
+        restrictions,
         ...(signInRegions?.includes("*") === false && { signInRegions }),
         encryptedAssertions: pages?.some((page) => page.includes("/acs/")) ?? false,
     };

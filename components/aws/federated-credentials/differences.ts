@@ -5,7 +5,7 @@ import type { Removal } from "../../../provider/shared/access/removals";
 import { parseDuration } from "../../../provider/shared/duration";
 import { isObject } from "../../shared/arguments/type-guards";
 import { listLostStatements } from "../../shared/iam-statements";
-import { listCredentials, type TrustedProvider, type TrustingRole } from "./access";
+import { listCredentials, requirePresence, type TrustedProvider, type TrustingRole } from "./access";
 import type { DeclaredRole } from "./declared";
 import { readProvider, readRole, type Properties } from "./deployed-access";
 import type { ExistingRole } from "./existing";
@@ -15,7 +15,7 @@ import { readInlinePolicies } from "./rights";
 export type Difference = readonly [argument: string, lost: string];
 
 const OWN_ROLE =
-    "A role trusts one provider, on the conditions that its arguments offer: keep any other principal or condition on a role of its own, or leave `adopt: true` on this one";
+    "keep a further principal, or a condition that has no argument, on a role of its own, or leave `adopt: true` on this one";
 
 export function compareProvider(properties: Properties, planned: TrustedProvider, tags: unknown): Removal {
     const existing = readProvider(properties);
@@ -96,9 +96,9 @@ export function toRemoval(from: string, differences: readonly Difference[]): Rem
         argument === "" ? lost : `${lost} (\`${argument}\`)`,
     );
     const fixes = differences.map(([argument]) =>
-        argument === "" ? OWN_ROLE : "Declare each in the argument beside it",
+        argument === "" ? OWN_ROLE : "declare what the role has, in the argument that is named",
     );
-    return { from, items: [...new Set(items)], fix: [...new Set(fixes)].join(". ") };
+    return { from, items: [...new Set(items)], fix: [...new Set(fixes)].join("; ") };
 }
 
 /** Names the callers that `way` admits and `other` does not, and the restrictions that only `way` has. */
@@ -135,7 +135,7 @@ export function compareTrust(way: TrustingRole, other: TrustingRole): readonly D
         ...compare("subjects", "the subject", (role) => role.subjects),
         ...compare("oidc.clientIds", "the client ID", (role) => role.clientIds ?? ["*"]),
         ...Object.keys({ ...way.claims, ...other.claims }).flatMap((claim) =>
-            compare("claims", claim, (role) => role.claims?.[claim]),
+            compare("claims", claim, (role) => role.claims?.[claim]?.map(requirePresence)),
         ),
         ...listExclusions(way, other, (claim, value) => `the condition that ${claim} is not ${value}`),
         ...listExclusions(other, way, (claim) => `access with the newly excluded values of ${claim}`),
@@ -143,7 +143,7 @@ export function compareTrust(way: TrustingRole, other: TrustingRole): readonly D
         ...compare(
             "sourceIdentities",
             "the source identity",
-            (role) => role.sourceIdentities?.map((value) => value.replace(/^\*+$/, "?*")) ?? [""],
+            (role) => role.sourceIdentities?.map(requirePresence) ?? [""],
         ),
         ...compare("saml.signInRegions", "the sign-in region", (role) => role.signInRegions ?? ["*"]),
         ...listIf(

@@ -1,5 +1,8 @@
 /** Reads the provider and the roles that FederatedCredentials takes over, before anything changes (docs/adr/0082). */
 import { isDeepStrictEqual } from "node:util";
+import type { OpenIdConnectProvider } from "@pulumi/aws/iam/openIdConnectProvider";
+import type { Role } from "@pulumi/aws/iam/role";
+import type { SamlProvider } from "@pulumi/aws/iam/samlProvider";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { readCondition, type Gate } from "../../../provider/shared/access/gate";
@@ -36,11 +39,9 @@ export interface Existing {
     readonly roles: ReadonlyMap<string, ExistingRole>;
 }
 
-const PROVIDER_OUTPUTS = ["url", "clientIdLists", "name", "samlMetadataDocument", "tags"];
+const PROVIDER_OUTPUTS = "url clientIdLists name samlMetadataDocument tags";
 const ROLE_OUTPUTS =
-    "assumeRolePolicy description inlinePolicies managedPolicyArns maxSessionDuration path permissionsBoundary tags tagsAll".split(
-        " ",
-    );
+    "assumeRolePolicy description inlinePolicies managedPolicyArns maxSessionDuration path permissionsBoundary tags tagsAll";
 
 /** Unlike the provider's functions, `get` returns a role's policies too, and needs only the rights of an import. */
 export async function readExisting(
@@ -61,44 +62,34 @@ export async function readExisting(
         return { provider: deployed, isSameProvider: !isNew, adoptsProvider: false, roles: new Map() };
     const [gate] = await guard(() => readStoredAccess(children, undefined).recorded ?? []);
     const roles = selectRoles(args, children, gate);
+    const isOwned = !isNew && gate !== undefined && gate.unmanaged?.includes(SHARED_PROVIDER) !== true;
+    const isShared = existingArn !== undefined;
     const adoptsProvider =
-        adoptArn !== undefined && (isNew || !gate || gate.unmanaged?.includes(SHARED_PROVIDER) === true);
+        !isShared && ((adoptArn !== undefined && !isOwned) || dropsOthersClient(deployed, planned, gate));
     const readsRoles = roles.some(({ mustRead }) => mustRead);
-    const readsProvider =
-        adoptsProvider ||
-        (arn !== undefined &&
-            adoptArn === undefined &&
-            (isNew || readsRoles || listMissingClients(deployed, planned).length > 0));
-    const isUnchanged =
-        !adoptsProvider &&
-        isDeepStrictEqual(listCredentials(readProvider(deployed) ?? planned), listCredentials(planned));
-    const provider =
-        (readsRoles || readsProvider) && existingArn === undefined
-            ? await findAwsProvider(isUnchanged ? undefined : String(arn ?? deployed?.arn))
-            : undefined;
-    const read = async (
-        type: Readable,
-        label: string,
-        id: string,
-        outputs: string[],
-    ): Promise<Properties> => {
+    const needsClients = isNew || readsRoles || listMissingClients(deployed, planned).length > 0;
+    const readsProvider = adoptsProvider || (isShared && arn !== undefined && needsClients);
+    const providerArn = String(arn ?? deployed?.arn);
+    const [before, after] = [readProvider(deployed) ?? planned, planned].map(listCredentials);
+    const heldArn = adoptsProvider || !isDeepStrictEqual(before, after) ? providerArn : undefined;
+    const provider = (readsRoles || readsProvider) && !isShared ? await findAwsProvider(heldArn) : undefined;
+    const read = async (type: Readable, label: string, id: string, outputs: string): Promise<Properties> => {
         // The program may declare the same values as secrets. The colon keeps the name apart from those of the children.
-        const opts = { parent, additionalSecretOutputs: outputs, ...(provider && { provider }) };
+        const opts = { parent, provider, additionalSecretOutputs: outputs.split(" ") };
         const resource = type.get(`${name}:${label}`, id, undefined, opts);
-        const { all } = await resolvePlanned(
-            Object.fromEntries(outputs.map((key) => [key, Reflect.get(resource, key)])),
-        );
-        return Object.fromEntries(Object.entries(all).filter(([, value]) => typeof value !== "symbol"));
+        const readOutput = async (key: string) =>
+            [key, await valueIfKnown(pulumi.output<unknown>(Reflect.get(resource, key)))] as const;
+        return Object.fromEntries(await Promise.all(outputs.split(" ").map(readOutput)));
     };
-    const found = roles.map(async ({ name: role, stored, mustRead, ...others }) => {
+    const found = roles.map(async ({ name: role, mustRead, ...stored }) => {
         const live = mustRead ? await read(aws("iam/role").Role, role, role, ROLE_OUTPUTS) : {};
         return [
             role,
-            { ...others, properties: live.assumeRolePolicy === undefined ? stored : live },
+            live.assumeRolePolicy === undefined ? stored : { ...stored, properties: live },
         ] as const;
     });
     const properties = readsProvider
-        ? await read(getProviderClass(args), "provider", arn ?? "", PROVIDER_OUTPUTS)
+        ? await read(getProviderClass(args), "provider", providerArn, PROVIDER_OUTPUTS)
         : deployed;
     return {
         provider: properties,
@@ -111,16 +102,11 @@ export async function readExisting(
     };
 }
 
-interface Readable {
-    get(
-        name: string,
-        id: pulumi.Input<string>,
-        state: undefined,
-        opts: pulumi.CustomResourceOptions,
-    ): pulumi.CustomResource & { readonly arn: pulumi.Output<string> };
-}
+type Readable = ReturnType<typeof getProviderClass> | typeof Role;
 
-export function getProviderClass({ oidc }: FederationSettings): Readable {
+export function getProviderClass({
+    oidc,
+}: FederationSettings): typeof OpenIdConnectProvider | typeof SamlProvider {
     return oidc
         ? aws("iam/openIdConnectProvider").OpenIdConnectProvider
         : aws("iam/samlProvider").SamlProvider;
@@ -133,6 +119,15 @@ export function listMissingClients(
 ): readonly string[] {
     if (provider?.clientIdLists === undefined || !("oidc" in planned)) return [];
     return planned.oidc.clientIds.filter((id) => !listKnownTexts(provider.clientIdLists).includes(id));
+}
+
+/** While all roles have `adopt`, a client ID may be used by none of them. No table would then show its loss. */
+function dropsOthersClient(provider: Properties | undefined, planned: TrustedProvider, gate?: Gate): boolean {
+    if (gate?.unmanaged?.includes(SHARED_PROVIDER) !== false || !("oidc" in planned)) return false;
+    const used = gate.entries.map(({ conditions }) => readCondition(conditions.clientId));
+    return listKnownTexts(provider?.clientIdLists).some(
+        (id) => ![...used, ...planned.oidc.clientIds].includes(id),
+    );
 }
 
 /** Selects the roles that have something of a former owner's. The state will do while the update leaves that alone. */
@@ -158,7 +153,7 @@ function selectRoles(args: FederationSettings, children: readonly DeployedChild[
         );
         const mustRead = !adopt || stored === undefined || newPolicies.length > 0;
         return isAdopted || newPolicies.length > 0
-            ? [{ name, stored: stored ?? {}, isAdopted, newPolicies, mustRead }]
+            ? [{ name, properties: stored ?? {}, isAdopted, newPolicies, mustRead }]
             : [];
     });
 }

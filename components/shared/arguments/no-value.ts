@@ -14,7 +14,7 @@ const LIMITS = [
     "GatewayTls.annotations addresses infrastructure infrastructure.annotations parametersRef",
     // Subjects
     "AccountMfa.rules rules.*.cns onlyClients trustedSession userName subjects sessionNames sourceIdentities workerTag",
-    "mfa mfa.claim groupsClaim groups.*.name roles.*.audience",
+    "mfa mfa.claim groupsClaim groups.*.name roles.*.audience roles.*.claims excludedClaims",
     "workloads.certManager workloads.certManager.namespace certManager.serviceAccount",
     // Rights. A policy may deny.
     "permissionsBoundary managedPolicies inlinePolicies guard guard.targets",
@@ -35,7 +35,7 @@ const LIMITS = [
 /** Arguments whose presence decides what is declared. Without a value, 0.3.0 failed or deployed something wrong. */
 const DECIDING = [
     "authority.commonName clients.*.commonName backupIpRanges gatewayName identity.roleArn trailLogGroup",
-    "DevelopmentVault.address privateZoneId vpcId subnetIds image.id",
+    "DevelopmentVault.address privateZoneId vpcId subnetIds image.id existingArn saml.metadata",
     "VaultBackup.oidcProviderArn remoteKey appRole.secretName existingBucket.caBundle",
 ];
 

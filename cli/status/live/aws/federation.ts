@@ -16,7 +16,16 @@ export function listFederationProbes(resources: readonly ExportedResource[]): re
         component: name,
         topic: "drift",
         subject: "the identity provider and the roles in IAM",
-        run: (context) => checkFederation(children, context),
+        // The other reads show how objects were before they were adopted.
+        run: (context) =>
+            checkFederation(
+                children.filter(
+                    (child) =>
+                        !child.isExternal ||
+                        (child.name.endsWith("-provider") && child.type.endsWith("Provider")),
+                ),
+                context,
+            ),
     }));
 }
 
@@ -27,10 +36,14 @@ async function checkFederation(
     const saml = parseAll(children, "aws:iam/samlProvider:SamlProvider", samlSchema);
     const oidc = parseAll(children, "aws:iam/openIdConnectProvider:OpenIdConnectProvider", oidcSchema);
     const roles = parseAll(children, "aws:iam/role:Role", roleSchema);
+    // The owner of a shared provider may change all that these roles do not use.
+    const isShared = children.some(({ isExternal }) => isExternal);
+    const isUsed = (id: string): boolean =>
+        !isShared || roles.some(({ assumeRolePolicy }) => assumeRolePolicy.includes(JSON.stringify(id)));
     const aws = await connectToAws(children, context);
     const differences = await Promise.all([
-        ...saml.map((provider) => compareSamlProvider(aws, provider)),
-        ...oidc.map((provider) => compareOidcProvider(aws, provider)),
+        ...saml.map((provider) => compareSamlProvider(aws, provider, isShared)),
+        ...oidc.map((provider) => compareOidcProvider(aws, provider, isUsed)),
         ...roles.map((role) => compareTrustPolicy(aws, role)),
     ]);
     return toDriftVerdict(
@@ -42,24 +55,26 @@ async function checkFederation(
 async function compareSamlProvider(
     aws: AwsApi,
     { arn, samlMetadataDocument }: z.output<typeof samlSchema>,
+    isShared: boolean,
 ): Promise<readonly string[]> {
     const xml = await aws.query("iam", "GetSAMLProvider", { SAMLProviderArn: arn });
     if (xml === undefined) return [`The identity provider ${arn} was deleted.`];
     // Line endings do not survive XML.
     const compact = (text: string): string => text.replace(/\s+/g, "");
     const isSame = compact(readText(xml, "SAMLMetadataDocument")) === compact(samlMetadataDocument);
-    return isSame ? [] : [`The metadata of ${arn} was changed.`];
+    return isSame || isShared ? [] : [`The metadata of ${arn} was changed.`];
 }
 
 async function compareOidcProvider(
     aws: AwsApi,
     { arn, clientIdLists }: z.output<typeof oidcSchema>,
+    isUsed: (clientId: string) => boolean,
 ): Promise<readonly string[]> {
     const xml = await aws.query("iam", "GetOpenIDConnectProvider", { OpenIDConnectProviderArn: arn });
     if (xml === undefined) return [`The identity provider ${arn} was deleted.`];
     const change = describeSetChange(
-        clientIdLists,
-        listTexts(listElements(xml, "ClientIDList")[0], "member"),
+        clientIdLists.filter(isUsed),
+        listTexts(listElements(xml, "ClientIDList")[0], "member").filter(isUsed),
     );
     return change === undefined ? [] : [`The list of client ids of ${arn} ${change}.`];
 }

@@ -1,5 +1,5 @@
 /** Compares two AWS policy documents. AWS may reorder lists, and unwrap those with one item, so neither counts. */
-import { parseStatements } from "../../../../provider/aws/api/policy";
+import { parseStatements } from "../../../../provider/shared/iam-policy";
 import { canonicalJson } from "../../../../provider/shared/canonical-json";
 import { describeSetChange } from "../probe";
 

@@ -2,7 +2,7 @@
 import { createHash, createPublicKey } from "node:crypto";
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { accessSchema, type Entry } from "../../../../provider/shared/access/gate";
+import { accessSchema, readCondition, type Entry } from "../../../../provider/shared/access/gate";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { parseAll } from "../deployed";
 import { describeSetChange, otherTargetError, toDriftVerdict, type Verdict } from "../probe";
@@ -86,7 +86,7 @@ async function assertSameCluster(mounts: readonly z.output<typeof mountSchema>[]
 function compareConfig(path: string, entries: readonly Entry[], live: Awaited<ReturnType<Read>>): string[] {
     if (live === undefined) return [`The auth method ${path} was deleted.`];
     const readValue = ({ conditions }: Entry, attribute: string): string[] =>
-        Object.values<string>(conditions[attribute] ?? {});
+        [readCondition(conditions[attribute]) ?? []].flat();
     const own = entries.filter((entry) => readValue(entry, "authMount").includes(path));
     // The record leaves out entries that depend on a secret argument.
     if (own.length === 0) return [];

@@ -90,14 +90,14 @@ function toStep(step: EngineStep): Step {
 /** Returns the resource with the inputs that its provider has seen. */
 function toStored({ checkedInputs, inputs, dependencies, propertyDependencies, ...rest }: StoredResource) {
     assert.ok(
-        dependencies && propertyDependencies,
+        rest.isRead === true || (dependencies && propertyDependencies),
         `The engine has not recorded the dependencies of ${rest.name}.`,
     );
     return {
         ...rest,
         inputs: checkedInputs ?? inputs,
-        dependencies,
-        propertyDependencies,
+        dependencies: dependencies ?? [],
+        propertyDependencies: propertyDependencies ?? {},
         isComponent: !rest.isCustom,
     };
 }

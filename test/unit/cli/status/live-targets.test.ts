@@ -28,7 +28,12 @@ describe("AWS sign-in", () => {
         body: `<AssumeRolePolicyDocument>${encodeURIComponent(trust(principal))}</AssumeRolePolicyDocument>`,
     });
 
-    function check(account: string, role: AwsReply, change = {}) {
+    function check(
+        account: string,
+        role: AwsReply,
+        change = {},
+        reads: ReturnType<typeof exportResource>[] = [],
+    ) {
         aws.respond = (body) =>
             body.includes("GetCallerIdentity") ? { body: `<Account>${account}</Account>` } : role;
         const outputs = {
@@ -38,7 +43,10 @@ describe("AWS sign-in", () => {
             ...change,
         };
         const { urn: parent } = exportResource("portcullis:index:FederatedCredentials", {});
-        return checkLive([{ ...exportResource("aws:iam/role:Role", outputs), parent }]);
+        return checkLive([
+            { ...exportResource("aws:iam/role:Role", outputs), parent },
+            ...reads.map((read) => ({ ...read, parent, isExternal: true as const })),
+        ]);
     }
 
     test.each<[string, string, AwsReply]>([
@@ -50,6 +58,27 @@ describe("AWS sign-in", () => {
     ])("is %s: %s", async (state, phrase, role) => {
         expect(await check(ACCOUNT, role)).toMatchObject([{ state, text: expect.stringContaining(phrase) }]);
     });
+
+    test.each([
+        ["ok", "sso"],
+        ["attention", "theirs"],
+    ])(
+        "is %s if a shared provider keeps only the client %s, whatever the role was before its adoption",
+        async (state, kept) => {
+            const provider = exportResource("aws:iam/openIdConnectProvider:OpenIdConnectProvider", {
+                arn: `arn:aws:iam::${ACCOUNT}:oidc-provider/a`,
+                clientIdLists: ["sso", "theirs"],
+            });
+            const former = exportResource("aws:iam/role:Role", {
+                name: "reader",
+                assumeRolePolicy: trust("*"),
+            });
+            const body = `<Result>${describeRole("sso").body}<ClientIDList><member>${kept}</member><member>new</member></ClientIDList></Result>`;
+            expect(
+                await check(ACCOUNT, { body }, {}, [{ ...provider, name: "it-provider" }, former]),
+            ).toMatchObject([{ state }]);
+        },
+    );
 
     test("does not repeat AWS's message, which may quote the session token", async () => {
         const body = "<Code>SignatureDoesNotMatch</Code><Message>x-amz-security-token:hush</Message>";

@@ -46,8 +46,9 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
         unchecked: FEDERATION_UNCHECKED,
         entries: `saml.{metadata,formerMetadata,name,signInRegions,encryptedAssertions} oidc.{issuer,clientIds}
             roles.*.{managedPolicies,inlinePolicies,adopt,permissionsBoundary,path,sessionNames,sourceIdentities}
-            roles.*.{allowSessionTags,subjects,formerNames} permissionsBoundary`,
-        inert: `${CHECK} {saml,oidc}.adoptArn roles.*.description deletionProtection tags`,
+            roles.*.{allowSessionTags,subjects,claims,excludedClaims,formerNames} permissionsBoundary
+            {saml,oidc}.{adoptArn,existingArn}`,
+        inert: `${CHECK} roles.*.description deletionProtection tags`,
     },
     VaultCluster: {
         unchecked: CLUSTER_UNCHECKED,

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { describeGate } from "../../../../../components/aws/federated-credentials/access";
 import { createRoleLookup } from "../../../../../components/aws/federated-credentials/deployer";
 import { findDeployers, type DeployerLookup } from "../../../../../components/shared/access/deployer";
+import { resolveUrn } from "../../../../../components/shared/state/read-state";
 import { reviewAccess } from "../../../../../provider/shared/access/review";
 import { deploy } from "../../../../../sdk/testing";
 import { withLocalStorage } from "../../../../../sdk/testing/sdk-internals";
@@ -40,6 +41,7 @@ function ask(change: object, deployedProvider: string, isDeclared = false, inPro
         await pulumi.runtime.setMocks({
             newResource: () => ({ id: "id", state: {} }),
             call: ({ provider }) => ({
+                accountId: provider?.split("::").at(-2) ?? "default",
                 arn: `arn:aws:sts::123456789012:assumed-role/${provider?.split("::").at(-2) ?? "default"}/run`,
             }),
         });
@@ -57,9 +59,17 @@ function ask(change: object, deployedProvider: string, isDeclared = false, inPro
         const options = { parent, ...(isDeclared && { provider: new Provider("declared") }) };
         const child = new Child("aws:iam/samlProvider:SamlProvider", "child", {}, options);
         const deployed = { name: deployedProvider, urn: "", type: "", types: "", outputs: {} };
-        const lookup = createRoleLookup({ readResources: () => Promise.resolve([deployed]) }, () => child);
+        const lookup = createRoleLookup(
+            { readResources: () => Promise.resolve([deployed]) },
+            () => child,
+            parent,
+        );
         const steps: string[] = [];
         void lookup.childReleased.then(() => steps.push("child"));
+        if ("heldArn" in change) {
+            const provider = await lookup.findAwsProvider(change.heldArn as string | undefined);
+            return [...steps, provider ? (await resolveUrn(provider.urn)).split("::").at(-1) : "default"];
+        }
         const startChange = async (_part: string, likely?: { current: string | undefined }) => {
             if (likely?.current === "declared" && "locksOutLikely" in change) return false;
             await setImmediate();
@@ -153,4 +163,25 @@ test("a refusal names each role that may be deploying, and what has gone ahead",
     expect(reviewAccess(change).refusal?.message).toMatch(/lock out old. Nothing was changed.*may be using/s);
     const { refusal } = reviewAccess({ ...change, outcome: "Only the identity provider may have changed" });
     expect(refusal?.message).toMatch(/lock out old. Only the identity provider/);
+});
+
+test.each([
+    ["the only provider", "default_7_48_0", [], undefined, ["default"]],
+    [
+        "the engine's choice, if the identity provider may go first",
+        "transform",
+        ["transform"],
+        undefined,
+        ["child", "transform"],
+    ],
+    [
+        "the provider of the ARN's account otherwise",
+        "audit",
+        ["audit", "prod"],
+        "arn:aws:iam::prod:x",
+        ["prod"],
+    ],
+    ["the default one if no other has that account", "audit", ["audit"], "arn:aws:iam::prod:x", ["default"]],
+])("what is adopted is read with %s", async (_title, deployed, inProgram, heldArn, steps) => {
+    expect(await ask({ heldArn }, deployed, false, inProgram)).toEqual(steps);
 });

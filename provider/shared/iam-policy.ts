@@ -1,9 +1,10 @@
 /** Normalises AWS policy documents. AWS may reorder lists, and unwrap those with one item. */
-import { canonicalJson } from "../../shared/canonical-json";
+import { canonicalJson } from "./canonical-json";
+import { tryParseJson } from "./json";
 
 /** @param document an object or JSON text. An empty text means no policy. */
 export function parseStatements(document: unknown): unknown {
-    const policy: unknown = typeof document === "string" ? JSON.parse(document || "{}") : document;
+    const policy: unknown = typeof document === "string" ? tryParseJson(document) : document;
     const hasStatements = typeof policy === "object" && policy !== null && "Statement" in policy;
     return normalize(hasStatements ? policy.Statement : []);
 }

@@ -1,0 +1,348 @@
+/** FederatedCredentials in an account that has a provider and a role already, on the simulated engine. */
+import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
+import { FederatedCredentials } from "../../../../../components/aws/federated-credentials/federated-credentials";
+import { setWarningFormatter } from "../../../../../components/shared/warn";
+import { metadataOf } from "../../../../support/aws/sign-in/saml-metadata";
+import { authority, pairOf, rsaKey } from "../../../../support/pki/certificates";
+import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
+
+const HOST = "token.actions.githubusercontent.com";
+const ARN = `arn:aws:iam::123456789012:oidc-provider/${HOST}`;
+const ADMIN = "arn:aws:iam::aws:policy/AdministratorAccess";
+const BOUNDARY = "arn:aws:iam::123456789012:policy/limit";
+const NONE: State = new Map();
+const NO_PULLS = { excludedClaims: { sub: ["*:pull_request"] } };
+const SHARED = { adoptArn: undefined, existingArn: ARN };
+
+function trust(conditions = {}, ...others: object[]): string {
+    const Condition = {
+        StringEquals: { [`${HOST}:aud`]: "sts" },
+        StringLike: { [`${HOST}:sub`]: "shop:*" },
+        ...conditions,
+    };
+    const own = {
+        Effect: "Allow",
+        Principal: { Federated: ARN },
+        Action: "sts:AssumeRoleWithWebIdentity",
+        Condition,
+    };
+    return JSON.stringify({ Statement: [own, ...others] });
+}
+
+let account: Record<"provider" | "role", Record<string, unknown>>;
+
+beforeEach(() => {
+    account = {
+        provider: { arn: ARN, url: HOST, clientIdLists: ["sts"] },
+        role: {
+            name: "deploy",
+            assumeRolePolicy: trust(),
+            managedPolicyArns: [ADMIN, "arn:aws:iam::aws:policy/Other"],
+        },
+    };
+    for (const level of ["log", "warn"] as const)
+        jest.spyOn(console, level).mockImplementation(() => undefined);
+});
+afterEach(() => {
+    jest.restoreAllMocks();
+    setWarningFormatter((message) => message);
+});
+
+/** Runs as the role `deploy`, and returns all that was printed on one line. */
+async function up(
+    state: State,
+    role: object = {},
+    oidc: object = {},
+    { roles, ...more }: Record<string, object | string | undefined> = {},
+) {
+    const messages: string[] = [];
+    setWarningFormatter((message) => (messages.push(message), message));
+    const args = {
+        oidc: { issuer: `https://${HOST}`, clientIds: ["sts"], adoptArn: ARN, ...oidc },
+        roles: {
+            deploy: { subjects: ["shop:*"], managedPolicies: { admin: ADMIN }, ...role },
+            ...(roles as object),
+        },
+        deletionProtection: false,
+        ...more,
+    };
+    // The simulated providers would answer a second read from the state.
+    const managed = new Map([...state].filter(([, { name }]) => !name.includes(":")));
+    const program = (): void => {
+        // Under the mocks for users' tests, the component would read nothing.
+        Object.assign(pulumi.runtime.getMonitor() ?? {}, { mocks: undefined });
+        new FederatedCredentials("ci", args);
+    };
+    const run = await simulate(managed, program, {
+        functions: {
+            "aws:index/getCallerIdentity:getCallerIdentity": {
+                arn: "arn:aws:sts::123456789012:assumed-role/deploy/ci",
+            },
+        },
+        outputs: (resource) => {
+            if (resource.type.endsWith(":Role"))
+                return Reflect.get(resource, "existingId") ? account.role : {};
+            return Reflect.get(resource, "isRead") ? account.provider : {};
+        },
+    });
+    const printed = [run.refusal ?? "", ...messages]
+        .join(" ")
+        .replaceAll(/\n *[-+] {3}|\s+/g, " ")
+        .trim();
+    const reads = [...run.state.values()].filter(({ isRead }) => isRead).map(({ name }) => name);
+    return { ...run, printed, reads, allowLockout: /allowLockout: "(.+?)"/.exec(printed)?.[1] };
+}
+
+const adopt = async (role = {}): Promise<State> => (await up(NONE, { ...role, adopt: true })).state;
+const withoutRecord = (state: State): State =>
+    new Map([...state].filter(([, { name }]) => !/-(access|attempt)$/.test(name)));
+
+describe("an adopted role", () => {
+    test.each([
+        ["plain", () => ADMIN],
+        ["an output", () => pulumi.output(ADMIN)],
+    ])("that is declared faithfully prints nothing, with a policy that is %s", async (_kind, getArn) => {
+        account.role.permissionsBoundary = BOUNDARY;
+        const role = { managedPolicies: { admin: getArn() }, permissionsBoundary: BOUNDARY };
+        const first = await up(NONE, { ...role, adopt: true }, {}, { protect: ["deploy", "shop:main"] });
+        const again = await up(
+            first.state,
+            { ...role, adopt: true },
+            {},
+            { protect: ["deploy", "shop:main"] },
+        );
+        const ended = await up(again.state, role);
+        const later = await up(ended.state, role);
+        expect([first, again, ended, later].map(({ printed }) => printed)).toEqual(["", "", "", ""]);
+        expect([again.steps, again.reads, ended.reads, later.steps, later.reads]).toEqual([
+            [],
+            [],
+            ["ci:deploy"],
+            [],
+            [],
+        ]);
+    });
+
+    test.each([
+        { subjects: ["shop:*", "blog:*"] },
+        { claims: { ref: ["main"] } },
+        { allowSessionTags: true },
+        { permissionsBoundary: BOUNDARY },
+        { description: "Deploys" },
+        { maxSessionDuration: "2h" },
+    ])("says that %j has no effect", async (role) => {
+        expect((await up(NONE, { ...role, adopt: true })).printed).toMatch(
+            `The role "deploy" differs from the program in \`${Object.keys(role).join()}\`. While`,
+        );
+    });
+
+    test.each([
+        [
+            "sub is not *:pull_request",
+            "including *:pull_request",
+            { assumeRolePolicy: trust({ StringNotLike: { [`${HOST}:sub`]: "*:pull_request" } }) },
+        ],
+        [
+            "ref is main",
+            "ref (any)",
+            { assumeRolePolicy: trust({ "ForAnyValue:StringLike": { [`${HOST}:ref`]: "main" } }) },
+        ],
+        [
+            "Bool aws:securetransport",
+            "securetransport",
+            { assumeRolePolicy: trust({ Bool: { "aws:SecureTransport": "true" } }) },
+        ],
+        [`the boundary ${BOUNDARY}`, "no longer limited by", { permissionsBoundary: BOUNDARY }],
+    ])(
+        "keeps a restriction until its end is confirmed, which is a gain: %s",
+        async (named, row, properties) => {
+            const state = await adopt();
+            // It was added after the import, so only IAM has it.
+            Object.assign(account.role, properties);
+            const { refusal, printed, allowLockout } = await up(state);
+            expect([refusal !== undefined, printed]).toEqual([true, expect.stringContaining(named)]);
+            const confirmed = await up(state, {}, {}, { allowLockout });
+            expect(confirmed.printed.split("A lock-out is confirmed")).toEqual([
+                expect.stringContaining(row),
+                expect.stringContaining(named),
+            ]);
+            expect(confirmed.printed).toContain('"ci": 1 gains access');
+            expect(confirmed.printed).not.toMatch(/reduces|confirms no/);
+            account.role.description = "Something else to lose";
+            expect((await up(state, {}, {}, { allowLockout })).refusal).toContain("Something else");
+        },
+    );
+
+    test("prints nothing once an argument that had no effect is corrected", async () => {
+        expect((await up(await adopt({ maxSessionDuration: "4h" }))).printed).toBe("");
+    });
+
+    test("is compared even if the update that imported it did not finish", async () => {
+        account.role.description = "Deploys";
+        expect((await up(withoutRecord(await adopt()))).printed).toContain('the description "Deploys"');
+    });
+
+    test("is compared if release 0.5.0 recorded it, and an upgrade prints nothing", async () => {
+        const state = new Map(await adopt());
+        const entries = [
+            {
+                who: "role deploy",
+                how: "",
+                conditions: { role: { equals: "deploy" }, clientId: { equals: "sts" } },
+            },
+        ];
+        const access = {
+            gates: [{ id: "sign-in", title: "", fix: "", recovery: "", entries }],
+            expiries: [],
+        };
+        for (const [urn, each] of state)
+            if (each.name === "ci-access") state.set(urn, { ...each, outputs: { ...each.outputs, access } });
+        expect((await up(state, { adopt: true })).printed).toBe("");
+        expect((await up(state, { subjects: ["shop:main"] })).printed).toContain(
+            "access with the subject shop:*",
+        );
+    });
+
+    test("protects whoever deploys, although another principal remains", async () => {
+        account.role.assumeRolePolicy = trust(
+            {},
+            { Effect: "Allow", Action: "sts:AssumeRole", Principal: { AWS: "111122223333" } },
+        );
+        const others = { roles: { plan: { subjects: ["blog"] } } };
+        const { state } = await up(NONE, { adopt: true }, { clientIds: ["sts", "new"] }, others);
+        expect((await up(state, { adopt: true }, { clientIds: ["new"] }, others)).printed).toMatch(
+            /^This change would lock out deploy/,
+        );
+        expect((await up(state, {}, {}, others)).printed).toMatch(
+            /the principal 111122223333 .* on a role of its own/,
+        );
+    });
+
+    test("cannot lose a subject in `protect`, even with a confirmation", async () => {
+        const [state, role, protect] = [await adopt(), { subjects: ["shop:mian"] }, ["shop:main"]];
+        const { allowLockout } = await up(state, role, {}, { protect });
+        expect((await up(state, role, {}, { protect, allowLockout })).printed).toContain(
+            "would lock out shop:main",
+        );
+    });
+
+    test.each([
+        ["plain", (policy: object) => policy],
+        ["an output", (policy: object) => pulumi.output(policy)],
+    ])("keeps the statements of an inline policy, if its namesake is %s", async (_kind, wrap) => {
+        const allow = (...Action: string[]) => ({ Statement: [{ Effect: "Allow", Action, Resource: "*" }] });
+        account.role.inlinePolicies = [{ name: "s3", policy: JSON.stringify(allow("s3:Get", "s3:Put")) }];
+        const declare = (...actions: string[]) => ({
+            adopt: true,
+            inlinePolicies: { s3: wrap(allow(...actions)) },
+        });
+        const { printed, allowLockout } = await up(NONE, declare("s3:Get"));
+        expect(printed).toContain('policy "s3" of the role "deploy": - the statement Allow s3:Put on *');
+        expect((await up(NONE, declare("s3:Get"), {}, { allowLockout })).refusal).toBeUndefined();
+        expect((await up(NONE, declare("s3:Put", "s3:Get"))).printed).toBe("");
+    });
+
+    test("does not reveal a subject that the program has as a secret", async () => {
+        account.role.managedPolicyArns = [];
+        const { printed, state } = await up(NONE, { adopt: true, subjects: [pulumi.secret("shop:*")] });
+        const record = [...state.values()].find(({ name }) => name === "ci-access");
+        expect(printed).toContain("+ [secret]");
+        expect(JSON.stringify([printed, record?.outputs.access])).not.toContain("shop:");
+    });
+});
+
+describe("a provider with another team's client ID and tag", () => {
+    const tags = { owner: "platform" };
+    beforeEach(() => void Object.assign(account.provider, { clientIdLists: ["sts", "theirs"], tags }));
+
+    test("is only adopted with both, or with a confirmation", async () => {
+        const { printed, allowLockout } = await up(NONE);
+        expect(printed).toContain(
+            "- the client ID theirs - the tag owner=platform To fix it: use `existingArn`",
+        );
+        expect((await up(NONE, {}, {}, { allowLockout })).refusal).toBeUndefined();
+        expect((await up(NONE, {}, { clientIds: ["theirs", "sts"] }, { tags })).refusal).toBeUndefined();
+    });
+
+    test("does not lose the client ID unannounced in the next update", async () => {
+        const { state } = await up(NONE, { adopt: true }, { clientIds: ["theirs", "sts"] }, { tags });
+        expect((await up(state, {}, {}, { tags })).refusal).toContain("the client ID theirs");
+    });
+
+    test("is only read with `existingArn`, and compared if it is adopted later", async () => {
+        const { state, reads, printed } = await up(NONE, {}, SHARED);
+        expect(reads).toContain("ci-provider");
+        expect(printed).toMatch(/1 gains access \+ shop:\*: .*client sts, AdministratorAccess Portcullis/);
+        expect((await up(state)).refusal).toContain("the client ID theirs");
+        expect((await up(state, {}, { ...SHARED, clientIds: ["sts", "new"] })).printed).toContain(
+            "lacks the client ID new",
+        );
+    });
+});
+
+test("a SAML provider keeps its signing keys, and its owner may rotate them", async () => {
+    const keys = [
+        pairOf(await authority({}, await rsaKey(2048))),
+        pairOf(await authority({}, await rsaKey(2048))),
+    ];
+    const [one, both] = [metadataOf(keys.slice(1)), metadataOf(keys)];
+    const arn = "arn:aws:iam::123456789012:saml-provider/ci";
+    account.provider = { arn, name: "ci", samlMetadataDocument: both };
+    const run = (state: State, saml: object) =>
+        up(state, { subjects: undefined }, {}, { oidc: undefined, saml });
+    expect((await run(NONE, { adoptArn: arn, metadata: one })).printed).toMatch(
+        /provider: - the signing key \w{8} of \S+ To fix/,
+    );
+    const shared = await run((await run(NONE, { adoptArn: arn, metadata: both })).state, {
+        existingArn: arn,
+    });
+    account.provider.samlMetadataDocument = one;
+    const adopted = await run(shared.state, { adoptArn: arn, metadata: one });
+    expect([shared.printed, adopted.printed]).toEqual(["", ""]);
+});
+
+describe("claims", () => {
+    const onMain = { claims: { ref: ["main"] } };
+    const many = (count: number) => Array.from({ length: count }, (_item, index) => String(index));
+
+    test.each<[object, object, RegExp]>([
+        [{}, NO_PULLS, /^Who .* 1 loses access .*\+ shop:\*: as role deploy, except \*:pull_request/],
+        [NO_PULLS, {}, /^Who .* 1 gains access .*including \*:pull_request/],
+        [NO_PULLS, NO_PULLS, /^$/],
+        [{}, { excludedClaims: { sub: ["blog:*"] } }, /^$/],
+        [{}, { excludedClaims: { sub: ["s*"] } }, /^This change would lock out everybody/],
+        [{}, { excludedClaims: { sub: ["*:main"] } }, /^This change would lock out shop:main/],
+        [{}, onMain, /^Who .*ref main.*reduces access for shop:main/],
+        [onMain, { claims: { ref: ["mian"] } }, /^This change would lock out everybody/],
+        [onMain, { excludedClaims: { ref: ["ma*"] } }, /^This change would lock out everybody/],
+        [onMain, { claims: { [`${HOST}:ref`]: ["main"] } }, /^$/],
+        [{ claims: { ref: ["*"] } }, {}, /^Who .* 1 gains access/],
+        [
+            { claims: { ref: many(20), actor: many(20) } },
+            { claims: { ref: many(20), actor: many(21) } },
+            /1 gains/,
+        ],
+    ])("change from %j to %j", async (before, after, printed) => {
+        const { state } = await up(NONE, before);
+        expect((await up(state, after, {}, { protect: ["shop:main"] })).printed).toMatch(printed);
+    });
+
+    test.each(["claims", "excludedClaims"])("in %s stay secret", async (argument) => {
+        const { printed, state } = await up(NONE, { [argument]: { ref: [pulumi.secret("hidden")] } });
+        const record = [...state.values()].find(({ name }) => name === "ci-access");
+        expect(printed).toContain("+ [secret]");
+        expect(record?.outputs.access).toMatchObject({ gates: [{ entries: [] }] });
+    });
+});
+
+test.each<[string, object, object]>([
+    ["AWS would treat this claim as missing", { excludedClaims: { event_name: ["pull_request"] } }, {}],
+    ["Use `subjects`", { claims: { sub: ["*"] } }, {}],
+    ["List one or more patterns", { claims: { ref: [] } }, {}],
+    ["Combine the two lists", { claims: { ref: ["a"], [`${HOST}:ref`]: ["b"] } }, {}],
+    ["no effect with `existingArn`", {}, { existingArn: ARN }],
+    ["the provider of another issuer", {}, { ...SHARED, issuer: "https://gitlab.com" }],
+])("an argument is refused: %s", async (reason, role, oidc) => {
+    expect((await up(NONE, role, oidc)).printed).toContain(reason);
+});

@@ -1,0 +1,61 @@
+/** Comparisons of gates with excluded patterns, against trying every short subject. */
+import { expect, test } from "@jest/globals";
+import { compareGates, listReduced, takesAway } from "../../../../../provider/shared/access/compare";
+import { createCoverageCheck } from "../../../../../provider/shared/access/coverage";
+
+const PATTERNS = ["*", "a*", "*b", "ab", "a?"];
+const SUBJECTS = ["a", "b", "aa", "ab", "ba", "bb", "aab", "aba"];
+const CONDITIONS = PATTERNS.flatMap((like) =>
+    [[], ["*b"], ["ab"], ["aa*"]].map((except) => ({ like, except })),
+);
+
+const matches = (pattern: string, text: string) =>
+    new RegExp(`^${pattern.replace("?", ".").replace("*", ".*")}$`).test(text);
+const listAdmitted = ({ like, except }: (typeof CONDITIONS)[number]) =>
+    SUBJECTS.filter((text) => matches(like, text) && !except.some((each) => matches(each, text)));
+const toEntry = (subject: { like: string }, more = {}) => ({
+    who: "ci",
+    how: "",
+    conditions: { subject },
+    ...more,
+});
+const toGates = (entry: ReturnType<typeof toEntry>) => [
+    { id: "a", title: "", fix: "", recovery: "", entries: [entry] },
+];
+
+test("a single subject is decided exactly, and `all` and `none` are never wrong", () => {
+    for (const rule of CONDITIONS) {
+        const [coverage, admitted] = [createCoverageCheck([toEntry(rule)]), listAdmitted(rule)];
+        expect(SUBJECTS.map((equals) => coverage({ subject: { equals } }))).toEqual(
+            SUBJECTS.map((text) => (admitted.includes(text) ? "all" : "none")),
+        );
+        for (const subject of CONDITIONS) {
+            const wrong = listAdmitted(subject).map((text) => (admitted.includes(text) ? "none" : "all"));
+            expect(wrong).not.toContain(coverage({ subject }));
+        }
+    }
+});
+
+test("every loss in a table counts as taking access away, and a further right does not", () => {
+    const variants = [
+        { rights: ["a"] },
+        { rights: [] },
+        { limits: ["b"] },
+        { notAfter: "2999-01-01" },
+        { notBefore: "2999-01-01" },
+        {},
+    ];
+    const gates = CONDITIONS.slice(0, 6).flatMap((subject) =>
+        variants.map((more) => toGates(toEntry(subject, more))),
+    );
+    const pairs = gates.flatMap((before) => gates.map((after) => [before, after] as const));
+    const losses = pairs.filter((pair) =>
+        compareGates(...pair, new Date()).some(
+            (change) => change.lost.length + listReduced(change).length > 0,
+        ),
+    );
+    expect(new Set(losses.map((pair) => takesAway(...pair)))).toEqual(new Set([true]));
+    expect(
+        takesAway(toGates(toEntry({ like: "*" })), toGates(toEntry({ like: "*" }, { rights: ["a"] }))),
+    ).toBe(false);
+});
