@@ -1,10 +1,10 @@
 /** Compares a program with the provider and the roles that it takes over (docs/adr/0082). It has no I/O. */
 import { hasUnknown } from "../../../provider/engine/inputs";
-import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
+import { readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
 import type { Removal } from "../../../provider/shared/access/removals";
 import { joinNames } from "../../../provider/shared/text/join-names";
+import type { Evidence } from "../../shared/access/facts";
 import { isObject } from "../../shared/arguments/type-guards";
-import type { DeployedChild } from "../../shared/state/find-deployment";
 import { describeGate, SHARED_PROVIDER, type TrustedProvider, type TrustingRole } from "./access";
 import type { Declared } from "./declared";
 import { filterRoles, readProvider, readRole } from "./deployed-access";
@@ -52,15 +52,7 @@ export function describeDeployed(
     name: string,
     declared: Declared,
     existing: Existing,
-    {
-        recorded,
-        children,
-        planned,
-    }: {
-        recorded: readonly Gate[] | undefined;
-        children: readonly DeployedChild[];
-        planned: readonly Gate[];
-    },
+    { recorded, children, planned }: Evidence<unknown>,
 ): readonly Gate[] {
     if (existing.provider === undefined) return addDeployedRights(recorded ?? [], children);
     const provider = selectProvider(declared, existing);
@@ -70,6 +62,7 @@ export function describeDeployed(
         existing.isSameProvider &&
         declared.isShared !== (gate?.unmanaged?.includes(SHARED_PROVIDER) ?? false);
     const adopted = new Set(declared.roles.flatMap((role) => (role.adopt ? role.name : [])));
+    // Under users' mocks, the state of an adopted role has only what the program declares.
     const roles = new Map([
         ...(gate && !changesHands ? [] : filterRoles(children)).map(
             ({ suffix, outputs }) => [suffix, adopted.has(suffix) ? {} : outputs] as const,
@@ -80,7 +73,8 @@ export function describeDeployed(
     const getRole = ({ conditions }: Entry): string => readCondition(conditions.role) ?? "";
     const next = planned.flatMap(({ entries }) => entries);
     const hasOwnRole = filterRoles(children).some(({ suffix }) => !adopted.has(suffix));
-    const [read] = mapEntries([describeGate(name, provider, ways)], (entry) => ({
+    const read = describeGate(name, provider, ways);
+    const entries = read.entries.map((entry) => ({
         ...entry,
         ...(hasOwnRole && adopted.has(getRole(entry)) && { isAuxiliary: true }),
         ...(next.some((each) => each.isSecret === true && getRole(each) === getRole(entry)) && {
@@ -91,23 +85,19 @@ export function describeDeployed(
         }),
     }));
     const kept = (gate?.entries ?? []).filter((entry) => !roles.has(getRole(entry)));
-    return addDeployedRights(
-        read ? [{ ...read, entries: [...kept, ...read.entries] }] : [],
-        children,
-        (role) => {
-            const { properties, newPolicies = [] } = existing.roles.get(role) ?? {};
-            const { rights = [], limits = [] } = next.find((entry) => getRole(entry) === role) ?? {};
-            return (
-                properties && {
-                    managed: listKnownTexts(properties.managedPolicyArns).filter((arn) =>
-                        [...rights, ...limits].includes(arn),
-                    ),
-                    inline: newPolicies.map((policy) => readInlinePolicies(properties).get(policy)),
-                    boundary: properties.permissionsBoundary,
-                }
-            );
-        },
-    );
+    return addDeployedRights([{ ...read, entries: [...kept, ...entries] }], children, (role) => {
+        const { properties, newPolicies = [] } = existing.roles.get(role) ?? {};
+        const { rights = [], limits = [] } = next.find((entry) => getRole(entry) === role) ?? {};
+        return (
+            properties && {
+                managed: listKnownTexts(properties.managedPolicyArns).filter((arn) =>
+                    [...rights, ...limits].includes(arn),
+                ),
+                inline: newPolicies.map((policy) => readInlinePolicies(properties).get(policy)),
+                boundary: properties.permissionsBoundary,
+            }
+        );
+    });
 }
 
 /** @param policies each role's `PolicyInputs`, as far as they are known */
@@ -118,15 +108,11 @@ export function listRemovals(declared: Declared, existing: Existing, policies: P
         if (found === undefined || !isObject(own)) return [];
         const ofPolicies = compareInlinePolicies(role.name, found, own.inline);
         if (role.adopt || !found.isAdopted || !role.isKnown) return ofPolicies;
+        const from = `the role "${role.name}"`;
+        // The boundary may only be known later, so it has its own part in the confirmation.
         return [
-            toRemoval(
-                `the role "${role.name}"`,
-                compareRole(found.properties, role, selectProvider(declared, existing), tags),
-            ),
-            toRemoval(
-                `the permissions of the role "${role.name}"`,
-                compareBoundary(found.properties, own.boundary),
-            ),
+            toRemoval(from, compareRole(found.properties, role, selectProvider(declared, existing), tags)),
+            toRemoval(`the permissions of ${from}`, compareBoundary(found.properties, own.boundary)),
             ...ofPolicies,
         ];
     });
@@ -149,7 +135,11 @@ export function listAdoptionWarnings(
         if (!role.adopt || !role.isKnown || properties?.assumeRolePolicy === undefined) return [];
         const [provider, boundary = ""] = [selectProvider(declared, existing), boundaries[role.name]];
         // The program only adds what none of the policy's statements has.
-        const [added = [], ...others] = readRole(role.name, properties, provider)
+        const [added = [[role.subjects ? "subjects" : "saml", ""] as const], ...others] = readRole(
+            role.name,
+            properties,
+            provider,
+        )
             .filter(({ principal }) => principal === undefined)
             .map((way) => compareTrust(role, way));
         const names = new Set([
@@ -165,11 +155,9 @@ export function listAdoptionWarnings(
                 ? ""
                 : "tags",
         ]);
-        const list = [...names]
-            .filter(Boolean)
-            .sort()
-            .map((argument) => `\`${argument}\``);
+        names.delete("");
+        const list = [...names].sort().map((argument) => `\`${argument}\``);
         if (list.length === 0) return [];
-        return `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has \`adopt\`, that part of the program has no effect. After this deployment, a preview without \`adopt\` shows each difference.`;
+        return `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has \`adopt\`, the role stays as it is, and such arguments have no effect. After this deployment, a preview without \`adopt\` shows each difference.`;
     });
 }

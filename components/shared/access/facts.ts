@@ -48,7 +48,7 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly checkUnconfirmed?: (children: readonly DeployedChild[]) => void;
 }
 
-interface Evidence<Inputs> {
+export interface Evidence<Inputs> {
     /** The record's gates. Undefined if an older release deployed the stack, or no deployment has finished. */
     readonly recorded: readonly Gate[] | undefined;
     /** They include those whose owner is ambiguous. */

@@ -178,6 +178,11 @@ describe("an adopted role", () => {
         expect((await up(await adopt({ maxSessionDuration: "4h" }))).printed).toBe("");
     });
 
+    test("says that `subjects` has no effect if the role does not trust the provider", async () => {
+        account.role.assumeRolePolicy = trust().replace(ARN, `${ARN}/corp`);
+        expect((await up(NONE, { adopt: true })).printed).toContain("differs from the program in `subjects`");
+    });
+
     test("is compared even if the update that imported it did not finish", async () => {
         account.role.description = "Deploys";
         expect((await up(withoutRecord(await adopt()))).printed).toContain('the description "Deploys"');
