@@ -1,5 +1,5 @@
 /** Lets components see the roots and revocation lists that the OfflineAuthority components of their program declare. */
-import * as pulumi from "@pulumi/pulumi";
+import { oncePerRun } from "../../provider/engine/classes/engine";
 import type { ParsedCertificate } from "../../provider/pki/x509/parsed-certificate";
 import type { RevocationList } from "../../provider/pki/x509/revocation-list";
 
@@ -11,16 +11,11 @@ export interface RegisteredTrust {
     readonly allowOutage: readonly string[];
 }
 
-/** The key is the run's root resource: one process may run several programs. */
-const trustByRun = new WeakMap<pulumi.Resource, readonly RegisteredTrust[]>();
+const getTrust = oncePerRun((): RegisteredTrust[] => []);
 
 export function registerTrust(trust: RegisteredTrust): void {
-    const run = pulumi.runtime.getStackResource();
-    if (run !== undefined) trustByRun.set(run, [...listRegisteredTrust(), trust]);
+    getTrust().push(trust);
 }
 
-/** Under the plugin, each component is constructed on its own, and finds none of the others. */
-export function listRegisteredTrust(): readonly RegisteredTrust[] {
-    const run = pulumi.runtime.getStackResource();
-    return (run && trustByRun.get(run)) ?? [];
-}
+/** The plugin constructs components in any order, unless one depends on another. */
+export const listRegisteredTrust: () => readonly RegisteredTrust[] = getTrust;

@@ -1,5 +1,6 @@
 /** Handles the URNs and aliases of AccountMfa components, so that a renamed or moved component is recognised. */
 import * as pulumi from "@pulumi/pulumi";
+import { oncePerRun } from "../../../provider/engine/classes/engine";
 import { parseResourceName } from "../../../provider/engine/exported-state";
 import { resolveUrn } from "../../shared/state/read-state";
 import { resolveAliasUrns } from "../../shared/state/last-deployment";
@@ -9,8 +10,7 @@ interface DeclaredComponent {
     readonly aliases: NonNullable<pulumi.ResourceOptions["aliases"]>;
 }
 
-/** Each program's components, keyed by its stack resource. The Automation API runs several programs in one process. */
-const componentsByProgram = new WeakMap<object, DeclaredComponent[]>();
+const getComponents = oncePerRun((): DeclaredComponent[] => []);
 
 /**
  * Adds the component to its program's list. The returned function resolves the URNs that the component may have in the
@@ -21,11 +21,8 @@ export function registerComponent(
     name: string,
     opts: pulumi.ResourceOptions,
 ): () => Promise<{ readonly urns: readonly string[]; readonly otherNames: readonly string[] }> {
-    // The provider plugin has one program and no stack resource. There, the map itself serves as a fixed key.
-    const program = pulumi.runtime.getStackResource() ?? componentsByProgram;
-    const components = componentsByProgram.get(program) ?? [];
+    const components = getComponents();
     const entry = { name, aliases: opts.aliases ?? [] };
-    componentsByProgram.set(program, components);
     components.push(entry);
     return async () => ({
         urns: [await resolveUrn(component.urn), ...(await resolveAliasUrns(component, opts))],

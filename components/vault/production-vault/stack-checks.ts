@@ -1,8 +1,7 @@
 /** Refuses a ProductionVault that would delete a deployed Vault, use the files of another, or start one that cannot be initialised. */
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
-import * as pulumi from "@pulumi/pulumi";
-import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { canRunProviders, oncePerRun } from "../../../provider/engine/classes/engine";
 import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
@@ -13,17 +12,15 @@ import type { ProductionSettings } from "./args";
 import { findUnusableKeys } from "./file-checks";
 import { INTERMEDIATE_KEY_FILE, type Folder } from "./folder";
 
-/** The key is the run's root resource. The plugin has none, and its process serves one run. */
-const foldersByRun = new WeakMap<object, Map<string, string>>();
+const getFolderOwners = oncePerRun(() => new Map<string, string>());
 
 export function claimFolder({ kind, name }: DeployedContext, { path }: Folder): void {
     if (!canRunProviders()) return;
-    const run = pulumi.runtime.getStackResource() ?? process;
-    const owners = foldersByRun.get(run) ?? new Map<string, string>();
+    const owners = getFolderOwners();
     const owner = owners.get(realpathSync(path)) ?? name;
     const reason = `This is also the folder of "${owner}", whose files have the same names. Give each its own folder.`;
     if (owner !== name) throw invalidArgsError(kind, name, [{ property: "folder", reason }]);
-    foldersByRun.set(run, owners.set(realpathSync(path), name));
+    owners.set(realpathSync(path), name);
 }
 
 export async function checkDeployed(

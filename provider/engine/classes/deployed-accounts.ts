@@ -1,9 +1,9 @@
 /** Tells the provider of an OUTSCALE resource which accounts the stack is deployed to (docs/adr/0075). */
 import * as pulumi from "@pulumi/pulumi";
-import { memoizeWeak } from "../../shared/memo";
 import { explicitProviderName, type DeployedAccounts } from "../declarations";
 import { DYNAMIC_PACKAGE, PACKAGE, toEngineTypes } from "../engine-names";
-import { readStackState, type DeployedResource, type StackState } from "./stack-state";
+import { oncePerRun } from "./engine";
+import { readStackState, type DeployedResource } from "./stack-state";
 
 const ACCOUNT_OUTPUTS = ["accountId", "markedProfile", "caId", "ruleId", "accessKeyId", "userName", "found"];
 /** Every resource is sent the summary, so it must not grow with the stack. One object is enough to show an account. */
@@ -11,8 +11,10 @@ const MAX_ALIKE = 5;
 const TYPE_PREFIXES = toEngineTypes("outscale:");
 const PROVIDER_TYPES = [PACKAGE, DYNAMIC_PACKAGE].map((name) => `pulumi:providers:${name}`);
 
-const getRun = memoizeWeak((state: Promise<StackState>) => ({
-    summary: state.then((read) => ("resources" in read ? summarizeState(read.resources) : undefined)),
+const getRun = oncePerRun(() => ({
+    summary: readStackState().then((read) =>
+        "resources" in read ? summarizeState(read.resources) : undefined,
+    ),
     providersInUse: new Set<pulumi.ProviderResource | undefined>(),
 }));
 
@@ -20,7 +22,7 @@ const getRun = memoizeWeak((state: Promise<StackState>) => ({
 export async function describeAccounts(
     provider: pulumi.ProviderResource | undefined,
 ): Promise<string | undefined> {
-    const { summary, providersInUse } = getRun(readStackState());
+    const { summary, providersInUse } = getRun();
     providersInUse.add(provider);
     // The plugin sees one component of a program at a time.
     const seesProgram = pulumi.runtime.getStackResource() !== undefined;

@@ -1,5 +1,6 @@
 /** Gives a program information about the Pulumi engine that runs it. */
 import * as pulumi from "@pulumi/pulumi";
+import { memoizeWeak } from "../../shared/memo";
 import { getMocks, isProgramProcess } from "./internals";
 
 /** Marks the mocks of `pulumi-portcullis/testing`. */
@@ -29,4 +30,17 @@ export function getFullStackName(): string {
     // `getOrganization` throws under mocks that were set without one.
     const organization = hasTestingMocks() ? "organization" : pulumi.getOrganization();
     return `${organization}/${pulumi.getProject()}/${pulumi.getStack()}`;
+}
+
+/**
+ * Computes a value once in each run. A process may run many programs, each with its own stack resource or mocks. The
+ * plugin has neither, and a new monitor for each component, but its process serves one run.
+ */
+export function oncePerRun<T>(compute: () => T): () => T {
+    const getValue = memoizeWeak<object, T>(compute);
+    return () => {
+        const monitor = pulumi.runtime.getMonitor();
+        const run = pulumi.runtime.getStackResource() ?? (monitor && !getMocks() ? process : monitor);
+        return run === undefined ? compute() : getValue(run);
+    };
 }

@@ -18,6 +18,7 @@ import {
     type Installation,
 } from "../installation/lookup";
 import { providerSource } from "../installation/provider-source";
+import { oncePerRun } from "./engine";
 import { findOutermost, getMocks, getProviderPackage, isProgramProcess } from "./internals";
 
 /** The setting that enables the plugin. `portcullis plugin` writes it into Pulumi.yaml. */
@@ -40,7 +41,7 @@ export function isPluginProcess(): boolean {
  * @throws PortcullisError `InvalidInput` for a malformed setting, since a guess could switch every resource's provider
  */
 export function usesPlugin(): boolean {
-    return isInsidePlugin || cachePerRun(pluginSettingCache, readPluginSetting);
+    return isInsidePlugin || getPluginSetting();
 }
 
 function readPluginSetting(): boolean {
@@ -85,7 +86,7 @@ export function chooseProvider(
     const dynamicProvider =
         explicitProvider &&
         (Reflect.get(explicitProvider, DYNAMIC_PROVIDER) as pulumi.ProviderResource | undefined);
-    const installation = cachePerRun(installationCache, inspectProject);
+    const installation = getInstallation();
     if (dynamicProvider === undefined && (explicitProvider !== undefined || usesPlugin())) {
         if (installation !== undefined) refuseOlderCopy(installation, true);
         const selected = explicitProvider ?? getStackProvider(PACKAGE, name, parent);
@@ -116,19 +117,9 @@ function inspectProject(): Installation | undefined {
 
 class StackProvider extends pulumi.ProviderResource {}
 
-/** A cache per program run, keyed by the root stack resource. One Automation API process can have many runs. */
-type RunCache<T> = WeakMap<pulumi.Resource, { readonly value: T }>;
-const pluginSettingCache: RunCache<boolean> = new WeakMap();
-const installationCache: RunCache<Installation | undefined> = new WeakMap();
-
-/** Computes a value once per run. Pulumi parses the entire configuration on each read, which slows large programs. */
-function cachePerRun<T>(cache: RunCache<T>, compute: () => T): T {
-    const stack = pulumi.runtime.getStackResource();
-    if (stack === undefined) return compute();
-    const entry = cache.get(stack) ?? { value: compute() };
-    cache.set(stack, entry);
-    return entry.value;
-}
+// Pulumi parses the entire configuration on each read, which slows large programs.
+const getPluginSetting = oncePerRun(readPluginSetting);
+const getInstallation = oncePerRun(inspectProject);
 
 /**
  * Returns the provider with the stack's own settings, or undefined if Pulumi's default provider will do. A program has

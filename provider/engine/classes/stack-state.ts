@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { isPlainObject } from "../../shared/text/mask-arguments";
 import { listStackNames, parseUrn } from "../engine-names";
-import { getFullStackName } from "./engine";
+import { getFullStackName, oncePerRun } from "./engine";
 import { fetchStackResources } from "./internals";
 
 export interface StoredOutputs {
@@ -30,20 +30,12 @@ const stateSchema = z.object({
     outputs: z.record(z.string(), z.object({ type: z.string(), outputs: z.unknown().optional() })),
 });
 
-/** The key is the run's root resource, because one process may run several programs. The plugin has only a monitor. */
-const stateByRun = new WeakMap<object, Promise<StackState>>();
-
 /** Reads the state once in a run. Never rejects. */
-export function readStackState(): Promise<StackState> {
-    const root = pulumi.runtime.getStackResource() ?? pulumi.runtime.getMonitor();
-    const state =
-        (root && stateByRun.get(root)) ??
-        fetchState()
-            .catch(() => sleep(RETRY_DELAY_MS).then(fetchState))
-            .catch((error: unknown) => ({ problem: error instanceof Error ? error.message : String(error) }));
-    if (root !== undefined) stateByRun.set(root, state);
-    return state;
-}
+export const readStackState = oncePerRun((): Promise<StackState> =>
+    fetchState()
+        .catch(() => sleep(RETRY_DELAY_MS).then(fetchState))
+        .catch((error: unknown) => ({ problem: error instanceof Error ? error.message : String(error) })),
+);
 
 async function fetchState(): Promise<StackState> {
     const errors: unknown[] = [];

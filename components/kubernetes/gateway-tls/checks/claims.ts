@@ -1,28 +1,32 @@
 /** Detects Kubernetes objects that two GatewayTls components both declare, since one would overwrite the other. */
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
+import { oncePerRun } from "../../../../provider/engine/classes/engine";
+import { isPluginProcess } from "../../../../provider/engine/classes/plugin";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../../provider/engine/resource";
+import { createGuard } from "../../../shared/guard";
+import { resolveUrn } from "../../../shared/state/read-state";
 import type { GatewayPlan } from "../plan";
 
 /** Maps the description of each object in a cluster to the name of the component that declares it. */
 type Claims = Map<string, string>;
 
-/** The claims of each program run (keyed by its stack resource), split by cluster (keyed by its provider). */
-const claimsByStack = new WeakMap<pulumi.Resource, Map<pulumi.ProviderResource | undefined, Claims>>();
+const getClaimsByProvider = oncePerRun(() => new Map<unknown, Claims>());
 
 /**
  * Records the objects that the component declares.
  * @throws PortcullisError `InvalidInput` if another component of the program declares one of them too
  */
 export function claimObjects(component: pulumi.ComponentResource, name: string, plan: GatewayPlan): void {
-    const stack = pulumi.runtime.getStackResource();
-    if (stack === undefined) return;
-    const claimsByCluster =
-        claimsByStack.get(stack) ?? new Map<pulumi.ProviderResource | undefined, Claims>();
+    const claim = (key: unknown): void => {
+        const claims = getClaimsByProvider().get(key) ?? new Map<string, string>();
+        getClaimsByProvider().set(key, claims);
+        throwIfFailures("GatewayTls", name, addClaims(claims, name, plan));
+    };
     const provider = component.getProvider("kubernetes:index:Provider");
-    const claims: Claims = claimsByCluster.get(provider) ?? new Map<string, string>();
-    claimsByStack.set(stack, claimsByCluster.set(provider, claims));
-    throwIfFailures("GatewayTls", name, addClaims(claims, name, plan));
+    // The plugin gets a new object for the same provider with each component.
+    if (provider === undefined || !isPluginProcess()) claim(provider);
+    else void createGuard(name, component)(() => resolveUrn(provider.urn).then(claim));
 }
 
 /** Adds the plan's objects to `claims`, and returns a failure for each one that was already claimed. */

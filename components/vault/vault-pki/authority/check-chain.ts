@@ -18,6 +18,7 @@ import type { CheckFailure } from "../../../../provider/engine/resource";
 import { hasSameKey } from "../../../../provider/pki/history/known-certificates";
 import { formatTime } from "../../../../provider/pki/x509/chain";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { isPluginProcess } from "../../../../provider/engine/classes/plugin";
 import { listRegisteredTrust } from "../../../pki/stack-trust";
 import type { DeployedContext } from "../../../shared/labels";
 import { inform, warn } from "../../../shared/warn";
@@ -79,12 +80,11 @@ function findRevoked(
     records: readonly RecordedTrust[],
 ): readonly CheckFailure[] {
     const authorities = listRegisteredTrust();
-    const lists =
-        authorities.length > 0
-            ? authorities.flatMap((authority) => authority.lists)
-            : records.flatMap((record) =>
-                  record.lists.map(({ label, der }) => parseRevocationList(der, label)),
-              );
+    // The plugin may not have constructed every authority yet.
+    const recorded = authorities.length === 0 || isPluginProcess() ? records : [];
+    const lists = recorded
+        .flatMap((record) => record.lists.map(({ label, der }) => parseRevocationList(der, label)))
+        .concat(authorities.flatMap((authority) => authority.lists));
     return certificates
         .filter((certificate) => lists.some((list) => isRevoked(certificate, list)))
         .map((certificate) => ({
