@@ -18,6 +18,7 @@ import { failureOf, toldBy } from "../../support/shared/secrets";
 
 const ec = { keyAlgorithm: "EC-P256" };
 
+class RemoteProvider extends pulumi.ProviderResource {}
 class RemoteResource extends pulumi.CustomResource {}
 
 describe("a program in another language", function () {
@@ -35,7 +36,7 @@ describe("a program in another language", function () {
                 return Promise.resolve();
             },
             config: pluginConfigFor,
-            plugins: { standIns: ["aws"] },
+            plugins: { standIns: ["aws", "kubernetes"] },
         });
     });
     after(() => deployment?.close());
@@ -91,6 +92,23 @@ describe("a program in another language", function () {
             account: { type: "portcullis:AccountMfa", properties },
         });
         assert.match(message, /clients\["pipeline"\]: This entry has no value/);
+    });
+
+    it("is refused if two components declare one Gateway through the same provider", async () => {
+        const message = await refusalIn("python", () => {
+            const renderYamlToDirectory = join(deployment?.directory ?? "", "rendered");
+            const providers = [new RemoteProvider("kubernetes", "cluster", { renderYamlToDirectory })];
+            const args = {
+                gatewayName: "public",
+                namespace: "infra",
+                gatewayClassName: "cilium",
+                issuer: { kind: "ClusterIssuer", name: "vault" },
+                listeners: [{ name: "shop", hostname: "shop.example.org" }],
+            };
+            for (const name of ["one", "two"])
+                new RemoteComponent("portcullis:GatewayTls", name, args, { providers });
+        });
+        assert.match(message, /also declares the Gateway "public"/);
     });
 
     it("declares nothing of a component until the certificates are signed", async () => {
