@@ -138,8 +138,9 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         const now = context.now();
         const { accessKeyId, userName, previous, found: originalSettings } = state;
         const declaredKeys = parseValidItems(accessKeySchema, context.declared.listInputs(accessKey.token));
+        const isAdopted = (id: string): boolean => declaredKeys.some(({ adoptId }) => adoptId === id);
         // If another resource now adopts the same key, restoring the original settings would undo its changes.
-        if (originalSettings !== undefined && declaredKeys.some(({ adoptId }) => adoptId === accessKeyId)) {
+        if (originalSettings !== undefined && isAdopted(accessKeyId)) {
             const liveKey = findKey(await listKeysIfUserExists(api, userName), accessKeyId);
             if (liveKey === undefined || hasSameSettings(originalSettings, liveKey)) return;
             const conflict =
@@ -147,8 +148,11 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
             throw notRestoredError(`The adopted access key ${accessKeyId}`, conflict);
         }
         // Check this first, so that the previous key is not removed when deleting the current key is refused.
-        if (originalSettings === undefined) refuseIfProviderKey(api, accessKeyId, "delete");
-        if (previous !== undefined) await removeKey(api, previous.accessKeyId, userName, now);
+        if (originalSettings === undefined && !isAdopted(accessKeyId))
+            refuseIfProviderKey(api, accessKeyId, "delete");
+        if (previous && !isAdopted(previous.accessKeyId))
+            await removeKey(api, previous.accessKeyId, userName, now);
+        if (isAdopted(accessKeyId)) return;
         const liveKey = findKey(await listKeysIfUserExists(api, userName), accessKeyId);
         // A key that seems deleted may be a key of the root user, which other users cannot see.
         if (liveKey === undefined) return refuseIfRootKeysHidden(api, userName);

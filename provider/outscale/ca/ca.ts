@@ -116,13 +116,14 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
         const { fingerprint, description } = state;
         const hasSameInputs = (other: CaInputs): boolean =>
             other.description === description && fingerprintSha1(other.caPem) === fingerprint;
-        const isDeclared = parseValidItems(schema, context.declared.listInputs(ca.token)).some(hasSameInputs);
+        const declared = parseValidItems(schema, context.declared.listInputs(ca.token));
+        if (state.foundDescription === undefined && declared.some(({ adoptId }) => adoptId === id)) return;
         const readEqualCaIds = async (): Promise<readonly string[]> => {
             const cas = await readCasByFingerprint(api, fingerprint);
             return cas.filter(({ Description }) => Description === description).map(({ CaId }) => CaId);
         };
         // An interrupted replacement may have reused this authority for a resource that the program still declares.
-        if (await isStillDeclared(id, isDeclared, readEqualCaIds)) return;
+        if (await isStillDeclared(id, declared.some(hasSameInputs), readEqualCaIds)) return;
         if (state.foundDescription !== undefined) return updateDescription(api, id, state.foundDescription);
         await assertUnusedByRules(api, id);
         const apiContext = { ...context, client: api };

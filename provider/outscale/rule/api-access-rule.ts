@@ -164,6 +164,7 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
         // Another resource has created or reused this rule in this run, so only the state entry is deleted.
         if (api.claimedIds.has(id)) return;
         const declared = parseValidItems(schema, context.declared.listInputs(apiAccessRule.token));
+        if (state.found === undefined && declared.some(({ adoptId }) => adoptId === id)) return;
         const readEqualRuleIds = async (): Promise<readonly string[]> => {
             const equalRules = (await readRules(api)).filter((rule) => isSameApiRule(rule, state));
             return equalRules.map((rule) => rule.ApiAccessRuleId);
