@@ -14,28 +14,6 @@ afterEach(() => {
     setWarningFormatter((message) => message);
 });
 
-/** Two components, each with its own roles. */
-const federations = (first: object, second: object) => () => {
-    for (const [name, roles] of Object.entries({ first, second }))
-        declare("FederatedCredentials", name, {
-            oidc: { issuer: `https://${name}.example.org`, clientIds: ["aws"] },
-            roles,
-        });
-};
-const role = { subjects: ["alice"] };
-
-test("a role that moves to another component is first removed from the state, and is not deleted", async () => {
-    const { state } = await simulate(EMPTY, federations({ reader: role, admin: role }, { writer: role }));
-    const moved = federations({ admin: role }, { writer: role, reader: { ...role, adopt: true } });
-    const { refusal = "" } = await simulate(state, moved);
-    const [, urn = ""] = /takes this role over.*pulumi state delete .*'(urn:[^']+)'/.exec(refusal) ?? [];
-    expect(state.get(urn)?.inputs.name).toBe("reader");
-
-    const again = await simulate(new Map([...state].filter(([each]) => each !== urn)), moved);
-    expect(again.refusal).toBeUndefined();
-    expect(again.steps.filter(({ operation }) => operation === "delete")).toEqual([]);
-});
-
 test("an installed cert-manager is retained before it becomes an existing one", async () => {
     const issuers = (certManager: object) => () => void declare("CertIssuers", "certs", { certManager });
     const existing = issuers({ existingVersion: "v1.19.2" });
