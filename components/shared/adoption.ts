@@ -5,6 +5,8 @@ import { z } from "zod";
 import { tryParseJson } from "../../provider/shared/json";
 import { canRunProviders, hasTestingMocks } from "../../provider/engine/classes/engine";
 import { replaceOptions } from "../../provider/engine/classes/internals";
+import { importChecks } from "./owners/check";
+import { withTransformation } from "./transformations";
 import { warn } from "./warn";
 
 /** Returns the id of the existing AWS object for a child, or undefined if the child should be created. */
@@ -19,13 +21,22 @@ export function withImports(
     findId: FindId,
 ): pulumi.ComponentResourceOptions | undefined {
     if (!canRunProviders() || hasTestingMocks()) return options;
+    const children = new Map<string, pulumi.Resource>();
+    const listing = withTransformation(
+        options,
+        ({ type, name, resource }) => void children.set(type + name, resource),
+    );
     // Pulumi calls transforms outside the program's async context, which lookups in an inline program need.
-    const findInProgram = AsyncResource.bind(findId);
+    const findInProgram = AsyncResource.bind(async (child: pulumi.ResourceTransformArgs) => {
+        const [id, resource] = [await findId(child), children.get(child.type + child.name)];
+        if (id !== undefined && resource) await importChecks.get(resource)?.(id);
+        return id;
+    });
     const transform: pulumi.ResourceTransform = async (child) => {
         const id = child.type.startsWith("aws:") ? await findInProgram(child) : undefined;
         return id === undefined ? undefined : replaceOptions(child, { ...child.opts, import: id });
     };
-    return { ...options, transforms: [transform, ...(options?.transforms ?? [])] };
+    return { ...listing, transforms: [transform, ...(options?.transforms ?? [])] };
 }
 
 /** Awaits a lookup through the AWS provider. Returns undefined if the object does not exist. */

@@ -9,6 +9,7 @@ import { createClusterCheck } from "./cluster/existing-objects";
 import type { ComponentContext } from "./component-context";
 import { createGuard } from "./guard";
 import type { DeployedContext } from "./labels";
+import { createOwnerCheck } from "./owners/check";
 import { withRevocableGrants } from "./revocable-grants";
 import type { DeployedChild } from "./state/find-deployment";
 import { createDeploymentReader, type DeploymentReader } from "./state/last-deployment";
@@ -62,8 +63,9 @@ export abstract class Component extends pulumi.ComponentResource {
             aliasChild?.(child),
         );
         let checkChild: pulumi.ResourceTransformation | undefined = undefined;
+        let checkOwner: pulumi.ResourceTransformation | undefined = undefined;
         // This one comes after the program's own, which may rename or import a child.
-        options.transformations?.push((child) => checkChild?.(child));
+        options.transformations?.push((child) => checkChild?.(child) ?? checkOwner?.(child));
         super(type, name, {}, withRevocableGrants(options, retainWarning));
         const guard = createGuard(name, this);
         const { readRenamed, ...readers } = createDeploymentReader(this, opts, guard, state);
@@ -74,6 +76,7 @@ export abstract class Component extends pulumi.ComponentResource {
             readRenamed,
         };
         checkChild = canRunProviders() ? createClusterCheck(this, this.__portcullis.deployed) : undefined;
+        checkOwner = state && createOwnerCheck(this, this.__portcullis.deployed);
     }
 
     /**

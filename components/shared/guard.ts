@@ -6,6 +6,7 @@ import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { maskError } from "../../provider/shared/text/mask-arguments";
 import { isPlain, valueIfKnown } from "./arguments/plain-values";
 import { listResolvedSecrets } from "./arguments/secret-values";
+import { foreseenValues } from "./output-dependencies";
 import { resolveUrn } from "./state/read-state";
 import { rewordMessage } from "./warn";
 
@@ -57,7 +58,11 @@ export type InputGate = <T>(input: T) => pulumi.Output<pulumi.Unwrap<T>>;
 export function createInputGate(check: Promise<unknown>): InputGate {
     // Avoid an unhandled rejection: each gated input reports the failure itself.
     check.catch(() => undefined);
-    return <T>(input: T) => pulumi.output<T>(check.then(() => input));
+    return <T>(input: T) => {
+        const gated = pulumi.output<T>(check.then(() => input));
+        foreseenValues.set(gated, input);
+        return gated;
+    };
 }
 
 /**

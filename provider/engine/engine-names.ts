@@ -66,3 +66,6 @@ export const IDENTITY_OUTPUT = "deployedAs";
 
 /** The type of the child in which a component stores a change of who gets in, before it makes that change. */
 export const ATTEMPT_TYPE = `${PACKAGE}:index:AccessAttempt`;
+
+/** The id of a Refusal that only asks which resources would delete their objects (docs/adr/0081). */
+export const OWNER_LOOKUP_ID = "owners";

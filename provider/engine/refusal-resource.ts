@@ -1,12 +1,15 @@
 /** Implements the Refusal resource. A component declares one to fail the run, because its `check` always fails. */
 import { z } from "zod";
+import { OWNER_LOOKUP_ID } from "./engine-names";
 import { checkInputs } from "./inputs";
 import { NOTHING_CHANGED, type ResourceType } from "./resource";
+import { exportHoldings, type Holdings } from "./stack-export";
 
 const schema = z.object({ message: z.string() });
 type Inputs = z.infer<typeof schema>;
+type State = Inputs & { lookup?: { stack: string; urns: string[] }; holdings?: Holdings };
 
-export const refusalResource: ResourceType<Inputs, Inputs, undefined> = {
+export const refusalResource: ResourceType<Inputs, State, undefined> = {
     token: "shared:Refusal",
     schema,
     check(inputs) {
@@ -18,8 +21,14 @@ export const refusalResource: ResourceType<Inputs, Inputs, undefined> = {
     },
     diff: () => NOTHING_CHANGED,
     create: (inputs) => Promise.reject(new Error(inputs.message)),
-    // An error with a name of its own is printed without a stack trace.
-    read: (_id, state) => Promise.reject(Object.assign(new Error(state.message), { name: "Refusal" })),
+    async read(id, { lookup, ...state }, context) {
+        // An error with a name of its own is printed without a stack trace.
+        if (id !== OWNER_LOOKUP_ID) throw Object.assign(new Error(state.message), { name: "Refusal" });
+        // A refresh reads the answer again.
+        if (lookup === undefined) return { id, state };
+        context.declared.stack = lookup.stack;
+        return { id, state: { ...state, holdings: await exportHoldings(lookup.urns, context) } };
+    },
     update: (_id, _state, inputs) => Promise.reject(new Error(inputs.message)),
     delete: () => Promise.resolve(),
 };

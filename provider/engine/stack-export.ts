@@ -38,6 +38,10 @@ const nodeSchema = z.object({
     urn: z.string(),
     type: z.string(),
     dependencies: z.array(z.string()).nullish(),
+    provider: z.string().optional(),
+    external: z.boolean().optional(),
+    retainOnDelete: z.boolean().optional(),
+    outputs: z.object({ arn: z.string().optional() }).optional().catch(undefined),
 });
 const graphSchema = z.object({
     deployment: z.object({
@@ -59,6 +63,37 @@ export function listDependentsOfDeleted(token: string, context: RunContext): Pro
             .filter(({ dependencies }) => (dependencies ?? []).some((urn) => deleted.includes(urn)))
             .map(({ urn }) => parseUrn(urn).name);
     });
+}
+
+/** How a resource holds its object: the URN of its provider, and its AWS account if the state shows that. */
+export type Holding = Record<"provider" | "account", string | undefined> & { isRetained: boolean };
+/** By URN. A resource that only reads has no entry. */
+export type Holdings = Readonly<Record<string, Holding>>;
+
+export async function exportHoldings(urns: readonly string[], context: RunContext): Promise<Holdings> {
+    const resources = await readExport(context, [], (json) => graphSchema.parse(json).deployment.resources);
+    return resources.length === 0 ? {} : findHoldings(urns, resources);
+}
+
+/** A URN that the running update has changed is missing from the export, and counts as holding its object. */
+export function findHoldings(
+    urns: readonly string[],
+    resources: readonly z.infer<typeof nodeSchema>[],
+): Holdings {
+    const entries = urns.flatMap((urn) => {
+        const own = resources.find((each) => each.urn === urn);
+        const { provider, external = false, retainOnDelete: isRetained = false } = own ?? {};
+        const account = [
+            own,
+            ...resources.filter((each) => each.provider === provider && each.external !== true),
+        ]
+            .map((each) => each?.outputs?.arn?.split(":")[4])
+            .find(Boolean);
+        return external
+            ? []
+            : [[urn, { provider: provider?.replace(/::[^:]*$/, ""), account, isRetained }] as const];
+    });
+    return Object.fromEntries(entries);
 }
 
 /** @param parse returns undefined for the state of another stack */

@@ -7,6 +7,8 @@ import type {
     ResourceInvokeRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { parseResourceName } from "../../provider/engine/exported-state";
+import { OWNER_LOOKUP_ID } from "../../provider/engine/engine-names";
+import { findHoldings } from "../../provider/engine/stack-export";
 import { DeploymentError, isError } from "./deployment-error";
 import type { Run } from "./run";
 import { messages, Struct } from "./sdk-internals";
@@ -58,6 +60,20 @@ export function createMonitorMethods(run: Run): object {
         }),
         readResource: serve(async (request: ReadResourceRequest) => {
             const resource = parseRequest(request, request.getProperties());
+            if (request.getId() === OWNER_LOOKUP_ID && resource.type.endsWith("shared:Refusal")) {
+                const exported = run.before.resources.map(
+                    ({ urn, type, provider, isRead, isRetained, outputs }) => ({
+                        urn,
+                        type,
+                        provider,
+                        external: isRead,
+                        retainOnDelete: isRetained,
+                        outputs: { arn: asText(outputs.arn) },
+                    }),
+                );
+                const answer = await toWire({ holdings: findHoldings([...deployed.keys()], exported) });
+                return new messages.ReadResourceResponse().setUrn(resource.urn).setProperties(answer);
+            }
             const { urn, outputs } = await register(
                 { ...resource, isCustom: true, isRead: true, existingId: request.getId() },
                 [],

@@ -8,8 +8,7 @@ export function mapInput<Result>(
     input: pulumi.Input<string>,
     convert: (value: string) => Result,
 ): Result | pulumi.Output<Result> {
-    // The cast is safe: an input that is neither an output nor a promise is a plain value.
-    return isDeferred(input) ? pulumi.output(input).apply(convert) : convert(input as string);
+    return isDeferred(input) ? pulumi.output(input).apply(convert) : convert(input);
 }
 
 /** Encodes PEM CA certificates as base64, for an issuer's `caBundle` field. */

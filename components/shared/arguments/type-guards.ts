@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 /** Returns whether a value is an output or a promise. The resource that receives such a value validates it. */
-export function isDeferred(value: unknown): boolean {
+export function isDeferred(value: unknown): value is Promise<unknown> | pulumi.OutputInstance<unknown> {
     return pulumi.Output.isInstance(value) || value instanceof Promise;
 }
 

@@ -55,6 +55,24 @@ export function listDeclared(resource: pulumi.Resource, type: string): readonly 
     return search(findOutermost(resource)?.resource);
 }
 
+/** Called from a resource's transformation, adds one that runs after those of all its parents and of the stack. */
+export function transformLast(resource: pulumi.Resource, transform: pulumi.ResourceTransformation): void {
+    // The cast is safe: the resource's constructor is iterating over this list. Its children inherit it.
+    const list = Reflect.get(resource, "__transformations") as pulumi.ResourceTransformation[];
+    list.push((args) => (args.resource === resource ? transform(args) : undefined));
+}
+
+/** Returns false if this process has declared the resource and its parents, all without aliases. */
+export function mayHaveAlias(resource: unknown): boolean {
+    if (!pulumi.Resource.isInstance(resource)) return false;
+    const aliases: unknown = Reflect.get(resource, "__aliases");
+    return (
+        !Array.isArray(aliases) ||
+        aliases.length > 0 ||
+        mayHaveAlias(Reflect.get(resource, "__parentResource"))
+    );
+}
+
 function getResourceName(resource: pulumi.Resource): unknown {
     return Reflect.get(resource, "__name");
 }

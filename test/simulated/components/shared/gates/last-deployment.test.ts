@@ -171,7 +171,8 @@ describe.each([
     });
 
     test("does not lend its record to a new component of the same name, or a similar one", async () => {
-        const other = { roles: { other: ROLES.plan }, protect: [] };
+        const oidc = { ...GITHUB, issuer: "https://other.example.org" };
+        const other = { oidc, roles: { other: ROLES.plan }, protect: [] };
         const program = together(at(), sso(other, "w0-gate"), sso(other, "w0"));
         expect((await run(convert(await deploy(at())), program)).refusal).toBeUndefined();
     });

@@ -1,0 +1,141 @@
+/** Holds a component's children back until no other resource of the stack would delete their objects (docs/adr/0081). */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { inspectOutput, transformLast } from "../../../provider/engine/classes/internals";
+import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
+import { parseUrn } from "../../../provider/engine/engine-names";
+import { PortcullisError } from "../../../provider/shared/errors";
+import { shellQuote } from "../../../provider/shared/text/shell-quote";
+import { valueIfKnown } from "../arguments/plain-values";
+import { isDeferred } from "../arguments/type-guards";
+import { waitForCheck } from "../chain";
+import type { DeployedContext } from "../labels";
+import { foreseenValues } from "../output-dependencies";
+import { isElsewhere, isStillDeclared, listUrns, readIndex, type Child } from "./holders";
+import { getIdentity, listKeys } from "./objects";
+
+/** Checks a child again with the id under which a transform imports it. */
+export const importChecks = new WeakMap<pulumi.Resource, (id: string) => Promise<void>>();
+
+/** Returns a transformation for the component's children. */
+export function createOwnerCheck(
+    component: pulumi.Resource,
+    context: DeployedContext,
+): pulumi.ResourceTransformation {
+    const children = new Map<unknown, Child>();
+    const pending = new Set<Child>();
+    const holders = new Set<string>();
+    let ownNames: ReadonlyMap<string, string> | undefined;
+    let inspected: Promise<void> | undefined;
+    let lookups = 0;
+
+    /** Returns what an input will resolve to, if it only delays a value or repeats a sibling's input. */
+    const foresee = (input: unknown): unknown => {
+        if (!isDeferred(input)) return input;
+        if (foreseenValues.has(input)) return foresee(foreseenValues.get(input));
+        const [source] = pulumi.Output.isInstance(input) ? inspectOutput(input).resources() : [];
+        const props = Object.entries<unknown>(children.get(source)?.props ?? {});
+        const given = props.find(([key]) => source && Reflect.get(source, key) === input)?.[1];
+        return given === undefined ? input : foresee(given);
+    };
+
+    const listSuspects = async (child: Child) => {
+        const [id, ...names] = listIdentifiers(child).map(foresee);
+        if ([id, ...names].some(isDeferred)) return [];
+        pending.delete(child);
+        const index = await readIndex();
+        const isArn = typeof id === "string" && id.startsWith("arn:");
+        const keys = listKeys(child.type, isArn ? [] : names, [id]);
+        const found = [...new Set(keys.flatMap((key) => index.get(key) ?? []))];
+        const isRead = child.opts.id !== undefined;
+        // A read follows no alias. An identity provider that is imported may so far only have been read.
+        const own = isRead ? undefined : found.find(({ urn }) => ownNames?.get(urn) === child.name);
+        const others = found.filter((each) => each !== own && !each.name.startsWith(`${context.name}:`));
+        if (others.length === 0 || (own && !(isArn && child.type.endsWith("Provider")))) return [];
+        const urns = (await listUrns(child.resource, children)).slice(0, isRead ? 1 : undefined);
+        const aliasNames = isRead ? [] : urns.map((urn = "") => parseUrn(urn).name);
+        const suspects = others.map(async (holder) => {
+            if (urns.includes(holder.urn) || aliasNames.includes(ownNames?.get(holder.urn) ?? "")) return [];
+            return isRead && (await isStillDeclared(child, holder.urn)) ? [] : [{ child, holder, own }];
+        });
+        return (await Promise.all(suspects)).flat();
+    };
+
+    /** Examines all children whose objects can be named by now. It waits for no input, and so for no child. */
+    const inspect = async (): Promise<void> => {
+        if (ownNames === undefined) {
+            const deployed = await context.readChildren(true);
+            ownNames = new Map(deployed.map(({ urn, suffix }) => [urn, `${context.name}-${suffix}`]));
+            // Some children are only declared once the state is read.
+            await nextTurn();
+        }
+        const suspects = (await Promise.all([...pending].map(listSuspects))).flat();
+        if (suspects.length === 0) return;
+        const urns = suspects.flatMap(({ holder, own = holder }) => [holder.urn, own.urn]);
+        const holdings = await lookUpHoldings(`${context.name}:owners-${++lookups}`, urns, component);
+        const decided = suspects.map(async ({ child, holder, own }) => {
+            const held = holdings[holder.urn];
+            if (!held || held.isRetained || (own && holdings[own.urn])) return;
+            if (!(await isElsewhere(child, holder, held).catch(() => false))) holders.add(holder.urn);
+        });
+        await Promise.all(decided);
+        return inspect();
+    };
+
+    const check = async (child: Child): Promise<void> => {
+        pending.add(child);
+        await (inspected ??= context.guard(inspect));
+        if (pending.has(child)) {
+            await Promise.all(listIdentifiers(child).filter(isDeferred).map(rememberValue));
+            inspected = inspected.then(() => context.guard(inspect));
+        }
+        await inspected;
+        if (holders.size === 0) return;
+        // The component's other checks come first, because their refusals are more specific.
+        const [, dependsOn] = await Promise.all([child.props, child.opts.dependsOn].map(resolveInput));
+        const earlier = [dependsOn].flat(Infinity).filter((each) => pulumi.Resource.isInstance(each));
+        await resolveInput(earlier.map(({ urn }) => urn));
+        await context.guard(() => Promise.reject(heldError(context, [...holders].sort())));
+    };
+
+    return ({ resource, type, name }) => {
+        // A child of nested components is checked by the innermost.
+        if (!/^(aws|vault):/.test(type) || !name.startsWith(`${context.name}-`) || importChecks.has(resource))
+            return undefined;
+        let child: Child;
+        importChecks.set(resource, (id) => check({ ...child, opts: { ...child.opts, import: id } }));
+        transformLast(resource, (last) => {
+            children.set(resource, (child = last));
+            const { props, opts } = last;
+            if (opts.id !== undefined && !type.endsWith("Provider")) return undefined;
+            for (const input of listIdentifiers(child).map(foresee).filter(isDeferred))
+                void rememberValue(input);
+            return { props, opts: { ...opts, dependsOn: waitForCheck(check(child), opts.dependsOn) } };
+        });
+        return undefined;
+    };
+}
+
+/** Lists the id, without an import's `@region`, and then the inputs that name the object. */
+function listIdentifiers({ type, props, opts }: Child): readonly unknown[] {
+    const inputs: Readonly<Record<string, unknown>> = props;
+    const id = opts.id ?? opts.import?.replace(/@[a-z-]+-\d$/, "");
+    return [id, ...getIdentity(type).properties.map((property) => inputs[property])];
+}
+
+/** An input that fails reports its own error. */
+const resolveInput = (input: unknown): Promise<unknown> =>
+    valueIfKnown(pulumi.output(input)).catch(() => undefined);
+const rememberValue = async (input: object) => foreseenValues.set(input, await resolveInput(input));
+
+function heldError({ kind, name }: DeployedContext, urns: readonly string[]): PortcullisError {
+    const filter = `(.deployment.resources[] | select(.urn | IN($ARGS.positional[]))) += {"retainOnDelete": true, "protect": false}`;
+    return new PortcullisError({
+        code: "InvalidConfiguration",
+        problem: `${kind} "${name}" is refused, because other resources of this stack hold its objects, and would delete them when they are removed:\n${urns.map((urn) => `  - ${parseUrn(urn).name} (${parseUrn(urn).types.replace(/.*\$/, "")})\n`).join("")}`,
+        remedy: `If you renamed or moved the component, give it the option \`aliases\`. If it is for another account or Vault, give it the option \`providers\`. Otherwise, remove these resources from the program, and have Pulumi retain their objects:
+  pulumi stack export | jq '${filter}' --args ${urns.map(shellQuote).join(" ")} > released.json
+  pulumi stack import --file released.json
+Then delete that file, and run \`pulumi up\` again.`,
+    });
+}
