@@ -8,7 +8,12 @@ import {
     type Refusal,
 } from "./preview-output";
 import { fitTables } from "./preview-tables";
-import { CONFIRMED_LOCKOUT, formatCounts, parseHeading } from "../../provider/shared/access/table";
+import {
+    CONFIRMED_LOCKOUT,
+    CONFIRMED_REMOVAL,
+    formatCounts,
+    parseHeading,
+} from "../../provider/shared/access/table";
 
 export interface Preview {
     readonly stack: string;
@@ -123,7 +128,9 @@ function summarizeAccess({ warnings, removals, accessTables }: PreviewOutput): r
     );
     const sum = (part: "losses" | "gains"): number => counts.reduce((total, each) => total + each[part], 0);
     return [
-        warnings.some((warning) => warning.startsWith(CONFIRMED_LOCKOUT)) ? CONFIRMED_LOCKOUT : "",
+        ...[CONFIRMED_LOCKOUT, CONFIRMED_REMOVAL].filter((start) =>
+            warnings.some((text) => text.startsWith(start)),
+        ),
         removals.length === 0
             ? ""
             : `${removals.length} ${removals.length === 1 ? "gate is" : "gates are"} removed`,

@@ -38,10 +38,12 @@ const nodeSchema = z.object({
     urn: z.string(),
     type: z.string(),
     dependencies: z.array(z.string()).nullish(),
+    parent: z.string().optional(),
+    deletedWith: z.string().optional(),
     provider: z.string().optional(),
     external: z.boolean().optional(),
     retainOnDelete: z.boolean().optional(),
-    outputs: z.object({ arn: z.string().optional() }).optional().catch(undefined),
+    outputs: z.record(z.string(), z.unknown()).nullish(),
 });
 const graphSchema = z.object({
     deployment: z.object({
@@ -65,8 +67,18 @@ export function listDependentsOfDeleted(token: string, context: RunContext): Pro
     });
 }
 
-/** How a resource holds its object: the URN of its provider, and its AWS account if the state shows that. */
-export type Holding = Record<"provider" | "account", string | undefined> & { isRetained: boolean };
+/** How a resource holds its object. Resources are named by their URNs. */
+export interface Holding {
+    readonly provider: string | undefined;
+    /** Its AWS account, if the state shows that. */
+    readonly account: string | undefined;
+    readonly isRetained: boolean;
+    /** Its place in the state, where its dependents come after it. */
+    readonly position: number;
+    readonly dependents: readonly string[];
+    /** For an IAM role, the resources that attach its policies. */
+    readonly policies: readonly string[];
+}
 /** By URN. A resource that only reads has no entry. */
 export type Holdings = Readonly<Record<string, Holding>>;
 
@@ -81,17 +93,24 @@ export function findHoldings(
     resources: readonly z.infer<typeof nodeSchema>[],
 ): Holdings {
     const entries = urns.flatMap((urn) => {
-        const own = resources.find((each) => each.urn === urn);
-        const { provider, external = false, retainOnDelete: isRetained = false } = own ?? {};
-        const account = [
-            own,
-            ...resources.filter((each) => each.provider === provider && each.external !== true),
-        ]
-            .map((each) => each?.outputs?.arn?.split(":")[4])
-            .find(Boolean);
-        return external
-            ? []
-            : [[urn, { provider: provider?.replace(/::[^:]*$/, ""), account, isRetained }] as const];
+        const position = resources.findIndex((each) => each.urn === urn);
+        const { type, provider, outputs, external, retainOnDelete = false } = resources[position] ?? {};
+        const peers = resources.filter((each) => each.provider === provider && each.external !== true);
+        const arns = [outputs, ...peers.map((each) => each.outputs)].map((each) => String(each?.arn));
+        const holding: Holding = {
+            provider: provider?.replace(/::[^:]*$/, ""),
+            account: arns.map((arn) => arn.split(":")[4]).find((id = "") => /^\d+$/.test(id)),
+            isRetained: retainOnDelete,
+            position,
+            dependents: resources
+                .filter((each) => [each.parent, each.deletedWith, each.dependencies].flat().includes(urn))
+                .map((each) => each.urn),
+            policies: peers
+                .filter((each) => type === "aws:iam/role:Role" && /^aws:iam.*Policy/.test(each.type))
+                .filter((each) => [each.outputs?.role ?? each.outputs?.roles].flat().includes(outputs?.name))
+                .map((each) => each.urn),
+        };
+        return external === true ? [] : [[urn, holding] as const];
     });
     return Object.fromEntries(entries);
 }

@@ -61,16 +61,12 @@ export function createMonitorMethods(run: Run): object {
         readResource: serve(async (request: ReadResourceRequest) => {
             const resource = parseRequest(request, request.getProperties());
             if (request.getId() === OWNER_LOOKUP_ID && resource.type.endsWith("shared:Refusal")) {
-                const exported = run.before.resources.map(
-                    ({ urn, type, provider, isRead, isRetained, outputs }) => ({
-                        urn,
-                        type,
-                        provider,
-                        external: isRead,
-                        retainOnDelete: isRetained,
-                        outputs: { arn: asText(outputs.arn) },
-                    }),
-                );
+                const exported = run.before.resources.map((each) => ({
+                    ...each,
+                    dependencies: each.dependencies?.slice(),
+                    external: each.isRead,
+                    retainOnDelete: each.isRetained,
+                }));
                 const answer = await toWire({ holdings: findHoldings([...deployed.keys()], exported) });
                 return new messages.ReadResourceResponse().setUrn(resource.urn).setProperties(answer);
             }

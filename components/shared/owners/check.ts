@@ -4,8 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { inspectOutput, transformLast } from "../../../provider/engine/classes/internals";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import { parseUrn } from "../../../provider/engine/engine-names";
-import { PortcullisError } from "../../../provider/shared/errors";
-import { shellQuote } from "../../../provider/shared/text/shell-quote";
+import type { Holding } from "../../../provider/engine/stack-export";
 import { valueIfKnown } from "../arguments/plain-values";
 import { isDeferred } from "../arguments/type-guards";
 import { waitForCheck } from "../chain";
@@ -13,6 +12,7 @@ import type { DeployedContext } from "../labels";
 import { foreseenValues } from "../output-dependencies";
 import { isElsewhere, isStillDeclared, listUrns, readIndex, type Child } from "./holders";
 import { getIdentity, listKeys } from "./objects";
+import { heldError } from "./refusal";
 
 /** Checks a child again with the id under which a transform imports it. */
 export const importChecks = new WeakMap<pulumi.Resource, (id: string) => Promise<void>>();
@@ -24,7 +24,7 @@ export function createOwnerCheck(
 ): pulumi.ResourceTransformation {
     const children = new Map<unknown, Child>();
     const pending = new Set<Child>();
-    const holders = new Set<string>();
+    const holders = new Map<string, Holding>();
     let ownNames: ReadonlyMap<string, string> | undefined;
     let inspected: Promise<void> | undefined;
     let lookups = 0;
@@ -76,7 +76,7 @@ export function createOwnerCheck(
         const decided = suspects.map(async ({ child, holder, own }) => {
             const held = holdings[holder.urn];
             if (!held || held.isRetained || (own && holdings[own.urn])) return;
-            if (!(await isElsewhere(child, holder, held).catch(() => false))) holders.add(holder.urn);
+            if (!(await isElsewhere(child, holder, held).catch(() => false))) holders.set(holder.urn, held);
         });
         await Promise.all(decided);
         return inspect();
@@ -95,7 +95,7 @@ export function createOwnerCheck(
         const [, dependsOn] = await Promise.all([child.props, child.opts.dependsOn].map(resolveInput));
         const earlier = [dependsOn].flat(Infinity).filter((each) => pulumi.Resource.isInstance(each));
         await resolveInput(earlier.map(({ urn }) => urn));
-        await context.guard(() => Promise.reject(heldError(context, [...holders].sort())));
+        await context.guard(() => Promise.reject(heldError(context, holders)));
     };
 
     return ({ resource, type, name }) => {
@@ -127,15 +127,3 @@ function listIdentifiers({ type, props, opts }: Child): readonly unknown[] {
 const resolveInput = (input: unknown): Promise<unknown> =>
     valueIfKnown(pulumi.output(input)).catch(() => undefined);
 const rememberValue = async (input: object) => foreseenValues.set(input, await resolveInput(input));
-
-function heldError({ kind, name }: DeployedContext, urns: readonly string[]): PortcullisError {
-    const filter = `(.deployment.resources[] | select(.urn | IN($ARGS.positional[]))) += {"retainOnDelete": true, "protect": false}`;
-    return new PortcullisError({
-        code: "InvalidConfiguration",
-        problem: `${kind} "${name}" is refused, because other resources of this stack hold its objects, and would delete them when they are removed:\n${urns.map((urn) => `  - ${parseUrn(urn).name} (${parseUrn(urn).types.replace(/.*\$/, "")})\n`).join("")}`,
-        remedy: `If you renamed or moved the component, give it the option \`aliases\`. If it is for another account or Vault, give it the option \`providers\`. Otherwise, remove these resources from the program, and have Pulumi retain their objects:
-  pulumi stack export | jq '${filter}' --args ${urns.map(shellQuote).join(" ")} > released.json
-  pulumi stack import --file released.json
-Then delete that file, and run \`pulumi up\` again.`,
-    });
-}

@@ -85,6 +85,7 @@ export async function isElsewhere(
     held: Holding,
 ): Promise<boolean> {
     const { resource: parent, type, props, opts } = child;
+    if (outputs.arn !== undefined && outputs.arn === opts.import) return false;
     const index = await readIndex();
     const provider = parent.getProvider(type);
     const providerUrn = provider && (await resolveUrn(provider.urn));

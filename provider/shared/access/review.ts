@@ -19,7 +19,7 @@ import { computeLockoutToken, confirmsLosses } from "./confirmation";
 import { formatRemoval, type Removal } from "./removals";
 import { toCaller, toRule } from "./rights";
 import { isRange } from "../ranges";
-import { CONFIRMED_LOCKOUT } from "./table";
+import { CONFIRMED_LOCKOUT, CONFIRMED_REMOVAL } from "./table";
 
 export interface AccessChange {
     /** The gates of the last finished deployment. Empty if there was none. */
@@ -90,7 +90,7 @@ export function reviewAccess(change: AccessChange): AccessReview {
         warnings: [
             ...verdicts.flatMap(({ warnings }) => warnings),
             ...(confirmed.length > 0
-                ? [[CONFIRMED_REMOVAL, ...confirmed.flatMap(formatRemoval)].join("\n")]
+                ? [[REMOVAL_WARNING, ...confirmed.flatMap(formatRemoval)].join("\n")]
                 : []),
             ...(isTokenUnused ? [UNUSED_TOKEN_WARNING] : []),
             ...(change.hasUnknownItem === true ? [UNKNOWN_ITEM_WARNING] : []),
@@ -127,7 +127,7 @@ export function passesUnconfirmed(change: AccessChange): boolean {
 
 const UNKNOWN_ITEM_WARNING =
     "An item of `protect` is an output that the preview does not know yet. `pulumi up` checks it before it changes any access.";
-const CONFIRMED_REMOVAL = `${CONFIRMED_LOCKOUT}: this change removes the following. Remove \`allowLockout\` after this deployment.`;
+const REMOVAL_WARNING = `${CONFIRMED_REMOVAL}. Remove \`allowLockout\` after this deployment.`;
 const UNUSED_TOKEN_WARNING = "`allowLockout` is set, but confirms no lock-out in this change. Remove it.";
 
 interface Verdict {

@@ -60,6 +60,9 @@ export function formatManualLine(): string {
 /** Begins the warning about a confirmed lock-out, by which `portcullis comment` recognises one. */
 export const CONFIRMED_LOCKOUT = "A lock-out is confirmed";
 
+/** The same for what an adoption removes. */
+export const CONFIRMED_REMOVAL = "A removal is confirmed";
+
 /** Heads the rows of who must get a new certificate, which a fleet's report and `portcullis comment` repeat. */
 export const HANDOVER_HEADING = "Hand out the new certificates, from the output `certificates`, to:";
 

@@ -87,6 +87,31 @@ test("one refusal names every holder", async () => {
     ]);
 });
 
+test.each<[string, (old: Plain) => unknown, RegExp]>([
+    [
+        "deletes dependents first",
+        () => undefined,
+        /state delete .*::old-admin'?\n +pulumi state delete .*::old'?\n/,
+    ],
+    [
+        "keeps another dependent",
+        (old) => new Plain(ROLE, "other", {}, { dependsOn: old }),
+        /--args \S+::old-admin'? \S+::old'? >/,
+    ],
+    [
+        "retains a policy that the component lacks",
+        () => new Plain(ATTACHMENT, "extra", { role: "deploy", policyArn: "x" }),
+        /--args .*::extra'? /,
+    ],
+])("the remedy %s", async (_title, declareMore, commands) => {
+    const stack = await deploy(() => {
+        const old = role();
+        attach({ dependsOn: old });
+        declareMore(old);
+    });
+    await expect(stack.update(() => void federate())).rejects.toThrow(commands);
+});
+
 test("a held attachment stops the provider and the role too", async () => {
     const types: string[] = [];
     const mocks = { newResource: ({ type }: { type: string }) => void types.push(type) };

@@ -163,7 +163,7 @@ describe("an adopted role", () => {
             const { refusal, printed, allowLockout } = await up(state);
             expect([refusal !== undefined, printed]).toEqual([true, expect.stringContaining(named)]);
             const confirmed = await up(state, {}, {}, { allowLockout });
-            expect(confirmed.printed.split("A lock-out is confirmed")).toEqual([
+            expect(confirmed.printed.split("A removal is confirmed")).toEqual([
                 expect.stringContaining(row),
                 expect.stringContaining(named),
             ]);
