@@ -37,7 +37,7 @@ import {
     type ProtectionOrPlanInputs,
 } from "../schemas";
 import { findReusableObject } from "../adoption";
-import { assertNotWidened, assertNoUnseenWidening } from "./adopted-rule-widening";
+import { assertSameCallers, assertNoUnseenWidening } from "./adopted-rule-widening";
 
 const schema = z.object({
     caIds: stringSetSchema(z.string().min(1)),
@@ -115,7 +115,7 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
         if (reusable !== undefined) {
             const { object: live, isAdopted } = reusable;
             const id = live.ApiAccessRuleId;
-            if (!inputs.widen) assertNotWidened(live, inputs);
+            assertSameCallers(live, inputs);
             api.claimedIds.add(id);
             // A rule that is reused but not adopted was created by an interrupted run: there is nothing to restore.
             if (!isAdopted) return { id, state: { ...inputs, ruleId: id } };
