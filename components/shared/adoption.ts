@@ -1,8 +1,6 @@
 /** Lets a component import existing AWS objects as its children, after looking up their ids. */
 import { AsyncResource } from "node:async_hooks";
 import type * as pulumi from "@pulumi/pulumi";
-import { z } from "zod";
-import { tryParseJson } from "../../provider/shared/json";
 import { canRunProviders, hasTestingMocks } from "../../provider/engine/classes/engine";
 import { replaceOptions } from "../../provider/engine/classes/internals";
 import { importChecks } from "./owners/check";
@@ -73,13 +71,4 @@ export async function findRetained<T>(
 /** Returns the key id in a KMS key's ARN, which is the id that the AWS provider uses. */
 export function parseKmsKeyId(arn: string): string {
     return arn.slice(arn.lastIndexOf("/") + 1);
-}
-
-const policySchema = z.object({
-    Statement: z.array(z.object({ Sid: z.string().default("one without a Sid") })),
-});
-
-/** Lists the ids of a policy's statements, by which a component recognises its own. Empty if it cannot be read. */
-export function listStatementIds(policy: string): readonly string[] {
-    return policySchema.safeParse(tryParseJson(policy)).data?.Statement.map(({ Sid }) => Sid) ?? [];
 }

@@ -113,8 +113,8 @@ export interface RevocationArgs {
      */
     vpcEndpointIds?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * Whether to import the existing bucket, after a lost state or a `destroy`. One with a policy of yours is refused.
-     * Default: false.
+     * Whether to import the existing bucket, after a lost state or a `destroy`. It is refused if its policy has a
+     * statement or a condition that the program does not declare. Default: false.
      */
     adopt?: boolean;
 }

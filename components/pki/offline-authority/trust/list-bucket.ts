@@ -2,9 +2,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PublishedList } from "../../../../provider/pki/trust-record";
 import { invalidInput } from "../../../../provider/shared/errors";
-import { findRetained, ignoreNotFound, listStatementIds } from "../../../shared/adoption";
+import { findRetained, ignoreNotFound } from "../../../shared/adoption";
+import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { createAwsLoader } from "../../../shared/aws";
 import { policyDocument } from "../../../shared/iam-policies";
+import { listLostStatements } from "../../../shared/iam-statements";
 import type { DeployedContext } from "../../../shared/labels";
 import { warn } from "../../../shared/warn";
 import type { RevocationArgs } from "../args";
@@ -22,12 +24,14 @@ interface BucketPlace {
     readonly region?: string;
 }
 
-function isOwnPolicy(policy: string): boolean {
-    return listStatementIds(policy).join() === STATEMENT_ID;
+function buildPolicy(bucketArn: string, endpoints: readonly string[]): string {
+    const grant = { Sid: STATEMENT_ID, Effect: "Allow", Principal: "*", Action: ["s3:GetObject"] } as const;
+    const limit = endpoints.length > 0 && { Condition: { StringEquals: { "aws:SourceVpce": endpoints } } };
+    return JSON.stringify(policyDocument([{ ...grant, Resource: [`${bucketArn}/*.crl`], ...limit }]));
 }
 
-/** Refuses to import a bucket that an OfflineAuthority did not set up: its policy would be replaced by a public one. */
-async function assertOwnBucket(place: BucketPlace, parent: pulumi.Resource): Promise<void> {
+/** Refuses to import a bucket whose policy says something that the program's, which replaces it, does not. */
+async function assertPolicyKept(place: BucketPlace, endpoints: string[], parent: pulumi.Resource) {
     const { bucket } = place;
     const lookup = aws("s3/getBucketPolicy").getBucketPolicy(place, { parent });
     const found: { readonly policy?: string } | undefined = await ignoreNotFound(lookup);
@@ -36,11 +40,14 @@ async function assertOwnBucket(place: BucketPlace, parent: pulumi.Resource): Pro
         warn(message, parent);
     }
     // The answer is empty in a preview in which the provider's configuration is unknown.
-    if (found?.policy === undefined || isOwnPolicy(found.policy)) return;
+    if (found?.policy === undefined) return;
+    const arn = `${/arn:[\w-]+:s3:::/.exec(found.policy)?.[0] ?? ""}${bucket}`;
+    const lost = listLostStatements(found.policy, buildPolicy(arn, endpoints));
+    if (lost.length === 0) return;
     throw invalidInput(
         "revocation.adopt",
-        `The policy of the bucket ${bucket} has statements that OfflineAuthority did not write, and would delete.`,
-        OTHER_BUCKET,
+        `The policy of the bucket ${bucket} would lose ${lost.join("; ")}.`,
+        "Declare `revocation.vpcEndpointIds` as the policy has them, and change them in a later update. Remove other statements from the policy first, or give another `bucketName`.",
     );
 }
 
@@ -56,7 +63,7 @@ async function assertBucketIsNew(place: BucketPlace, parent: pulumi.Resource): P
     throw invalidInput(
         "revocation.bucketName",
         `The bucket ${place.bucket} exists already, and is not in this stack's state.`,
-        isOwnPolicy(found.policy)
+        found.policy.includes(`"${STATEMENT_ID}"`)
             ? `\`pulumi destroy\` keeps the bucket, because certificates point to its CRLs. ${remedy}`
             : OTHER_BUCKET,
     );
@@ -72,7 +79,8 @@ export async function declareListBucket(
     if (bucketName === undefined) return [];
     const inRegion = givenRegion === undefined ? {} : { region: givenRegion };
     const place = { bucket: bucketName, ...inRegion };
-    const stored = (await readChildren(true)).find(
+    const children = await readChildren(true);
+    const stored = children.find(
         ({ suffix, outputs }) => suffix === "lists" && outputs.bucket === bucketName,
     );
     const storedRegion = stored?.outputs.region;
@@ -82,8 +90,12 @@ export async function declareListBucket(
             `The bucket ${bucketName} is in ${storedRegion}, and S3 cannot move it.`,
             "Give that region.",
         );
-    if (adopt) await assertOwnBucket(place, parent);
-    else if (stored === undefined) await assertBucketIsNew(place, parent);
+    const endpoints = pulumi.output(vpcEndpointIds ?? []);
+    // Once the state has the policy, a preview shows its changes. The update compares what a preview does not know.
+    const isNew = stored === undefined || children.every(({ suffix }) => suffix !== "lists-policy");
+    const known = adopt && isNew ? await valueIfKnown(endpoints) : undefined;
+    if (known !== undefined) await assertPolicyKept(place, known, parent);
+    if (!adopt && stored === undefined) await assertBucketIsNew(place, parent);
     // Certificates name the lists' address for as long as they are valid, whatever becomes of the stack.
     const options = { parent, retainOnDelete: true };
     const importId = givenRegion === undefined ? bucketName : `${bucketName}@${givenRegion}`;
@@ -113,22 +125,7 @@ export async function declareListBucket(
         },
         options,
     );
-    const policy = pulumi.all([arn, pulumi.output(vpcEndpointIds ?? [])]).apply(([bucketArn, endpoints]) =>
-        JSON.stringify(
-            policyDocument([
-                {
-                    Sid: STATEMENT_ID,
-                    Effect: "Allow",
-                    Principal: "*",
-                    Action: ["s3:GetObject"],
-                    Resource: [`${bucketArn}/*.crl`],
-                    ...(endpoints.length > 0 && {
-                        Condition: { StringEquals: { "aws:SourceVpce": endpoints } },
-                    }),
-                },
-            ]),
-        ),
-    );
+    const policy = pulumi.all([arn, endpoints]).apply((values) => buildPolicy(...values));
     const objects = lists.map(({ url, der }) => {
         // Named after the object, not the label: after a rename, deleting the old resource would delete the same object.
         const key = new URL(url).pathname.slice(1);

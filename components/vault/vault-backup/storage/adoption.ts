@@ -1,16 +1,10 @@
 /** Finds the ids with which VaultBackup's `adopt` option imports the existing buckets, KMS keys and test-restore role. */
 import * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError } from "../../../../provider/shared/invalid-args";
-import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
-import {
-    findRetained,
-    parseKmsKeyId,
-    ignoreNotFound,
-    listStatementIds,
-    type FindId,
-} from "../../../shared/adoption";
+import { findRetained, parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import type { Context } from "../../../shared/component";
+import { listLostStatements } from "../../../shared/iam-statements";
 import type { ReadChildren } from "../../../shared/state/find-deployment";
 import { warn } from "../../../shared/warn";
 import type { VaultBackupArgs } from "../args";
@@ -24,14 +18,13 @@ const KEY_ARN = /arn:aws[a-z-]*:kms:[a-z0-9-]+:\d{12}:key\/[A-Za-z0-9-]+/;
 
 /** Says why a bucket with this policy must not be imported. Every release has given its statements the same ids. */
 function findForeignPolicyProblem(bucketName: string, policy: string): string | undefined {
-    const anywhere = { account: "", partition: "", region: "", bucketName, folder: "" };
-    const ownIds = new Set(buildBucketPolicy(anywhere, "").Statement.map(({ Sid }) => Sid));
-    const ids = listStatementIds(policy);
-    const foreignIds = ids.filter((id) => !ownIds.has(id));
-    if (foreignIds.length === ids.length || !KEY_ARN.test(policy))
+    const keyArn = KEY_ARN.exec(policy)?.[0];
+    if (keyArn === undefined || !policy.includes('"NoOtherKey"'))
         return `The bucket ${bucketName} does not have a VaultBackup's policy. Importing it would replace its policy, lifecycle rules and encryption. Give another bucketName, or use the bucket as it is: with existingBucket, or for a copy with copyTo.kmsKeyArn.`;
-    if (foreignIds.length === 0) return undefined;
-    return `The policy of the bucket ${bucketName} has statements that VaultBackup did not write, and would delete: ${joinNamesTruncated(foreignIds, 5)}. Remove them from the policy first.`;
+    const place = { account: "", partition: keyArn.split(":")[1] ?? "", region: "", bucketName, folder: "" };
+    const lost = listLostStatements(policy, buildBucketPolicy(place, keyArn));
+    if (lost.length === 0) return undefined;
+    return `The policy of the bucket ${bucketName} has statements that VaultBackup did not write, and would delete: ${lost.join("; ")}. Undo those changes to the policy first.`;
 }
 
 async function hasBucket(readChildren: ReadChildren, suffix: string, bucketName: string): Promise<boolean> {

@@ -1,6 +1,7 @@
 /** Tests which objects on AWS the Vault components import after a lost state. A new key would open no old data. */
 import { beforeAll, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
+import { buildBucketPolicy } from "../../../../components/vault/vault-backup/storage/policies";
 import { VaultBackup } from "../../../../components/vault/vault-backup/vault-backup";
 import type { VaultClusterArgs } from "../../../../components/vault/vault-cluster/args";
 import { VaultCluster } from "../../../../components/vault/vault-cluster/vault-cluster";
@@ -126,21 +127,23 @@ describe("VaultBackup", () => {
             }),
             opts,
         );
-    const withStatements = (...ids: (string | undefined)[]) => ({
-        policy: JSON.stringify({ Statement: ids.map((Sid) => ({ Sid, Condition: KEY_ARN })) }),
+    /** Answers with each bucket's own policy, after an edit of its text. */
+    const editPolicy = (from: string, to: string): Lookups => ({
+        getBucketPolicy({ bucket }) {
+            const place = {
+                partition: "aws",
+                account: "",
+                region: "",
+                folder: "",
+                bucketName: String(bucket),
+            };
+            return { policy: JSON.stringify(buildBucketPolicy(place, KEY_ARN)).replace(from, to) };
+        },
     });
-    // Every release has written these ids and this description.
-    const ownIds = [
-        "NothingInClear",
-        "NoTlsBefore12",
-        "NoOtherEncryption",
-        "NoOtherKey",
-        "NoKeyOfS3",
-        "NoKeyOfTheCaller",
-    ];
+    // Every release has written this description.
     const description = "Vault's snapshots: restores them to a server of its own, and looks at it";
     const lookups = {
-        getBucketPolicy: withStatements(...ownIds),
+        ...editPolicy('["s3:PutObject"]', '"s3:putobject"'),
         getRole: { name: "drill", description },
     };
 
@@ -163,23 +166,14 @@ describe("VaultBackup", () => {
     });
 
     test.each([
-        [
-            "example-backup does not have a VaultBackup's policy",
-            { getBucketPolicy: withStatements("Theirs") },
-        ],
+        ["example-backup does not have a VaultBackup's policy", editPolicy("NoOtherKey", "Theirs")],
         ["example-backup does not have a VaultBackup's policy", { getBucketPolicy: { policy: "{}" } }],
         [
-            "would delete: Audit and one without a Sid",
-            { getBucketPolicy: withStatements(...ownIds, "Audit", undefined) },
+            "would delete: the statement Allow s3:GetObject",
+            editPolicy("[", '[{"Effect":"Allow","Action":"s3:GetObject"},'),
         ],
-        [
-            "example-backup does not have a VaultBackup's policy",
-            {
-                getBucketPolicy: {
-                    policy: withStatements(...ownIds).policy.replaceAll(KEY_ARN, "alias/backup"),
-                },
-            },
-        ],
+        ["s3:tlsversion 1.3", editPolicy('"1.2"', '"1.3"')],
+        ["example-backup does not have a VaultBackup's policy", editPolicy(KEY_ARN, "alias/backup")],
         ["would replace its trust policy", { getRole: { name: "drill", description: "" } }],
     ])("refuses to import what others have made: %s", async (reason, found) => {
         await expect(listImports(declare, { ...lookups, ...found })).rejects.toThrow(reason);

@@ -171,11 +171,19 @@ test("publishes the lists, and nothing else, before the certificates that name t
     });
 });
 
+const READ_LISTS = {
+    Sid: "ReadLists",
+    Effect: "Allow",
+    Principal: { AWS: "*" },
+    Action: "s3:GetObject",
+    Resource: "arn:aws:s3:::lists/*.crl",
+};
+
 test("names the way to take over a retained bucket, and then publishes in its region", async () => {
     const program = (more: object) => () =>
         declare({ signed: {}, revocation: { url, bucketName: "lists", ...more } }).stage;
     const changed: string[] = [];
-    const policy = '{"Statement":[{"Sid":"ReadLists"}]}';
+    const policy = JSON.stringify({ Statement: [READ_LISTS] });
     const aws = {
         mocks: {
             newResource: ({ name }: { name: string }) => void changed.push(name),
@@ -190,26 +198,37 @@ test("names the way to take over a retained bucket, and then publishes in its re
     const onAws = stack.resources.filter(({ type }) => type.startsWith("aws:"));
     expect(onAws.map(({ inputs }) => inputs.region)).toEqual([region, region, region]);
     expect((await stack.preview(program({ region }), aws)).changes).toEqual([]);
+    await stack.preview(program({ region, adopt: true, vpcEndpointIds: ["vpce-0123abcd"] }), aws);
     await expect(stack.preview(program({ region: "eu-west-1" }), aws)).rejects.toThrow("cannot move");
 });
 
 test("adopts the lists' bucket unless others have written its policy", async () => {
-    const adopt = (getBucketPolicy: Error | { policy: string }) =>
-        deploy(() => declare({ signed: {}, revocation: { url, bucketName: "lists", adopt: true } }).stage, {
-            mocks: {
-                call({ token }) {
-                    if (!token.endsWith(":getBucketPolicy")) return undefined;
-                    if (getBucketPolicy instanceof Error) throw getBucketPolicy;
-                    return getBucketPolicy;
+    const adopt = (getBucketPolicy: Error | { policy: string }, more = {}) =>
+        deploy(
+            () =>
+                declare({ signed: {}, revocation: { url, bucketName: "lists", adopt: true, ...more } }).stage,
+            {
+                mocks: {
+                    call({ token }) {
+                        if (!token.endsWith(":getBucketPolicy")) return undefined;
+                        if (getBucketPolicy instanceof Error) throw getBucketPolicy;
+                        return getBucketPolicy;
+                    },
                 },
             },
-        });
-    const withStatements = (...ids: string[]) => ({
-        policy: JSON.stringify({ Statement: ids.map((Sid) => ({ Sid })) }),
-    });
-    const { resources } = await adopt(withStatements("ReadLists"));
+        );
+    const withStatements = (...Statement: object[]) => ({ policy: JSON.stringify({ Statement }) });
+    const { resources } = await adopt(withStatements(READ_LISTS));
     expect(resources.map(({ name }) => name)).toContain("pki-lists-policy");
-    await expect(adopt(withStatements("ReadLists", "Theirs"))).rejects.toThrow("did not write");
+    await expect(
+        adopt(withStatements(READ_LISTS, { ...READ_LISTS, Action: "s3:PutObject" })),
+    ).rejects.toThrow("s3:PutObject");
+    const limited = withStatements({
+        ...READ_LISTS,
+        Condition: { StringEquals: { "aws:SourceVpce": "vpce-0123abcd" } },
+    });
+    await expect(adopt(limited)).rejects.toThrow(/would lose.*vpce-0123abcd/);
+    await adopt(limited, { vpcEndpointIds: ["vpce-0123abcd"] });
     await expect(adopt(new Error("AccessDenied"))).rejects.toThrow("AccessDenied");
     await adopt(new Error("NoSuchBucketPolicy"));
     expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("lists has no policy"));
