@@ -140,8 +140,8 @@ export interface VaultInitializationArgs {
     /**
      * Whether to take over a cluster that this stack did not initialise. The recovery shares are unchanged. The
      * policies `portcullis-…`, the declared roles and the autopilot settings are overwritten, but the update stops at a
-     * role, policy or mount that others made under one of these names. While `adopt` is set,
-     * administrators that the program never declared keep their access. A cluster that this stack initialised does not
+     * role, policy or mount that others made under one of these names. What a role would lose needs `allowLockout`.
+     * While `adopt` is set, undeclared administrators keep their access. A cluster that this stack initialised does not
      * need `adopt`, even if the Pulumi state was lost. Default: false.
      */
     adopt?: pulumi.Input<boolean>;

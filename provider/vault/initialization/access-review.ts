@@ -31,7 +31,9 @@ type Gates = Pick<AccessChange, "deployed" | "planned" | "deployer">;
 
 /** Reviews the first deployment, in which only `protect` can cause a refusal. */
 export function reviewFirstAccess(inputs: Planned, now: Date): AccessReview {
-    return reviewGates(describeGates(undefined, inputs), undefined, inputs, now);
+    // An adoption's `allowLockout` is for the cluster's roles, which only the update reads.
+    const reviewed = inputs.adopt === true ? { ...inputs, allowLockout: undefined } : inputs;
+    return reviewGates(describeGates(undefined, inputs), undefined, reviewed, now);
 }
 
 /**

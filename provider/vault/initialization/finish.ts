@@ -28,7 +28,7 @@ import {
 } from "./configure";
 import { VaultRefusal } from "../client/errors";
 import { assertNamesFree, assertNewRolesFree } from "../client/foreign-objects";
-import { readDriftedRoles, revokeFormerAccess } from "./former-administrators";
+import { assertRolesKept, readDriftedRoles, revokeFormerAccess } from "./former-administrators";
 import { sharesUndeliveredError, lockedOutError } from "./init-call";
 import type { VaultInitializationInputs } from "./inputs";
 import type { VaultInitializationState } from "./state";
@@ -226,6 +226,7 @@ async function assertOwnedOrAdopted(
     if (progress?.isSameCluster === true) return;
     if (inputs.adopt) {
         if (record === undefined) await assertNamesFree(session, inputs);
+        if (options.last === undefined) await assertRolesKept(session, inputs);
         return;
     }
     if (record !== undefined && [inputs.owner, progress?.owner].includes(record.owner)) return;

@@ -1,6 +1,10 @@
-/** Revokes former administrators' access when a Vault cluster is recovered or adopted. */
+/** Revokes former administrators' access when a Vault cluster is recovered or adopted, but not by accident. */
+import { isSecretInput } from "../../engine/secret-inputs";
+import { reviewAccess } from "../../shared/access/review";
+import { findLostValues } from "../client/lost-values";
 import { getRoleName, buildAdministratorRole, findChangedOrRemoved, findRemoved } from "./administrators";
 import {
+    buildNodeRole,
     hasProperties,
     NODE_ROLE,
     readRole,
@@ -29,6 +33,19 @@ export async function readDriftedRoles(
             driftedRoles.set(name, role);
     }
     return driftedRoles;
+}
+
+/** @throws PortcullisError `Lockout` if an adoption would remove something from a role, unless that is confirmed */
+export async function assertRolesKept(session: Session, inputs: VaultInitializationInputs): Promise<void> {
+    const { administrators, node, allowLockout } = inputs;
+    const isSecret = isSecretInput("administrators", inputs) || isSecretInput("node", inputs);
+    const compare = async (name: string, body: object = {}) =>
+        findLostValues(isSecret ? "a role" : name, await readRole(session, name), body, isSecret);
+    const ofAdmins = administrators.map((each) => compare(getRoleName(each), buildAdministratorRole(each)));
+    const removals = await Promise.all([...ofAdmins, compare(NODE_ROLE, node && buildNodeRole(node))]);
+    const change = { deployed: [], planned: [], protect: [], removals, allowLockout, now: new Date() };
+    const { refusal } = reviewAccess(change);
+    if (refusal !== undefined) throw refusal;
 }
 
 /**

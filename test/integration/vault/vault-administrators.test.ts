@@ -53,6 +53,27 @@ describe("administrators of a cluster that VaultInitialization made", function (
         );
     });
 
+    it("keep their certificates in an adoption, unless a replacement is confirmed", async () => {
+        const address = (await scene.emptyNode()).server.url;
+        const withBob = ({ certificatePem }: IssuedKeyPair) => [
+            { name: "alice", certificatePem: scene.alice.certificatePem },
+            { name: "bob", certificatePem },
+        ];
+        await scene.initialised(address, { administrators: withBob(scene.bob) });
+        const carol = scene.authority.client("carol");
+        const given = { owner: "other/test vault", adopt: true, administrators: withBob(carol) };
+        const adopt = (more = {}) =>
+            vaultInitialization.create(
+                checkedInputs(scene.given(address, { ...given, ...more })),
+                contextOf(scene.alice),
+            );
+        const refusal = await adopt().then(() => "", String);
+        assert.match(refusal, /administrator-bob:\s+- SHA-256\s+\w+\s+in\s+`certificate`/);
+        await signedIn(address, scene.authority, scene.bob, "administrator-bob");
+        await adopt({ allowLockout: /from-\w+/.exec(refusal)?.[0] });
+        await signedIn(address, scene.authority, carol, "administrator-bob");
+    });
+
     it("may have capitals in their names, which the server stores in lower case", async () => {
         const address = (await scene.emptyNode()).server.url;
         const [alice, carol] = [scene.alice, scene.authority.client("carol")];

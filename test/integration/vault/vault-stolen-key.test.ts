@@ -90,7 +90,12 @@ describe("a cluster whose administrator's key was stolen", function () {
                 ? { as: scene.bob }
                 : { as: replacement, recoveryToken: await generateRoot() };
 
-            await deploy({ administrators: declare(name, replacement), adopt }, { ...run, hasState });
+            const args = { administrators: declare(name, replacement), adopt };
+            // An adoption replaces a certificate only once that is confirmed.
+            const refusal = byColleague
+                ? await deploy(args, { ...run, hasState }).then(() => "", String)
+                : "";
+            await deploy({ ...args, allowLockout: /from-\w+/.exec(refusal)?.[0] }, { ...run, hasState });
 
             assert.deepEqual(await Promise.all([stolen, child, colleague].map(isValid)), [
                 false,

@@ -264,7 +264,14 @@ describe("an initialised cluster", () => {
     test("that was set up by hand is adopted once its role is handed over", async () => {
         const role = { data: { token_policies: ["theirs", "portcullis-administrator"] } };
         vault.answer({ [READ_RECORD]: undefined, "GET auth/cert/certs/administrator-alice": role });
-        await create({ adopt: true });
+        const refusal = await create({ adopt: true }).then(() => "", String);
+        expect(refusal).toContain("theirs in `token_policies`");
+        const secret = { ...buildInputs({ adopt: true }), __secretInputs: { administrators: true } };
+        await expect(vaultInitialization.create(secret, buildContext({}))).rejects.toThrow(
+            /From a role:\s+- \[secret\] in/,
+        );
+        expect(vault.listWrites()).toEqual([]);
+        await create({ adopt: true, allowLockout: /from-\w+/.exec(refusal)?.[0] });
         expect(vault.listWrites()).toContain("POST auth/cert/certs/administrator-alice");
     });
 

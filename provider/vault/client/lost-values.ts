@@ -1,0 +1,32 @@
+/** Compares an object in Vault with what is about to be written over it. */
+import { createHash } from "node:crypto";
+import { hasUnknown } from "../../engine/inputs";
+import type { Removal } from "../../shared/access/removals";
+import { formatCidr, isRange, parseRange } from "../../shared/ranges";
+
+/** Compares the fields of `written`, in camel or snake case. If a preview does not know one, the update compares. */
+export function findLostValues(from: string, actual: unknown, written: object, isSecret = false): Removal {
+    const fold = (field: string): string => field.replaceAll("_", "").toLowerCase();
+    const kept = new Map(Object.entries(written).map(([field, value]) => [fold(field), listValues(value)]));
+    const items = Object.entries(hasUnknown(written) ? {} : (actual ?? {})).flatMap(([field, values]) =>
+        listValues(values)
+            .filter((value) => kept.get(fold(field))?.map(spellValue).includes(spellValue(value)) === false)
+            .map((value) => `${isSecret ? "[secret]" : spellValue(value)} in \`${field}\``),
+    );
+    return { from, items, fix: "declare what must stay, or move it to a role or policy of your own" };
+}
+
+/** Flattens a field, and a map to `key=value`. In Vault, 0 and "" mean that a field is not set. */
+export function listValues(value: unknown): string[] {
+    if (value === undefined || value === null || value === 0 || value === "") return [];
+    if (Array.isArray(value)) return value.flatMap(listValues);
+    if (typeof value === "string") return value.match(/-----BEGIN[^]*?-----END[A-Z ]+-----/g) ?? [value];
+    if (typeof value !== "object") return [JSON.stringify(value)];
+    return Object.entries(value).flatMap(([key, part]) => listValues(part).map((item) => `${key}=${item}`));
+}
+
+function spellValue(value: string): string {
+    const pemBody = /^-----BEGIN[A-Z ]+-----([^-]*)/.exec(value)?.[1];
+    if (pemBody === undefined) return isRange(value) ? formatCidr(parseRange(value)) : value;
+    return `SHA-256 ${createHash("sha256").update(pemBody, "base64").digest("hex")}`;
+}
