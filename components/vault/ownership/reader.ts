@@ -22,11 +22,12 @@ const mountsSchema = z.record(
 /** The results of the provider's functions. Every field is absent under mocks or an unknown provider config. */
 const resultSchema = z.object({
     id: z.string().optional(),
-    dataJson: z.string().optional(),
+    dataJson: z.string().transform(tryParseJson).pipe(z.looseObject({}).optional()).optional(),
     names: z.array(z.string()).optional(),
 });
 const groupSchema = z.object({ groupId: z.string(), groupName: z.string() });
 
+export type VaultObjects = Record<string, Readonly<Record<string, unknown>> | undefined>;
 export type MountTable = "sys/mounts" | "sys/auth";
 
 export interface FoundMount extends Found {
@@ -40,6 +41,8 @@ export interface FoundMount extends Found {
  * to reach Vault, later calls reject immediately. While a preview does not know the provider, nothing seems to exist.
  */
 export class VaultReader {
+    /** What has been read, by path. Claims read only those roles, groups and policies that the state lacks. */
+    readonly objects: VaultObjects = {};
     protected readonly options: pulumi.InvokeOptions;
     readonly #answers = new Map<string, Promise<unknown>>();
     #unreachable: Error | undefined;
@@ -106,15 +109,14 @@ export class VaultReader {
         const read = () => loadVault().generic.getSecret({ path }, this.options);
         const response = await this.callOnce(`read ${path}`, read);
         if (response === undefined) throw new Error(`permission denied to read "${path}"`);
-        const { dataJson } = resultSchema.parse(response);
-        return dataJson === undefined ? undefined : tryParseJson(dataJson);
+        return (this.objects[path] = resultSchema.parse(response).dataJson);
     }
 
     /** Reads a path that no folder lists, or returns undefined. Unlike the generic function, KV's rejects a denied read. */
     async readOptional(path: string): Promise<unknown> {
         const read = () => loadVault().kv.getSecret({ path }, this.options);
-        const { dataJson } = resultSchema.parse((await this.callOnce(`optional ${path}`, read)) ?? {});
-        return dataJson === undefined ? undefined : tryParseJson(dataJson);
+        const response = await this.callOnce(`optional ${path}`, read);
+        return (this.objects[path] = resultSchema.parse(response ?? {}).dataJson);
     }
 
     /** Reads the provider's namespace, however it was configured: "" for the root, undefined without an answer. */

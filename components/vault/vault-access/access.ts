@@ -2,9 +2,9 @@
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
-import { containsRange, parseRange } from "../../../provider/shared/ranges";
+import { containsRange, formatCidr, parseRange } from "../../../provider/shared/ranges";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
-import { DRILL_CIDRS, normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
+import { DRILL_CIDRS } from "../vault-pki/auth/cidrs";
 import {
     listKnown,
     type PlannedCluster,
@@ -71,7 +71,7 @@ export function alignPeople(gates: readonly Gate[], { mfa, scopes, groupsClaim }
 }
 
 /** Vault takes a claim's name, or a JSON pointer to it. */
-function toPointer(claim: string): string {
+export function toPointer(claim: string): string {
     return claim.startsWith("/") ? claim : `/${claim.replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
 
@@ -88,6 +88,7 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
                 who: label,
                 how: `${describePolicy(policy)}, ${mfa ? "with MFA" : "MFA not checked"}`,
                 groups: [policy],
+                ...(people.limits && { limits: people.limits }),
                 ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
                 conditions: requireValues({ ...client, group, policy, ...factor }),
             })),
@@ -142,9 +143,7 @@ function listRoleEntries(cluster: PlannedCluster, settings: PlannedRole, namespa
         parseSigningKeys(text, "publicKeys").map(({ id }) => id),
     );
     const keys = publicKeys === undefined ? [{}] : [...new Set(keyIds)].sort().map((key) => ({ key }));
-    const ranges = listKnown(boundCidrs).flatMap(
-        (cidr) => normalizeBoundCidrs([cidr], "boundCidrs").forSecretIds,
-    );
+    const ranges = listKnown(boundCidrs).map((cidr) => formatCidr(parseRange(cidr)));
     const sources = boundCidrs === undefined ? [undefined] : [...new Set(ranges)].sort();
     return normalizePolicies(listKnown(policies)).flatMap((policy) =>
         keys.flatMap((key) =>
@@ -152,6 +151,7 @@ function listRoleEntries(cluster: PlannedCluster, settings: PlannedRole, namespa
                 who: serviceAccount,
                 how: `of ${label}, ${describePolicy(policy)}${range === undefined ? "" : `, from ${range}`}`,
                 groups: [label, role, policy],
+                ...(settings.limits && { limits: settings.limits }),
                 ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
                 conditions: {
                     ...requireValues({ ...login, policy, ...key }),

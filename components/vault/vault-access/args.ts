@@ -156,8 +156,8 @@ export interface VaultAccessArgs<Workloads extends WorkloadsByLabel = WorkloadsB
     deletionProtection?: boolean;
     /**
      * Whether to import the auth methods, roles and groups of another stack's VaultAccess, as after a rebuild, and auth
-     * methods that have neither a role nor a configuration. They get the program's settings, and `destroy` deletes them.
-     * With or without it, others' objects are refused, and this component's own are imported. Default: false.
+     * methods that have neither a role nor a configuration. What they would lose needs `allowLockout`, and `destroy`
+     * deletes them. Others' objects are always refused, and this component's own are always imported. Default: false.
      */
     adopt?: boolean;
 }

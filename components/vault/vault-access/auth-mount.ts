@@ -6,12 +6,12 @@ import type { DeployedContext } from "../../shared/labels";
 import { markDescription } from "../ownership/decision";
 import { loadVault } from "../vault-pki/vault";
 import { SIGNING_ALGORITHMS } from "./settings";
-import { applyTakeover, type Takeover } from "./takeover";
+import { applyTakeover, type TakeoverPlan } from "../vault-pki/transforms";
 
 export interface AccessContext extends DeployedContext {
     /** Declares resources so that Pulumi creates them one at a time, once the lock-out check has passed. */
     readonly chain: ResourceChain;
-    readonly takeover: Promise<Takeover>;
+    readonly takeover: Promise<TakeoverPlan>;
     /** The component's URN, with which it marks what it owns. */
     readonly owner: Promise<string>;
     /** Delays work on the arguments until they are validated. */

@@ -100,25 +100,26 @@ export async function listForeignRoles(
         .map((role) => `the role "${role}"`);
 }
 
+async function readTrust({ reader }: Existing, mount: string): Promise<Trust | undefined> {
+    return trustSchema.optional().parse(await reader.readOptional(`auth/${mount}/config`));
+}
+
 function claimMount(existing: Existing, method: Method): AccessClaim {
-    const { reader } = existing;
     const { mount, type, argument } = method;
-    const readTrust = async () =>
-        trustSchema.optional().parse(await reader.readOptional(`auth/${mount}/config`));
     return {
         what: `The auth method "${mount}"`,
         property: `${argument}.mount`,
         listImports: () => Promise.resolve({ [`auth-${mount}`]: mount }),
         async find() {
-            const found = await reader.findMount("sys/auth", mount, type);
+            const found = await existing.reader.findMount("sys/auth", mount, type);
             if (found === undefined || found.obstacle !== undefined) return found;
             if (found.owner === undefined) {
                 const roles = await listForeignRoles({ ...existing, stackRoles: [] }, { mount, roles: [] });
-                const config = (await readTrust()) === undefined ? [] : ["a configuration"];
+                const config = (await readTrust(existing, mount)) === undefined ? [] : ["a configuration"];
                 return { isAdoptable: true, foreignContents: [...roles, ...config] };
             }
             const others = await listForeignRoles(existing, method);
-            const isRedirected = others.length > 0 && changesIssuer(await readTrust(), method);
+            const isRedirected = changesIssuer(await readTrust(existing, mount), method) && others.length > 0;
             return {
                 ...found,
                 isAdoptable: true,
@@ -130,19 +131,16 @@ function claimMount(existing: Existing, method: Method): AccessClaim {
 
 function claimRedirection(existing: Existing, method: Method): AccessClaim[] {
     const { mount, argument } = method;
-    if (!changesIssuer(readDeployedTrust(existing.children, mount), method)) return [];
+    const stored = readDeployedTrust(existing.children, mount);
+    if (stored !== undefined && !changesIssuer(stored, method)) return [];
     const find = async () => {
+        // An update that failed may have imported the auth method, and left its configuration as it was.
+        if (!changesIssuer(stored ?? (await readTrust(existing, mount)), method)) return undefined;
         const others = await listForeignRoles(existing, method);
         return others.length === 0 ? undefined : { obstacle: describeRedirection(others) };
     };
-    return [
-        {
-            what: `The auth method "${mount}"`,
-            property: argument,
-            alternative: `restore \`${argument}\`, or first ${describeMove(mount)}`,
-            find,
-        },
-    ];
+    const alternative = `restore \`${argument}\`, or first ${describeMove(mount)}`;
+    return [{ what: `The auth method "${mount}"`, property: argument, alternative, find }];
 }
 
 function claimRemoval(existing: Existing, mount: string): AccessClaim {

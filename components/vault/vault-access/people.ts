@@ -5,7 +5,7 @@ import { createLabelAliases } from "../../shared/labels";
 import { withoutDependencies } from "../../shared/output-dependencies";
 import { loadVault } from "../vault-pki/vault";
 import { createAuthMount, type AccessContext } from "./auth-mount";
-import { applyTakeover } from "./takeover";
+import { applyTakeover } from "../vault-pki/transforms";
 import { deriveGroupName, listScopes, normalizePolicies, PEOPLE_ROLE, type PeopleSettings } from "./settings";
 import { toSeconds } from "../vault-pki/settings";
 import { toReadablePem } from "../../../provider/pki/x509/file-formats";

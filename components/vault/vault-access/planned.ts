@@ -1,6 +1,7 @@
 /** Describes VaultAccess's settings as far as a run knows them, for the lock-out check. */
 import type * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
+import type { Entry } from "../../../provider/shared/access/gate";
 import type { AccessSettings, ClusterSettings, PeopleSettings, RoleSettings } from "./settings";
 
 /** Replaces the type of each input with that of its value, or `UNKNOWN`. Plain settings are always known. */
@@ -15,9 +16,9 @@ type PlannedValue<Value> =
             : Value;
 
 export type PlannedSettings = AsPlanned<AccessSettings>;
-export type PlannedPeople = AsPlanned<PeopleSettings>;
+export type PlannedPeople = AsPlanned<PeopleSettings> & Pick<Entry, "limits">;
 export type PlannedCluster = AsPlanned<ClusterSettings>;
-export type PlannedRole = AsPlanned<RoleSettings>;
+export type PlannedRole = AsPlanned<RoleSettings> & Pick<Entry, "limits">;
 
 export function listKnown(list: Planned<string[]> | undefined): readonly string[] {
     if (list === UNKNOWN || list === undefined) return [];

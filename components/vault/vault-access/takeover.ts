@@ -1,12 +1,10 @@
 /** Looks at Vault before VaultAccess writes: refuses others' objects, and imports its own that the state lacks. */
-import { replaceOptions } from "../../../provider/engine/classes/internals";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import type { Context } from "../../shared/component";
 import { warn } from "../../shared/warn";
 import { checkClaims } from "../ownership/claims";
 import type { VaultReader } from "../ownership/reader";
 import { shouldRetain } from "../ownership/retention";
-import { withTransform, type TransformOptions } from "../vault-pki/transforms";
 import {
     describeMove,
     listForeignRoles,
@@ -16,17 +14,12 @@ import {
     type Existing,
 } from "./claims";
 import { listDeployedMounts } from "./deployed";
+import { compareCluster, comparePeople } from "./overwritten";
 import type { PlannedSettings } from "./planned";
 import type { AccessSettings } from "./settings";
 
-/** Both parts name children by the suffixes of their names. */
-export interface Takeover {
-    readonly importIds: ReadonlyMap<string, string | undefined>;
-    /** The auth methods that `destroy` must leave, because others have roles in them. */
-    readonly retained: ReadonlySet<string>;
-}
-
 /**
+ * Returns a plan whose keys are the children's suffixes, with the settings `found` in Vault and the update's `removals`.
  * @throws PortcullisError as `checkClaims` does
  * @internal
  */
@@ -35,8 +28,8 @@ export async function planTakeover(
     reader: VaultReader,
     settings: AccessSettings,
     adopt: boolean,
-): Promise<Takeover> {
-    const { all, nonSecret } = await resolvePlanned(settings);
+) {
+    const { all, nonSecret, hasSecrets } = await resolvePlanned(settings);
     // The casts are safe: only the settings' inputs can be unknown.
     const [planned, shown] = [all as PlannedSettings, nonSecret as PlannedSettings];
     const roles = await readResources("vault:jwt/authBackendRole:AuthBackendRole");
@@ -72,19 +65,9 @@ export async function planTakeover(
         };
         if (await shouldRetain(shared, report)) retained.add(suffix);
     }
-    return { importIds, retained };
-}
-
-/** Returns the options that import or retain a child, if the takeover calls for it. */
-export function applyTakeover(takeover: Promise<Takeover>, suffix: string): TransformOptions {
-    return withTransform(async (child) => {
-        const { importIds, retained } = await takeover;
-        const id = importIds.get(suffix);
-        if (id === undefined && !retained.has(suffix)) return undefined;
-        return replaceOptions(child, {
-            ...child.opts,
-            ...(id !== undefined && { import: id }),
-            ...(retained.has(suffix) && { retainOnDelete: true }),
-        });
-    });
+    const people = planned.people && comparePeople(planned.people, reader.objects, hasSecrets);
+    const clusters = planned.clusters.map((cluster) => compareCluster(cluster, reader.objects, hasSecrets));
+    const found = { ...planned, people: people?.found, clusters: clusters.map((each) => each.found) };
+    const removals = [...clusters, people].flatMap((each) => each?.removals ?? []);
+    return { importIds, retained, found, removals };
 }

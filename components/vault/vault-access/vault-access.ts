@@ -2,6 +2,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import { UNKNOWN } from "../../../provider/engine/resource";
+import { mergeGates, subtractGates } from "../../../provider/shared/access/attempt";
+import type { Removal } from "../../../provider/shared/access/removals";
 import { ResourceChain, waitForCheck } from "../../shared/chain";
 import { createInputGate } from "../../shared/guard";
 import { resolveUrn } from "../../shared/state/read-state";
@@ -62,7 +64,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         const passed = this.startAccessCheck(deployed, {
             args: parsed,
             // The advice for a renamed label is better than the refusal of the lock-out that it would cause.
-            inputs: { settings, namespace: takeover.then(() => namespace) },
+            inputs: { settings, namespace, removals: takeover.then(({ removals }) => removals) },
             unchecked: SIGN_IN_UNCHECKED,
             describe: (inputs) => {
                 // The cast is safe: only the settings' inputs can be unknown.
@@ -72,8 +74,13 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
                 return { gates: describeGates(name, planned, path), expiries: [] };
             },
             // Every finished deployment has a record. Correcting a first one that failed is no lock-out.
-            readDeployed: ({ recorded: gates = [], planned }) =>
-                followRenamedPolicies(deployed, people ? alignPeople(gates, people) : gates, planned),
+            async readDeployed({ recorded = [], planned }) {
+                const found = describeGates(name, (await takeover).found, await namespace);
+                const gates = mergeGates(recorded, subtractGates(found, recorded));
+                return followRenamedPolicies(deployed, people ? alignPeople(gates, people) : gates, planned);
+            },
+            // The cast is safe: a promise is never unknown.
+            listRemovals: ({ removals }) => removals as Removal[],
         });
         const explained = passed.then(() => explainPrerequisites(deployed, reader, settings));
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.

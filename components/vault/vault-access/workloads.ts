@@ -5,7 +5,7 @@ import { loadVault } from "../vault-pki/vault";
 import type { WorkloadsByLabel } from "./args";
 import { createAuthMount, type AccessContext } from "./auth-mount";
 import { listKeyPems } from "./public-keys";
-import { applyTakeover } from "./takeover";
+import { applyTakeover } from "../vault-pki/transforms";
 import { formatSubject, normalizePolicies, type ClusterSettings, type RoleSettings } from "./settings";
 import { toSeconds } from "../vault-pki/settings";
 import { toReadablePem } from "../../../provider/pki/x509/file-formats";

@@ -1,10 +1,14 @@
 /** Tells the lock-out check what decides about VaultPki's AppRoles, and when their secret ids expire. */
 import * as pulumi from "@pulumi/pulumi";
-import { UNKNOWN } from "../../../provider/engine/resource";
 import type { AccessDeclaration } from "../../shared/access/facts";
+import { mergeGates } from "../../../provider/shared/access/attempt";
+import { resolvePlanned } from "../../shared/access/planned-values";
+import type { VaultObjects } from "../ownership/reader";
+import { listPkiRemovals } from "./existing/overwritten";
 import {
     PKI_UNCHECKED,
     describeAppRoles,
+    describeFoundRoles,
     describeSecretIdExpiry,
     listIssuerExpiries,
     readDeployedAppRoles,
@@ -21,44 +25,50 @@ import type { Expiry } from "../../../provider/shared/access/gate";
 import { APP_ROLE_PROPERTIES } from "./schema";
 
 type AppRoleInputs = Record<"certManager" | "snapshot", AppRoleArgs["boundCidrs"]> &
-    Record<"namespace" | "lastNamespace", Promise<string>>;
+    Record<"namespace", Promise<string>> & { found: Promise<VaultObjects>; isSecret: Promise<boolean> };
 
 interface CheckContext {
     readonly name: string;
     /** The Vault provider's namespace. */
     readonly namespace: Promise<string>;
     readonly lastUpdate: Promise<LastUpdate>;
+    readonly role: object;
+    readonly found: Promise<VaultObjects>;
 }
 
 export function declareAppRoleAccess(
-    { name, namespace, lastUpdate }: CheckContext,
+    { name, namespace, lastUpdate, role, found }: CheckContext,
     args: VaultPkiArgs,
     settings: VaultPkiSettings,
     issuer: ValidatedIssuer | undefined,
 ): AccessDeclaration<AppRoleInputs> {
     const expiries = issuer ? listIssuerExpiries(name, issuer, settings) : [];
-    // The namespaces are promises, which are never unknown.
-    const toText = (value: string | typeof UNKNOWN): string => (value === UNKNOWN ? "" : value);
+    const drill = DRILL_CIDRS;
     return {
         args,
         inputs: {
             certManager: args.certManager?.boundCidrs ?? [],
             snapshot: args.snapshot?.boundCidrs ?? [],
             namespace,
-            // Early releases did not record the namespace.
-            lastNamespace: lastUpdate.then((last) => last.namespace ?? namespace),
+            found,
+            isSecret: resolvePlanned([args.certManager, args.snapshot]).then((all) => all.hasSecrets),
         },
         unchecked: PKI_UNCHECKED,
         describe: (inputs) => {
-            const boundCidrs = { ...inputs, drill: DRILL_CIDRS };
-            const gate = describeAppRoles(name, settings, toText(inputs.namespace), boundCidrs);
+            const gate = describeAppRoles(name, settings, String(inputs.namespace), { ...inputs, drill });
             const hasAppRoles = APP_ROLE_PROPERTIES.some((property) => settings[property] !== undefined);
             return { gates: hasAppRoles ? [gate] : [], expiries };
         },
-        readDeployed: ({ recorded, children, inputs }) => {
-            const gates = recorded ?? readDeployedAppRoles(name, children, toText(inputs.lastNamespace));
-            return releaseMovedAppRoles(gates, children, args);
+        async readDeployed({ recorded, children }) {
+            // Early releases did not record the namespace.
+            const lastNamespace = (await lastUpdate).namespace ?? (await namespace);
+            const gates = recorded ?? readDeployedAppRoles(name, children, lastNamespace);
+            const imported = describeFoundRoles(name, settings, await namespace, await found);
+            return releaseMovedAppRoles(mergeGates(gates, imported), children, args);
         },
+        // The cast is safe: a promise is never unknown.
+        listRemovals: ({ found: objects, ...cidrs }) =>
+            listPkiRemovals(settings, objects as VaultObjects, { ...cidrs, drill, role }),
     };
 }
 

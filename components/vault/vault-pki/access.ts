@@ -8,6 +8,9 @@ import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate"
 import type { Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { isRange } from "../../../provider/shared/ranges";
 import type { DeployedChild } from "../../shared/state/find-deployment";
+import { listValues } from "../../../provider/vault/client/lost-values";
+import type { VaultObjects } from "../ownership/reader";
+import { buildAppRolePath } from "./existing/objects";
 import type { VaultPkiArgs } from "./args";
 import { getAppRoleSuffix } from "./auth/app-role";
 import { normalizeBoundCidrs } from "./auth/cidrs";
@@ -74,6 +77,16 @@ export function readDeployedAppRoles(
         if (role === undefined) return [];
         const location = { namespace, authMount: role.backend, roleName: role.roleName };
         return listEntries(property, location, role.secretIdBoundCidrs.filter(isRange));
+    });
+    return entries.length === 0 ? [] : [buildGate(name, entries)];
+}
+
+/** Describes the AppRoles that Vault has in the namespace `at`, and the state lacks. */
+export function describeFoundRoles(name: string, pki: VaultPkiSettings, at: string, found: VaultObjects) {
+    const entries = APP_ROLE_PROPERTIES.flatMap((property) => {
+        const location = { namespace: at, authMount: pki.authMount, roleName: pki[property]?.name ?? "" };
+        const role = found[buildAppRolePath(pki.authMount, location.roleName)];
+        return listEntries(property, location, listValues(role?.secret_id_bound_cidrs));
     });
     return entries.length === 0 ? [] : [buildGate(name, entries)];
 }

@@ -221,8 +221,8 @@ export interface VaultPkiArgs extends LockoutArgs {
     deletionProtection?: boolean;
     /**
      * Whether to take over what a VaultPki of another stack, or of version 0.2.0 or earlier, has at this component's
-     * paths, as after a rebuild, and mounts that are empty. They get the program's settings, and `destroy` treats them
-     * like the component's other resources. It never takes others' roles or policies, or their mounts in use. This
+     * paths, as after a rebuild, and mounts that are empty. What they would lose needs `allowLockout`, and `destroy`
+     * treats them like its other resources. It never takes others' roles or policies, or their mounts in use. This
      * component's own objects are taken over even without it. Default: false.
      */
     adopt?: boolean;

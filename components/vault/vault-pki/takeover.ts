@@ -5,12 +5,10 @@ import type { ReadChildren } from "../../shared/state/find-deployment";
 import { resolveUrn } from "../../shared/state/read-state";
 import { markDescription, markPolicy } from "../ownership/decision";
 import type { DeclaredPolicy } from "./auth/policy-list";
-import type { TakeoverPlan } from "./existing/check";
-import type { MountKey } from "./existing/mounts";
-import { buildAppRolePath, listLastObjects, readChildText } from "./existing/objects";
+import { listLastObjects, readChildText } from "./existing/objects";
 import type { LastUpdate } from "./last-update";
 import type { VaultLookups } from "./lookups";
-import { importIf, withTransform, type TransformOptions } from "./transforms";
+import { applyTakeover, withTransform, type TakeoverPlan, type TransformOptions } from "./transforms";
 
 /** The component's last outputs and children, from the stack's state. */
 interface DeployedState {
@@ -32,23 +30,9 @@ export class Takeover {
         return markDescription(description, await resolveUrn(this.component.urn));
     }
 
-    mountOptions(key: MountKey, path: string): TransformOptions {
-        return withTransform(async (child) => {
-            const { imports, retained } = await this.plan;
-            const changes = {
-                ...(imports.includes(key) && { import: path }),
-                ...(retained.includes(key) && { retainOnDelete: true }),
-            };
-            return Object.keys(changes).length === 0
-                ? undefined
-                : replaceOptions(child, { ...child.opts, ...changes });
-        });
-    }
-
-    appRoleOptions(backend: string, roleName: string): TransformOptions {
-        return importIf(`auth/${backend}/role/${roleName}`, async () =>
-            (await this.plan).imports.includes(buildAppRolePath(backend, roleName)),
-        );
+    /** @param key a `MountKey`, or an AppRole's argument. Roles and policies are not imported, but written again. */
+    importOptions(key: string): TransformOptions {
+        return applyTakeover(this.plan, key);
     }
 
     /** Marks a policy. One that an earlier release deployed only gets the mark with its next change. */

@@ -32,11 +32,26 @@ export function withTransform(transform: pulumi.ResourceTransform): TransformOpt
     return { transforms: [AsyncResource.bind(safeTransform)] };
 }
 
-/** Imports the child if `shouldImport` returns true. Importing a resource that is already in the state does nothing. */
-export function importIf(id: string, shouldImport: () => Promise<boolean>): TransformOptions {
-    return withTransform(async (child) =>
-        (await shouldImport()) ? replaceOptions(child, { ...child.opts, import: id }) : undefined,
-    );
+export interface TakeoverPlan {
+    /** The ids of the objects to import, by a key of the component's choice. */
+    readonly importIds: ReadonlyMap<string, string | undefined>;
+    /** The keys of the mounts that a `destroy` must leave in Vault, because others use them. */
+    readonly retained: ReadonlySet<string>;
+}
+
+/** Returns the options that import or retain a child. Importing a resource that is in the state does nothing. */
+export function applyTakeover(plan: Promise<TakeoverPlan>, key: string): TransformOptions {
+    return withTransform(async (child) => {
+        const { importIds, retained } = await plan;
+        const id = importIds.get(key);
+        if (id === undefined && !retained.has(key)) return undefined;
+        const retention = retained.has(key) && { retainOnDelete: true };
+        return replaceOptions(child, {
+            ...child.opts,
+            ...(id !== undefined && { import: id }),
+            ...retention,
+        });
+    });
 }
 
 /** Fails a child resource whose inputs could not be looked up. Pass `options` to the child; call `fail` on an error. */

@@ -102,19 +102,14 @@ export class VaultPki extends GateComponent {
         const deployed = this.createChildContext(parsed);
         const { guard, readChildren } = deployed;
         const namespace = lookUpNamespace(this, lookups, lastUpdate);
-        const checkContext = { name, namespace: namespace.path, lastUpdate };
         const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
         const issuer = parsed.signed && validateIssuer(parsed.signed, limits, new Date());
-        const passed = this.startAccessCheck(
-            deployed,
-            declareAppRoleAccess(checkContext, parsed, settings, issuer),
-        );
         this.stage = parsed.signed === undefined && signIssuer === undefined ? "requests" : "signed";
         const stillSigned = checkStillSigned(deployed, "certificates", { ...parsed, files }, () => {
             if (this.stage === "requests") warn(`${name}: ${formatUnsignedWarning(files)}`, this);
         });
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
-        const checks = Promise.all([passed, stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);
+        const checks = Promise.all([stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);
         const warnWithName = (message: string): void => {
             warn(`${name}: ${message}`, this);
         };
@@ -132,8 +127,11 @@ export class VaultPki extends GateComponent {
                 }),
             ),
         );
+        const [roleArgs, found] = [buildRoleArgs(settings), plan.then(() => ({ ...lookups.objects }))];
+        const facts = { name, namespace: namespace.path, lastUpdate, role: roleArgs, found };
+        const passed = this.startAccessCheck(deployed, declareAppRoleAccess(facts, parsed, settings, issuer));
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
-        const chain = new ResourceChain(this, waitForCheck(plan, opts?.dependsOn));
+        const chain = new ResourceChain(this, waitForCheck(passed, opts?.dependsOn));
         // Imports objects that exist in Vault but not in the stack's state.
         const takeover = new Takeover(this, lookups, { lastUpdate, readChildren }, plan);
         const context: PkiContext = {
@@ -151,7 +149,6 @@ export class VaultPki extends GateComponent {
             if (path !== "" && settings.canaryMount !== undefined)
                 context.warn(formatNamespaceWarning(path, snapshot !== undefined));
         });
-        const roleArgs = buildRoleArgs(settings);
         const role = chain.add(
             (childOpts) => new pkisecret.SecretBackendRole(`${name}-role`, roleArgs, childOpts),
         );
@@ -215,9 +212,7 @@ export class VaultPki extends GateComponent {
     }
 }
 
-/**
- * Sets every input of the PKI role, because the Vault provider's defaults allow localhost, wildcards and IP addresses.
- */
+/** Sets every input of the PKI role: the Vault provider's defaults allow localhost, wildcards and IP addresses. */
 function buildRoleArgs(settings: VaultPkiSettings): Vault.pkisecret.SecretBackendRoleArgs {
     const lifetime = String(settings.leafLifetime);
     return {

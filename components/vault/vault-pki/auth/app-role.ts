@@ -77,7 +77,7 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
                 },
                 opts,
             ),
-        takeover.appRoleOptions(backend, settings.name),
+        takeover.importOptions(property),
     );
     const secretId = chain.add(
         (opts) =>

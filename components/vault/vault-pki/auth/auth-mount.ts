@@ -24,7 +24,7 @@ export function declareAuthMount(
     chain.add(
         (opts) =>
             new AuthBackend(`${name}-auth`, { type: "approle", path: authMount, description, ...tune }, opts),
-        takeover.mountOptions("authMount", authMount),
+        takeover.importOptions("authMount"),
     );
 }
 

@@ -28,8 +28,7 @@ export function createCanaryMount(name: string, path: string, context: PkiContex
         options: { version: "1" },
         description: takeover.markAsOwned(CANARY_DESCRIPTION),
     };
-    const mountOptions = takeover.mountOptions("canaryMount", path);
-    chain.add((opts) => new Mount(`${name}-canary`, mountArgs, opts), mountOptions);
+    chain.add((opts) => new Mount(`${name}-canary`, mountArgs, opts), takeover.importOptions("canaryMount"));
 }
 
 export function createSnapshotRole(

@@ -69,7 +69,7 @@ export function createAuthority(
         {
             ...retention,
             replaceOnChanges: ["path"],
-            ...takeover.mountOptions("mount", mountPath),
+            ...takeover.importOptions("mount"),
         },
     );
     const address = pulumi.output(settings.address).apply((text) => new URL(text).origin);

@@ -11,9 +11,10 @@ import { shouldRetain } from "../../ownership/retention";
 import { listPolicies } from "../auth/policy-list";
 import type { LastUpdate } from "../last-update";
 import { APP_ROLE_PROPERTIES } from "../schema";
+import type { TakeoverPlan } from "../transforms";
 import { locatePage } from "../../../../provider/shared/manual";
 import { claimDefaultIssuer } from "./default-issuer";
-import { claimMount, describeMounts, type ImportClaim, type MountKey } from "./mounts";
+import { claimMount, describeMounts, type ImportClaim } from "./mounts";
 import { buildAppRolePath, buildPolicyPath, buildRolePath } from "./objects";
 import { assertNoReusedName, listLastObjects, listStoredObjects } from "./objects";
 import { findAppRole, findPolicy, findRole, listForeignAuthorities, type Survey } from "./survey";
@@ -24,13 +25,6 @@ export interface CheckInputs extends Pick<Survey, "lookups" | "settings" | "issu
     /** The provider's namespace. */
     readonly namespace: string;
     readonly warn: (message: string) => void;
-}
-
-export interface TakeoverPlan {
-    /** The keys of the mounts and the paths of the AppRoles to import. Roles and policies are simply written again. */
-    readonly imports: readonly string[];
-    /** The mounts that a `destroy` must leave in Vault, because others use them. */
-    readonly retained: readonly MountKey[];
 }
 
 /** @throws PortcullisError if the update would touch others' objects, or if that cannot be found out */
@@ -59,9 +53,9 @@ export async function checkExistingObjects(
     const own = await checkClaims(component, { kind: "VaultPki", adopt: settings.adopt ?? false }, claims);
     if (issuer !== undefined && stored.mount !== settings.mount && knowsStackKeys())
         await assertMountExists(survey);
-    const imports = own.flatMap(({ importKey }) => importKey ?? []);
+    const imports = new Map(own.flatMap((claim) => (claim.imports ? [claim.imports] : [])));
     const decisions = mounts.map(async ({ key, title, path, isKept, listForeign, wayToShare }) => {
-        if (path === undefined || isKept || (stored[key] !== path && !imports.includes(key))) return [];
+        if (path === undefined || isKept || (stored[key] !== path && !imports.has(key))) return [];
         const mount = {
             what: `${title} "${path}"`,
             listForeign: () => listForeign(path),
@@ -70,7 +64,7 @@ export async function checkExistingObjects(
         return (await shouldRetain(mount, warn)) ? [key] : [];
     });
     const [retained] = await Promise.all([Promise.all(decisions), warnOfTakeovers(survey, imports, warn)]);
-    return { imports, retained: retained.flat() };
+    return { importIds: imports, retained: new Set(retained.flat()) };
 }
 
 /** A new mount gets a new key, which no certificate can match yet. `checkClaims` has reported a failed look-up. */
@@ -111,7 +105,7 @@ function claimAppRoles(survey: Survey): readonly ImportClaim[] {
         return {
             what: `The AppRole "${name}" of the auth mount "${source}"`,
             property: `${property}.name`,
-            ...(canImport && { importKey: buildAppRolePath(authMount, name) }),
+            ...(canImport && { imports: [property, `auth/${authMount}/role/${name}`] as const }),
             async find() {
                 if (enableAuthMount && stored.authMount === undefined) {
                     const mount = await lookups.findMount("sys/auth", authMount, "approle");
@@ -139,13 +133,13 @@ function claimPolicies(survey: Survey): readonly ImportClaim[] {
 
 async function warnOfTakeovers(
     survey: Survey,
-    imports: readonly string[],
+    imports: TakeoverPlan["importIds"],
     warn: CheckInputs["warn"],
 ): Promise<void> {
     const { lookups, stored, urn } = survey;
     const { mount, authMount, adopt } = survey.settings;
     if (
-        imports.includes("mount") &&
+        imports.has("mount") &&
         adopt !== true &&
         (await lookups.findMount("sys/mounts", mount, "pki"))?.owner !== urn
     )
@@ -153,7 +147,7 @@ async function warnOfTakeovers(
             `Taking over the mount "${mount}": it holds signed.issuer, and has no roles, as after a destroy.`,
         );
     if (
-        imports.includes("authMount") &&
+        imports.has("authMount") &&
         (await lookups.findMount("sys/auth", authMount, "approle"))?.owner === undefined
     )
         warn(

@@ -9,8 +9,8 @@ import { listForeignAppRoles, listForeignEntries, listForeignPkiContents } from 
 
 export type MountKey = "mount" | "authMount" | "canaryMount";
 
-/** A claim whose object is imported, under that key, if it exists and is the component's. */
-export type ImportClaim = Claim & { readonly importKey?: string };
+/** A claim whose object is imported, by that id, if it exists and is the component's. */
+export type ImportClaim = Claim & { readonly imports?: readonly [key: string, id: string] };
 
 export interface ManagedMount {
     readonly key: MountKey;
@@ -90,7 +90,7 @@ export function claimMount(mount: ManagedMount, { stored }: Survey): readonly Im
             property,
             alternative,
             find: () => mount.find(path),
-            ...(!isMoved && { importKey: key }),
+            ...(!isMoved && { imports: [key, path] as const }),
         });
     if (oldPath !== undefined && !(mount.isKeptIfReplaced ?? mount.isKept))
         claims.push({

@@ -84,7 +84,11 @@ export async function takeOverSecondRegion(second: Platform): Promise<void> {
     const { workstation } = second;
     const shares = await workstation.run("pulumi stack output shares --show-secrets --json --stack prod");
     await second.startCertManager();
-    await workstation.run(step(3));
+    const { stdout, stderr } = await workstation.attempt(step(3));
+    const [token] = /"from-\w+"/.exec(stdout + stderr) ?? assert.fail(stdout + stderr);
+    workstation.edit("index.ts", "access: {", `access: { allowLockout: ${token},`);
+    await workstation.run(step(4));
+    workstation.edit("index.ts", ` allowLockout: ${token},`, "");
     await workstation.run("pulumi preview --expect-no-changes");
     assert.equal(await workstation.run("pulumi stack output shares --show-secrets --json"), shares);
     await issueCertificate(second);

@@ -189,7 +189,7 @@ describe("a later update", () => {
         const reader = { readListed: () => Promise.resolve(OWN_ROLE) };
         const method = { type: "jwt", mount: "jwt", roles: ["shop"] };
         // The casts leave out what only other claims need.
-        const [claim] = listMethodClaims({ reader, children } as never, [method as never]);
+        const claim = listMethodClaims({ reader, children } as never, [method as never]).at(-1);
         expect(await claim?.find()).toEqual({ isAdoptable: true, isRecognized });
     });
 

@@ -1,5 +1,6 @@
 /** Tests which existing objects VaultPki takes over and which it refuses to touch, against scripted look-ups. */
-import { describe, expect, test } from "@jest/globals";
+import { describe, expect, jest, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
 import { markDescription, markPolicy } from "../../../../../components/vault/ownership/decision";
 import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
 import { buildSignPolicy } from "../../../../../components/vault/vault-pki/auth/policies";
@@ -105,6 +106,55 @@ const defaultIssuer = (id: string, name: string, chain: readonly string[]): Cont
 const ownIssuer = (pem = signed.signed?.issuer ?? "", root = made.tiers.root) =>
     defaultIssuer("own", deriveIssuerName(pem), [pem, root]);
 const companyIssuer = () => defaultIssuer("theirs", "company", [made.tiers.root]);
+
+describe("after a lost state", () => {
+    const withAppRole = (edit: object) => ({
+        [APP_ROLE]: { ...OWN_APP_ROLE, secret_id_bound_cidrs: ["10.0.0.0/16"], ...edit },
+    });
+    const withPolicy = (rules: string) => ({ [POLICY]: { policy: markPolicy(rules, OWN) } });
+    const readTables = () => jest.spyOn(console, "log").mock.calls.splice(0).join("\n");
+
+    test("a faithful declaration has no table, and may add a domain", async () => {
+        const policy = withPolicy(
+            '# Signs.\npath "pki/sign/server" { capabilities=["update",] } // "read"\n',
+        );
+        await deploy(
+            declare({ domains: [DOMAIN, "more.example.org"] }),
+            serve({ ...deployedBy(OWN), ...withAppRole({}), ...policy }),
+        );
+        expect(readTables()).not.toContain("Who gets in");
+    });
+
+    test.each<[string, Contents]>([
+        [
+            "old.org in `allowed_domains`",
+            { "pki/roles/server": { ...OWN_ROLE, allowed_domains: ["old.org"] } },
+        ],
+        ["ec in `key_type`", { "pki/roles/server": { ...OWN_ROLE, key_type: "ec" } }],
+        ["lock out everybody", withAppRole({ secret_id_bound_cidrs: ["10.1.0.0/16"] })],
+        ["10.1.0.0/16 in `token_bound_cidrs`", withAppRole({ token_bound_cidrs: ["10.1.0.0/16"] })],
+        ["audit in `token_policies`", withAppRole({ token_policies: ["pki-cert-manager", "audit"] })],
+        ["3 in `secret_id_num_uses`", withAppRole({ secret_id_num_uses: 3 })],
+        ['"update" on "kv/*"', withPolicy(`${SIGN_POLICY}path "kv/*" { capabilities = ["update"] }\n`)],
+    ])("a loss needs a confirmation: %s", async (item, edited) => {
+        const vault = serve({ ...deployedBy(OWN), ...edited });
+        const refusal = await deploy(declare(), vault).then(() => "", String);
+        expect(refusal).toContain(item);
+        expect(vault.changed).toEqual([]);
+        await deploy(declare({ allowLockout: /from-\w+/.exec(refusal)?.[0] }), vault);
+    });
+
+    test("a refusal shows no range if one is secret", async () => {
+        const program = () => {
+            declare({ certManager: { boundCidrs: [pulumi.secret("10.9.0.0/16")] } })();
+        };
+        const refusal = await preview(program, serve({ ...deployedBy(OWN), ...withAppRole({}) })).catch(
+            String,
+        );
+        expect(refusal).toContain("[secret] in `secret_id_bound_cidrs`");
+        expect(refusal).not.toContain(".0.0/16");
+    });
+});
 
 describe("a first deployment", () => {
     test.each<[string, Changes, Contents]>([

@@ -1,0 +1,43 @@
+/** Finds what the role, AppRoles and policies that VaultPki takes over have, and the program lacks. */
+import { findLostValues } from "../../../../provider/vault/client/lost-values";
+import type { VaultObjects } from "../../ownership/reader";
+import type { AppRoleProperty } from "../access";
+import { buildPolicyName, listPolicies } from "../auth/policy-list";
+import { APP_ROLE_PROPERTIES } from "../schema";
+import type { VaultPkiSettings } from "../settings";
+import { buildAppRolePath, buildPolicyPath, buildRolePath } from "./objects";
+
+/** The fields of a PKI role and of an AppRole that no argument sets, and that the update resets. */
+const UNSET = { allowed_uri_sans: [], allowed_other_sans: [], ext_key_usage: [], secret_id_num_uses: 0 };
+
+/** The planned ranges of each AppRole, whether any is secret, and the arguments of the PKI role. */
+type Written = Readonly<Record<AppRoleProperty | "isSecret", unknown> & { role: object }>;
+
+export function listPkiRemovals(settings: VaultPkiSettings, found: VaultObjects, planned: Written) {
+    const compare = (path: string, written: object, actual: unknown = found[path]) =>
+        findLostValues(path, actual, { ...UNSET, ...written }, planned.isSecret === true);
+    const ofAppRoles = APP_ROLE_PROPERTIES.flatMap((property) => {
+        const { name, secretIdTtl } = settings[property] ?? {};
+        if (name === undefined) return [];
+        const tokenPolicies = buildPolicyName(settings.mount, name).toLowerCase();
+        const ranges = { secretIdBoundCidrs: planned[property], tokenBoundCidrs: planned[property] };
+        return compare(buildAppRolePath(settings.authMount, name), { ...ranges, tokenPolicies, secretIdTtl });
+    });
+    const ofPolicies = listPolicies(settings).map(({ name, rules }) =>
+        compare(buildPolicyPath(name), splitPolicy(rules), splitPolicy(found[buildPolicyPath(name)]?.policy)),
+    );
+    return [
+        compare(buildRolePath(settings.mount, settings.role), planned.role),
+        ...ofAppRoles,
+        ...ofPolicies,
+    ];
+}
+
+/** Pairs each word of a policy's rules with the rule's path, so that layout, order and comments do not count. */
+function splitPolicy(text: unknown) {
+    const code = String(text).replaceAll(/(^|\s)(#|\/\/).*/g, "");
+    const words = code
+        .split(/\bpath\s*(?=")/)
+        .map((rule) => rule.match(/"[^"]*"|\b(?!capabilities)\w+/g) ?? []);
+    return { policy: words.flatMap(([path = "", ...rest]) => rest.map((word) => `${word} on ${path}`)) };
+}
