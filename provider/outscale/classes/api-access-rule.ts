@@ -29,7 +29,7 @@ export interface ApiAccessRuleArgs extends GuardedArgs {
     /**
      * The id (`aar-…`) of an existing rule to take over, as with `adopt`. The rule gets the criteria declared here.
      * Only used at creation. Creation fails (`AmbiguousMatch`) if the account has no such rule, or if the new criteria
-     * would admit fewer callers, or more without `widen`.
+     * would admit more callers and `widen` is not true.
      */
     adoptId?: pulumi.Input<string>;
     /**

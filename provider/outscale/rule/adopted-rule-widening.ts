@@ -1,31 +1,36 @@
-/** Keeps an adopted access rule, which existed before Pulumi managed it, from admitting other callers unnoticed. */
+/**
+ * Keeps an adopted access rule (one that existed before Pulumi managed it) from being widened unnoticed. A rule is
+ * widened when it admits more callers than before.
+ */
 import { PortcullisError } from "../../shared/errors";
 import { describeRule } from "../lockout/protection";
-import { toCriteria, findNarrowedCriteria, findWidenedCriteria } from "./rule-criteria";
-import type { Criterion, RuleCriteria } from "./rule-criteria";
+import {
+    toCriteria,
+    findNarrowedCriteria,
+    findWidenedCriteria,
+    type Criterion,
+    type RuleCriteria,
+} from "./rule-criteria";
 import type { ApiRule } from "../lockout/account-access";
 
 /**
- * Throws if the declared criteria would narrow the rule that is being adopted, or widen it without `widen`. A preview
- * cannot show this change, because the rule is not in the Pulumi state yet.
+ * Throws if the declared criteria would widen the rule that is being adopted. A preview cannot show this change,
+ * because the rule is not in the Pulumi state yet.
  */
-export function assertSameCallers(live: ApiRule, declared: RuleCriteria & { readonly widen: boolean }): void {
-    const widened = declared.widen ? [] : findWidenedCriteria(toCriteria(live), declared);
-    const admitsNobody = live.CaIds.length + live.IpRanges.length === 0;
-    const isWider = widened.length > 0 || admitsNobody;
-    const changed = isWider ? widened : findNarrowedCriteria(toCriteria(live), declared);
-    const [firstCriterion] = changed;
+export function assertNotWidened(live: ApiRule, declared: RuleCriteria): void {
+    const widened = findWidenedCriteria(toCriteria(live), declared);
+    const [firstCriterion] = widened;
     if (firstCriterion === undefined) return;
     const { ApiAccessRuleId: id } = live;
     throw new PortcullisError({
         code: "AmbiguousMatch",
         property: firstCriterion,
         problem:
-            `Refused to adopt the access rule ${id}: it would admit ${isWider ? "more" : "less"} than it does now, because of ` +
-            `${formatCriterionNames(changed)}. Now: ${formatRule(id, toCriteria(live))}; declared: ${formatRule(id, declared)}.`,
+            `Refused to adopt the access rule ${id}: it would admit more than it does now, because of ` +
+            `${formatCriterionNames(widened)}. Now: ${formatRule(id, toCriteria(live))}; declared: ${formatRule(id, declared)}.`,
         remedy:
-            `Declare it as it is now (${changed.map((criterion) => formatArgument(criterion, toCriteria(live))).join(", ")}), ` +
-            `${isWider ? "or set `widen: true` to let it admit more" : "and narrow it in a later deployment, whose preview shows that"}. Nothing has been changed.`,
+            `Declare it as it is now (${widened.map((criterion) => formatArgument(criterion, toCriteria(live))).join(", ")}), or ` +
+            "set `widen: true` to let it admit more. Nothing has been changed.",
     });
 }
 
@@ -60,4 +65,11 @@ function formatRule(id: string, { caIds, cns, ipRanges }: RuleCriteria): string 
 
 function formatArgument(criterion: Criterion, live: RuleCriteria): string {
     return `\`${criterion}: ${JSON.stringify(live[criterion])}\``;
+}
+
+/** Returns a warning if the declared criteria narrow the rule that is being adopted, which is what `adoptId` is for. */
+export function describeNarrowing(live: ApiRule, declared: RuleCriteria): string | undefined {
+    const [id, found] = [live.ApiAccessRuleId, toCriteria(live)];
+    if (findNarrowedCriteria(found, declared).length === 0) return undefined;
+    return `warning: Adopting the access rule ${id} narrows it. Before: ${formatRule(id, found)}; declared: ${formatRule(id, declared)}. Removing the resource restores it.`;
 }

@@ -37,7 +37,7 @@ import {
     type ProtectionOrPlanInputs,
 } from "../schemas";
 import { findReusableObject } from "../adoption";
-import { assertSameCallers, assertNoUnseenWidening } from "./adopted-rule-widening";
+import { assertNotWidened, assertNoUnseenWidening, describeNarrowing } from "./adopted-rule-widening";
 
 const schema = z.object({
     caIds: stringSetSchema(z.string().min(1)),
@@ -115,13 +115,15 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
         if (reusable !== undefined) {
             const { object: live, isAdopted } = reusable;
             const id = live.ApiAccessRuleId;
-            assertSameCallers(live, inputs);
+            if (!inputs.widen) assertNotWidened(live, inputs);
             api.claimedIds.add(id);
             // A rule that is reused but not adopted was created by an interrupted run: there is nothing to restore.
             if (!isAdopted) return { id, state: { ...inputs, ruleId: id } };
             if (!isSameApiRule(live, inputs)) {
                 const protection = { previous: [], current: getProtectedIdentities(context, inputs) };
                 await updateRuleSafely(id, protection, inputs, { ...context, client: api });
+                const warning = describeNarrowing(live, inputs);
+                if (warning !== undefined) context.log?.(warning);
             }
             return { id, state: { ...inputs, ruleId: id, found: toCriteria(live) } };
         }

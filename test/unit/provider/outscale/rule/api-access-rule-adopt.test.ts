@@ -1,4 +1,4 @@
-/** ApiAccessRule: an adopted rule admits the same callers unless the program says so, or the preview has shown it. */
+/** ApiAccessRule: an adopted rule admits nobody more unless the program says so, or the preview has shown it. */
 import { beforeAll, beforeEach, expect, test } from "@jest/globals";
 import type { OutscaleAccount } from "../../../../../emulators/outscale";
 import {
@@ -12,6 +12,7 @@ import {
     putCa,
     putRule,
     rejection,
+    setRules,
     startProcess,
     type RuleText,
 } from "../../../../support/outscale/outscale";
@@ -99,6 +100,7 @@ test.each<[string, Partial<ApiAccessRuleInputs>, string[]]>([
         { cns: ["bob", "alice"], ipRanges: ["192.0.2.128/25", "192.0.2.0/25"] },
         ["UpdateApiAccessRule"],
     ],
+    ["narrower", { cns: ["alice"], ipRanges: ["192.0.2.7"] }, ["UpdateApiAccessRule"]],
     ["with another description", { description: "p/s rule" }, ["UpdateApiAccessRule"]],
 ])("one %s is no question", async (_title, over, changes) => {
     const process = startProcess(account);
@@ -163,23 +165,30 @@ test("a rule of the program's own is made as it says, whatever somebody has done
     expect(criteria()).toEqual([[caId], ["alice", "bob"], ["192.0.2.0/24"]]);
 });
 
-test.each<Partial<ApiAccessRuleInputs>>([
-    { cns: ["alice"] },
-    { ipRanges: ["192.0.2.7"] },
-    { cns: ["alice", "carol"], widen: true },
-])("an adoption that shuts somebody out is refused, and a later update does it: %j", async (over) => {
+test("an adoption that would shut a protected identity out is refused, wider or not", async () => {
+    const [named = ""] = setRules(account, [{ ipRanges: ["203.0.113.0/24"] }]);
     const before = account.snapshot();
-    const wanted = { ...asFound, ...over };
-    const { message } = await rejection(apiAccessRule.create(wanted, startProcess(account).context));
-    expect(message).toMatch(/would admit less.*CN alice or bob, IP 192.0.2.0\/24.*later deployment/s);
+    const protect = [{ name: "clerk", sourceIp: "203.0.113.9", authorityPems: [] }];
+    for (const over of [{ widen: true }, { ipRanges: ["203.0.113.0/24"] }]) {
+        const wanted = { ...asFound, adoptId: named, protect, ...over };
+        expect(await rejection(apiAccessRule.create(wanted, startProcess(account).context))).toMatchObject({
+            name: "LockoutError",
+            problem: expect.stringMatching(
+                new RegExp(`^This change would lock out clerk\\.[^]*change the rule ${named}\\n`),
+            ),
+        });
+    }
     expect(account.snapshot()).toEqual(before);
-    const { state } = await apiAccessRule.create(asFound, startProcess(account).context);
-    await apiAccessRule.update(hand, state, wanted, startProcess(account).context);
-    expect(criteria()).toEqual([wanted.caIds, wanted.cns, wanted.ipRanges]);
 });
 
-test("a rule that admits nobody cannot be narrowed", async () => {
-    hand = putRule(account, { caIds: [], ipRanges: [] });
-    await apiAccessRule.create({ ...asFound, adoptId: hand, widen: true }, startProcess(account).context);
-    expect(criteria()).toEqual([asFound.caIds, asFound.cns, asFound.ipRanges]);
+test.each([
+    [{ cns: ["alice"] }, 1],
+    [{ description: "new" }, 0],
+])("an adoption with %j warns %i times of narrowing", async (over, count) => {
+    const lines: string[] = [];
+    await apiAccessRule.create(
+        { ...asFound, ...over },
+        { ...startProcess(account).context, log: (line) => void lines.push(line) },
+    );
+    expect(lines.filter((line) => /narrows it\. Before: .*alice or bob/.test(line))).toHaveLength(count);
 });

@@ -91,8 +91,13 @@ describe("create", () => {
         expect(ids()).toEqual([world(), present, id]);
     });
 
-    test("adopts the rule named, whatever its description, by a whole update", async () => {
-        const named = put({ description: "other" });
+    test("adopts the rule named, whatever it says, by a whole update", async () => {
+        const named = put({
+            caIds: [],
+            cns: [],
+            ipRanges: ["203.0.0.0/8", "2001:db8::/16"],
+            description: "other",
+        });
         const process = start();
         const { id } = await apiAccessRule.create({ ...inputs, adoptId: named }, process.context);
         expect(id).toBe(named);
@@ -223,10 +228,7 @@ describe("delete", () => {
 
     test("gives an adopted rule back what it said, and deletes it not", async () => {
         const id = put({ cns: [], ipRanges: ["198.51.100.0/24"], description: "by hand" });
-        const created = await apiAccessRule.create(
-            { ...inputs, cns: [], ipRanges: [], adoptId: id, widen: true },
-            start().context,
-        );
+        const created = await apiAccessRule.create({ ...inputs, adoptId: id, widen: true }, start().context);
         const updated = await apiAccessRule.update(
             id,
             created.state,
