@@ -2322,6 +2322,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         deletionProtection: { plain: true, kind: "boolean" },
         adopt: { plain: true, kind: "boolean" },
+        allowLockout: { plain: true, kind: "text" },
         tags: { kind: "table", each: { kind: "text" } },
     },
     VaultCluster: {

@@ -52,6 +52,8 @@ export function listClauses(policy: unknown): readonly Clause[] {
 
 /** Names what the first policy says and the second does not. A wider pattern includes an action or a resource. */
 export function listLostStatements(before: unknown, after: unknown): string[] {
+    if (!z.array(statementSchema).safeParse(parseStatements(before)).success)
+        return ["statements that could not be read"];
     const identify = ({ effect, principal, conditions }: Clause): string =>
         canonicalJson([
             effect,

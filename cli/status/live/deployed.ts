@@ -25,7 +25,10 @@ export function listComponents(
     const children = resources.filter(({ parent }) => isComponent(parent));
     return [...groupBy(children, ({ parent = "" }) => parent)].map(([urn, group]) => ({
         name: parseResourceName(urn),
-        children: group,
+        // These reads show how objects were before the component adopted them.
+        children: group.filter(
+            ({ name, isExternal }) => !(isExternal && name.startsWith(`${parseResourceName(urn)}:`)),
+        ),
     }));
 }
 

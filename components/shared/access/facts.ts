@@ -44,6 +44,8 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly readDeployed: (evidence: Evidence<Values<Inputs>>) => readonly Gate[] | Promise<readonly Gate[]>;
     /** Compares the objects that the update takes over with the program. Default: it takes none over. */
     readonly listRemovals?: (inputs: Values<Inputs>, rights: Values<Rights>) => readonly Removal[];
+    /** Whether `allowLockout` may also confirm what a child's import removes. Default: false. */
+    readonly isPartial?: boolean;
     /** Throws to refuse a change that has passed, unless it is a confirmed lock-out. Default: no further check. */
     readonly checkUnconfirmed?: (children: readonly DeployedChild[]) => void;
 }
@@ -126,6 +128,7 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             deployed,
             planned,
             removals,
+            isPartial: declaration.isPartial,
             unsettled: stored.unsettled ?? [],
             secretRevision: stored.secretRevision,
             protect,

@@ -1,6 +1,7 @@
 /** Defines VaultBackup: an S3 bucket for Vault snapshots, and the Kubernetes jobs that save and prune them. */
 import * as pulumi from "@pulumi/pulumi";
 import { resolvePlanned } from "../../shared/access/planned-values";
+import { withPolicyCheck } from "../../shared/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
 import { ProtectionAnchor } from "../../shared/anchor";
 import { createInputGate } from "../../shared/guard";
@@ -95,7 +96,11 @@ export class VaultBackup extends Component {
                 .then(() => checkAgainstDeployed(context, parsed, settings.copy))
                 .then(() => context.guard(() => refuseRetainedCopy(context, parsed, settings))),
         );
-        const lookUpId = createBackupIdFinder(context, settings);
+        const lookUpId = withPolicyCheck(
+            context,
+            createBackupIdFinder(context, settings),
+            parsed.allowLockout,
+        );
         findId = (child) => context.guard(() => lookUpId(child));
         const workloads = new Workloads(context, parsed, settings, gate, loadSnapshotProgram());
         const onAws = isOnAws ? createAwsBackup(context, parsed, settings, gate, workloads) : undefined;

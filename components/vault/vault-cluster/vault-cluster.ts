@@ -12,6 +12,7 @@ import { PORTS } from "./node/settings";
 import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
 import type { AccessDeclaration } from "../../shared/access/facts";
+import { withPolicyCheck } from "../../shared/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
 import { isPlain } from "../../shared/arguments/plain-values";
@@ -79,7 +80,7 @@ export class VaultCluster extends GateComponent {
         const context = this.createChildContext(parsed);
 
         const site = surveySite(context, parsed, plan);
-        void this.startAccessCheck(context, declareClients(name, parsed));
+        void this.startAccessCheck(context, { ...declareClients(name, parsed), isPartial: isAdopting });
         const securityGroups = createNetwork(
             context,
             { ...parsed, vpcId: site.vpcId },
@@ -88,7 +89,9 @@ export class VaultCluster extends GateComponent {
         );
         const support = createNodeSupport(context, parsed, plan, site);
         const { role, sealKey, tlsSecret, tlsSecretArn, evidence } = support;
-        findId = createIdFinder(context, parsed, site.inspection, role);
+        const lookUpId = createIdFinder(context, parsed, site.inspection, role);
+        // The nodes of a rebuilt cluster have a new role.
+        findId = withPolicyCheck(context, lookUpId, parsed.allowLockout, "SealOfTheNodes");
         const { balancer, dnsRecords, group, launched, release } = createNodes(context, parsed, plan, {
             ...site,
             ...support,

@@ -12,12 +12,18 @@ const PART_LENGTH = 8;
 /**
  * Returns the value of `allowLockout` that confirms these losses. It has a part for each gate and adopted object,
  * because a preview may know only some of those that its deployment knows.
+ * @param given a value whose parts are kept
  */
 export function computeLockoutToken(
     changes: readonly (GateChange | Removal)[],
     secretRevision: number,
+    given = "",
 ): string {
-    return TOKEN_PREFIX + changes.map((change) => digestLosses(change, secretRevision)).join("");
+    return (
+        TOKEN_PREFIX +
+        given.slice(TOKEN_PREFIX.length) +
+        changes.map((change) => digestLosses(change, secretRevision)).join("")
+    );
 }
 
 export function confirmsLosses(

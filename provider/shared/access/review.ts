@@ -29,6 +29,8 @@ export interface AccessChange {
     readonly unsettled?: readonly Gate[];
     /** What the update removes from the objects that it takes over. Default: nothing. */
     readonly removals?: readonly Removal[] | undefined;
+    /** Whether `allowLockout` may also confirm another review of the same run. Default: false. */
+    readonly isPartial?: boolean;
     /** The known items of the `protect` argument. */
     readonly protect: readonly string[];
     /** Whether `protect` has further items, which are not known yet. Default: false. */
@@ -78,6 +80,7 @@ export function reviewAccess(change: AccessChange): AccessReview {
     const confirmed = removals.filter((removal) => confirmsLosses(allowLockout, removal, secretRevision));
     const unconfirmed = removals.filter((removal) => !confirmed.includes(removal));
     const isTokenUnused =
+        change.isPartial !== true &&
         confirmed.length === 0 &&
         allowLockout !== undefined &&
         planned.every(isFullyKnown) &&
@@ -103,7 +106,11 @@ export function reviewAccess(change: AccessChange): AccessReview {
                       unmatched,
                       removals: unconfirmed,
                       changes,
-                      token: computeLockoutToken([...toConfirm, ...removals], secretRevision),
+                      token: computeLockoutToken(
+                          [...toConfirm, ...removals],
+                          secretRevision,
+                          change.isPartial ? allowLockout : "",
+                      ),
                       outcome: change.outcome ?? "Nothing was changed",
                   }),
         isConfirmed: verdicts.some(({ isConfirmed }) => isConfirmed),

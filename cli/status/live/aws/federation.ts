@@ -16,16 +16,7 @@ export function listFederationProbes(resources: readonly ExportedResource[]): re
         component: name,
         topic: "drift",
         subject: "the identity provider and the roles in IAM",
-        // The other reads show how objects were before they were adopted.
-        run: (context) =>
-            checkFederation(
-                children.filter(
-                    (child) =>
-                        !child.isExternal ||
-                        (child.name.endsWith("-provider") && child.type.endsWith("Provider")),
-                ),
-                context,
-            ),
+        run: (context) => checkFederation(children, context),
     }));
 }
 

@@ -75,7 +75,10 @@ describe("AWS sign-in", () => {
             });
             const body = `<Result>${describeRole("sso").body}<ClientIDList><member>${kept}</member><member>new</member></ClientIDList></Result>`;
             expect(
-                await check(ACCOUNT, { body }, {}, [{ ...provider, name: "it-provider" }, former]),
+                await check(ACCOUNT, { body }, {}, [
+                    { ...provider, name: "it-provider" },
+                    { ...former, name: "it:reader" },
+                ]),
             ).toMatchObject([{ state }]);
         },
     );

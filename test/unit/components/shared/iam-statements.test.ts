@@ -22,6 +22,7 @@ test.each<[string, unknown, unknown, string[]]>([
         { ...read, Condition: { Bool: { "aws:securetransport": ["true"] } } },
         [],
     ],
+    ["an unknown form", { Action: {} }, read, ["statements that could not be read"]],
     ["one action fewer", [read, list], read, ["the statement Allow s3:ListBucket on a"]],
     [
         "no condition",

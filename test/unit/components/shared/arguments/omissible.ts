@@ -78,7 +78,8 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
     TrustBundle: `configMapName key pkcs12Key includePublicRoots`,
     VaultAccess: `oidc oidc.scopes oidc.mount groups groups.*.administrators groups.*.policies workloads
         workloads.*.mount deletionProtection adopt allowLockout oidc.caBundle workloads.*.caBundle`,
-    VaultBackup: `existingBucket existingBucket.accessKeyIdKey existingBucket.secretAccessKeyKey
+    VaultBackup: `allowLockout
+        existingBucket existingBucket.accessKeyIdKey existingBucket.secretAccessKeyKey
         existingBucket.allowPlainHttp clusterName objectName prefix podIdentity podIdentity.region
         vault.allowPlainHttp vault.serverName vault.canaryMount vault.namespace auth.jwt auth.jwt.mount
         auth.jwt.audience auth.jwt.namespace auth.jwt.serviceAccount auth.jwt.discoveryUrl

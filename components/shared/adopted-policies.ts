@@ -1,0 +1,69 @@
+/** Refuses to import a KMS key or an IAM role whose policy or boundary would lose something (docs/adr/0082). */
+import * as pulumi from "@pulumi/pulumi";
+import { hasUnknown } from "../../provider/engine/inputs";
+import { reviewAccess } from "../../provider/shared/access/review";
+import { tryParseJson } from "../../provider/shared/json";
+import { resolvePlanned } from "./access/planned-values";
+import type { FindId } from "./adoption";
+import { valueIfKnown } from "./arguments/plain-values";
+import { isObject } from "./arguments/type-guards";
+import { createAwsLoader } from "./aws";
+import type { Context } from "./component";
+import { listLostStatements } from "./iam-statements";
+import { warnWithoutSecrets } from "./warn";
+
+const aws = createAwsLoader("This component");
+const CLASSES = {
+    "aws:kms/key:Key": () => aws("kms/key").Key,
+    "aws:kms/replicaKey:ReplicaKey": () => aws("kms/replicaKey").ReplicaKey,
+    "aws:iam/role:Role": () => aws("iam/role").Role,
+};
+
+/**
+ * @param replacedSid a statement that the adoption is meant to replace
+ * @internal
+ */
+export function withPolicyCheck(
+    { name, parent, guard, readChildren }: Omit<Context, "tags">,
+    findId: FindId,
+    allowLockout: string | undefined,
+    replacedSid = "",
+): FindId {
+    return async (child) => {
+        const [id, suffix] = [await findId(child), child.name.slice(name.length + 1)];
+        const getClass = new Map(Object.entries(CLASSES)).get(child.type);
+        if (!id || !getClass || (await readChildren(true)).some((each) => each.suffix === suffix)) return id;
+        const outputs = [child.type.endsWith(":Role") ? "assumeRolePolicy" : "policy", "permissionsBoundary"];
+        const { all: planned } = await resolvePlanned(outputs.map((key): unknown => child.props[key]));
+        // The update compares what a preview does not know.
+        if (!Array.isArray(planned) || hasUnknown(planned)) return id;
+        const real = getClass().get(
+            `${name}:${suffix}`,
+            id,
+            {},
+            { parent, additionalSecretOutputs: outputs },
+        );
+        const [policy = "", boundary] = await Promise.all(
+            outputs.map((key) =>
+                valueIfKnown(pulumi.output<string>(Reflect.get(real, key) as pulumi.Input<string>)),
+            ),
+        );
+        const document = tryParseJson(policy);
+        const Statement = [isObject(document) ? document.Statement : []]
+            .flat()
+            .filter((each) => !isObject(each) || !replacedSid || each.Sid !== replacedSid);
+        const items = listLostStatements({ Statement }, planned[0]);
+        if (boundary && boundary !== planned[1]) items.push(`the boundary ${boundary}`);
+        const fix = "give the component the arguments of its last deployment, and change them in a later one";
+        const removals = [{ from: `${child.name} (${id})`, items, fix }];
+        const change = { deployed: [], planned: [], protect: [], removals, allowLockout, now: new Date() };
+        const { refusal, warnings } = reviewAccess({
+            ...change,
+            outcome: "It was not imported",
+            isPartial: true,
+        });
+        if (refusal) await guard(() => Promise.reject(refusal));
+        await warnWithoutSecrets(warnings, parent);
+        return id;
+    };
+}
