@@ -5,6 +5,7 @@
 - AssumeRoleWithWebIdentity is unsigned, and checks the token's claims (not its signature) against the trust policy.
 - Hosted zone ids start with Z. Auto Scaling's calls to complete or extend a lifecycle action succeed as no-ops.
 - A hosted zone that is created with a VPC is private, without the flag that says so.
+- An OpenID Connect provider's client IDs can be removed.
 - Multi-region KMS keys work (see moto_kms.py).
 - The access key in ADMINISTRATOR_KEY_ID, if set, is exempt from all policies."""
 import base64
@@ -21,6 +22,7 @@ from moto.ec2.models.launch_templates import LaunchTemplate
 from moto.ec2.utils import parse_user_data
 from moto.iam.access_control import IAMPolicy, IAMPolicyStatement, IAMRequest, PermissionResult
 from moto.iam.models import iam_backends
+from moto.iam.responses import IamResponse
 from moto.kms.responses import KmsResponse
 from moto.kms.utils import KEY_ID_LEN
 from moto.logs.responses import LogsResponse
@@ -164,6 +166,12 @@ def get_route53_flag(response, name, *default):
     return original_get_bool_param(response, name, *default)
 
 
+def remove_client_id(response):
+    provider = response.backend.get_open_id_connect_provider(response._get_param("OpenIDConnectProviderArn"))
+    provider.client_id_list = [each for each in provider.client_id_list if each != response._get_param("ClientID")]
+    return EmptyResult()
+
+
 def accept_call(response):
     return EmptyResult()
 
@@ -172,6 +180,7 @@ ActionAuthenticatorMixin._authenticate_and_authorize_action = check_unless_admin
 DynamoHandler._determine_resource = get_table_arn
 IAMPolicyStatement._check_principal = is_trusted
 IAMRequest._create_aws_request = create_request
+IamResponse.remove_client_id_from_open_id_connect_provider = remove_client_id
 KmsResponse._determine_resource = get_key_arn
 LaunchTemplate.create_version = create_launchable_version
 LogsResponse._determine_resource = get_log_stream_arn
