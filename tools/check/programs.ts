@@ -113,7 +113,13 @@ const FOR_CI: readonly Entry[] = [
 
 const FOR_REHEARSAL: readonly Entry[] = [
     OLDER_PULUMI,
-    build("Pulumi's host for YAML", () => languages.findLanguageHost("yaml"), ...ON_KUBERNETES, "shared"),
+    build(
+        "Pulumi's host for YAML",
+        () => languages.findLanguageHost("yaml"),
+        ...ON_KUBERNETES,
+        "aws",
+        "shared",
+    ),
     build("Pebble", findPebble, "kubernetes"),
     build("the seal plugin", findSealPlugin, "vault"),
     build("AWS's SDK for Go", findGoReader, "aws"),

@@ -1,0 +1,100 @@
+/** Uses and adopts identity providers that others share, on the real engine with the real AWS provider. */
+import assert from "node:assert/strict";
+import { describe, it } from "mocha";
+import { confirm, useAccount } from "../../support/aws/existing-account/account";
+import { withProvider } from "../../support/aws/existing-account/adoption";
+import {
+    AUDIENCE,
+    createProvider,
+    GITHUB,
+    IAM,
+    POWER_USER,
+    readIam,
+    TEAM_TAG,
+    toProviderArn,
+} from "../../support/aws/existing-account/iam";
+import { assertSays, readArgs } from "../../support/aws/existing-account/page";
+import { callIam } from "../../support/aws/lives/account";
+import { metadataOf } from "../../support/aws/sign-in/saml-metadata";
+import { makeHolders } from "../../support/shared/holders";
+
+const OTHER_CLIENT = "https://github.com/example";
+const ARN = toProviderArn(GITHUB);
+
+describe("an identity provider that exists already", function () {
+    this.timeout(600_000);
+    const account = useAccount();
+    const using = readArgs("adopt", "finish");
+    const adopting = withProvider(using, "adoptArn");
+    const readProviders = async () => (await readIam(account.aws)).providers;
+
+    async function createShared() {
+        await createProvider(account.aws, GITHUB, { "ClientIDList.member.2": OTHER_CLIENT, ...TEAM_TAG });
+        return { stack: await account.openStack(), providers: await readProviders() };
+    }
+
+    it("is left alone by `existingArn`, also in `destroy`", async () => {
+        const { stack, providers } = await createShared();
+        assert.deepEqual((await stack.up(using)).warnings, []);
+        assert.deepEqual(await readProviders(), providers);
+        await stack.assertNoDrift();
+        await stack.destroy(using);
+        assert.deepEqual(await readIam(account.aws), { providers, roles: {} });
+    });
+
+    it("is adopted unchanged once its second client ID and its tag are declared", async () => {
+        const { stack, providers } = await createShared();
+        const oidc = { ...adopting.oidc, clientIds: [AUDIENCE, OTHER_CLIENT] };
+        assertSays(await stack.expectRefusal({ ...adopting, oidc }), "team");
+        assert.deepEqual((await stack.up({ ...adopting, oidc, tags: { team: "platform" } })).warnings, []);
+        assert.deepEqual(await readProviders(), providers);
+        await stack.assertNoDrift();
+    });
+
+    it("loses that client ID and tag only by a confirmation", async () => {
+        const { stack, providers } = await createShared();
+        const refusal = await stack.expectRefusal(adopting);
+        assertSays(refusal, OTHER_CLIENT, "team");
+        await stack.up(confirm(adopting, refusal));
+        assert.deepEqual(await readProviders(), {
+            [ARN]: { ...providers[ARN], ClientIDList: [AUDIENCE], Tags: [] },
+        });
+        await stack.assertNoDrift();
+    });
+
+    it("stays if the component that created it switches to `existingArn`", async () => {
+        const stack = await account.openStack();
+        await stack.upWithoutPreview(readArgs());
+        const original = await readIam(account.aws);
+        assert.deepEqual((await stack.up(using)).warnings, []);
+        assert.deepEqual(await readIam(account.aws), original);
+        await stack.assertNoDrift();
+        await stack.assertSettled(using);
+        await stack.destroy(using);
+        assert.deepEqual(await readIam(account.aws), { ...original, roles: {} });
+    });
+
+    it("keeps its SAML signing keys: `adoptArn` refuses to drop one, and `existingArn` only reads", async () => {
+        const { alice, bob } = await makeHolders();
+        await callIam(account.aws, "CreateSAMLProvider", {
+            Name: "sso",
+            SAMLMetadataDocument: metadataOf([alice, bob]),
+        });
+        const original = await readIam(account.aws);
+        const arn = `${IAM}saml-provider/sso`;
+        const roles = { developer: { managedPolicies: { powerUser: POWER_USER } } };
+        const stack = await account.openStack();
+        const saml = { name: "sso", metadata: metadataOf([alice]), adoptArn: arn };
+        assertSays(await stack.expectRefusal({ saml, roles }), "would remove", "signing key");
+
+        const args = { saml: { existingArn: arn }, roles };
+        assert.deepEqual((await stack.up(args)).warnings, []);
+        assertSays(
+            JSON.stringify((await readIam(account.aws)).roles.developer?.trust),
+            `"Federated":"${arn}"`,
+        );
+        await stack.assertNoDrift();
+        await stack.destroy(args);
+        assert.deepEqual(await readIam(account.aws), original);
+    });
+});
