@@ -629,6 +629,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         each: { kind: "list", each: { kind: "text" } },
                     },
                     formerNames: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+                    tags: { plain: true, kind: "table", each: { kind: "text" } },
                 },
                 plain: true,
             },

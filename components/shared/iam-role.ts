@@ -44,12 +44,16 @@ export function createRole(
     );
 }
 
-/** Keeps plain tags a plain object, which a program's transformations can spread. */
 function addTag(tags: Tags, { key, value }: RoleTag): Tags {
     // Pulumi would send a secret without a value as null.
     const sent = valueIfKnown(value).then((known) => (known === undefined ? pulumi.unsecret(value) : value));
     // The cast is safe: Pulumi omits a property whose value is undefined.
-    const extra = { [key]: pulumi.output(sent) as pulumi.Output<string> };
+    return mergeTags(tags, { [key]: pulumi.output(sent) as pulumi.Output<string> });
+}
+
+/** Keeps plain tags a plain object, which a program's transformations can spread. */
+export function mergeTags(tags: Tags, extra: Record<string, pulumi.Input<string>> | undefined): Tags {
+    if (extra === undefined) return tags;
     const merge = (common: object): Record<string, pulumi.Input<string>> => ({ ...common, ...extra });
     return isDeferred(tags) ? pulumi.output(tags).apply(merge) : merge(tags);
 }

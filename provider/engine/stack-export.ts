@@ -76,7 +76,7 @@ export interface Holding {
     /** Its place in the state, where its dependents come after it. */
     readonly position: number;
     readonly dependents: readonly string[];
-    /** For an IAM role, the resources that attach its policies. */
+    /** For an IAM role, the resources whose deletion would remove a policy from it. */
     readonly policies: readonly string[];
 }
 /** By URN. A resource that only reads has no entry. */
@@ -106,6 +106,7 @@ export function findHoldings(
                 .filter((each) => [each.parent, each.deletedWith, each.dependencies].flat().includes(urn))
                 .map((each) => each.urn),
             policies: peers
+                .filter((each) => each.retainOnDelete !== true)
                 .filter((each) => type === "aws:iam/role:Role" && /^aws:iam.*Policy/.test(each.type))
                 .filter((each) => [each.outputs?.role ?? each.outputs?.roles].flat().includes(outputs?.name))
                 .map((each) => each.urn),

@@ -1,6 +1,7 @@
 /** Describes who can sign in through FederatedCredentials, and what expires there (docs/adr/0043). */
 import { UNKNOWN, type Unknown } from "../../../provider/engine/resource";
 import {
+    APPLIES,
     listExceptions,
     readCondition,
     type Entry,
@@ -194,9 +195,7 @@ function listRoleParts(role: TrustingRole, isOidc: boolean): readonly (readonly 
         ? { sessionNames: undefined, sourceIdentities: role.sourceIdentities && ["*"] }
         : role;
     const { claims = {}, excludedClaims = {}, restrictions = [] } = role;
-    const restrict = (text: string): Alternative[] => [
-        { conditions: { [text]: { equals: "applies" } }, text },
-    ];
+    const restrict = (text: string): Alternative[] => [{ conditions: { [text]: { equals: APPLIES } }, text }];
     const claimParts = sortDistinct(Object.keys({ ...claims, ...excludedClaims }))
         .filter((claim) => claim !== "sub")
         .map((claim) => {

@@ -11,6 +11,7 @@ import { filterRoles, readProvider, readRole } from "./deployed-access";
 import {
     compareBoundary,
     compareInlinePolicies,
+    compareOthersClients,
     compareProvider,
     compareRole,
     compareTrust,
@@ -102,7 +103,8 @@ export function describeDeployed(
 
 /** @param policies each role's `PolicyInputs`, as far as they are known */
 export function listRemovals(declared: Declared, existing: Existing, policies: Policies): readonly Removal[] {
-    const { provider: properties = {}, adoptsProvider, tags } = existing;
+    const { provider: properties = {}, adoptsProvider, tags, otherRoles = [] } = existing;
+    const provider = selectProvider(declared, existing);
     const ofRoles = declared.roles.flatMap((role) => {
         const [found, own] = [existing.roles.get(role.name), policies[role.name]];
         if (found === undefined || !isObject(own)) return [];
@@ -111,15 +113,16 @@ export function listRemovals(declared: Declared, existing: Existing, policies: P
         const from = `the role "${role.name}"`;
         // The boundary may only be known later, so it has its own part in the confirmation.
         return [
-            toRemoval(from, compareRole(found.properties, role, selectProvider(declared, existing), tags)),
+            toRemoval(from, compareRole(found.properties, role, provider, found.tags), found.isSecret),
             toRemoval(`the permissions of ${from}`, compareBoundary(found.properties, own.boundary)),
             ...ofPolicies,
         ];
     });
+    if (!declared.isProviderKnown) return ofRoles;
     return [
-        ...(adoptsProvider && declared.isProviderKnown
-            ? [compareProvider(properties, declared.provider, tags)]
-            : []),
+        adoptsProvider
+            ? compareProvider(properties, declared.provider, tags)
+            : compareOthersClients(otherRoles, provider, declared.provider),
         ...ofRoles,
     ];
 }
@@ -131,7 +134,7 @@ export function listAdoptionWarnings(
     boundaries: Policies,
 ): readonly string[] {
     return declared.roles.flatMap((role) => {
-        const { properties } = existing.roles.get(role.name) ?? {};
+        const { properties, tags } = existing.roles.get(role.name) ?? {};
         if (!role.adopt || !role.isKnown || properties?.assumeRolePolicy === undefined) return [];
         const [provider, boundary = ""] = [selectProvider(declared, existing), boundaries[role.name]];
         // The program only adds what none of the policy's statements has.
@@ -143,7 +146,7 @@ export function listAdoptionWarnings(
             .filter(({ principal }) => principal === undefined)
             .map((way) => compareTrust(role, way));
         const names = new Set([
-            ...compareRole(properties, role, provider, existing.tags).map(([argument]) => argument),
+            ...compareRole(properties, role, provider, tags).map(([argument]) => argument),
             ...added
                 .filter(([, text]) => others.every((each) => each.flat().includes(text)))
                 .map(([argument]) => argument),
@@ -151,9 +154,7 @@ export function listAdoptionWarnings(
             hasUnknown(boundary) || boundary === (properties.permissionsBoundary ?? "")
                 ? ""
                 : "permissionsBoundary",
-            listLostTags(existing.tags, properties.tagsAll ?? properties.tags ?? {}).length === 0
-                ? ""
-                : "tags",
+            listLostTags(tags, properties.tagsAll ?? properties.tags ?? {}).length === 0 ? "" : "tags",
         ]);
         names.delete("");
         const list = [...names].sort().map((argument) => `\`${argument}\``);

@@ -47,7 +47,7 @@ export interface OidcTrustArgs {
     clientIds: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * The ARN of the account's provider for this issuer, to use without owning it. No update or `destroy` changes it, so
-     * it must have the `clientIds` already.
+     * it must have the `clientIds` already. It is read with the AWS provider in `providers`, which no transform changes.
      */
     existingArn?: pulumi.Input<string>;
     /**
@@ -70,7 +70,8 @@ export interface FederatedRoleArgs {
     /**
      * Whether to adopt an existing role. The role gets the listed policies, and is otherwise unchanged. Remove `adopt`
      * afterwards: that update is refused if the program lacks anything that the role has, so give its present `path`
-     * too. Policies that the program does not list stay on the role. Default: false.
+     * too. Policies that the program does not list stay on the role. While it has `adopt`, its trust policy is
+     * not encrypted in the state, even if `subjects` or `claims` are secret. Default: false.
      */
     adopt?: boolean;
     /** The ARN of a managed policy that limits the role's permissions, in place of the component's boundary. */
@@ -112,6 +113,8 @@ export interface FederatedRoleArgs {
      * provider sends the new name for all users.
      */
     formerNames?: string[];
+    /** Tags for this role, besides the component's. Default: none. */
+    tags?: Record<string, pulumi.Input<string>>;
 }
 
 /** Denies long-lived keys to everybody except break-glass roles and users. */

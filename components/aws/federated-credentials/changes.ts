@@ -60,7 +60,9 @@ async function checkArguments(
     if ((await resolvePlanned(args.oidc?.issuer)).hasSecrets) warn(SECRET_ISSUER, parent);
     for (const warning of listQuotaWarnings(name, args, values.trust)) warn(warning, parent);
     const declared = readDeclared(name, args, values);
-    const existing = await readExisting(context, args, declared.provider, lookup.findAwsProvider);
+    const existing = await guard(() =>
+        readExisting(context, args, declared.provider, lookup.findAwsProvider),
+    );
     // An owner in the same program may add the client ID during the update.
     const isFinal = isPlain(args.oidc?.existingArn) || !pulumi.runtime.isDryRun();
     const failures = (

@@ -51,9 +51,10 @@ export function readRole(
                   "sts:assumerolewithwebidentity",
               ]
             : [`:saml-provider/${provider.samlName}`, "sts:assumerolewithsaml"];
+    const account = String(properties.arn).split(":")[4] ?? "";
     const allowed = clauses.filter(({ effect }) => effect === "Allow");
     const own = allowed.filter(
-        ({ principal, action }) => principal.endsWith(resource) && !action.includes(" "),
+        ({ principal, action }) => principal.endsWith(account + resource) && !action.includes(" "),
     );
     const select = (wanted: string) => own.filter(({ action }) => matchesAny([action.toLowerCase()], wanted));
     const [signIns, tagging, identifying] = [

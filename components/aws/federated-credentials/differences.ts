@@ -14,6 +14,7 @@ import { readInlinePolicies } from "./rights";
 /** What is lost, after the argument that would keep it. That is empty if no argument can. */
 export type Difference = readonly [argument: string, lost: string];
 
+const PUBLIC_ITEM = /^the (principal|action|path|longest|description|tag) /;
 const OWN_ROLE =
     "keep a further principal, or a condition that has no argument, on a role of its own, or leave `adopt: true` on this one";
 
@@ -27,6 +28,28 @@ export function compareProvider(properties: Properties, planned: TrustedProvider
         from: "the identity provider",
         items: [...names.filter((name) => !kept.includes(name)), ...listLostTags(properties.tags, tags)],
         fix: `use \`existingArn\` in place of \`adoptArn\`, which leaves the provider as it is. Or declare all that it has in \`${"oidc" in planned ? "oidc.clientIds" : "saml.metadata"}\` and \`tags\``,
+    };
+}
+
+/** Names the roles of other resources that would keep none of their client IDs, which no table of this component shows. */
+export function compareOthersClients(
+    roles: readonly Properties[],
+    before: TrustedProvider,
+    after: TrustedProvider,
+): Removal {
+    const admits = (role: Properties, provider: TrustedProvider): boolean =>
+        "oidc" in provider &&
+        readRole("", role, provider).some(
+            ({ principal, clientIds = ["*"] }) =>
+                !principal && provider.oidc.clientIds.some((id) => matchesAny(clientIds, id)),
+        );
+    const names = roles
+        .filter((role) => admits(role, before) && !admits(role, after))
+        .map(({ name }) => String(name));
+    return {
+        from: "the identity provider",
+        items: [...new Set(names)].map((name) => `the last client ID that the role ${name} accepts`),
+        fix: "keep it in `oidc.clientIds` until that role is deployed with another one, or is deleted",
     };
 }
 
@@ -91,7 +114,11 @@ export function compareInlinePolicies(
     });
 }
 
-export function toRemoval(from: string, differences: readonly Difference[]): Removal {
+export function toRemoval(from: string, found: readonly Difference[], isSecret = false): Removal {
+    const differences = found.map(([argument, lost]): Difference => [
+        argument,
+        isSecret && !PUBLIC_ITEM.test(lost) ? "[secret]" : lost,
+    ]);
     const items = differences.map(([argument, lost]) =>
         argument === "" ? lost : `${lost} (\`${argument}\`)`,
     );

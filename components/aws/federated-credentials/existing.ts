@@ -9,6 +9,7 @@ import { readCondition, type Gate } from "../../../provider/shared/access/gate";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { readStoredAccess } from "../../shared/access/stored-access";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
+import { mergeTags } from "../../shared/iam-role";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { listCredentials, SHARED_PROVIDER, type TrustedProvider } from "./access";
 import { aws } from "./aws";
@@ -18,7 +19,7 @@ import type { RoleLookup } from "./deployer";
 import { TRUST_STATEMENT_ID } from "./policies";
 import { readInlinePolicies } from "./rights";
 import { listRoles, type FederationSettings } from "./schema";
-import { listKnownTexts } from "./trust";
+import { listKnownTexts, selectConditions } from "./trust";
 
 export interface ExistingRole {
     readonly properties: Properties;
@@ -26,6 +27,10 @@ export interface ExistingRole {
     readonly isAdopted: boolean;
     /** The declared inline policies that this component has not written yet. */
     readonly newPolicies: readonly string[];
+    /** The tags that the program gives it. */
+    readonly tags: unknown;
+    /** Whether the program has a secret for its trust policy. */
+    readonly isSecret: boolean;
 }
 
 export interface Existing {
@@ -34,18 +39,20 @@ export interface Existing {
     /** Whether the stack has that provider already, as its own or not. */
     readonly isSameProvider: boolean;
     readonly adoptsProvider: boolean;
-    /** The program's tags, if there is anything to compare them with. */
+    /** The tags that the program gives a provider that it adopts. */
     readonly tags?: unknown;
+    /** The stack's other roles that trust the component's own provider. */
+    readonly otherRoles?: readonly Properties[];
     readonly roles: ReadonlyMap<string, ExistingRole>;
 }
 
 const PROVIDER_OUTPUTS = "url clientIdLists name samlMetadataDocument tags";
 const ROLE_OUTPUTS =
-    "assumeRolePolicy description inlinePolicies managedPolicyArns maxSessionDuration path permissionsBoundary tags tagsAll";
+    "arn assumeRolePolicy description inlinePolicies managedPolicyArns maxSessionDuration path permissionsBoundary tags tagsAll";
 
 /** Unlike the provider's functions, `get` returns a role's policies too, and needs only the rights of an import. */
 export async function readExisting(
-    { name, parent, guard, readChildren }: CheckContext,
+    { name, parent, readChildren, readResources }: CheckContext,
     args: FederationSettings,
     planned: TrustedProvider,
     findAwsProvider: RoleLookup["findAwsProvider"],
@@ -60,7 +67,7 @@ export async function readExisting(
     // Users' unit tests have no account, and count the resources.
     if (!canRunProviders() || hasTestingMocks())
         return { provider: deployed, isSameProvider: !isNew, adoptsProvider: false, roles: new Map() };
-    const [gate] = await guard(() => readStoredAccess(children, undefined).recorded ?? []);
+    const [gate] = readStoredAccess(children, undefined).recorded ?? [];
     const roles = selectRoles(args, children, gate);
     const isOwned = !isNew && gate !== undefined && gate.unmanaged?.includes(SHARED_PROVIDER) !== true;
     const isShared = existingArn !== undefined;
@@ -81,7 +88,13 @@ export async function readExisting(
             [key, await valueIfKnown(pulumi.output<unknown>(Reflect.get(resource, key)))] as const;
         return Object.fromEntries(await Promise.all(outputs.split(" ").map(readOutput)));
     };
-    const found = roles.map(async ({ name: role, mustRead, ...stored }) => {
+    const found = roles.map(async ({ name: role, mustRead, settings, ...others }) => {
+        const { all: tags } = await resolvePlanned(mergeTags(args.tags ?? {}, settings.tags));
+        const stored = {
+            ...others,
+            tags,
+            isSecret: (await resolvePlanned(selectConditions(settings))).hasSecrets,
+        };
         const live = mustRead ? await read(aws("iam/role").Role, role, role, ROLE_OUTPUTS) : {};
         return [
             role,
@@ -91,13 +104,25 @@ export async function readExisting(
     const properties = readsProvider
         ? await read(getProviderClass(args), "provider", providerArn, PROVIDER_OUTPUTS)
         : deployed;
+    const ownRoles = new Set([
+        ...filterRoles(children).map(({ suffix }) => suffix),
+        ...roles.map((role) => role.name),
+    ]);
+    const otherRoles = (isShared ? [] : await readResources("aws:iam/role:Role"))
+        .map(({ outputs }) => outputs)
+        .filter(
+            (role) =>
+                !ownRoles.has(String(role.name)) &&
+                String(role.assumeRolePolicy).includes(`"${providerArn}"`),
+        );
     return {
+        otherRoles,
         provider: properties,
         isSameProvider: !isNew,
         // A preview reads nothing while its AWS provider's settings are unknown.
         adoptsProvider:
             adoptsProvider && (readProvider(properties) !== undefined || !pulumi.runtime.isDryRun()),
-        tags: adoptsProvider || roles.length > 0 ? (await resolvePlanned(args.tags ?? {})).all : {},
+        tags: adoptsProvider ? (await resolvePlanned(args.tags ?? {})).all : {},
         roles: new Map(await Promise.all(found)),
     };
 }
@@ -143,7 +168,8 @@ function selectRoles(args: FederationSettings, children: readonly DeployedChild[
         if (recorded.has(role)) return recorded.get(role)?.rolePath === undefined;
         return !String(assumeRolePolicy).includes(TRUST_STATEMENT_ID);
     };
-    return listRoles(args.roles).flatMap(({ name, adopt, inlinePolicies }) => {
+    return listRoles(args.roles).flatMap((settings) => {
+        const { name, adopt, inlinePolicies } = settings;
         const stored = deployed.get(name);
         const isAdopted = adopt || (stored !== undefined && wasAdopted(name, stored));
         const newPolicies = Object.keys(inlinePolicies).filter(
@@ -153,7 +179,7 @@ function selectRoles(args: FederationSettings, children: readonly DeployedChild[
         );
         const mustRead = !adopt || stored === undefined || newPolicies.length > 0;
         return isAdopted || newPolicies.length > 0
-            ? [{ name, properties: stored ?? {}, isAdopted, newPolicies, mustRead }]
+            ? [{ name, properties: stored ?? {}, isAdopted, newPolicies, mustRead, settings }]
             : [];
     });
 }

@@ -12,7 +12,7 @@ import type { FederationSettings, RoleSettings } from "./schema";
 import { selectConditions } from "./trust";
 import { buildOidcTrust, buildSamlTrust } from "./policies";
 import { isPlain, orUnknown } from "../../shared/arguments/plain-values";
-import { createRole } from "../../shared/iam-role";
+import { createRole, mergeTags } from "../../shared/iam-role";
 import { selectBoundary } from "./rights";
 
 /** The properties that an adopted role keeps unchanged while `adopt` is set. */
@@ -52,7 +52,7 @@ export function declareRole(
         );
     const role = createRole(
         aws,
-        context,
+        { ...context, tags: mergeTags(context.tags, args.tags) },
         roleName,
         {
             // The identity provider sends this name, so it is fixed. `gate` delays it until lock-out checks pass.

@@ -131,6 +131,7 @@ const roleSchema = schemaFor<FederatedRoleArgs>()
         subjects: z.array(textField(/[^*?]/, ANY_SUBJECT)).min(1, ANY_SUBJECT),
         claims: claimsField,
         excludedClaims: claimsField,
+        tags: tagsField,
         formerNames: z.array(nameField).default([]),
     })
     .check(
@@ -215,7 +216,7 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
                             const problem = oidc
                                 ? findClaimProblem(oidc.issuer, key)
                                 : "Only OpenID Connect tokens have claims. Remove it.";
-                            if (map === "claims" && ["sub", "aud"].includes(toClaimName(key)))
+                            if (["aud", map === "claims" && "sub"].includes(toClaimName(key)))
                                 refuse(
                                     locate(key),
                                     "Use `subjects` for the subject, and `oidc.clientIds` for the audience.",

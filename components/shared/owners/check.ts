@@ -1,8 +1,10 @@
 /** Holds a component's children back until no other resource of the stack would delete their objects (docs/adr/0081). */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { inspectOutput, transformLast } from "../../../provider/engine/classes/internals";
+import { inspectOutput, keepRunning, transformLast } from "../../../provider/engine/classes/internals";
+import { isPluginProcess } from "../../../provider/engine/classes/plugin";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
+import type { DeployedResource } from "../../../provider/engine/classes/stack-state";
 import { parseUrn } from "../../../provider/engine/engine-names";
 import type { Holding } from "../../../provider/engine/stack-export";
 import { valueIfKnown } from "../arguments/plain-values";
@@ -28,6 +30,7 @@ export function createOwnerCheck(
     let ownNames: ReadonlyMap<string, string> | undefined;
     let inspected: Promise<void> | undefined;
     let lookups = 0;
+    const lookUp = (urns: string[]) => lookUpHoldings(`${context.name}:owners-${++lookups}`, urns, component);
 
     /** Returns what an input will resolve to, if it only delays a value or repeats a sibling's input. */
     const foresee = (input: unknown): unknown => {
@@ -51,14 +54,41 @@ export function createOwnerCheck(
         // A read follows no alias. An identity provider that is imported may so far only have been read.
         const own = isRead ? undefined : found.find(({ urn }) => ownNames?.get(urn) === child.name);
         const others = found.filter((each) => each !== own && !each.name.startsWith(`${context.name}:`));
+        if (own && others.length > 0)
+            keepRunning(() => context.guard(() => checkSecondHolders(child, own, others)));
         if (others.length === 0 || (own && !(isArn && child.type.endsWith("Provider")))) return [];
         const urns = (await listUrns(child.resource, children)).slice(0, isRead ? 1 : undefined);
         const aliasNames = isRead ? [] : urns.map((urn = "") => parseUrn(urn).name);
         const suspects = others.map(async (holder) => {
             if (urns.includes(holder.urn) || aliasNames.includes(ownNames?.get(holder.urn) ?? "")) return [];
-            return isRead && (await isStillDeclared(child, holder.urn)) ? [] : [{ child, holder, own }];
+            return isRead && (await isStillDeclared(child, holder.urn, false))
+                ? []
+                : [{ child, holder, own }];
         });
         return (await Promise.all(suspects)).flat();
+    };
+
+    /**
+     * Ends the run before its deletions if it drops a second holder of a deployed child's object. No child waits for this,
+     * since that holder may wait for the child. The plugin cannot tell such a holder from a dropped one.
+     */
+    const checkSecondHolders = async (
+        child: Child,
+        own: DeployedResource,
+        others: readonly DeployedResource[],
+    ) => {
+        if (isPluginProcess()) return;
+        const providers = await context.readResources(`pulumi:providers:${child.type.replace(/:.*/, "")}`);
+        const isSame = ({ outputs: { arn } }: DeployedResource) =>
+            providers.length <= 1 || (arn !== undefined && arn === own.outputs.arn);
+        for (const holder of others.filter((each) => isSame(each) && ownNames?.has(each.urn) !== true)) {
+            await resolveInput(child.resource.urn);
+            if (await isStillDeclared(child, holder.urn, false)) continue;
+            const held = (await lookUp([holder.urn]))[holder.urn];
+            if (!held || held.isRetained || (await isStillDeclared(child, holder.urn))) continue;
+            if (!(await isElsewhere(child, holder, held).catch(() => false)))
+                throw heldError(context, new Map([[holder.urn, held]]));
+        }
     };
 
     /** Examines all children whose objects can be named by now. It waits for no input, and so for no child. */
@@ -72,10 +102,17 @@ export function createOwnerCheck(
         const suspects = (await Promise.all([...pending].map(listSuspects))).flat();
         if (suspects.length === 0) return;
         const urns = suspects.flatMap(({ holder, own = holder }) => [holder.urn, own.urn]);
-        const holdings = await lookUpHoldings(`${context.name}:owners-${++lookups}`, urns, component);
+        const holdings = await lookUp(urns);
         const decided = suspects.map(async ({ child, holder, own }) => {
             const held = holdings[holder.urn];
-            if (!held || held.isRetained || (own && holdings[own.urn])) return;
+            if (!held || (own && holdings[own.urn])) return;
+            // A retained role still loses the policies whose resources are dropped. A read only needs its holder to stay.
+            const needed = held.isRetained ? held.policies : child.opts.id && [holder.urn];
+            if (
+                needed &&
+                (await Promise.all(needed.map((urn) => isStillDeclared(child, urn)))).every(Boolean)
+            )
+                return;
             if (!(await isElsewhere(child, holder, held).catch(() => false))) holders.set(holder.urn, held);
         });
         await Promise.all(decided);

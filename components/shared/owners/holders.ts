@@ -63,8 +63,13 @@ export async function listUrns(
     return urns;
 }
 
-/** Returns whether the program keeps the holder of an object that a child only reads. */
-export async function isStillDeclared({ resource, type, opts }: Child, urn: string): Promise<boolean> {
+/** Returns whether the program keeps a resource. Without `mayWait`, one that is declared later is missed. */
+export async function isStillDeclared(
+    { resource, opts }: Child,
+    urn: string,
+    mayWait = true,
+): Promise<boolean> {
+    const type = parseUrn(urn).types.replace(/.*\$/, "");
     const declared = listDeclared(resource, type).filter((each) => each !== resource);
     if (declared.some((each) => urn.endsWith(getUrnEnd(each).replace(ROOT_TYPE, "::")))) return true;
     // The id may come from the holder itself, under a new URN.
@@ -73,7 +78,7 @@ export async function isStillDeclared({ resource, type, opts }: Child, urn: stri
         if (parseUrn(sourceUrn).types.endsWith(type) && !(await readIndex()).has(sourceUrn)) return true;
     }
     // Only the engine knows what another process declares, and it never says that the program has ended.
-    const end = hasTestingMocks() ? 0 : Date.now() + REGISTRATION_WAIT_MS;
+    const end = hasTestingMocks() || !mayWait ? 0 : Date.now() + REGISTRATION_WAIT_MS;
     while (Date.now() < end) if (await fetchResource(urn).catch(() => sleep(100))) return true;
     return false;
 }

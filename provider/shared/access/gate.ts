@@ -11,6 +11,9 @@ const conditionSchema = z.union([
 ]);
 export type Condition = z.output<typeof conditionSchema>;
 
+/** The value of a condition that is only known as text. That text is the name of its attribute. */
+export const APPLIES = "(applies)";
+
 const entrySchema = z.object({
     /** The caller's name in tables and in `protect`: a label, a subject or an ARN. */
     who: z.string(),

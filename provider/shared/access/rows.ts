@@ -3,7 +3,7 @@ import { toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
 import { excludeEqual, type GateChange } from "./compare";
 import { conditionsOverlap, createCoverageCheck } from "./coverage";
-import { isFullyKnown, listExceptions, readCondition, type Entry } from "./gate";
+import { APPLIES, isFullyKnown, listExceptions, readCondition, type Entry } from "./gate";
 import { LINE_WIDTH } from "./table";
 
 export interface Row {
@@ -118,8 +118,11 @@ function describeEntry(
     const shown = new Set([entry.who, ...[entry.who, ...words].flatMap((part) => part.split(" "))]);
     const values = (counterpart === undefined ? [] : listDifferences(entry, counterpart)).flatMap((name) => {
         const value = shortenDigests(readCondition(entry.conditions[name]) ?? "(any)") || "(none)";
+        if (readCondition(counterpart?.conditions[name]) === APPLIES) return `without ${name}`;
         const isWorded = WORDED_ATTRIBUTES.includes(name) && entry.how !== counterpart?.how;
-        return isWorded || shown.has(value) ? [] : `${name} ${value}`;
+        return isWorded || value === APPLIES || shown.has(value.replace(/^\?\*$/, "*"))
+            ? []
+            : `${name} ${value}`;
     });
     const admitted = Object.entries(counterpart?.conditions ?? {}).flatMap(([name, condition]) =>
         listExceptions(condition)

@@ -52,7 +52,7 @@ const UNORDERED_TEXTS = [
 
 function normalise(value: unknown, key = "", type = ""): unknown {
     if (typeof value === "string") {
-        if (key === "policy" && value.startsWith("{")) return JSON.parse(value);
+        if (["policy", "assumeRolePolicy"].includes(key) && value.startsWith("{")) return JSON.parse(value);
         return UNORDERED_TEXTS.reduce(
             (text, { part, separator }) =>
                 text.replace(part, (found) => found.split(separator).sort().join(separator)),

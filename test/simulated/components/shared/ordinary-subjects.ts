@@ -39,6 +39,7 @@ export const NO_VALUE_DIFFERS: Readonly<Record<string, string>> = {
 /** Arguments that the test leaves alone, with all below them: by a pattern of their keys, why. */
 export const UNTRIED: Readonly<Record<string, string>> = {
     "\\.adopt(Arn|KeyArn|Id)?$": "It imports what the simulation does not have.",
+    "\\.existingArn$": "It reads what the simulation does not have: federated-credentials/adoption.test.ts.",
     "\\.deletionProtection$": "The rules are about the default protection.",
     "^(OfflineAuthority|VaultPki)\\.signed$": "Certificates must fit a request that only a deployment makes.",
     "^(OfflineAuthority\\.revocation\\.(lists|region|vpcEndpointIds)|VaultMonitoring\\.revocationLists)$":

@@ -173,6 +173,22 @@ test.each<[string, (() => unknown)[], string[]]>([
         [],
     ],
     ["a program that is deployed so", [() => [attach(), federate()], () => [attach(), federate()]], []],
+    ["the same, once the other holder is dropped", [() => [attach(), federate()], federate], ["old-admin"]],
+    ["a second holder of a role that is dropped", [() => [role(), federate()], federate], ["old"]],
+    ["a second holder that is retained", [() => [role({ retainOnDelete: true }), federate()], federate], []],
+    [
+        "a retained role whose policy is dropped",
+        [() => [role({ retainOnDelete: true }), attach()], () => federate({ managedPolicies: {} })],
+        ["old"],
+    ],
+    [
+        "a retained role whose policy stays",
+        [
+            () => [role({ retainOnDelete: true }), attach()],
+            () => [attach(), federate({ managedPolicies: {} })],
+        ],
+        [],
+    ],
     ["another provider under mocks", [() => role({ provider: new Provider("aws", "other") }), federate], []],
     ["a read whose holder is dropped", [idp, read], ["idp"]],
     ["a read whose holder is dropped later", [idp, () => [idp(), read()], read], ["idp"]],

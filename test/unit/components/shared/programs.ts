@@ -249,6 +249,9 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
                     ],
                 })),
                 subjects: ["alice"],
+                claims: { email: ["*@example.org"], oaud: ["aws"] },
+                excludedClaims: { email: ["guest*"], oaud: ["test"] },
+                tags: three((key) => key),
             })),
             guard: {
                 breakGlass: ["arn:aws:iam::123456789012:role/break-glass"],

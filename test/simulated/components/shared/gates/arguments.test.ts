@@ -48,7 +48,7 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
             roles.*.{managedPolicies,inlinePolicies,adopt,permissionsBoundary,path,sessionNames,sourceIdentities}
             roles.*.{allowSessionTags,subjects,claims,excludedClaims,formerNames} permissionsBoundary
             {saml,oidc}.{adoptArn,existingArn}`,
-        inert: `${CHECK} roles.*.description deletionProtection tags`,
+        inert: `${CHECK} roles.*.{description,tags} deletionProtection tags`,
     },
     VaultCluster: {
         unchecked: CLUSTER_UNCHECKED,

@@ -150,7 +150,7 @@ describe("an adopted role", () => {
         ],
         [
             "Bool aws:securetransport",
-            "securetransport",
+            "without the condition Bool",
             { assumeRolePolicy: trust({ Bool: { "aws:SecureTransport": "true" } }) },
         ],
         [`the boundary ${BOUNDARY}`, "no longer limited by", { permissionsBoundary: BOUNDARY }],
@@ -181,6 +181,24 @@ describe("an adopted role", () => {
     test("says that `subjects` has no effect if the role does not trust the provider", async () => {
         account.role.assumeRolePolicy = trust().replace(ARN, `${ARN}/corp`);
         expect((await up(NONE, { adopt: true })).printed).toContain("differs from the program in `subjects`");
+    });
+
+    test("keeps a tag of its own, once the program declares it", async () => {
+        const tags = { Name: "deploy" };
+        account.role.tags = tags;
+        const state = await adopt();
+        expect((await up(state)).printed).toContain("the tag Name=deploy");
+        const { printed, state: after } = await up(state, { tags }, {}, { tags: { team: "shop" } });
+        expect([printed, [...after.values()].find(({ name }) => name === "ci-deploy")?.inputs.tags]).toEqual([
+            "",
+            { ...tags, team: "shop" },
+        ]);
+    });
+
+    test("does not reveal the subject that a secret replaces", async () => {
+        const { printed } = await up(await adopt(), { subjects: [pulumi.secret("shpo:*")] });
+        expect(printed).toContain("[secret] (`subjects`)");
+        expect(printed).not.toContain("shop:");
     });
 
     test("is compared even if the update that imported it did not finish", async () => {
@@ -273,6 +291,25 @@ describe("a provider with another team's client ID and tag", () => {
     test("does not lose the client ID unannounced in the next update", async () => {
         const { state } = await up(NONE, { adopt: true }, { clientIds: ["theirs", "sts"] }, { tags });
         expect((await up(state, {}, {}, { tags })).refusal).toContain("the client ID theirs");
+    });
+
+    test("keeps the client ID for as long as another role of the stack needs it", async () => {
+        const { state } = await up(NONE, {}, { clientIds: ["theirs", "sts"] }, { tags });
+        const [own] = [...state.values()].filter(({ name }) => name === "ci-deploy");
+        const urn = "urn:pulumi:stack::project::aws:iam/role:Role::blog";
+        const dropBeside = (client: string) => {
+            const outputs = { name: "blog", assumeRolePolicy: trust().replace('"sts"', `"${client}"`) };
+            return up(
+                new Map(state).set(urn, { ...own, urn, name: "blog", outputs } as never),
+                {},
+                {},
+                { tags },
+            );
+        };
+        expect((await dropBeside("theirs")).refusal).toContain(
+            "the last client ID that the role blog accepts",
+        );
+        expect((await dropBeside("sts")).refusal).toBeUndefined();
     });
 
     test("is only read with `existingArn`, and compared if it is adopted later", async () => {

@@ -211,3 +211,9 @@ test.each([
 ])("for %s, AWS can test %s: %s", (host, claim, isKnown) => {
     expect(findClaimProblem(`https://${host}`, claim) === undefined).toBe(isKnown);
 });
+
+test("the same issuer's provider in another account is another principal", () => {
+    expect(listLost(allow(), {}, { arn: "arn:aws:iam::999999999999:role/deploy" })).toEqual([
+        `the principal ${ARN}`,
+    ]);
+});
