@@ -251,7 +251,7 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
                 subjects: ["alice"],
                 claims: { email: ["*@example.org"], oaud: ["aws"] },
                 excludedClaims: { email: ["guest*"], oaud: ["test"] },
-                tags: three((key) => key),
+                tags: { Name: "role", purpose: "reading" },
             })),
             guard: {
                 breakGlass: ["arn:aws:iam::123456789012:role/break-glass"],
