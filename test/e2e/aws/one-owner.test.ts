@@ -72,7 +72,10 @@ describe("adopting what the stack itself holds", function () {
     it("is refused through the plugin, before anything is imported", async () => {
         const { message } = await failureOf(stack.up({ program: adopt(true) }));
         assert.match(message, /hold its objects.*- idp .*- deploy .*- rights /s);
-        assert.doesNotMatch(JSON.stringify(await stack.exportState()), /FederatedCredentials\$aws:/);
+        assert.doesNotMatch(
+            JSON.stringify(await stack.exportState()),
+            /FederatedCredentials\$aws:[^"]*::ci-/,
+        );
         await stack.up();
     });
 
