@@ -12,6 +12,7 @@ import type { EngineStack, RunResult } from "../../../tools/pulumi/engine";
 import { awsStacks } from "../../support/aws/aws-stacks";
 import { makeSamlProvider } from "../../support/aws/sign-in/saml-responses";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { readStackState } from "../../../provider/engine/classes/stack-state";
 import { failureOf } from "../../support/shared/secrets";
 
 const MAIN = "https://sso.example.org/realms/main";
@@ -120,6 +121,8 @@ describe("lock-outs of FederatedCredentials", function () {
             roles: { admin: {}, reader: {}, taken: {} },
         });
         const collision = async () => {
+            // The component must not find the role in the state, or it would refuse before it adds the key.
+            await readStackState();
             const role = new Role("taken", { name: "taken", assumeRolePolicy: "{}" });
             await new Promise((resolve) => role.arn.apply(resolve));
             await program();
