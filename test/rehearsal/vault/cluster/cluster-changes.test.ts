@@ -279,7 +279,7 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
 
     it("starts no node with another seal key, and gets the right one back as the message says", async () => {
         const [keyArn, before] = [await output("kmsKeyArn"), await ids()];
-        const [urn = ""] = /urn:[^"]+:Key::[^"]+/.exec(JSON.stringify(await stack.exportState())) ?? [];
+        const [urn = ""] = /urn:[^"]+:Key::[^"]+-key/.exec(JSON.stringify(await stack.exportState())) ?? [];
         const forgetKey = () =>
             stack.command(["state", "delete", "--yes", "--force", "--target-dependents", urn]);
         await forgetKey();
