@@ -4,12 +4,12 @@ import { approvedOperation } from "./cloudhsm/approved-operation";
 import { connectHsm } from "./cloudhsm/connect";
 import { quorumPolicy } from "./cloudhsm/quorum-policy";
 import { accessKey } from "./outscale/access-key/access-key";
-import { apiAccessPolicy } from "./outscale/policy/api-access-policy";
-import { apiAccessRule } from "./outscale/rule/api-access-rule";
+import { apiAccessPolicy, policyTakeover } from "./outscale/policy/api-access-policy";
+import { apiAccessRule, ruleTakeover } from "./outscale/rule/api-access-rule";
 import { apiAccessRuleRecord } from "./outscale/rule/api-access-rule-record";
 import { bindToAccount } from "./outscale/binding/bind";
 import { applyStackProfile } from "./outscale/binding/stack-profile";
-import { ca } from "./outscale/ca/ca";
+import { ca, caTakeover } from "./outscale/ca/ca";
 import { connectOutscale, withRegionNote } from "./outscale/connect";
 import { keyAudit } from "./outscale/access-key/key-audit";
 import { asAccountMfaChild, withRuleIdTracking } from "./outscale/mfa/children";
@@ -18,6 +18,7 @@ import { accountMfaProof } from "./outscale/mfa/final-proof";
 import { accountMfaPlan } from "./outscale/mfa/plan";
 import { retiredApiAccessRule } from "./outscale/rule/retired-api-access-rule";
 import { sdkProfile } from "./outscale/profile/sdk-profile";
+import { withTakeoverCheck } from "./outscale/takeover";
 import { certificateRequest } from "./pki/certificate-request";
 import { clientCertificate } from "./pki/client-certificate";
 import { pkcs12Bundle } from "./pki/pkcs12-bundle";
@@ -64,18 +65,25 @@ type ClientOf<Token extends TypeToken> = ReturnType<
  * - `bindToAccount` records the account's id, and refuses to act on another account.
  * - `asAccountMfaChild` adds the checks for children of the AccountMfa component.
  * - `withRuleIdTracking` records the id of each existing rule for that component.
+ * - `withTakeoverCheck` looks at the existing object that a new resource takes over.
  */
 const IMPLEMENTATIONS: { [Token in TypeToken]: ResourceType<object, object, ClientOf<Token>> } = {
-    "outscale:Ca": bindToAccount(ca),
-    "outscale:ApiAccessRule": withRuleIdTracking(bindToAccount(asAccountMfaChild(apiAccessRule))),
+    "outscale:Ca": withTakeoverCheck(bindToAccount(ca), caTakeover),
+    "outscale:ApiAccessRule": withTakeoverCheck(
+        withRuleIdTracking(bindToAccount(asAccountMfaChild(apiAccessRule))),
+        ruleTakeover,
+    ),
     "outscale:ApiAccessRuleRecord": bindToAccount(asAccountMfaChild(apiAccessRuleRecord)),
     "outscale:RetiredApiAccessRule": bindToAccount(asAccountMfaChild(retiredApiAccessRule)),
     // `accountMfaPlan` and `accountMfaProof` are the plain types, extended for AccountMfa.
     "outscale:ApiAccessPlan": accountMfaPlan,
     "outscale:ApiAccessProof": bindToAccount(accountMfaProof),
-    "outscale:AccessKey": bindToAccount(accessKey),
+    "outscale:AccessKey": withTakeoverCheck(bindToAccount(accessKey), {}),
     "outscale:KeyAudit": bindToAccount(asAccountMfaChild(keyAudit)),
-    "outscale:ApiAccessPolicy": bindToAccount(asAccountMfaChild(apiAccessPolicy)),
+    "outscale:ApiAccessPolicy": withTakeoverCheck(
+        bindToAccount(asAccountMfaChild(apiAccessPolicy)),
+        policyTakeover,
+    ),
     "outscale:SdkProfile": sdkProfile,
     "pki:CertificateAuthority": authorityGeneration,
     "pki:ClientCertificate": clientCertificate,

@@ -11,6 +11,8 @@ export interface DeployedAccounts {
     readonly resources: readonly Pick<ExportedResource, "type" | "name" | "outputs">[];
     /** The names of the deployed providers, with "" for those that use the stack's own settings. */
     readonly providers: readonly string[];
+    /** Whether the stack has rules, CAs or keys of OUTSCALE's own provider. Absent if 0.5.0 declares the resource. */
+    readonly hasOtherHolders?: boolean;
     /** Whether all OUTSCALE resources that the program has declared so far have the same provider. */
     readonly isOnlyProvider: boolean;
 }

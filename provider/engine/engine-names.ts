@@ -67,5 +67,8 @@ export const IDENTITY_OUTPUT = "deployedAs";
 /** The type of the child in which a component stores a change of who gets in, before it makes that change. */
 export const ATTEMPT_TYPE = `${PACKAGE}:index:AccessAttempt`;
 
+/** The types with which OUTSCALE's own provider deletes what this package's resources can take over. */
+export const OTHER_OUTSCALE_TYPES = /^outscale:.*:(ApiAccessRule|Ca|AccessKey)$/;
+
 /** The id of a Refusal that only asks which resources would delete their objects (docs/adr/0081). */
 export const OWNER_LOOKUP_ID = "owners";

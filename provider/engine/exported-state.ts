@@ -27,6 +27,8 @@ export interface ExportedResource {
     readonly isPendingDelete: boolean;
     /** Set if the stack only reads the object. */
     readonly isExternal?: true;
+    /** Set if removing the resource leaves its object. */
+    readonly isRetained?: true;
 }
 
 export interface ExportedState {
@@ -65,6 +67,7 @@ const resourceSchema = z.object({
     outputs: z.record(z.string(), z.unknown()).default({}),
     delete: z.boolean().default(false),
     external: z.boolean().default(false),
+    retainOnDelete: z.boolean().default(false),
     pendingReplacement: z.boolean().default(false),
     initErrors: z.array(z.unknown()).nullish(),
 });
@@ -184,6 +187,7 @@ function buildState({ resources, operations }: Deployment, readSecret: ReadSecre
                 outputs: unwrapProperties(entry.outputs, readSecret),
                 isPendingDelete: entry.delete,
                 ...(entry.external && { isExternal: true as const }),
+                ...(entry.retainOnDelete && { isRetained: true as const }),
             })),
         interrupted: operations.map((entry) => `${entry.type} ${parseResourceName(entry.resource.urn)}`),
     };

@@ -66,13 +66,16 @@ export function parseProviderName(reference: string | undefined): string {
 export function exportResources(resources: readonly StoredResource[]): readonly ExportedResource[] {
     return resources
         .filter(({ isCustom }) => isCustom)
-        .map(({ urn, type, name, parent, provider, outputs }) => ({
+        .map(({ urn, type, name, parent, provider, id, outputs, isRead, isRetained }) => ({
             urn,
             type,
             name,
+            id,
             ...(parent !== undefined && { parent }),
             ...(provider !== undefined && { provider: parseProviderName(provider) }),
             outputs: revealSecrets(outputs),
             isPendingDelete: false,
+            ...(isRead === true && { isExternal: true }),
+            ...(isRetained === true && { isRetained }),
         }));
 }

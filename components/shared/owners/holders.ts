@@ -1,4 +1,4 @@
-/** Finds the other resources of the stack whose deletion would delete a child's object. */
+/** Looks up the resources that may hold a child's object: where they are, and whether the program keeps them. */
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { hasTestingMocks, oncePerRun } from "../../../provider/engine/classes/engine";
@@ -114,4 +114,9 @@ export async function isElsewhere(
     if (accountId ? differ(accountId, held.account) : pulumi.runtime.isDryRun()) return true;
     if (given !== undefined || outputs.region === undefined) return false;
     return differ((await aws("getRegion").getRegion({}, { parent })).region, outputs.region);
+}
+
+/** An input that fails reports its own error. */
+export function resolveInput(input: unknown): Promise<unknown> {
+    return valueIfKnown(pulumi.output(input)).catch(() => undefined);
 }

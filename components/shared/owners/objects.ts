@@ -3,8 +3,11 @@ import { memoize } from "../../../provider/shared/memo";
 
 /** For each pattern of types: the kind of object, and the properties that name it, as inputs and as outputs. */
 const IDENTITIES: readonly (readonly [types: RegExp, kind: string, ...properties: string[]])[] = [
-    [/^aws:.*:(Role|SamlProvider|Group|LogGroup|Secret|MetricAlarm)$/, "", "name"],
-    [/^aws:iam.*:OpenIdConnectProvider$/, "", "url"],
+    [/^aws:iam.*:Role$/, "role", "name"],
+    [/^aws-native:iam:Role$/, "role", "roleName"],
+    [/^aws(-native)?:iam.*:SamlProvider$/, "SAML provider", "name"],
+    [/^aws(-native)?:iam.*:(OpenIdConnect|Oidc)Provider$/, "OIDC provider", "url"],
+    [/^aws:.*:(Group|LogGroup|Secret|MetricAlarm)$/, "", "name"],
     [/^aws:iam.*:RolePolicy$/, "", "role", "name"],
     [/^aws:iam.*:RolePolicyAttachment$/, "attachment", "role", "policyArn"],
     [/^aws:iam.*:PolicyAttachment$/, "attachment", "roles", "policyArn"],

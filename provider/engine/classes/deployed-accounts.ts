@@ -1,7 +1,7 @@
 /** Tells the provider of an OUTSCALE resource which accounts the stack is deployed to (docs/adr/0075). */
 import * as pulumi from "@pulumi/pulumi";
 import { explicitProviderName, type DeployedAccounts } from "../declarations";
-import { DYNAMIC_PACKAGE, PACKAGE, toEngineTypes } from "../engine-names";
+import { DYNAMIC_PACKAGE, OTHER_OUTSCALE_TYPES, PACKAGE, toEngineTypes } from "../engine-names";
 import { oncePerRun } from "./engine";
 import { readStackState, type DeployedResource } from "./stack-state";
 
@@ -45,5 +45,6 @@ function summarizeState(resources: readonly DeployedResource[]): Omit<DeployedAc
     const providers = resources
         .filter(({ type }) => PROVIDER_TYPES.includes(type))
         .map(({ name }) => explicitProviderName(name) ?? "");
-    return { resources: [...groups.values()].flat(), providers: [...new Set(providers)] };
+    const hasOtherHolders = resources.some(({ type }) => OTHER_OUTSCALE_TYPES.test(type));
+    return { resources: [...groups.values()].flat(), providers: [...new Set(providers)], hasOtherHolders };
 }

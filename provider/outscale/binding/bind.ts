@@ -6,6 +6,7 @@ import type { OutscaleApi } from "../api/client";
 import { listPlanCertificates, getResourceApi } from "../lockout/fallback-certificates";
 import { getRunState } from "../run-state";
 import type { ProtectionOrPlanInputs } from "../schemas";
+import { assertNotHeld } from "../takeover";
 import { extractAccountEvidence } from "./evidence";
 import { isServiceFailure, runIfOnline } from "./online";
 import { assertProviderCanChange, prepareDeletion } from "./provider-change";
@@ -92,6 +93,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             const { isImported, ...rest } = storedState;
             // Without `isImported`, the rest is the resource type's own state.
             const state = rest as State & AccountBinding;
+            if (isImported) await assertNotHeld(() => id, context);
             const readContext = isImported
                 ? withAccountCheck(await withStackCertificates(context))
                 : withAccountCheck(context, state);

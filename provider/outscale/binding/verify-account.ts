@@ -166,7 +166,7 @@ async function waitForVerification(context: RunContext): Promise<boolean> {
     return context.declared.hasProgram ? verified.isSet : verified.wait(context.sleep);
 }
 
-function ignorePermissionDenied<T>(call: Promise<T>): Promise<T | undefined> {
+export function ignorePermissionDenied<T>(call: Promise<T>): Promise<T | undefined> {
     return call.catch((error: unknown) => {
         if (isPermissionDenied(error)) return undefined;
         throw error;

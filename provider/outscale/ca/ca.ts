@@ -19,6 +19,7 @@ import { deleteOnce } from "../api/exactly-once";
 import { READ_CACHE_MS } from "../read-cache";
 import { pemSchema, protectionOrPlanFields, NO_PROTECTION } from "../schemas";
 import { findReusableObject } from "../adoption";
+import type { Takeover } from "../takeover";
 import { locatePage } from "../../shared/manual";
 
 const schema = z.object({
@@ -110,20 +111,13 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
 
     async delete(id, state, context) {
         const api = getApiForDeletion(context, state);
-        const exists = async () => (await readCa(api, id)) !== undefined;
         // If another resource has created or reused this authority in this run, only the state entry is deleted.
-        if (api.claimedIds.has(id) || !(await exists())) return;
-        const { fingerprint, description } = state;
-        const hasSameInputs = (other: CaInputs): boolean =>
-            other.description === description && fingerprintSha1(other.caPem) === fingerprint;
+        if (api.claimedIds.has(id)) return;
+        const { Cas } = await api.call("ReadCas", {});
+        const live = Cas.find(({ CaId }) => CaId === id);
         const declared = parseValidItems(schema, context.declared.listInputs(ca.token));
+        if (live === undefined || isStillDeclared(live, Cas, declared, isSameCa)) return;
         if (state.foundDescription === undefined && declared.some(({ adoptId }) => adoptId === id)) return;
-        const readEqualCaIds = async (): Promise<readonly string[]> => {
-            const cas = await readCasByFingerprint(api, fingerprint);
-            return cas.filter(({ Description }) => Description === description).map(({ CaId }) => CaId);
-        };
-        // An interrupted replacement may have reused this authority for a resource that the program still declares.
-        if (await isStillDeclared(id, declared.some(hasSameInputs), readEqualCaIds)) return;
         if (state.foundDescription !== undefined) return updateDescription(api, id, state.foundDescription);
         await assertUnusedByRules(api, id);
         const apiContext = { ...context, client: api };
@@ -132,6 +126,7 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
                 ? state.protect
                 : await getProtectedForDeletion(id, state, ca.token, apiContext);
         const remove = () => api.call("DeleteCa", { CaId: id });
+        const exists = async () => (await readCa(api, id)) !== undefined;
         // Delete only if every protected identity can still call the API afterwards.
         await narrowAccess(apiContext, {
             action: `delete the CA ${id}`,
@@ -143,6 +138,17 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
         });
     },
 };
+
+export const caTakeover: Takeover<CaInputs> = {
+    async findId(inputs, api) {
+        const existingCas = await readCasByFingerprint(api, fingerprintSha1(inputs.caPem));
+        return findReusableCa(inputs, existingCas, api.claimedIds)?.object.CaId;
+    },
+};
+
+function isSameCa({ CaFingerprint, Description }: ApiCa, { caPem, description }: CaInputs): boolean {
+    return Description === description && CaFingerprint === fingerprintSha1(caPem);
+}
 
 /** The placeholder fingerprint during an import, until `read` has fetched the real one. */
 const NOT_READ = "";

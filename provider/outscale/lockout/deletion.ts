@@ -31,15 +31,16 @@ export function notRestoredError(subject: string, conflict: string): PortcullisE
 }
 
 /**
- * Checks whether the object being deleted must stay: the program declares an equal object, and the account has no
- * second copy. In that case an interrupted replacement reused the object, and left the old resource to be deleted.
+ * Checks whether the object being deleted must stay: the program declares it as it is now, and the account has no
+ * second copy. Another resource has then adopted the object, or an interrupted replacement has reused it.
+ * @param isSame compares an object of the account with what a resource declares
  */
-export async function isStillDeclared(
-    id: string,
-    isEqualObjectDeclared: boolean,
-    readEqualObjectIds: () => Promise<readonly string[]>,
-): Promise<boolean> {
-    if (!isEqualObjectDeclared) return false;
-    const [firstId, ...others] = await readEqualObjectIds();
-    return firstId === id && others.length === 0;
+export function isStillDeclared<Live, Inputs>(
+    object: Live | undefined,
+    all: readonly Live[],
+    declared: readonly Inputs[],
+    isSame: (object: Live, inputs: Inputs) => boolean,
+): boolean {
+    const owner = declared.find((inputs) => object !== undefined && isSame(object, inputs));
+    return owner !== undefined && all.filter((each) => isSame(each, owner)).length === 1;
 }

@@ -20,12 +20,14 @@ import { listAllKeys } from "../access-key/account-keys";
 import { readAccess } from "../lockout/account-access";
 import { accountRecordSchema, readPolicy } from "./account-record";
 import type { OutscaleApi } from "../api/client";
+import { ignorePermissionDenied } from "../binding/verify-account";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh, getProbeCertificate } from "../lockout/fallback-certificates";
 import { toMaxExpirationDuration, maxExpirationSchema, toMaxExpirationSeconds } from "./inputs";
 import { probeAccess } from "../lockout/probe";
 import { READ_CACHE_MS } from "../read-cache";
 import { clientCertificateSchema, protectionOrPlanFields } from "../schemas";
+import type { Takeover } from "../takeover";
 import {
     describeObstacles,
     describeBlockingKey,
@@ -133,6 +135,22 @@ export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolic
         throw notRestoredError("The API access policy", conflict);
     },
 };
+
+export const policyTakeover: Takeover<ApiAccessPolicyInputs> = {
+    async review({ maxAccessKeyExpiration, requireTrustedEnv }, read) {
+        const inputs: PlannedInputs<PolicyInputs> = { maxAccessKeyExpiration, requireTrustedEnv };
+        if (!isKnown<PolicyInputs>(inputs)) return undefined;
+        // Previews often run with a key that has fewer rights.
+        const live = await read((api) => ignorePermissionDenied(readPolicy(api)));
+        if (live === undefined || !isStricter(live, toPolicy(inputs))) return undefined;
+        return `The account's API access policy is stricter than the program's, and will be relaxed. Now: ${formatPolicy(live)}; declared: ${formatPolicy(toPolicy(inputs))}.`;
+    },
+};
+
+function formatPolicy({ maxAccessKeyExpirationSeconds: seconds, requireTrustedEnv }: Policy): string {
+    const keys = seconds === 0 ? "keys need not expire" : `keys expire within ${seconds} seconds`;
+    return `${keys}, ${requireTrustedEnv ? "with" : "without"} a trusted session`;
+}
 
 /** Returns the inputs of the program's ApiAccessPolicy resources, except those with `onlyRelax`. */
 function listEnforcingPolicies({ declared }: Context<OutscaleApi>): readonly ApiAccessPolicyInputs[] {

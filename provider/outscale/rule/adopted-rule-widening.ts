@@ -2,6 +2,8 @@
  * Keeps an adopted access rule (one that existed before Pulumi managed it) from being widened unnoticed. A rule is
  * widened when it admits more callers than before.
  */
+import { isKnown } from "../../engine/inputs";
+import type { PlannedInputs } from "../../engine/resource";
 import { PortcullisError } from "../../shared/errors";
 import { describeRule } from "../lockout/protection";
 import {
@@ -13,10 +15,7 @@ import {
 } from "./rule-criteria";
 import type { ApiRule } from "../lockout/account-access";
 
-/**
- * Throws if the declared criteria would widen the rule that is being adopted. A preview cannot show this change,
- * because the rule is not in the Pulumi state yet.
- */
+/** Throws if the declared criteria would widen the rule that is being adopted. Pulumi's diff cannot show that. */
 export function assertNotWidened(live: ApiRule, declared: RuleCriteria): void {
     const widened = findWidenedCriteria(toCriteria(live), declared);
     const [firstCriterion] = widened;
@@ -67,9 +66,31 @@ function formatArgument(criterion: Criterion, live: RuleCriteria): string {
     return `\`${criterion}: ${JSON.stringify(live[criterion])}\``;
 }
 
-/** Returns a warning if the declared criteria narrow the rule that is being adopted, which is what `adoptId` is for. */
-export function describeNarrowing(live: ApiRule, declared: RuleCriteria): string | undefined {
-    const [id, found] = [live.ApiAccessRuleId, toCriteria(live)];
-    if (findNarrowedCriteria(found, declared).length === 0) return undefined;
-    return `warning: Adopting the access rule ${id} narrows it. Before: ${formatRule(id, found)}; declared: ${formatRule(id, declared)}. Removing the resource restores it.`;
+/**
+ * Returns a warning if an adoption changes whom the rule admits. Narrowing it is what `adoptId` is for.
+ * @throws PortcullisError as `assertNotWidened` does, unless `widen` is set
+ */
+export function reviewAdoption(
+    live: ApiRule,
+    planned: PlannedInputs<RuleCriteria & { readonly widen: boolean }>,
+): string | undefined {
+    const found = toCriteria(live);
+    // The update compares what a preview does not know.
+    const read = (criterion: Criterion): readonly string[] => {
+        const values = planned[criterion];
+        return isKnown<readonly string[]>(values) ? values : found[criterion];
+    };
+    const declared = { caIds: read("caIds"), cns: read("cns"), ipRanges: read("ipRanges") };
+    if (planned.widen === false) assertNotWidened(live, declared);
+    // The declared values may be secret, and Pulumi's diff shows the others.
+    const listDropped = (criterion: Criterion): string =>
+        found[criterion].filter((value) => !declared[criterion].includes(value)).join(", ") || "any";
+    const changes = [
+        ...findNarrowedCriteria(found, declared).map(
+            (each) => `narrows \`${each}\` from ${listDropped(each)}`,
+        ),
+        ...findWidenedCriteria(found, declared).map((each) => `widens \`${each}\``),
+    ];
+    if (changes.length === 0) return undefined;
+    return `Adopting the access rule ${live.ApiAccessRuleId} ${changes.join(", and ")}. Removing the resource restores the rule.`;
 }

@@ -24,7 +24,6 @@ import {
     isSameApiRule,
     findNarrowedCriteria,
     hasSameCriteria,
-    isSameRule,
     type DescribedCriteria,
     type RuleCriteria,
 } from "./rule-criteria";
@@ -37,7 +36,8 @@ import {
     type ProtectionOrPlanInputs,
 } from "../schemas";
 import { findReusableObject } from "../adoption";
-import { assertNotWidened, assertNoUnseenWidening, describeNarrowing } from "./adopted-rule-widening";
+import type { Takeover } from "../takeover";
+import { assertNotWidened, assertNoUnseenWidening, reviewAdoption } from "./adopted-rule-widening";
 
 const schema = z.object({
     caIds: stringSetSchema(z.string().min(1)),
@@ -122,8 +122,6 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
             if (!isSameApiRule(live, inputs)) {
                 const protection = { previous: [], current: getProtectedIdentities(context, inputs) };
                 await updateRuleSafely(id, protection, inputs, { ...context, client: api });
-                const warning = describeNarrowing(live, inputs);
-                if (warning !== undefined) context.log?.(warning);
             }
             return { id, state: { ...inputs, ruleId: id, found: toCriteria(live) } };
         }
@@ -167,13 +165,8 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
         if (api.claimedIds.has(id)) return;
         const declared = parseValidItems(schema, context.declared.listInputs(apiAccessRule.token));
         if (state.found === undefined && declared.some(({ adoptId }) => adoptId === id)) return;
-        const readEqualRuleIds = async (): Promise<readonly string[]> => {
-            const equalRules = (await readRules(api)).filter((rule) => isSameApiRule(rule, state));
-            return equalRules.map((rule) => rule.ApiAccessRuleId);
-        };
-        // An interrupted replacement may have reused this rule for a resource that the program still declares.
-        const isEqualRuleDeclared = declared.some((rule) => isSameRule(rule, state));
-        if (await isStillDeclared(id, isEqualRuleDeclared, readEqualRuleIds)) return;
+        const rules = declared.length === 0 ? [] : await readRules(api);
+        if (isStillDeclared(findRule(rules, id), rules, declared, isSameApiRule)) return;
         const apiContext = { ...context, client: api };
         const protectedCallers = await getProtectedForDeletion(id, state, apiAccessRule.token, apiContext);
         if (state.found !== undefined) {
@@ -185,6 +178,16 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
     },
 };
 
+export const ruleTakeover: Takeover<ApiAccessRuleInputs> = {
+    findId: async (inputs, api) =>
+        findReusableRule(inputs, await readRules(api), api)?.object.ApiAccessRuleId,
+    async review(inputs, read) {
+        const { adoptId } = inputs;
+        const live = typeof adoptId === "string" ? await read((api) => readRule(api, adoptId)) : undefined;
+        return live && reviewAdoption(live, inputs);
+    },
+};
+
 /** Checks that every client who stays keeps the same common name. */
 function keepsCommonNames(before: ApiAccessRuleInputs["holders"], after: Planned<typeof before>): boolean {
     if (before === undefined || after === undefined || !isKnown<typeof before>(after)) return false;
@@ -192,7 +195,11 @@ function keepsCommonNames(before: ApiAccessRuleInputs["holders"], after: Planned
 }
 
 async function readRule(api: OutscaleApi, id: string, options?: CallOptions): Promise<ApiRule | undefined> {
-    return (await readRules(api, options)).find((rule) => rule.ApiAccessRuleId === id);
+    return findRule(await readRules(api, options), id);
+}
+
+function findRule(rules: readonly ApiRule[], id: string): ApiRule | undefined {
+    return rules.find((rule) => rule.ApiAccessRuleId === id);
 }
 
 function findInvalidCombinations(inputs: PlannedInputs<ApiAccessRuleInputs>): CheckFailure[] {

@@ -150,6 +150,17 @@ test.each<[string, (() => unknown)[], string[]]>([
         [() => new Owner("ci-eu", ROLE, { name: "deploy" }), federate],
         ["ci-eu-child"],
     ],
+    [
+        "a role and a provider of AWS's Cloud Control package",
+        [
+            () => [
+                new Plain("aws-native:iam:Role", "role", { roleName: "deploy" }),
+                new Plain("aws-native:iam:OidcProvider", "idp", { url: "https://ci.example.org" }),
+            ],
+            federate,
+        ],
+        ["idp", "role"],
+    ],
     ["a resource that only reads", [() => role({ id: "deploy" }), federate], []],
     ["a retained resource", [() => role({ retainOnDelete: true }), federate], []],
     [

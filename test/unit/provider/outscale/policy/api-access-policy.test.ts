@@ -6,6 +6,7 @@ import {
     type ApiAccessPolicyInputs,
 } from "../../../../../provider/outscale/policy/api-access-policy";
 import { decodeCertificatePem } from "../../../../../provider/pki/x509/pem";
+import { REGISTRY } from "../../../../../provider/registry";
 import { makeHolders, type Holders } from "../../../../support/shared/holders";
 import {
     NOW,
@@ -336,3 +337,20 @@ describe("at preview", () => {
         ]);
     });
 });
+
+test.each([
+    [{ maxAccessKeyExpiration: "90d" }, {}, /will be relaxed\. Now: keys expire within 5184000 seconds/],
+    [{}, {}, /declared: keys need not expire/],
+    [{ maxAccessKeyExpiration: "60d" }, {}, /^$/],
+    [{ maxAccessKeyExpiration: "90d" }, { maxAccessKeyExpiration: "60d" }, /^$/],
+])(
+    "the preview of %j after %j says if it relaxes a policy that it takes over",
+    async (given, last, warning) => {
+        const account = readyAccount();
+        setRules(account, [{ ipRanges: ["0.0.0.0/0"] }]);
+        await create(account, inputs({ maxAccessKeyExpiration: "60d" }));
+        const { type } = REGISTRY["outscale:ApiAccessPolicy"];
+        const result = await type.checkInRun?.(given, last, startProcess(account).context);
+        expect(result?.warning ?? "").toMatch(warning);
+    },
+);

@@ -180,15 +180,3 @@ test("an adoption that would shut a protected identity out is refused, wider or 
     }
     expect(account.snapshot()).toEqual(before);
 });
-
-test.each([
-    [{ cns: ["alice"] }, 1],
-    [{ description: "new" }, 0],
-])("an adoption with %j warns %i times of narrowing", async (over, count) => {
-    const lines: string[] = [];
-    await apiAccessRule.create(
-        { ...asFound, ...over },
-        { ...startProcess(account).context, log: (line) => void lines.push(line) },
-    );
-    expect(lines.filter((line) => /narrows it\. Before: .*alice or bob/.test(line))).toHaveLength(count);
-});

@@ -1,0 +1,95 @@
+/** Decides which other resources of the stack name a child's object, and whether their removal would delete it. */
+import { keepRunning } from "../../../provider/engine/classes/internals";
+import { isPluginProcess } from "../../../provider/engine/classes/plugin";
+import type { DeployedResource } from "../../../provider/engine/classes/stack-state";
+import { parseUrn } from "../../../provider/engine/engine-names";
+import { heldByOthersError } from "../../../provider/engine/held-objects";
+import type { Holding, Holdings } from "../../../provider/engine/stack-export";
+import type { DeployedContext } from "../labels";
+import { isElsewhere, isStillDeclared, listUrns, readIndex, resolveInput, type Child } from "./holders";
+import { listKeys } from "./objects";
+
+/** What is known about one component. */
+export interface Scope {
+    readonly context: DeployedContext;
+    /** Its declared children, by their resources. */
+    readonly children: ReadonlyMap<unknown, Child>;
+    /** The names that its deployed children have in this run, by their deployed URNs. */
+    readonly ownNames: ReadonlyMap<string, string>;
+    readonly lookUp: (urns: string[]) => Promise<Holdings>;
+}
+
+/** Another resource that names the child's object. It may turn out to be a read, retained, or in another account. */
+export interface Suspect {
+    readonly child: Child;
+    readonly holder: DeployedResource;
+    /** The child's own entry in the state. */
+    readonly own: DeployedResource | undefined;
+}
+
+export async function listSuspects(
+    scope: Scope,
+    child: Child,
+    [id, ...names]: readonly unknown[],
+): Promise<readonly Suspect[]> {
+    const { context, children, ownNames } = scope;
+    const index = await readIndex();
+    // Unlike a name, an ARN includes the account.
+    const isArn = typeof id === "string" && id.startsWith("arn:");
+    const keys = listKeys(child.type, isArn ? [] : names, [id]);
+    const found = [...new Set(keys.flatMap((key) => index.get(key) ?? []))];
+    const isRead = child.opts.id !== undefined;
+    const own = isRead ? undefined : found.find(({ urn }) => ownNames.get(urn) === child.name);
+    // The names with a colon are the component's own reads of what it adopts.
+    const others = found.filter((each) => each !== own && !each.name.startsWith(`${context.name}:`));
+    if (others.length === 0) return [];
+    if (own !== undefined) {
+        keepRunning(() => context.guard(() => checkSecondHolders(scope, child, own, others)));
+        // A program that is deployed this way passes. But an identity provider may so far only have been read.
+        if (!isArn || !child.type.endsWith("Provider")) return [];
+    }
+    const [urn, ...aliases] = await listUrns(child.resource, children);
+    // A read follows no alias.
+    const urns = isRead ? [urn] : [urn, ...aliases];
+    const formerNames = isRead ? [] : urns.map((each = "") => parseUrn(each).name);
+    const suspects = others.map(async (holder) => {
+        if (urns.includes(holder.urn) || formerNames.includes(ownNames.get(holder.urn) ?? "")) return [];
+        return isRead && (await isStillDeclared(child, holder.urn, false)) ? [] : [{ child, holder, own }];
+    });
+    return (await Promise.all(suspects)).flat();
+}
+
+/** Returns whether the child would lose its object, or a part of it, with the holder. */
+export async function wouldDelete(child: Child, holder: DeployedResource, held: Holding): Promise<boolean> {
+    // A retained role still loses the policies whose resources are dropped. A read only needs its holder to stay.
+    if (held.isRetained || child.opts.id !== undefined) {
+        const needed = held.isRetained ? held.policies : [holder.urn];
+        const stays = await Promise.all(needed.map((urn) => isStillDeclared(child, urn)));
+        if (stays.every(Boolean)) return false;
+    }
+    return !(await isElsewhere(child, holder, held).catch(() => false));
+}
+
+/**
+ * Ends the run before its deletions if it drops a second holder of a deployed child's object. No child waits for this,
+ * since that holder may wait for the child. The plugin cannot tell such a holder from a dropped one.
+ */
+async function checkSecondHolders(
+    { context, ownNames, lookUp }: Scope,
+    child: Child,
+    own: DeployedResource,
+    others: readonly DeployedResource[],
+): Promise<void> {
+    if (isPluginProcess()) return;
+    const providers = await context.readResources(`pulumi:providers:${child.type.replace(/:.*/, "")}`);
+    const isSame = ({ outputs: { arn } }: DeployedResource): boolean =>
+        providers.length <= 1 || (arn !== undefined && arn === own.outputs.arn);
+    for (const holder of others.filter((each) => isSame(each) && !ownNames.has(each.urn))) {
+        await resolveInput(child.resource.urn);
+        if (await isStillDeclared(child, holder.urn, false)) continue;
+        const held = (await lookUp([holder.urn]))[holder.urn];
+        if (!held || held.isRetained || (await isStillDeclared(child, holder.urn))) continue;
+        if (await wouldDelete(child, holder, held))
+            throw heldByOthersError(context, new Map([[holder.urn, held]]));
+    }
+}

@@ -1,0 +1,73 @@
+/** Looks at the existing object that a new OUTSCALE resource takes over, in previews too (docs/adr/0081 and 0082). */
+import { OTHER_OUTSCALE_TYPES } from "../engine/engine-names";
+import { heldObjectError } from "../engine/held-objects";
+import { hasUnknown, isKnown } from "../engine/inputs";
+import type { Context, PlannedInputs, ResourceType } from "../engine/resource";
+import type { OutscaleApi } from "./api/client";
+import { runIfOnline } from "./binding/online";
+import { readStack } from "./binding/stack-records";
+import { getResourceApi } from "./lockout/fallback-certificates";
+import type { ProtectionOrPlanInputs } from "./schemas";
+
+type ApiInputs = Pick<ProtectionOrPlanInputs, "clientCertificates" | "plan">;
+
+/** Resolves to undefined in a preview that cannot ask the account. */
+type ReadAccount = <T>(work: (api: OutscaleApi) => Promise<T>) => Promise<T | undefined>;
+
+export interface Takeover<Inputs> {
+    /** Returns the id of the object that `create` would reuse without `adoptId`. Default: it reuses none. */
+    readonly findId?: (inputs: Inputs, api: OutscaleApi) => Promise<string | undefined>;
+    /** Returns a warning about what `create` would change in the object, or throws its refusal. Default: neither. */
+    readonly review?: (inputs: PlannedInputs<Inputs>, read: ReadAccount) => Promise<string | undefined>;
+}
+
+export function withTakeoverCheck<Inputs extends ApiInputs, State extends Inputs>(
+    type: ResourceType<Inputs, State, OutscaleApi>,
+    { findId, review }: Takeover<Inputs>,
+): ResourceType<Inputs, State, OutscaleApi> {
+    return {
+        ...type,
+        async checkInRun(given, lastInputs, context) {
+            const result = await (type.checkInRun?.(given, lastInputs, context) ??
+                type.check(given, context.now(), lastInputs));
+            const { inputs, failures } = result;
+            if (failures.length > 0 || Object.keys(lastInputs).length > 0) return result;
+            const read = createReader(inputs, context);
+            const { adoptId } = given;
+            if (typeof adoptId === "string") await assertNotHeld(() => adoptId, context);
+            else if (findId && !hasUnknown(inputs)) {
+                // The cast is safe: nothing is unknown.
+                await assertNotHeld(() => read((api) => findId(inputs as Inputs, api)), context);
+            }
+            return { ...result, warning: (await review?.(inputs, read)) ?? result.warning };
+        },
+    };
+}
+
+function createReader(
+    { clientCertificates, plan }: PlannedInputs<ApiInputs>,
+    context: Context<OutscaleApi>,
+): ReadAccount {
+    const inputs: PlannedInputs<ApiInputs> = { clientCertificates, plan };
+    return async (work) =>
+        isKnown<ApiInputs>(inputs)
+            ? runIfOnline(context, (online) => work(getResourceApi(online, inputs)))
+            : undefined;
+}
+
+/**
+ * Refuses an object that OUTSCALE's own provider would delete. This package's resources need no such check: they leave
+ * an object that another of them declares.
+ */
+export async function assertNotHeld(
+    findId: () => string | Promise<string | undefined>,
+    context: Context<OutscaleApi>,
+): Promise<void> {
+    if (context.declared.accounts?.hasOtherHolders === false) return;
+    const others = (await readStack(context)).filter(
+        ({ type, isExternal, isRetained }) => OTHER_OUTSCALE_TYPES.test(type) && !isExternal && !isRetained,
+    );
+    const id = others.length === 0 ? undefined : await findId();
+    const urns = others.filter((each) => each.id === id).map(({ urn }) => urn);
+    if (id !== undefined && urns.length > 0) throw heldObjectError(id, urns);
+}
