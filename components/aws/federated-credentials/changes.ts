@@ -12,8 +12,8 @@ import { assertSafeRename } from "../../shared/labels";
 import { FEDERATION_UNCHECKED, listExpiries } from "./access";
 import { describeDeployed, describePlanned, listAdoptionWarnings, listRemovals } from "./adoption";
 import type { CheckContext } from "./context";
-import { readDeclared } from "./declared";
-import { filterRoles } from "./deployed-access";
+import { readDeclared, type Declared } from "./declared";
+import { filterRoles, readProvider } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
 import { listMissingClients, readExisting, type Existing } from "./existing";
 import { listQuotaWarnings } from "./quotas";
@@ -63,16 +63,8 @@ async function checkArguments(
     const existing = await guard(() =>
         readExisting(context, args, declared.provider, lookup.findAwsProvider),
     );
-    // An owner in the same program may add the client ID during the update.
-    const isFinal = isPlain(args.oidc?.existingArn) || !pulumi.runtime.isDryRun();
-    const failures = (
-        declared.isShared && isFinal ? listMissingClients(existing.provider, declared.provider) : []
-    ).map((id) => ({
-        property: "oidc.clientIds",
-        reason: `The provider in \`existingArn\` lacks the client ID ${id}, so AWS would refuse its tokens. Have the provider's owner add it, or remove it here.`,
-    }));
     await guard(() => {
-        throwIfFailures(kind, name, failures);
+        throwIfFailures(kind, name, checkExistingProvider(args, declared, existing));
     });
     const boundaries = listRoles(args.roles)
         .filter(({ adopt }) => adopt)
@@ -86,6 +78,28 @@ async function checkArguments(
         () => undefined,
     );
     return existing;
+}
+
+/** Refuses a program that the existing identity provider cannot serve. */
+function checkExistingProvider(
+    { oidc }: FederationSettings,
+    { provider, isShared, isProviderKnown }: Declared,
+    existing: Existing,
+): readonly CheckFailure[] {
+    if (isShared) {
+        // An owner in the same program may add the client ID during the update.
+        const isFinal = isPlain(oidc?.existingArn) || !pulumi.runtime.isDryRun();
+        return (isFinal ? listMissingClients(existing.provider, provider) : []).map((id) => ({
+            property: "oidc.clientIds",
+            reason: `The provider in \`existingArn\` lacks the client ID ${id}, so AWS would refuse its tokens. Have the provider's owner add it, or remove it here.`,
+        }));
+    }
+    const isAdopting = oidc?.adoptArn !== undefined && existing.adoptsProvider && isProviderKnown;
+    const real = isAdopting ? readProvider(existing.provider) : undefined;
+    if (!real || !("oidc" in real && "oidc" in provider) || real.oidc.issuer === provider.oidc.issuer)
+        return [];
+    const reason = `The provider in \`adoptArn\` has the issuer ${real.oidc.issuer}. Another issuer would replace it, and lock out every role that trusts it. Correct one of the two.`;
+    return [{ property: "oidc.issuer", reason }];
 }
 
 /** Three checks run in turn, so that a change gets the most specific refusal, and needs only one override. */

@@ -122,10 +122,13 @@ export function toRemoval(from: string, found: readonly Difference[], isSecret =
     const items = differences.map(([argument, lost]) =>
         argument === "" ? lost : `${lost} (\`${argument}\`)`,
     );
-    const fixes = differences.map(([argument]) =>
-        argument === "" ? OWN_ROLE : "declare what the role has, in the argument that is named",
-    );
-    return { from, items: [...new Set(items)], fix: [...new Set(fixes)].join("; ") };
+    return { from, items: [...new Set(items)], fix: [...new Set(found.map(chooseFix))].join("; ") };
+}
+
+function chooseFix([argument, lost]: Difference): string {
+    if (lost === "access with the subject *")
+        return "a role must list its subjects, so list all that use this one, and confirm the loss of any other";
+    return argument === "" ? OWN_ROLE : "declare what the role has, in the argument that is named";
 }
 
 /** Names the callers that `way` admits and `other` does not, and the restrictions that only `way` has. */

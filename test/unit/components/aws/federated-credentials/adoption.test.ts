@@ -183,6 +183,14 @@ describe("an adopted role", () => {
         expect((await up(NONE, { adopt: true })).printed).toContain("differs from the program in `subjects`");
     });
 
+    test("that admits any subject is told to list them, because no argument says that", async () => {
+        account.role.assumeRolePolicy = trust({ StringLike: { [`${HOST}:ref`]: "main" } });
+        const [state, role] = [await adopt(), { claims: { ref: ["main"] } }];
+        const { printed, allowLockout } = await up(state, role);
+        expect(printed).toContain("the subject * (`subjects`) To fix it: a role must list its subjects");
+        expect((await up(state, role, {}, { allowLockout })).refusal).toBeUndefined();
+    });
+
     test("keeps a tag of its own, once the program declares it", async () => {
         const tags = { Name: "deploy" };
         account.role.tags = tags;
@@ -384,6 +392,7 @@ test.each<[string, object, object]>([
     ["List one or more patterns", { claims: { ref: [] } }, {}],
     ["Combine the two lists", { claims: { ref: ["a"], [`${HOST}:ref`]: ["b"] } }, {}],
     ["no effect with `existingArn`", {}, { existingArn: ARN }],
+    [`has the issuer https://${HOST}. Another issuer would replace it`, {}, { issuer: "https://gitlab.com" }],
     ["the provider of another issuer", {}, { ...SHARED, issuer: "https://gitlab.com" }],
 ])("an argument is refused: %s", async (reason, role, oidc) => {
     expect((await up(NONE, role, oidc)).printed).toContain(reason);
