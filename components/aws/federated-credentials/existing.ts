@@ -18,7 +18,7 @@ import { filterRoles, readProvider, type Properties } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
 import { TRUST_STATEMENT_ID } from "./policies";
 import { readInlinePolicies } from "./rights";
-import { listRoles, type FederationSettings } from "./schema";
+import { listRoles, type FederationSettings, type RoleSettings } from "./schema";
 import { listKnownTexts, selectConditions } from "./trust";
 
 export interface ExistingRole {
@@ -155,8 +155,18 @@ function dropsOthersClient(provider: Properties | undefined, planned: TrustedPro
     );
 }
 
+type SelectedRole = Pick<ExistingRole, "properties" | "isAdopted" | "newPolicies"> & {
+    readonly name: string;
+    readonly mustRead: boolean;
+    readonly settings: RoleSettings;
+};
+
 /** Selects the roles that have something of a former owner's. The state will do while the update leaves that alone. */
-function selectRoles(args: FederationSettings, children: readonly DeployedChild[], gate: Gate | undefined) {
+function selectRoles(
+    args: FederationSettings,
+    children: readonly DeployedChild[],
+    gate: Gate | undefined,
+): SelectedRole[] {
     const deployed = new Map(filterRoles(children).map(({ suffix, outputs }) => [suffix, outputs]));
     const suffixes = new Set(children.map(({ suffix }) => suffix));
     const recorded = new Map(

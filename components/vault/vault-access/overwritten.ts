@@ -1,5 +1,6 @@
 /** Reads the objects that VaultAccess takes over back into its settings, and finds what the program lacks of them. */
 import { hasUnknown } from "../../../provider/engine/inputs";
+import type { Removal } from "../../../provider/shared/access/removals";
 import { findLostValues, listValues } from "../../../provider/vault/client/lost-values";
 import type { VaultObjects } from "../ownership/reader";
 import { toPointer } from "./access";
@@ -10,8 +11,18 @@ import { deriveGroupName, listScopes, normalizePolicies, PEOPLE_ROLE } from "./s
 /** The limits of a role that no argument sets, and that the update removes. */
 const UNSET = { bound_claims: {}, bound_subject: "", token_bound_cidrs: [], token_num_uses: 0 };
 
+export interface Comparison<Settings> {
+    /** The settings that Vault's objects have today. */
+    readonly found: Settings;
+    readonly removals: readonly Removal[];
+}
+
 /** `found` has only the roles that exist. The program stands in for a configuration that the state has. */
-export function compareCluster(cluster: PlannedCluster, objects: VaultObjects, isSecret: boolean) {
+export function compareCluster(
+    cluster: PlannedCluster,
+    objects: VaultObjects,
+    isSecret: boolean,
+): Comparison<PlannedCluster> {
     const { mount, issuer, publicKeys } = cluster;
     const config = objects[`auth/${mount}/config`];
     const foundKeys = listIfAny(config?.jwt_validation_pubkeys);
@@ -33,7 +44,11 @@ export function compareCluster(cluster: PlannedCluster, objects: VaultObjects, i
 }
 
 /** Of a group that the program does not declare, only Vault's default policy is known. */
-export function comparePeople(people: PlannedPeople, objects: VaultObjects, isSecret: boolean) {
+export function comparePeople(
+    people: PlannedPeople,
+    objects: VaultObjects,
+    isSecret: boolean,
+): Comparison<PlannedPeople> {
     const [{ mount, clientId }, claim] = [people, people.mfa?.claim ?? ""];
     const [config, role] = [objects[`auth/${mount}/config`], objects[`auth/${mount}/role/${PEOPLE_ROLE}`]];
     const { bound_claims, groups_claim, token_ttl: _ttl, ...data } = role ?? {};
@@ -65,7 +80,7 @@ export function comparePeople(people: PlannedPeople, objects: VaultObjects, isSe
     return { found: { ...people, ...found, groups }, removals };
 }
 
-function foldPolicies({ policies }: Pick<PlannedRole, "policies">, administrators = false) {
+function foldPolicies({ policies }: Pick<PlannedRole, "policies">, administrators = false): unknown {
     return hasUnknown(policies) ? policies : normalizePolicies(listKnown(policies), administrators);
 }
 

@@ -5,6 +5,7 @@ import { warn } from "../../shared/warn";
 import { checkClaims } from "../ownership/claims";
 import type { VaultReader } from "../ownership/reader";
 import { shouldRetain } from "../ownership/retention";
+import type { TakeoverPlan } from "../vault-pki/transforms";
 import {
     describeMove,
     listForeignRoles,
@@ -14,12 +15,12 @@ import {
     type Existing,
 } from "./claims";
 import { listDeployedMounts } from "./deployed";
-import { compareCluster, comparePeople } from "./overwritten";
+import { compareCluster, comparePeople, type Comparison } from "./overwritten";
 import type { PlannedSettings } from "./planned";
 import type { AccessSettings } from "./settings";
 
 /**
- * Returns a plan whose keys are the children's suffixes, with the settings `found` in Vault and the update's `removals`.
+ * Returns a plan whose keys are the children's suffixes.
  * @throws PortcullisError as `checkClaims` does
  * @internal
  */
@@ -28,7 +29,7 @@ export async function planTakeover(
     reader: VaultReader,
     settings: AccessSettings,
     adopt: boolean,
-) {
+): Promise<TakeoverPlan & Comparison<PlannedSettings>> {
     const { all, nonSecret, hasSecrets } = await resolvePlanned(settings);
     // The casts are safe: only the settings' inputs can be unknown.
     const [planned, shown] = [all as PlannedSettings, nonSecret as PlannedSettings];

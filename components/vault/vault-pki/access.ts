@@ -82,7 +82,12 @@ export function readDeployedAppRoles(
 }
 
 /** Describes the AppRoles that Vault has in the namespace `at`, and the state lacks. */
-export function describeFoundRoles(name: string, pki: VaultPkiSettings, at: string, found: VaultObjects) {
+export function describeFoundRoles(
+    name: string,
+    pki: VaultPkiSettings,
+    at: string,
+    found: VaultObjects,
+): Gate[] {
     const entries = APP_ROLE_PROPERTIES.flatMap((property) => {
         const location = { namespace: at, authMount: pki.authMount, roleName: pki[property]?.name ?? "" };
         const role = found[buildAppRolePath(pki.authMount, location.roleName)];

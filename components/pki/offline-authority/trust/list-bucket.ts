@@ -31,7 +31,11 @@ function buildPolicy(bucketArn: string, endpoints: readonly string[]): string {
 }
 
 /** Refuses to import a bucket whose policy says something that the program's, which replaces it, does not. */
-async function assertPolicyKept(place: BucketPlace, endpoints: string[], parent: pulumi.Resource) {
+async function assertPolicyKept(
+    place: BucketPlace,
+    endpoints: string[],
+    parent: pulumi.Resource,
+): Promise<void> {
     const { bucket } = place;
     const lookup = aws("s3/getBucketPolicy").getBucketPolicy(place, { parent });
     const found: { readonly policy?: string } | undefined = await ignoreNotFound(lookup);

@@ -1,4 +1,5 @@
 /** Finds what the role, AppRoles and policies that VaultPki takes over have, and the program lacks. */
+import type { Removal } from "../../../../provider/shared/access/removals";
 import { findLostValues } from "../../../../provider/vault/client/lost-values";
 import type { VaultObjects } from "../../ownership/reader";
 import type { AppRoleProperty } from "../access";
@@ -13,7 +14,11 @@ const UNSET = { allowed_uri_sans: [], allowed_other_sans: [], ext_key_usage: [],
 /** The planned ranges of each AppRole, whether any is secret, and the arguments of the PKI role. */
 type Written = Readonly<Record<AppRoleProperty | "isSecret", unknown> & { role: object }>;
 
-export function listPkiRemovals(settings: VaultPkiSettings, found: VaultObjects, planned: Written) {
+export function listPkiRemovals(
+    settings: VaultPkiSettings,
+    found: VaultObjects,
+    planned: Written,
+): Removal[] {
     const compare = (path: string, written: object, actual: unknown = found[path]) =>
         findLostValues(path, actual, { ...UNSET, ...written }, planned.isSecret === true);
     const ofAppRoles = APP_ROLE_PROPERTIES.flatMap((property) => {
@@ -34,7 +39,7 @@ export function listPkiRemovals(settings: VaultPkiSettings, found: VaultObjects,
 }
 
 /** Pairs each word of a policy's rules with the rule's path, so that layout, order and comments do not count. */
-function splitPolicy(text: unknown) {
+function splitPolicy(text: unknown): { policy: string[] } {
     const code = String(text).replaceAll(/(^|\s)(#|\/\/).*/g, "");
     const words = code
         .split(/\bpath\s*(?=")/)
