@@ -18,6 +18,8 @@ export interface AccessContext extends DeployedContext {
     readonly whenValid: <T>(input: T) => pulumi.Output<pulumi.Unwrap<T>>;
 }
 
+export type RoleFields = Omit<Vault.jwt.AuthBackendRoleArgs, "roleName">;
+
 interface AuthMountOptions {
     readonly type: "jwt" | "oidc";
     readonly path: string;

@@ -1,15 +1,38 @@
 /** Reads the objects that VaultAccess takes over back into its settings, and finds what the program lacks of them. */
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Removal } from "../../../provider/shared/access/removals";
-import { findLostValues, listValues } from "../../../provider/vault/client/lost-values";
+import { findLostValues, listValues, UNSET_TOKEN_FIELDS } from "../../../provider/vault/client/lost-values";
 import type { VaultObjects } from "../ownership/reader";
 import { toPointer } from "./access";
-import { listKnown, type PlannedCluster, type PlannedPeople, type PlannedRole } from "./planned";
+import { buildPeopleFields, listRedirectUris } from "./people";
+import {
+    listKnown,
+    type PlannedCluster,
+    type PlannedPeople,
+    type PlannedRole,
+    type PlannedSettings,
+} from "./planned";
 import { listKeyPems } from "./public-keys";
-import { deriveGroupName, listScopes, normalizePolicies, PEOPLE_ROLE } from "./settings";
+import { deriveGroupName, listScopes, normalizePolicies, PEOPLE_ROLE, SIGNING_ALGORITHMS } from "./settings";
+import { buildWorkloadFields } from "./workloads";
 
-/** The limits of a role that no argument sets, and that the update removes. */
-const UNSET = { bound_claims: {}, bound_subject: "", token_bound_cidrs: [], token_num_uses: 0 };
+/** The fields of a role and of a configuration that the update resets, unless it sets them. */
+const UNSET = {
+    ...UNSET_TOKEN_FIELDS,
+    bound_claims: {},
+    bound_subject: "",
+    token_bound_cidrs: [],
+    clock_skew_leeway: 0,
+    expiration_leeway: 0,
+    not_before_leeway: 0,
+    verbose_oidc_logging: false,
+};
+const UNSET_CONFIG = {
+    default_role: "",
+    jwks_url: "",
+    provider_config: {},
+    jwt_supported_algs: SIGNING_ALGORITHMS,
+};
 
 export interface Comparison<Settings> {
     /** The settings that Vault's objects have today. */
@@ -28,16 +51,20 @@ export function compareCluster(
     const foundKeys = listIfAny(config?.jwt_validation_pubkeys);
     const trust = config && { issuer: listValues(config.bound_issuer).join(), publicKeys: foundKeys };
     const keys = hasUnknown(publicKeys) ? publicKeys : listKeyPems(listKnown(publicKeys));
-    const removals = [findLostValues(`auth/${mount}/config`, trust, { issuer, publicKeys: keys }, isSecret)];
+    const writtenConfig = { ...UNSET_CONFIG, issuer, publicKeys: keys };
+    const removals = [
+        findLostValues(`auth/${mount}/config`, { ...config, ...trust }, writtenConfig, isSecret),
+    ];
     const roles = cluster.roles.flatMap((role) => {
         const path = `auth/${mount}/role/${role.role}`;
-        const { bound_claims, groups_claim, ...data } = objects[path] ?? {};
-        const [, , namespace = "", serviceAccount = ""] = String(data.bound_subject).split(":");
-        const [policies, boundCidrs] = [listValues(data.token_policies), listIfAny(data.token_bound_cidrs)];
-        const [audience, limits] = [listValues(data.bound_audiences), listValues(bound_claims)];
+        const { bound_subject, token_bound_cidrs, ...data } = objects[path] ?? {};
+        const [, , namespace = "", serviceAccount = ""] = String(bound_subject).split(":");
+        const [policies, boundCidrs] = [listValues(data.token_policies), listIfAny(token_bound_cidrs)];
+        const [audience, limits] = [listValues(data.bound_audiences), listValues(data.bound_claims)];
         const found = { namespace, serviceAccount, audience, policies, boundCidrs, limits };
-        const written = { ...UNSET, groups_claim: "", boundCidrs: [], ...role, policies: foldPolicies(role) };
-        removals.push(findLostValues(path, { bound_claims, groups_claim, ...found }, written, isSecret));
+        const declared = { ...role, policies: foldPolicies(role), ...buildWorkloadFields(role) };
+        const written = { ...UNSET, groups_claim: "", boundCidrs: [], ...declared };
+        if (objects[path]) removals.push(findLostValues(path, { ...data, ...found }, written, isSecret));
         return audience.map((each) => ({ ...role, ...found, audience: each }));
     });
     return { found: { ...cluster, ...trust, roles }, removals };
@@ -46,12 +73,13 @@ export function compareCluster(
 /** Of a group that the program does not declare, only Vault's default policy is known. */
 export function comparePeople(
     people: PlannedPeople,
+    address: PlannedSettings["address"],
     objects: VaultObjects,
     isSecret: boolean,
 ): Comparison<PlannedPeople> {
     const [{ mount, clientId }, claim] = [people, people.mfa?.claim ?? ""];
     const [config, role] = [objects[`auth/${mount}/config`], objects[`auth/${mount}/role/${PEOPLE_ROLE}`]];
-    const { bound_claims, groups_claim, token_ttl: _ttl, ...data } = role ?? {};
+    const { bound_claims, groups_claim, ...data } = role ?? {};
     const readGroup = (id: unknown) => objects[`identity/group/name/${deriveGroupName(mount, String(id))}`];
     const groupsClaim = listValues(groups_claim).join();
     const claims: Record<string, unknown> = { ...(bound_claims ?? {}) };
@@ -70,13 +98,20 @@ export function comparePeople(
         return { label: label ?? name, name, policies, administrators: false };
     });
     const declared = { groups: people.groups.map(({ name }) => name), scopes: listScopes(people.scopes) };
-    const written = { ...UNSET, ...people, ...declared, token_policies: [], bound_audiences: clientId };
+    const fixed = { ...buildPeopleFields(people), token_policies: [], token_no_default_policy: false };
+    const written = { ...UNSET, ...people, ...declared, ...fixed, bound_audiences: clientId };
     const removals = people.groups.map((group) => {
         const policies = foldPolicies(group, group.administrators);
         return findLostValues(`groups["${group.label}"]`, readGroup(group.name), { policies }, isSecret);
     });
     const actual = { ...data, ...found, groups: names, bound_claims: others };
-    removals.push(findLostValues(`auth/${mount}`, actual, written, isSecret));
+    const writtenConfig = { ...UNSET_CONFIG, default_role: PEOPLE_ROLE, bound_issuer: "" };
+    const uris = typeof address === "string" ? listRedirectUris(address, mount) : address;
+    removals.push(
+        findLostValues(`auth/${mount}`, actual, written, isSecret),
+        findLostValues(`auth/${mount}/config`, config, writtenConfig, isSecret),
+        findLostValues(`auth/${mount}/role/${PEOPLE_ROLE}`, role, { allowed_redirect_uris: uris }, isSecret),
+    );
     return { found: { ...people, ...found, groups }, removals };
 }
 

@@ -4,7 +4,7 @@ import { isObject } from "../../shared/arguments/type-guards";
 import { createLabelAliases } from "../../shared/labels";
 import { withoutDependencies } from "../../shared/output-dependencies";
 import { loadVault } from "../vault-pki/vault";
-import { createAuthMount, type AccessContext } from "./auth-mount";
+import { createAuthMount, type AccessContext, type RoleFields } from "./auth-mount";
 import { applyTakeover } from "../vault-pki/transforms";
 import { deriveGroupName, listScopes, normalizePolicies, PEOPLE_ROLE, type PeopleSettings } from "./settings";
 import { toSeconds } from "../vault-pki/settings";
@@ -16,6 +16,24 @@ const CLI_REDIRECT_URI = "http://localhost:8250/oidc/callback";
 /** Lists the redirect URIs of the CLI and the web UI. OpenBao's UI has the same path as Vault's. */
 export function listRedirectUris(address: string, mount: string): string[] {
     return [CLI_REDIRECT_URI, `${new URL(address).origin}/ui/vault/auth/${mount}/oidc/callback`];
+}
+
+/** Returns the role's fields that depend on no output. */
+export function buildPeopleFields({ tokenTtl }: Pick<PeopleSettings, "tokenTtl">): RoleFields {
+    const ttl = toSeconds(tokenTtl);
+    return {
+        roleType: "oidc",
+        // Unlike a name or an e-mail address, the subject cannot pass to another person.
+        userClaim: "sub",
+        // Shows the person's name in the audit log.
+        claimMappings: { preferred_username: "username" },
+        boundClaimsType: "string",
+        tokenType: "service",
+        tokenTtl: ttl,
+        tokenMaxTtl: ttl,
+        // A renewal does not ask the identity provider, and would otherwise follow a later, longer `tokenTtl`.
+        tokenExplicitMaxTtl: ttl,
+    };
 }
 
 export function createPeople(
@@ -38,19 +56,14 @@ export function createPeople(
             default_role: PEOPLE_ROLE,
         },
     });
-    const ttl = toSeconds(people.tokenTtl);
     const roleArgs = {
         backend: path,
         roleName: PEOPLE_ROLE,
-        roleType: "oidc",
+        ...buildPeopleFields(people),
         allowedRedirectUris: redirectUris,
         // Never empty: the provider would then leave the last scopes in place.
         oidcScopes: listScopes(people.scopes),
         boundAudiences: [people.clientId],
-        // Unlike a name or an e-mail address, the subject cannot pass to another person.
-        userClaim: "sub",
-        // Shows the person's name in the audit log.
-        claimMappings: { preferred_username: "username" },
         groupsClaim,
         // Without this, everyone at the identity provider would get a token with the `default` policy.
         boundClaims: {
@@ -59,12 +72,6 @@ export function createPeople(
             ),
             ...(mfa && { [mfa.claim]: mfa.values.join(",") }),
         },
-        boundClaimsType: "string",
-        tokenType: "service",
-        tokenTtl: ttl,
-        tokenMaxTtl: ttl,
-        // A renewal does not ask the identity provider, and would otherwise follow a later, longer `tokenTtl`.
-        tokenExplicitMaxTtl: ttl,
     };
     const { jwt } = loadVault("VaultAccess");
     // The role comes before the groups: an update that requires MFA and grants more must not grant it without MFA first.

@@ -66,7 +66,8 @@ export async function planTakeover(
         };
         if (await shouldRetain(shared, report)) retained.add(suffix);
     }
-    const people = planned.people && comparePeople(planned.people, reader.objects, hasSecrets);
+    const people =
+        planned.people && comparePeople(planned.people, planned.address, reader.objects, hasSecrets);
     const clusters = planned.clusters.map((cluster) => compareCluster(cluster, reader.objects, hasSecrets));
     const found = { ...planned, people: people?.found, clusters: clusters.map((each) => each.found) };
     const removals = [...clusters, people].flatMap((each) => each?.removals ?? []);

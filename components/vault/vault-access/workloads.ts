@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
 import { loadVault } from "../vault-pki/vault";
 import type { WorkloadsByLabel } from "./args";
-import { createAuthMount, type AccessContext } from "./auth-mount";
+import { createAuthMount, type AccessContext, type RoleFields } from "./auth-mount";
 import { listKeyPems } from "./public-keys";
 import { applyTakeover } from "../vault-pki/transforms";
 import { formatSubject, normalizePolicies, type ClusterSettings, type RoleSettings } from "./settings";
@@ -77,29 +77,30 @@ export function createWorkloads(
     return { mount, roles: Object.fromEntries(entries) };
 }
 
+/** Returns the role's fields that depend on no output. */
+export function buildWorkloadFields({ tokenTtl }: Pick<RoleSettings, "tokenTtl">): RoleFields {
+    const ttl = toSeconds(tokenTtl);
+    // Batch tokens use no storage, however many are issued.
+    const tokens = { tokenType: "batch", tokenTtl: ttl, tokenMaxTtl: ttl, tokenNoDefaultPolicy: true };
+    return { roleType: "jwt", userClaim: "sub", ...tokens };
+}
+
 function createRole(
     { name, chain, takeover, whenValid }: AccessContext,
     mount: string,
     settings: RoleSettings,
 ): pulumi.Output<string> {
     const { jwt } = loadVault("VaultAccess");
-    const ttl = toSeconds(settings.tokenTtl);
     const args = {
         backend: mount,
         roleName: settings.role,
-        roleType: "jwt",
-        userClaim: "sub",
+        ...buildWorkloadFields(settings),
         boundSubject: formatSubject(settings),
         boundAudiences: [settings.audience],
-        // Batch tokens use no storage, however many are issued.
-        tokenType: "batch",
-        tokenTtl: ttl,
-        tokenMaxTtl: ttl,
         tokenBoundCidrs: whenValid(settings.boundCidrs).apply((cidrs) =>
             cidrs === undefined ? [] : [...normalizeBoundCidrs(cidrs, "boundCidrs").forTokens],
         ),
         tokenPolicies: whenValid(settings.policies).apply((policies) => normalizePolicies(policies)),
-        tokenNoDefaultPolicy: true,
     };
     const { urn } = chain.add(
         (opts) => new jwt.AuthBackendRole(`${name}-role-${mount}.${settings.role}`, args, opts),

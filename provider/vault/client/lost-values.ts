@@ -4,6 +4,9 @@ import { hasUnknown } from "../../engine/inputs";
 import type { Removal } from "../../shared/access/removals";
 import { formatCidr, isRange, parseRange } from "../../shared/ranges";
 
+/** The limits of an auth method's tokens that writing a role resets, unless it sets them. */
+export const UNSET_TOKEN_FIELDS = { tokenExplicitMaxTtl: 0, tokenNumUses: 0, tokenPeriod: 0 };
+
 /** Compares the fields of `written`, in camel or snake case. If a preview does not know one, the update compares. */
 export function findLostValues(from: string, actual: unknown, written: object, isSecret = false): Removal {
     const fold = (field: string): string => field.replaceAll("_", "").toLowerCase();

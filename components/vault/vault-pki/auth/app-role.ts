@@ -1,5 +1,6 @@
 /** Creates a Vault AppRole with a single policy, and a response-wrapped secret id for it. */
 import * as pulumi from "@pulumi/pulumi";
+import type * as Vault from "@pulumi/vault";
 import { withoutDependencies } from "../../../shared/output-dependencies";
 import { registerNamespace } from "../../namespaces";
 import type { AppRoleArgs } from "../args";
@@ -42,6 +43,24 @@ export function getAppRoleSuffix(property: string): string {
     return property === "certManager" ? "cert-manager" : property;
 }
 
+/** Returns the role's fields that depend on no output. */
+export function buildAppRoleFields({
+    secretIdTtl,
+    tokenTtl,
+}: AppRoleSettings): Omit<Vault.approle.AuthBackendRoleArgs, "roleName"> {
+    return {
+        bindSecretId: true,
+        secretIdTtl,
+        // Unlimited, because a client signs in whenever it needs a token.
+        secretIdNumUses: 0,
+        // Batch tokens use no storage, however many are issued.
+        tokenType: "batch",
+        tokenTtl,
+        tokenMaxTtl: tokenTtl,
+        tokenNoDefaultPolicy: true,
+    };
+}
+
 /**
  * Creates the policy, role and secret id. `chain` orders the writes to Vault, and `takeover` imports objects that already
  * exist.
@@ -62,18 +81,10 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
                 {
                     backend,
                     roleName: settings.name,
-                    bindSecretId: true,
+                    ...buildAppRoleFields(settings),
                     secretIdBoundCidrs: boundRanges.apply(({ forSecretIds }) => [...forSecretIds]),
-                    secretIdTtl: settings.secretIdTtl,
-                    // Unlimited, because a client signs in whenever it needs a token.
-                    secretIdNumUses: 0,
-                    // Batch tokens use no storage, however many are issued.
-                    tokenType: "batch",
-                    tokenTtl: settings.tokenTtl,
-                    tokenMaxTtl: settings.tokenTtl,
                     tokenBoundCidrs: boundRanges.apply(({ forTokens }) => [...forTokens]),
                     tokenPolicies: [withoutDependencies(policy.name)],
-                    tokenNoDefaultPolicy: true,
                 },
                 opts,
             ),

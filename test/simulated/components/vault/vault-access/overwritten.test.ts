@@ -82,6 +82,17 @@ test.each<[string, string, object, "gains" | "loses"]>([
     expect(/\d (gains|loses)/.exec(readTables())?.[1]).toBe(verdict);
 });
 
+test.each<[string, string, object]>([
+    ["https://other in `allowed_redirect_uris`", PEOPLE, { allowed_redirect_uris: ["https://other"] }],
+    ["true in `token_no_default_policy`", PEOPLE, { token_no_default_policy: true }],
+    ["7200 in `token_explicit_max_ttl`", SHOP, { token_explicit_max_ttl: 7200 }],
+    ["60 in `token_ttl`", SHOP, { token_ttl: 60 }],
+    ["RS512 in `jwt_supported_algs`", "auth/oidc/config", { jwt_supported_algs: ["RS512"] }],
+    ["shop in `default_role`", "auth/jwt-main/config", { default_role: "shop" }],
+])("refuses to remove %s, which no table shows", async (item, path, edit) => {
+    await expect(preview(program(), serve(path, edit))).rejects.toThrow(item);
+});
+
 test("names only the field if an argument is secret", async () => {
     const declare = () => {
         program({ oidc: { ...ACCESS.oidc, clientId: pulumi.secret("new-client") } })();
