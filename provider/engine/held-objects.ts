@@ -11,15 +11,14 @@ export function heldByOthersError(
     holders: ReadonlyMap<string, Holding>,
 ): PortcullisError {
     const sorted = [...holders].sort(([, a], [, b]) => b.position - a.position);
-    const affected = sorted.flatMap(([, { dependents, policies }]) => [...dependents, ...policies]);
-    // `state delete` refuses a resource that has dependents, or drops those too. And a role's other policies would be
-    // detached if their resources were removed with it.
-    const commands = affected.every((urn) => holders.has(urn))
-        ? sorted.map(([urn]) => `pulumi state delete --force --yes ${shellQuote(urn)}`)
-        : listRetainCommands(sorted.flatMap(([urn, { policies }]) => [urn, ...policies]));
+    const urns = sorted.map(([urn]) => urn);
+    // `state delete` refuses a resource that has dependents, or drops those too.
+    const commands = sorted.every(([, { dependents }]) => dependents.every((urn) => holders.has(urn)))
+        ? urns.map((urn) => `pulumi state delete --force --yes ${shellQuote(urn)}`)
+        : listRetainCommands(urns);
     return new PortcullisError({
         code: "InvalidConfiguration",
-        problem: `${kind} "${name}" is refused, because other resources of this stack hold its objects, and would delete them when they are removed:\n${listNames([...holders.keys()])}`,
+        problem: `${kind} "${name}" is refused, because other resources of this stack hold its objects or their policies, and would delete them when they are removed:\n${listNames([...holders.keys()])}`,
         remedy: `If you renamed or moved the component, give it the option \`aliases\`. If it is for another account or Vault, give it the option \`providers\`. Otherwise, remove these resources from the program, and release their objects. ${formatCommands(commands)}`,
     });
 }
@@ -35,7 +34,7 @@ export function heldObjectError(id: string, urns: readonly string[]): Portcullis
 
 function listRetainCommands(urns: readonly string[]): readonly string[] {
     return [
-        `pulumi stack export | jq '${RETAIN}' --args ${[...new Set(urns)].map(shellQuote).join(" ")} > released.json`,
+        `pulumi stack export | jq '${RETAIN}' --args ${urns.map(shellQuote).join(" ")} > released.json`,
         "pulumi stack import --file released.json && rm released.json",
     ];
 }

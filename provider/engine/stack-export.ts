@@ -76,8 +76,6 @@ export interface Holding {
     /** Its place in the state, where its dependents come after it. */
     readonly position: number;
     readonly dependents: readonly string[];
-    /** For an IAM role, the resources whose deletion would remove a policy from it. */
-    readonly policies: readonly string[];
 }
 /** By URN. A resource that only reads has no entry. */
 export type Holdings = Readonly<Record<string, Holding>>;
@@ -94,7 +92,7 @@ export function findHoldings(
 ): Holdings {
     const entries = urns.flatMap((urn) => {
         const position = resources.findIndex((each) => each.urn === urn);
-        const { type, provider, outputs, external, retainOnDelete = false } = resources[position] ?? {};
+        const { provider, outputs, external, retainOnDelete = false } = resources[position] ?? {};
         const peers = resources.filter((each) => each.provider === provider && each.external !== true);
         const arns = [outputs, ...peers.map((each) => each.outputs)].map((each) => String(each?.arn));
         const holding: Holding = {
@@ -104,11 +102,6 @@ export function findHoldings(
             position,
             dependents: resources
                 .filter((each) => [each.parent, each.deletedWith, each.dependencies].flat().includes(urn))
-                .map((each) => each.urn),
-            policies: peers
-                .filter((each) => each.retainOnDelete !== true)
-                .filter((each) => type === "aws:iam/role:Role" && /^aws:iam.*Policy/.test(each.type))
-                .filter((each) => [each.outputs?.role ?? each.outputs?.roles].flat().includes(outputs?.name))
                 .map((each) => each.urn),
         };
         return external === true ? [] : [[urn, holding] as const];

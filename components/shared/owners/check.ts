@@ -59,11 +59,11 @@ export function createOwnerCheck(
         const suspects = (await Promise.all(found)).flat();
         if (suspects.length === 0) return;
         const holdings = await lookUp(suspects.flatMap(({ holder, own = holder }) => [holder.urn, own.urn]));
-        const decided = suspects.map(async ({ child, holder, own }) => {
+        const decided = suspects.map(async (suspect) => {
+            const { holder, own } = suspect;
             const held = holdings[holder.urn];
             const isHeldAlready = own !== undefined && holdings[own.urn] !== undefined;
-            if (held && !isHeldAlready && (await wouldDelete(child, holder, held)))
-                holders.set(holder.urn, held);
+            if (held && !isHeldAlready && (await wouldDelete(suspect, held))) holders.set(holder.urn, held);
         });
         await Promise.all(decided);
         // More names may have become known meanwhile.

@@ -15,7 +15,7 @@ import { valueIfKnown } from "../arguments/plain-values";
 import { createAwsLoader } from "../aws";
 import { findDependencies } from "../output-dependencies";
 import { readLastOutputs, resolveUrn } from "../state/read-state";
-import { getIdentity, listKeys } from "./objects";
+import { getIdentity, listKeys, listPolicyKeys } from "./objects";
 
 export type Child = pulumi.ResourceTransformationArgs & { readonly opts: pulumi.CustomResourceOptions };
 
@@ -31,11 +31,25 @@ export const readIndex = oncePerRun(async () => {
         const { urn, type, name, outputs } = resource;
         const names = getIdentity(type).properties.map((property) => outputs[property]);
         const keys = listKeys(type, names, [outputs.id, outputs.arn, outputs.keyId]);
-        for (const key of new Set([urn, ...keys, /^default(_\d|$)/.test(name) ? type : urn]))
+        for (const key of new Set([
+            urn,
+            ...keys,
+            ...listPolicyKeys(type, outputs),
+            /^default(_\d|$)/.test(name) ? type : urn,
+        ]))
             index.set(key, [...(index.get(key) ?? []), resource]);
     }
     return index;
 });
+
+/** Lists the resources whose deletion would take a policy from an IAM role: its own, its attachments, and what they attach. */
+export async function listRolePolicies(role: unknown): Promise<readonly DeployedResource[]> {
+    const index = await readIndex();
+    const find = (keys: readonly string[]) => keys.flatMap((key) => index.get(key) ?? []);
+    const own = find(listPolicyKeys("aws:iam/rolePolicy:RolePolicy", { role }));
+    const arns = own.map(({ outputs }) => outputs.policyArn);
+    return [...own, ...find(listKeys("aws:iam/policy:Policy", [], arns))];
+}
 
 /** Lists a resource's URN and then its aliases, as the engine derives them. It awaits no child, which may be held back. */
 export async function listUrns(

@@ -40,3 +40,9 @@ export function listKeys(type: string, names: readonly unknown[], ids: readonly 
         .map((parts) => parts.map((part) => part.replaceAll(/^https:\/\/|\/$/g, "")))
         .map((parts) => [getIdentity(type).kind, ...parts].join("\n").toLowerCase());
 }
+
+/** Returns the keys under which a resource is found as a policy of IAM roles. Most resources have none. */
+export function listPolicyKeys(type: string, { role, roles }: Readonly<Record<string, unknown>>): string[] {
+    const names = /^aws:iam.*:(RolePolicy|(Role)?PolicyAttachment)$/.test(type) ? [role ?? roles].flat() : [];
+    return names.map((name) => `policies\n${String(name).toLowerCase()}`);
+}

@@ -6,7 +6,15 @@ import { parseUrn } from "../../../provider/engine/engine-names";
 import { heldByOthersError } from "../../../provider/engine/held-objects";
 import type { Holding, Holdings } from "../../../provider/engine/stack-export";
 import type { DeployedContext } from "../labels";
-import { isElsewhere, isStillDeclared, listUrns, readIndex, resolveInput, type Child } from "./holders";
+import {
+    isElsewhere,
+    isStillDeclared,
+    listRolePolicies,
+    listUrns,
+    readIndex,
+    resolveInput,
+    type Child,
+} from "./holders";
 import { listKeys } from "./objects";
 
 /** What is known about one component. */
@@ -25,7 +33,11 @@ export interface Suspect {
     readonly holder: DeployedResource;
     /** The child's own entry in the state. */
     readonly own: DeployedResource | undefined;
+    /** Whether the holder does no harm for as long as the program declares it. */
+    readonly mayStay: boolean;
 }
+
+const ROLE_TYPE = "aws:iam/role:Role";
 
 export async function listSuspects(
     scope: Scope,
@@ -42,31 +54,39 @@ export async function listSuspects(
     const own = isRead ? undefined : found.find(({ urn }) => ownNames.get(urn) === child.name);
     // The names with a colon are the component's own reads of what it adopts.
     const others = found.filter((each) => each !== own && !each.name.startsWith(`${context.name}:`));
-    if (others.length === 0) return [];
+    const policies = child.type === ROLE_TYPE ? await listRolePolicies(names[0]) : [];
     if (own !== undefined) {
-        keepRunning(() => context.guard(() => checkSecondHolders(scope, child, own, others)));
+        if (others.length === 0) return [];
+        keepRunning(() => context.guard(() => checkSecondHolders(scope, child, own, others, policies)));
         // A program that is deployed this way passes. But an identity provider may so far only have been read.
         if (!isArn || !child.type.endsWith("Provider")) return [];
     }
-    const [urn, ...aliases] = await listUrns(child.resource, children);
-    // A read follows no alias.
+    if (others.length + policies.length === 0) return [];
+    // A read follows no alias. A role's policies are its children.
+    const family = [child, ...[...children.values()].filter(({ opts }) => opts.parent === child.resource)];
+    const [urn, ...aliases] = (
+        await Promise.all(family.map(({ resource }) => listUrns(resource, children)))
+    ).flat();
     const urns = isRead ? [urn] : [urn, ...aliases];
     const formerNames = isRead ? [] : urns.map((each = "") => parseUrn(each).name);
-    const suspects = others.map(async (holder) => {
-        if (urns.includes(holder.urn) || formerNames.includes(ownNames.get(holder.urn) ?? "")) return [];
-        return isRead && (await isStillDeclared(child, holder.urn, false)) ? [] : [{ child, holder, own }];
+    const isAlias = (each: DeployedResource): boolean =>
+        urns.includes(each.urn) || formerNames.includes(ownNames.get(each.urn) ?? "");
+    // A role that only moves within the stack is not taken over, so the program decides which policies go.
+    const candidates = [...others, ...(others.some(isAlias) ? [] : policies)].filter(
+        (each) => !isAlias(each),
+    );
+    const suspects = candidates.map(async (holder) => {
+        const mayStay = isRead || policies.includes(holder);
+        return mayStay && (await isStillDeclared(child, holder.urn, false))
+            ? []
+            : [{ child, holder, own, mayStay }];
     });
     return (await Promise.all(suspects)).flat();
 }
 
 /** Returns whether the child would lose its object, or a part of it, with the holder. */
-export async function wouldDelete(child: Child, holder: DeployedResource, held: Holding): Promise<boolean> {
-    // A retained role still loses the policies whose resources are dropped. A read only needs its holder to stay.
-    if (held.isRetained || child.opts.id !== undefined) {
-        const needed = held.isRetained ? held.policies : [holder.urn];
-        const stays = await Promise.all(needed.map((urn) => isStillDeclared(child, urn)));
-        if (stays.every(Boolean)) return false;
-    }
+export async function wouldDelete({ child, holder, mayStay }: Suspect, held: Holding): Promise<boolean> {
+    if (held.isRetained || (mayStay && (await isStillDeclared(child, holder.urn)))) return false;
     return !(await isElsewhere(child, holder, held).catch(() => false));
 }
 
@@ -79,17 +99,24 @@ async function checkSecondHolders(
     child: Child,
     own: DeployedResource,
     others: readonly DeployedResource[],
+    policies: readonly DeployedResource[],
 ): Promise<void> {
     if (isPluginProcess()) return;
     const providers = await context.readResources(`pulumi:providers:${child.type.replace(/:.*/, "")}`);
     const isSame = ({ outputs: { arn } }: DeployedResource): boolean =>
         providers.length <= 1 || (arn !== undefined && arn === own.outputs.arn);
-    for (const holder of others.filter((each) => isSame(each) && !ownNames.has(each.urn))) {
-        await resolveInput(child.resource.urn);
-        if (await isStillDeclared(child, holder.urn, false)) continue;
-        const held = (await lookUp([holder.urn]))[holder.urn];
-        if (!held || held.isRetained || (await isStillDeclared(child, holder.urn))) continue;
-        if (await wouldDelete(child, holder, held))
-            throw heldByOthersError(context, new Map([[holder.urn, held]]));
-    }
+    const listDropped = async (candidates: readonly DeployedResource[]): Promise<[string, Holding][]> => {
+        const dropped: [string, Holding][] = [];
+        for (const holder of candidates.filter(({ urn }) => !ownNames.has(urn))) {
+            if (await isStillDeclared(child, holder.urn, false)) continue;
+            const held = (await lookUp([holder.urn]))[holder.urn];
+            if (held && (await wouldDelete({ child, holder, own, mayStay: true }, held)))
+                dropped.push([holder.urn, held]);
+        }
+        return dropped;
+    };
+    await resolveInput(child.resource.urn);
+    const holders = await listDropped(others.filter(isSame));
+    if (holders.length > 0)
+        throw heldByOthersError(context, new Map([...holders, ...(await listDropped(policies))]));
 }

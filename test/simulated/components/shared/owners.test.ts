@@ -1,5 +1,6 @@
 /** One object has one owner: what is refused, and beside it what is safe. */
 import { describe, expect, test } from "@jest/globals";
+import { Policy } from "@pulumi/aws/iam/policy";
 import * as pulumi from "@pulumi/pulumi";
 import { withImports } from "../../../../components/shared/adoption";
 import { Component } from "../../../../components/shared/component";
@@ -40,6 +41,8 @@ class Owner extends Component {
 const role = (opts?: Options) => new Plain(ROLE, "old", { name: "deploy" }, opts);
 const attach = (opts?: Options) =>
     new Plain(ATTACHMENT, "old-admin", { role: "deploy", policyArn: ADMIN }, opts);
+const policy = () => new Policy("policy", { name: "own", policy: ALLOW });
+const attachOwn = () => new Plain(ATTACHMENT, "old-admin", { role: "deploy", policyArn: policy().arn });
 const idp = (opts?: Options, name = "idp") => new Plain(OIDC, name, { url: "https://ci.example.org" }, opts);
 const federate = (args: FederatedRoleArgs = {}, opts: pulumi.ComponentResourceOptions = {}, name = "ci") =>
     new FederatedCredentials(
@@ -99,9 +102,9 @@ test.each<[string, (old: Plain) => unknown, RegExp]>([
         /--args \S+::old-admin'? \S+::old'? >/,
     ],
     [
-        "retains a policy that the component lacks",
+        "releases a policy that the component lacks",
         () => new Plain(ATTACHMENT, "extra", { role: "deploy", policyArn: "x" }),
-        /--args .*::extra'? /,
+        /state delete .*::extra'?\n/,
     ],
 ])("the remedy %s", async (_title, declareMore, commands) => {
     const stack = await deploy(() => {
@@ -190,7 +193,33 @@ test.each<[string, (() => unknown)[], string[]]>([
     [
         "a retained role whose policy is dropped",
         [() => [role({ retainOnDelete: true }), attach()], () => federate({ managedPolicies: {} })],
-        ["old"],
+        ["old-admin"],
+    ],
+    [
+        "a dropped policy of a role that the stack lacks",
+        [attach, () => federate({ managedPolicies: {} })],
+        ["old-admin"],
+    ],
+    ["the same, if it stays", [attach, () => [federate({ managedPolicies: {} }), attach()]], []],
+    [
+        "the same, if it is retained",
+        [() => attach({ retainOnDelete: true }), () => federate({ managedPolicies: {} })],
+        [],
+    ],
+    ["a dropped managed policy that is attached", [attachOwn, federate], ["old-admin", "policy"]],
+    ["the same, if it stays", [attachOwn, () => [policy(), federate()]], ["old-admin"]],
+    [
+        "a policy that is dropped as its role moves by an alias",
+        [() => [role(), attach()], () => federate({ managedPolicies: {} }, { transformations: [fromRoot] })],
+        [],
+    ],
+    [
+        "the policies of a second holder that is dropped",
+        [
+            () => [role(), attach(), federate({ managedPolicies: {} })],
+            () => federate({ managedPolicies: {} }),
+        ],
+        ["old", "old-admin"],
     ],
     [
         "a retained role whose policy stays",
