@@ -4,6 +4,7 @@ import { approvedOperation } from "./cloudhsm/approved-operation";
 import { connectHsm } from "./cloudhsm/connect";
 import { quorumPolicy } from "./cloudhsm/quorum-policy";
 import { accessKey } from "./outscale/access-key/access-key";
+import { keyTakeover } from "./outscale/access-key/adoption";
 import { apiAccessPolicy, policyTakeover } from "./outscale/policy/api-access-policy";
 import { apiAccessRule, ruleTakeover } from "./outscale/rule/api-access-rule";
 import { apiAccessRuleRecord } from "./outscale/rule/api-access-rule-record";
@@ -78,7 +79,7 @@ const IMPLEMENTATIONS: { [Token in TypeToken]: ResourceType<object, object, Clie
     // `accountMfaPlan` and `accountMfaProof` are the plain types, extended for AccountMfa.
     "outscale:ApiAccessPlan": accountMfaPlan,
     "outscale:ApiAccessProof": bindToAccount(accountMfaProof),
-    "outscale:AccessKey": withTakeoverCheck(bindToAccount(accessKey), {}),
+    "outscale:AccessKey": withTakeoverCheck(bindToAccount(accessKey), keyTakeover),
     "outscale:KeyAudit": bindToAccount(asAccountMfaChild(keyAudit)),
     "outscale:ApiAccessPolicy": withTakeoverCheck(
         bindToAccount(asAccountMfaChild(apiAccessPolicy)),

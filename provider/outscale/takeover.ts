@@ -18,7 +18,11 @@ export interface Takeover<Inputs> {
     /** Returns the id of the object that `create` would reuse without `adoptId`. Default: it reuses none. */
     readonly findId?: (inputs: Inputs, api: OutscaleApi) => Promise<string | undefined>;
     /** Returns a warning about what `create` would change in the object, or throws its refusal. Default: neither. */
-    readonly review?: (inputs: PlannedInputs<Inputs>, read: ReadAccount) => Promise<string | undefined>;
+    readonly review?: (
+        inputs: PlannedInputs<Inputs>,
+        read: ReadAccount,
+        now: Date,
+    ) => Promise<string | undefined>;
 }
 
 export function withTakeoverCheck<Inputs extends ApiInputs, State extends Inputs>(
@@ -39,7 +43,7 @@ export function withTakeoverCheck<Inputs extends ApiInputs, State extends Inputs
                 // The cast is safe: nothing is unknown.
                 await assertNotHeld(() => read((api) => findId(inputs as Inputs, api)), context);
             }
-            return { ...result, warning: (await review?.(inputs, read)) ?? result.warning };
+            return { ...result, warning: (await review?.(inputs, read, context.now())) ?? result.warning };
         },
     };
 }

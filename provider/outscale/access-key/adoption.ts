@@ -2,9 +2,14 @@
  * Refuses accidental "revivals" of an adopted (imported) access key. A revival is a change that extends the key's
  * lifetime or reactivates the key.
  */
+import { isKnown } from "../../engine/inputs";
 import { PortcullisError } from "../../shared/errors";
-import type { KeySettings } from "./account-keys";
-import { formatApiDate, parseApiDate } from "../dates";
+import { ignorePermissionDenied } from "../binding/verify-account";
+import { formatApiDate, optionalExpiration, parseApiDate } from "../dates";
+import type { Takeover } from "../takeover";
+import { listKeysIfUserExists, type KeySettings } from "./account-keys";
+import type { AccessKeyInputs } from "./inputs";
+import { computeExpirationDate } from "./timing";
 
 /** The setting that revives a key: a later expiration date (or none), or a switch to ACTIVE. */
 export type Revival = "expirationDate" | "state";
@@ -81,8 +86,6 @@ export function refuseUnpreviewedRevival(
     const previewed = findRevivals(recorded, desired);
     const [property] = findRevivals(live, desired).filter((revival) => !previewed.includes(revival));
     if (property === undefined) return;
-    const describeSettings = ({ state, expirationDate }: KeySettings): string =>
-        `${state}, ${expirationDate === undefined ? "never expires" : `until ${expirationDate}`}`;
     throw new PortcullisError({
         code: "AmbiguousMatch",
         property,
@@ -92,3 +95,21 @@ export function refuseUnpreviewedRevival(
         remedy: "Run `pulumi refresh`: the next preview then shows the difference. This change was not made.",
     });
 }
+
+function describeSettings({ state, expirationDate }: KeySettings): string {
+    return `${state}, ${expirationDate === undefined ? "never expires" : `until ${expirationDate}`}`;
+}
+
+export const keyTakeover: Takeover<AccessKeyInputs> = {
+    async review(inputs, read, now) {
+        if (!isKnown<AccessKeyInputs>(inputs) || inputs.adoptId === undefined) return undefined;
+        const { adoptId, userName, state } = inputs;
+        const keys = await read((api) => ignorePermissionDenied(listKeysIfUserExists(api, userName)));
+        const live = keys?.find(({ accessKeyId }) => accessKeyId === adoptId);
+        if (live === undefined) return undefined;
+        const declared = { state, ...optionalExpiration(computeExpirationDate(inputs, formatApiDate(now))) };
+        refuseRevivalOnAdoption(adoptId, live, declared, now);
+        if (live.state === state && getExpiryMs(live) === getExpiryMs(declared)) return undefined;
+        return `Adopting the access key ${adoptId} changes it. Now: ${describeSettings(live)}; declared: ${describeSettings(declared)}.`;
+    },
+};

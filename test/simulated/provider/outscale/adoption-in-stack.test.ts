@@ -4,6 +4,7 @@ import { describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { AccountMfa, outscale } from "../../../../sdk";
 import { deploy } from "../../../../sdk/testing";
+import { NO_CREDENTIALS, ProviderProcess } from "../../../unit/provider/outscale/provider-process";
 
 const caPem = readFileSync("test/fixtures/released-38d4f59/root.pem", "utf8");
 const ipRanges = ["192.0.2.0/24"];
@@ -68,6 +69,22 @@ describe("an object of OUTSCALE's own provider", () => {
         await expect(stack.update(program)).rejects.toThrow(refusal);
     });
 
+    test("is refused to an import", async () => {
+        const id = "aar-1";
+        const theirs = {
+            urn: "urn:pulumi:s::p::t::theirs",
+            type: "outscale:index/any:ApiAccessRule",
+            name: "theirs",
+            id,
+        };
+        const process = new ProviderProcess(
+            [{ ...theirs, isCustom: true, inputs: {}, outputs: {}, firstName: "" }],
+            NO_CREDENTIALS,
+        );
+        const provider = process.getProvider({ type: "portcullis:outscale:ApiAccessRule" } as never);
+        await expect(provider.import(id)).rejects.toThrow("- theirs ");
+    });
+
     test("is refused to an AccountMfa", async () => {
         const { stack, id } = await openHeld("AccessKey");
         const args = { clients: { operator: {} }, accessKeys: { old: { adoptId: id } } };
@@ -108,6 +125,19 @@ describe("the preview of an adoption", () => {
         expect((await previewRule(args)).warnings).toEqual(
             warnings.map((each) => expect.stringMatching(each)),
         );
+    });
+
+    test.each([
+        [{}, []],
+        [{ state: "INACTIVE" as const }, [/changes it\. Now: ACTIVE, never expires; declared: INACTIVE/]],
+        [{ expirationDate: "2099-01-31" }, [/declared: ACTIVE, until 2099-01-31/]],
+    ])("of a key with %j names what changes", async (args, warnings) => {
+        const stack = await deploy(() => ({ id: DECLARE.AccessKey("made", {}, RETAINED).id }));
+        const adoptId = String(stack.outputs.id);
+        const planned = await stack.preview(() => ({
+            id: new outscale.AccessKey("new", { adoptId, ...args }).id,
+        }));
+        expect(planned.warnings).toEqual(warnings.map((each) => expect.stringMatching(each)));
     });
 
     test("refuses a rule that would admit more", async () => {
