@@ -65,8 +65,20 @@ export function readRole(
     // A second statement often allows the tags or the source identity, on the same conditions or fewer.
     const appliesTo = (extra: Clause, { conditions }: Clause): boolean =>
         extra.conditions.every((each) => conditions.map(formatCondition).includes(formatCondition(each)));
+    const denials = clauses.filter((clause) => !allowed.includes(clause));
+    // Denying the sign-in on one condition is the same as allowing it on the opposite one.
+    const inverted = denials.filter(
+        ({ principal, action, conditions }) =>
+            (principal === "*" || principal.endsWith(account + resource)) &&
+            matchesAny([action.toLowerCase()], signIn) &&
+            conditions.length === 1 &&
+            conditions.every(({ operator }) => ["StringEquals", "StringLike"].includes(operator)),
+    );
+    const exclusions = inverted
+        .flatMap(({ conditions }) => conditions)
+        .map((each) => ({ ...each, operator: each.operator.replace("String", "StringNot") }));
     const restrictions = [
-        ...clauses.filter((clause) => !allowed.includes(clause)),
+        ...denials.filter((denial) => !inverted.some((each) => appliesTo(each, denial))),
         ...[...tagging, ...identifying].filter((extra) => !signIns.some((each) => appliesTo(extra, each))),
     ].map(formatClause);
     const ways = signIns.flatMap((clause): TrustingRole[] => {
@@ -74,7 +86,7 @@ export function readRole(
             name,
             ...(typeof properties.path === "string" && { path: properties.path }),
             allowSessionTags: tagging.some((extra) => appliesTo(extra, clause)),
-            ...readConditions(clause, restrictions),
+            ...readConditions({ ...clause, conditions: [...clause.conditions, ...exclusions] }, restrictions),
         };
         const isIdentityOptional =
             !role.sourceIdentities && identifying.some((extra) => appliesTo(extra, clause));

@@ -15,8 +15,6 @@ import { readInlinePolicies } from "./rights";
 export type Difference = readonly [argument: string, lost: string];
 
 const PUBLIC_ITEM = /^the (principal|action|path|longest|description|tag) /;
-const OWN_ROLE =
-    "keep a further principal, or a condition that has no argument, on a role of its own, or leave `adopt: true` on this one";
 
 export function compareProvider(properties: Properties, planned: TrustedProvider, tags: unknown): Removal {
     const existing = readProvider(properties);
@@ -122,13 +120,17 @@ export function toRemoval(from: string, found: readonly Difference[], isSecret =
     const items = differences.map(([argument, lost]) =>
         argument === "" ? lost : `${lost} (\`${argument}\`)`,
     );
-    return { from, items: [...new Set(items)], fix: [...new Set(found.map(chooseFix))].join("; ") };
+    return { from, items: [...new Set(items)], fix: found.map(chooseFix) };
 }
 
 function chooseFix([argument, lost]: Difference): string {
     if (lost === "access with the subject *")
         return "a role must list its subjects, so list all that use this one, and confirm the loss of any other";
-    return argument === "" ? OWN_ROLE : "declare what the role has, in the argument that is named";
+    if (lost.startsWith("the principal "))
+        return "keep a further principal on a role of its own, or leave `adopt: true` on this one";
+    return argument === ""
+        ? "leave `adopt: true` on a role that needs a condition or a statement for which there is no argument"
+        : "declare what the role has, in the argument that is named";
 }
 
 /** Names the callers that `way` admits and `other` does not, and the restrictions that only `way` has. */
@@ -161,8 +163,11 @@ export function compareTrust(way: TrustingRole, other: TrustingRole): readonly D
                 ),
             ),
         );
+    // Such a test is one of the restrictions, and so the role does not admit every subject.
+    const hasOtherTest =
+        !way.subjects && way.restrictions?.some((text) => /^the condition \S+ \S+:sub /.test(text));
     return [
-        ...compare("subjects", "the subject", (role) => role.subjects),
+        ...(hasOtherTest === true ? [] : compare("subjects", "the subject", (role) => role.subjects)),
         ...compare("oidc.clientIds", "the client ID", (role) => role.clientIds ?? ["*"]),
         ...Object.keys({ ...way.claims, ...other.claims }).flatMap((claim) =>
             compare("claims", claim, (role) => role.claims?.[claim]?.map(requirePresence)),

@@ -101,7 +101,7 @@ export function lockoutError({
               ]),
     ];
     const fixes = [
-        ...new Set(removals.length > 0 ? removals.map(({ fix }) => fix) : lockouts.map(chooseFix)),
+        ...new Set(removals.length > 0 ? removals.flatMap(({ fix }) => fix) : lockouts.map(chooseFix)),
         ...unmatched.slice(0, MAX_ENTRIES).map((item) => suggestItem(item, entries)),
     ];
     const toUnprotect = [...new Set([...lockouts.flatMap(({ removed }) => removed), ...unmatched])];

@@ -9,7 +9,7 @@ export interface Removal {
     /** What it has, and the program does not declare. It may be empty. */
     readonly items: readonly string[];
     /** Completes "To fix it:". */
-    readonly fix: string;
+    readonly fix: string | readonly string[];
 }
 
 /** Names every item, however many there are: the confirmation covers them all. */

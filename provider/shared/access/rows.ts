@@ -98,7 +98,8 @@ function findCounterpart(entry: Entry, others: readonly Entry[]): Entry | undefi
     const visible = others.filter(({ isSecret }) => isSecret !== true);
     const named = visible.filter(({ who }) => who === entry.who);
     const candidates = named.length > 0 ? named : visible.filter(({ how }) => how === entry.how);
-    return candidates
+    const ofSameRole = candidates.filter((other) => !listDifferences(entry, other).includes("role"));
+    return (ofSameRole.length > 0 ? ofSameRole : candidates)
         .map((other) => ({ other, distance: listDifferences(entry, other).length }))
         .sort((a, b) => a.distance - b.distance)[0]?.other;
 }

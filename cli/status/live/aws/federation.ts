@@ -1,8 +1,16 @@
 /** Compares the identity provider and the roles' trust policies of FederatedCredentials with those in IAM. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { listComponents, parseAll } from "../deployed";
-import { describeSetChange, toDriftVerdict, type Probe, type ProbeContext, type Verdict } from "../probe";
+import { accessSchema } from "../../../../provider/shared/access/gate";
+import { filterByType, listComponents, parseAll } from "../deployed";
+import {
+    describeSetChange,
+    REFRESH_REMEDY,
+    toDriftVerdict,
+    type Probe,
+    type ProbeContext,
+    type Verdict,
+} from "../probe";
 import { connectToAws, type AwsApi } from "./api";
 import { comparePolicies } from "./policy-drift";
 import { listElements, listTexts, readPolicyText, readText } from "../../../../provider/aws/api/xml";
@@ -10,6 +18,8 @@ import { listElements, listTexts, readPolicyText, readText } from "../../../../p
 const samlSchema = z.object({ arn: z.string(), samlMetadataDocument: z.string() });
 const oidcSchema = z.object({ arn: z.string(), clientIdLists: z.array(z.string()) });
 const roleSchema = z.object({ name: z.string(), assumeRolePolicy: z.string() });
+
+const UNMANAGED_REMEDY = `No update changes a role with \`adopt\` or the provider in \`existingArn\`, so correct those in IAM. For the others: ${REFRESH_REMEDY}`;
 
 export function listFederationProbes(resources: readonly ExportedResource[]): readonly Probe[] {
     return listComponents(resources, "FederatedCredentials").map(({ name, children }) => ({
@@ -31,6 +41,9 @@ async function checkFederation(
     const isShared = children.some(({ isExternal }) => isExternal);
     const isUsed = (id: string): boolean =>
         !isShared || roles.some(({ assumeRolePolicy }) => assumeRolePolicy.includes(JSON.stringify(id)));
+    const hasUnmanaged = filterByType(children, "shared:AccessRecord").some(({ outputs }) =>
+        accessSchema.safeParse(outputs.access).data?.gates.some(({ unmanaged }) => unmanaged !== undefined),
+    );
     const aws = await connectToAws(children, context);
     const differences = await Promise.all([
         ...saml.map((provider) => compareSamlProvider(aws, provider, isShared)),
@@ -40,6 +53,7 @@ async function checkFederation(
     return toDriftVerdict(
         differences.flat(),
         "The identity provider and the roles' trust policies are as deployed.",
+        hasUnmanaged ? UNMANAGED_REMEDY : REFRESH_REMEDY,
     );
 }
 

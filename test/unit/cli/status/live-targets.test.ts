@@ -60,6 +60,17 @@ describe("AWS sign-in", () => {
     });
 
     test.each([
+        [{}, /^To undo a change, run `pulumi up --refresh`/],
+        [{ unmanaged: ["reader"] }, /^No update changes a role with `adopt`/],
+    ])("has a remedy that works if the record says %j", async (more, remedy) => {
+        const gates = [{ id: "sign-in", title: "", fix: "", recovery: "", entries: [], ...more }];
+        const record = exportResource("portcullis:shared:AccessRecord", { access: { gates, expiries: [] } });
+        expect(await check(ACCOUNT, describeRole("*"), {}, [record])).toMatchObject([
+            { remedy: expect.stringMatching(remedy) },
+        ]);
+    });
+
+    test.each([
         ["ok", "sso"],
         ["attention", "theirs"],
     ])(

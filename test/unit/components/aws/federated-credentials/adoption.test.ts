@@ -191,6 +191,35 @@ describe("an adopted role", () => {
         expect((await up(state, role, {}, { allowLockout })).refusal).toBeUndefined();
     });
 
+    test("with a statement that denies pull requests is declared with `excludedClaims`", async () => {
+        const deny = (Condition: object) => ({
+            Effect: "Deny",
+            Principal: { Federated: ARN },
+            Action: "sts:*",
+            Condition,
+        });
+        const StringLike = { [`${HOST}:sub`]: "*:pull_request" };
+        account.role.assumeRolePolicy = trust({}, deny({ StringLike }));
+        const state = await adopt();
+        expect((await up(state)).printed).toContain("the condition that sub is not *:pull_request");
+        expect((await up(state, NO_PULLS)).printed).toBe("");
+        account.role.assumeRolePolicy = trust(
+            {},
+            deny({ StringLike, StringEquals: { [`${HOST}:actor`]: "bot" } }),
+        );
+        expect((await up(state, NO_PULLS)).printed).toMatch(
+            /the statement Deny .* leave `adopt: true` on a role/,
+        );
+    });
+
+    test("whose test of the subject has no argument is not said to admit every subject", async () => {
+        const StringEqualsIgnoreCase = { [`${HOST}:sub`]: "shop:main" };
+        account.role.assumeRolePolicy = trust({ StringLike: {}, StringEqualsIgnoreCase });
+        const { printed } = await up(await adopt());
+        expect(printed).toContain("- the condition StringEqualsIgnoreCase");
+        expect(printed).not.toContain("access with the subject");
+    });
+
     test("keeps a tag of its own, once the program declares it", async () => {
         const tags = { Name: "deploy" };
         account.role.tags = tags;
@@ -376,6 +405,13 @@ describe("claims", () => {
     ])("change from %j to %j", async (before, after, printed) => {
         const { state } = await up(NONE, before);
         expect((await up(state, after, {}, { protect: ["shop:main"] })).printed).toMatch(printed);
+    });
+
+    test("of one role are not shown as dropped from another", async () => {
+        const plan = (claims?: object) => ({ roles: { plan: { subjects: ["shop:*"], claims } } });
+        const both = { ref: ["main"], actor: ["bot"], workflow: ["ci"], environment: ["prod"] };
+        const { state } = await up(NONE, { claims: { repository: ["shop"] } }, {}, plan(both));
+        expect((await up(state, {}, {}, plan())).printed).not.toMatch(/as role plan[^+]*repository \(any\)/);
     });
 
     test.each(["claims", "excludedClaims"])("in %s stay secret", async (argument) => {

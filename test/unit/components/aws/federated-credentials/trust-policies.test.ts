@@ -127,7 +127,12 @@ test.each<[string, unknown, object]>([
     ],
     [`the principal ${ARN}/corp`, allow(USUAL, { Principal: { Federated: [ARN, `${ARN}/corp`] } }), {}],
     [
-        `the statement Deny ${SIGN_IN} for * if StringLike ${REF} x`,
+        `the statement Deny ${SIGN_IN} for * if StringNotLike ${REF} x`,
+        [allow(), allow({ StringNotLike: { [REF]: "x" } }, { Effect: "Deny", Principal: "*" })],
+        {},
+    ],
+    [
+        "the condition that ref is not x",
         [allow(), allow({ StringLike: { [REF]: "x" } }, { Effect: "Deny", Principal: "*" })],
         {},
     ],
