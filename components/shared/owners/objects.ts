@@ -44,5 +44,5 @@ export function listKeys(type: string, names: readonly unknown[], ids: readonly 
 /** Returns the keys under which a resource is found as a policy of IAM roles. Most resources have none. */
 export function listPolicyKeys(type: string, { role, roles }: Readonly<Record<string, unknown>>): string[] {
     const names = /^aws:iam.*:(RolePolicy|(Role)?PolicyAttachment)$/.test(type) ? [role ?? roles].flat() : [];
-    return names.map((name) => `policies\n${String(name).toLowerCase()}`);
+    return names.flatMap((name) => (typeof name === "string" ? `policies\n${name.toLowerCase()}` : []));
 }

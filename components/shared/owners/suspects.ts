@@ -54,7 +54,8 @@ export async function listSuspects(
     const own = isRead ? undefined : found.find(({ urn }) => ownNames.get(urn) === child.name);
     // The names with a colon are the component's own reads of what it adopts.
     const others = found.filter((each) => each !== own && !each.name.startsWith(`${context.name}:`));
-    const policies = child.type === ROLE_TYPE ? await listRolePolicies(names[0]) : [];
+    const ofRole = child.type === ROLE_TYPE ? await listRolePolicies(names[0]) : [];
+    const policies = ofRole.filter(({ urn }) => !ownNames.has(urn));
     if (own !== undefined) {
         if (others.length === 0) return [];
         keepRunning(() => context.guard(() => checkSecondHolders(scope, child, own, others, policies)));

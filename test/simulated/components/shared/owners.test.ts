@@ -229,6 +229,22 @@ test.each<[string, (() => unknown)[], string[]]>([
         ],
         [],
     ],
+    [
+        "an attachment for users only, beside a role whose name Pulumi generates",
+        [
+            () => new Plain("aws:iam/policyAttachment:PolicyAttachment", "old", { users: ["x"] }),
+            () => new Owner("new", ROLE, {}),
+        ],
+        [],
+    ],
+    [
+        "the component's own attachment, as its role is declared anew",
+        [
+            () => new Plain(ATTACHMENT, "ci-admin", { role: "deploy", policyArn: ADMIN }, { parent: own() }),
+            () => new Owner("ci", ROLE, { name: "deploy" }),
+        ],
+        [],
+    ],
     ["another provider under mocks", [() => role({ provider: new Provider("aws", "other") }), federate], []],
     ["a read whose holder is dropped", [idp, read], ["idp"]],
     ["a read whose holder is dropped later", [idp, () => [idp(), read()], read], ["idp"]],
