@@ -30,8 +30,9 @@ async function declare(kind: string, given: unknown): Promise<readonly Child[]> 
 
 /** Each child's inputs by its URN, as JSON; `open` says what stands for a secret. */
 function inputsOf(children: readonly Child[], open: (secret: unknown) => unknown): Record<string, string> {
-    const opened = (_key: string, value: unknown): unknown =>
-        valueAt(value, [SECRET_KEY]) === undefined ? value : open(valueAt(value, ["value"]));
+    // The SDK wraps a secret map twice if one of its entries is a secret too.
+    const opened = (key: string, value: unknown): unknown =>
+        valueAt(value, [SECRET_KEY]) === undefined ? value : open(opened(key, valueAt(value, ["value"])));
     return Object.fromEntries(children.map(({ urn, inputs }) => [urn, JSON.stringify(inputs, opened)]));
 }
 /** An AccessRecord keeps what is derived from secrets in `secretAccess`, marked: that must equal the plain `access`. */
