@@ -180,7 +180,8 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
 
 export const ruleTakeover: Takeover<ApiAccessRuleInputs> = {
     findId: async (inputs, api) =>
-        findReusableRule(inputs, await readRules(api), api)?.object.ApiAccessRuleId,
+        findReusableRule(inputs, await readRules(api, { maxAgeMs: READ_CACHE_MS }), api)?.object
+            .ApiAccessRuleId,
     async review(inputs, read) {
         const { adoptId } = inputs;
         const live = typeof adoptId === "string" ? await read((api) => readRule(api, adoptId)) : undefined;
