@@ -1,12 +1,19 @@
 /** Follows "I have these already" in docs/start/aws.md for the trust policies that first-page.test.ts leaves out. */
 import assert from "node:assert/strict";
+import { Policy } from "@pulumi/aws/iam/policy";
+import { RolePolicy } from "@pulumi/aws/iam/rolePolicy";
+import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment";
 import { describe, it } from "mocha";
 import { stringify } from "yaml";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { findLanguageHost } from "../../../tools/pulumi/install/languages";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
 import { confirm, useAccount } from "../../support/aws/existing-account/account";
-import { createByHand, followAdoption } from "../../support/aws/existing-account/adoption";
+import {
+    createByHand,
+    followAdoption,
+    runPrintedCommands,
+} from "../../support/aws/existing-account/adoption";
 import {
     createProvider,
     createRole,
@@ -119,6 +126,22 @@ describe("a role that exists already", function () {
             assert.deepEqual(warnings, []);
             assert.deepEqual(toMeaning(await readIam(aws)), original);
         }
+    });
+
+    it("keeps the policies that this stack gave it, although their code is removed", async () => {
+        const { aws } = account;
+        await createByHand(account, policies.IMMUTABLE_SUBJECT);
+        const stack = await account.openStack();
+        await stack.upWithoutPreview(() => {
+            const { arn } = new Policy("assets", { name: "assets", policy: allow("s3:GetObject") });
+            new RolePolicyAttachment("assets", { role: "deploy", policyArn: arn });
+            new RolePolicy("logs", { role: "deploy", name: "logs", policy: allow("logs:*") });
+        });
+        const original = await readIam(aws);
+        await runPrintedCommands(stack, await stack.expectRefusal(readArgs("adopt")));
+        await stack.up(readArgs("adopt"));
+        assert.deepEqual(await readIam(aws), original);
+        assertSays(await callIam(aws, "ListPolicies", { Scope: "Local" }), "policy/assets");
     });
 
     it("is taken over in YAML, through the plugin", async function () {

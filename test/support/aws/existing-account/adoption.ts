@@ -111,7 +111,7 @@ function declarePlain({ hosts = [GITHUB], statements }: ExistingTrust, opts = {}
     };
 }
 
-async function runPrintedCommands(stack: AccountStack, refusal: string): Promise<void> {
+export async function runPrintedCommands(stack: AccountStack, refusal: string): Promise<void> {
     const commands = refusal.match(/^ +(pulumi|npx) .*/gm) ?? assert.fail(refusal);
     await stack.runShell(commands.join("\n"));
 }
