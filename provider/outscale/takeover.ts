@@ -68,15 +68,15 @@ export async function assertNotHeld(
     context: Context<OutscaleApi>,
 ): Promise<void> {
     if (context.declared.accounts?.hasOtherHolders === false) return;
-    const id = await findId();
-    if (id === undefined) return;
-    const holders = (await readStack(context)).filter(
-        (each) =>
-            each.id === id && OTHER_OUTSCALE_TYPES.test(each.type) && !each.isExternal && !each.isRetained,
+    const resources = await readStack(context).catch(async (error: unknown) => {
+        // A new object has no holder, whatever the state says.
+        if ((await findId()) === undefined) return [];
+        throw error;
+    });
+    const others = resources.filter(
+        ({ type, isExternal, isRetained }) => OTHER_OUTSCALE_TYPES.test(type) && !isExternal && !isRetained,
     );
-    if (holders.length > 0)
-        throw heldObjectError(
-            id,
-            holders.map(({ urn }) => urn),
-        );
+    const id = others.length === 0 ? undefined : await findId();
+    const urns = others.filter((each) => each.id === id).map(({ urn }) => urn);
+    if (id !== undefined && urns.length > 0) throw heldObjectError(id, urns);
 }
