@@ -66,10 +66,7 @@ function formatArgument(criterion: Criterion, live: RuleCriteria): string {
     return `\`${criterion}: ${JSON.stringify(live[criterion])}\``;
 }
 
-/**
- * Returns a warning if an adoption changes whom the rule admits. Narrowing it is what `adoptId` is for.
- * @throws PortcullisError as `assertNotWidened` does, unless `widen` is set
- */
+/** Returns a warning if an adoption changes whom the rule admits. It quotes no declared value, which may be secret. */
 export function reviewAdoption(
     live: ApiRule,
     planned: PlannedInputs<RuleCriteria & { readonly widen: boolean }>,
@@ -81,15 +78,16 @@ export function reviewAdoption(
         return isKnown<readonly string[]>(values) ? values : found[criterion];
     };
     const declared = { caIds: read("caIds"), cns: read("cns"), ipRanges: read("ipRanges") };
-    if (planned.widen === false) assertNotWidened(live, declared);
-    // The declared values may be secret, and Pulumi's diff shows the others.
+    const widened = findWidenedCriteria(found, declared);
+    if (planned.widen === false && widened.length > 0)
+        return `\`pulumi up\` will refuse to adopt the access rule ${live.ApiAccessRuleId}: it would admit more than it does now, because of ${formatCriterionNames(widened)}. Declare it as it is, or set \`widen: true\`.`;
     const listDropped = (criterion: Criterion): string =>
         found[criterion].filter((value) => !declared[criterion].includes(value)).join(", ") || "any";
     const changes = [
         ...findNarrowedCriteria(found, declared).map(
             (each) => `narrows \`${each}\` from ${listDropped(each)}`,
         ),
-        ...findWidenedCriteria(found, declared).map((each) => `widens \`${each}\``),
+        ...widened.map((each) => `widens \`${each}\``),
     ];
     if (changes.length === 0) return undefined;
     return `Adopting the access rule ${live.ApiAccessRuleId} ${changes.join(", and ")}. Removing the resource restores the rule.`;

@@ -140,7 +140,9 @@ describe("the preview of an adoption", () => {
         expect(planned.warnings).toEqual(warnings.map((each) => expect.stringMatching(each)));
     });
 
-    test("refuses a rule that would admit more", async () => {
-        await expect(previewRule({ ipRanges: ["192.0.2.0/23"] })).rejects.toThrow("would admit more");
+    test("announces the refusal of a rule that would admit more, without its secret range", async () => {
+        const { warnings } = await previewRule({ ipRanges: [pulumi.secret("192.0.2.0/23")] });
+        expect(warnings).toEqual([expect.stringMatching(/will refuse .* would admit more .* `ipRanges`/)]);
+        expect(warnings.join()).not.toContain("192.0.2");
     });
 });
