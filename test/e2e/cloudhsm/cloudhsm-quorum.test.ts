@@ -18,7 +18,6 @@ import { foundOrSkip } from "../../support/shared/skip";
 import { readStatus } from "../../support/status/stack-status";
 
 describe("QuorumPolicy on the real engine", function () {
-    this.timeout(120_000);
     let stackWith: (name: string, config?: StackConfig) => Promise<EngineStack>;
     /** Who is left out of the policy, who is protected, and whose name is secret. */
     let change: {

@@ -29,8 +29,6 @@ const PROCESSES = [
 
 for (const [what, plugin] of PROCESSES) {
     describe(`an engine that is killed alone, with ${what}`, function () {
-        this.timeout(120_000);
-
         let deployment: Deployment;
         let left: readonly number[] = [];
 

@@ -16,8 +16,6 @@ function named(name: string): Promise<Graph> {
 }
 
 describe("a renamed component", function () {
-    this.timeout(120_000);
-
     it("is refused where its old self would give the retired rules back", async () => {
         const { account, failure } = await deployInTurn([await named("account"), await named("renamed")]);
         assert.match(failure?.message ?? "", /retires it under another name.*`aliases` option/);

@@ -25,8 +25,6 @@ function cutLoose(graph: Graph): Graph {
 }
 
 describe("a deliberately wrong order", function () {
-    this.timeout(120_000);
-
     it("is caught: the gate falls in some order", async () => {
         const [first] = await scenarios();
         assert.ok(first);

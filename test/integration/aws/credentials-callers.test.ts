@@ -16,7 +16,6 @@ import { LOOK_MS, Traces } from "../../support/shared/traces";
 const READER = `arn:aws:iam::${ACCOUNT_ID}:role/Reader`;
 
 describe("the tools of AWS with a profile that signs in", function () {
-    this.timeout(120_000);
     let scene: SignInScene;
     let provider: openId.OpenIdProvider;
     let traces: Traces;

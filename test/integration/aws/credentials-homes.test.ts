@@ -44,7 +44,6 @@ fs.renameSync = (...paths) => {
 `;
 
 describe("portcullis credentials on machines as they are", function () {
-    this.timeout(60_000);
     let scene: SignInScene;
     beforeEach(async () => {
         scene = await signInScene();

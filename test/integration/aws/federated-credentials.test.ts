@@ -34,7 +34,6 @@ const trustingSaml = (metadata: string, formerMetadata?: string): TrustedProvide
 });
 
 describe("roles of FederatedCredentials", function () {
-    this.timeout(60_000);
     let federation: Federation;
 
     before(async () => {

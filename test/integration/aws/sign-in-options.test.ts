@@ -45,7 +45,6 @@ const google: PageHandler = ({ url: { origin, pathname, searchParams }, form }) 
 };
 
 describe("signing in at providers as they are", function () {
-    this.timeout(120_000);
     let scene: SignInScene;
     beforeEach(async () => {
         scene = await signInScene();

@@ -10,7 +10,6 @@ import { approvalData, makeApprovers, policyOf, tokenText } from "../../support/
 import { onTerminal } from "../../support/shared/terminal";
 
 describe("portcullis approve, before hostile files", function () {
-    this.timeout(120_000);
     let room: ApproversRoom;
 
     before(function () {

@@ -12,7 +12,6 @@ import { startPortcullis, type Started } from "../../support/shared/portcullis";
 import { approvalData, makeApprovers, tokenText } from "../../support/cloudhsm/quorum";
 
 describe("portcullis approve --watch, while a pull request is checked out", function () {
-    this.timeout(120_000);
     let room: ApproversRoom;
     let rendezvous: Exchange;
     let agent: Started | undefined;

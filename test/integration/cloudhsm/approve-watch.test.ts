@@ -14,7 +14,6 @@ import { startPortcullis, type RunOptions, type Started } from "../../support/sh
 import { approvalData, signedBy, signersIn, tokenText } from "../../support/cloudhsm/quorum";
 
 describe("portcullis approve --watch", function () {
-    this.timeout(120_000);
     let room: ApproversRoom;
     let rendezvous: Exchange;
     const agents: Started[] = [];

@@ -22,7 +22,6 @@ import { makeToken } from "../../support/pki/token";
 const PASSPHRASE = "correct-horse-battery-staple-91";
 
 describe("portcullis approve", function () {
-    this.timeout(120_000);
     let room: ApproversRoom;
 
     before(function () {

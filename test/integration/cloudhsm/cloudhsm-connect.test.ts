@@ -12,7 +12,6 @@ import { foundOrSkip } from "../../support/shared/skip";
 const state = z.object({ users: z.array(z.object({ username: z.string(), wrongPasswords: z.number() })) });
 
 describe("the login of an update", function () {
-    this.timeout(60_000);
     let cluster: HsmCluster;
     before(function () {
         foundOrSkip(this, hsmGround);

@@ -41,7 +41,6 @@ const valued = (user: number, quorum: number, ofCluster = 1): unknown => ({
 });
 
 describe("QuorumPolicy on a new cluster", function () {
-    this.timeout(120_000);
     let cluster: HsmCluster;
     /** Nothing was opened where the suite is skipped. */
     const opened: (() => void)[] = [];
@@ -113,7 +112,6 @@ describe("QuorumPolicy on a new cluster", function () {
 });
 
 describe("QuorumPolicy on the emulated cluster", function () {
-    this.timeout(60_000);
     let cluster: HsmCluster;
     let inputs: QuorumPolicyInputs;
     let bob: ReturnType<typeof pairOf>;

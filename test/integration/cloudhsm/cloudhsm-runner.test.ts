@@ -23,7 +23,6 @@ const DELETE: HsmOperation = { action: "deleteUser", username: "carol", role: "a
 const CHANGE: HsmOperation = { action: "changePassword", username: "dave", role: "admin" };
 
 describe("the runner of approved operations", function () {
-    this.timeout(60_000);
     let runs: HsmRuns;
     /** Nothing was opened where the suite is skipped. */
     const opened: (() => void)[] = [];

@@ -18,7 +18,6 @@ const SETTINGS = {
 } as const;
 
 describe("a rendezvous in a bucket", function () {
-    this.timeout(60_000);
     const own = { ...process.env };
     let moto: RunningMoto | undefined;
 

@@ -20,7 +20,6 @@ interface Told {
 }
 
 describe("the alerts about certificates", function () {
-    this.timeout(120_000);
     let checker: AlertChecker;
     let seriesName: SeriesName;
 

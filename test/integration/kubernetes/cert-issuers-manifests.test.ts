@@ -35,7 +35,6 @@ function objectsOf(args: KnownArgs, token?: AcmeIssuerOptions["token"]): readonl
 }
 
 describe("the objects of CertIssuers", function () {
-    this.timeout(150_000);
     let validate: Validate;
     let authorities: string;
     const faults = (object: KubernetesObject): readonly string[] => validate({ ...object });
@@ -99,7 +98,6 @@ describe("the objects of CertIssuers", function () {
 
 describe("a program whose issuer is known to outputs alone", () => {
     it("ends with the refusal, before anything is registered", function () {
-        this.timeout(60_000);
         const program = `
             const pulumi = require("@pulumi/pulumi");
             const { GatewayTls } = require("./components/kubernetes/gateway-tls/gateway-tls.ts");

@@ -51,7 +51,6 @@ const EVERYTHING = {
 };
 
 describe("the objects of GatewayTls", function () {
-    this.timeout(150_000);
     let validate: Validate;
     const faults = (object: KubernetesObject): readonly string[] => validate({ ...object });
 

@@ -133,7 +133,6 @@ function planRequest(issuer: object, changes: object): Request {
 }
 
 describe("the limits of a Vault role", function () {
-    this.timeout(120_000);
     let directory: string;
     let vault: RunningVault | undefined;
     let write: (path: string, body: object) => Promise<unknown>;

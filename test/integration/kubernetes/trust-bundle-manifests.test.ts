@@ -27,7 +27,6 @@ const EVERY_OPTION = {
 };
 
 describe("the Bundle of a TrustBundle", function () {
-    this.timeout(60_000);
     const directory = mkdtempSync(join(tmpdir(), "portcullis-bundle-"));
     let cluster: KubernetesGround | undefined;
 

@@ -32,7 +32,6 @@ const KEYS = [
 ] as const;
 
 describe("a key in a PKCS#11 token", function () {
-    this.timeout(120_000);
     let folder: string | undefined;
     let emulator: RunningEmulator | undefined;
     let token: Token;

@@ -25,8 +25,6 @@ const CASES: [string[] | undefined, string[], string][] = [
 ];
 
 describe("name constraints in Java", function () {
-    this.timeout(120_000);
-
     before(async function () {
         const javac = await runProgram("javac", ["-version"], { timeoutMs: 30_000 }).catch(() => undefined);
         foundOrSkip(this, javac ?? { missing: "there is no Java Development Kit" });

@@ -95,7 +95,7 @@ describe(`pki and openssl${skip}`, function () {
             );
             assertAccepted(renewed.certificatePem, next.certificatePem, later);
             assertAccepted(ca.state.certificatePem, next.certificatePem, later);
-        }).timeout(120_000);
+        });
     }
 
     it("reads what the certificates say", async () => {
@@ -242,5 +242,5 @@ describe(`pki and openssl${skip}`, function () {
             now,
         );
         assert.equal(refusalByOpenssl(ca, bob.certificatePem, now), undefined);
-    }).timeout(120_000);
+    });
 });

@@ -20,7 +20,6 @@ import {
 import { onTerminal } from "../../support/shared/terminal";
 
 describe("portcullis sign", function () {
-    this.timeout(120_000);
     let operator: Operator;
 
     before(async function () {

@@ -8,7 +8,6 @@ import { makeToken } from "../../support/pki/token";
 import { foundOrSkip } from "../../support/shared/skip";
 
 describe("portcullis sign with a key in a token", function () {
-    this.timeout(120_000);
     let operator: Operator;
 
     before(function () {

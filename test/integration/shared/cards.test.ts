@@ -14,7 +14,6 @@ import { makeToken, PIN } from "../../support/pki/token";
 import { foundOrSkip } from "../../support/shared/skip";
 
 describe("keys on cards", function () {
-    this.timeout(120_000);
     let folder: string;
     before(() => (folder = mkdtempSync(join(tmpdir(), "portcullis-cards-"))));
     after(() => {

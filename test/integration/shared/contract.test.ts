@@ -14,8 +14,6 @@ import {
 import { releasesWith } from "../../support/shared/releases/releases";
 
 describe("the names that a release promised", function () {
-    this.timeout(120_000);
-
     let today: readonly Named[] = [];
     before(async () => {
         today = await contract();

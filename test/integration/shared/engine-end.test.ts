@@ -21,8 +21,6 @@ const REPORTS_WAITS = `const timers = require("node:timers/promises"), { setTime
 const WHILE = 2_500;
 
 describe("the process of dynamic resources", function () {
-    this.timeout(30_000);
-
     let root: string;
     let script: string;
     let engine: Server;

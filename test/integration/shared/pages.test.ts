@@ -26,5 +26,5 @@ describe("the pages for users", () => {
             );
         }
         assert.deepEqual(wrong, []);
-    }).timeout(60_000);
+    });
 });

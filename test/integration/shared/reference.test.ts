@@ -14,8 +14,6 @@ import { readResources } from "../../../tools/reference/resources";
 import { loadSources } from "../../../tools/reference/sources";
 
 describe("the reference", function () {
-    this.timeout(120_000);
-
     it("is what `npm run reference` writes", () => {
         const files = generateReferenceFiles();
         for (const [path, text] of files) {

@@ -26,7 +26,6 @@ const { SessionStore } = createRequire(__filename)(
 
 for (const { name, at, endpoint, calls, files, keyring } of readRecordings("sign-ins.json", signInsSchema)) {
     describe(`the session folder of ${name}`, function () {
-        this.timeout(120_000);
         let folder: string;
         let service: SecretService | undefined;
 

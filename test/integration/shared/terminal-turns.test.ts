@@ -20,7 +20,6 @@ withTerminal(async () => [await ask("Name", false), await ask("Password", true)]
 `;
 
 describe("processes on one terminal", function () {
-    this.timeout(60_000);
     let root: string;
     before(() => (root = mkdtempSync(join(tmpdir(), "portcullis-turns-"))));
     after(() => {

@@ -26,7 +26,6 @@ const SIGNER = arnAt("lambda", "function:signer");
 const RULES = { principals: ["ec2-user"], validitySeconds: 300, extensions: [], sourceAddresses: [] };
 
 describe("the policies of SshCertificates, enforced", function () {
-    this.timeout(120_000);
     const ends: (() => unknown)[] = [];
     let simulator: Simulator;
     let held: HeldCluster;

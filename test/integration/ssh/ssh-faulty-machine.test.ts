@@ -22,7 +22,6 @@ const REPORT = "portcullis 1\nuser ec2-user\nport 22\nend\n";
 const SPEED = 40;
 
 describe("a command for several machines", function () {
-    this.timeout(60_000);
     let ssm: RunningSystemsManager;
     let restore: () => void;
     let isDenied: (resource: string) => boolean;

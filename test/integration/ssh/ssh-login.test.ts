@@ -27,7 +27,6 @@ function admit({ home, owner }: SshWorker, ...keys: readonly KeyPair[]): void {
 }
 
 describe("a session on a worker", function () {
-    this.timeout(60_000);
     let fleet: SshWorkers;
     let worker: SshWorker;
     let key: KeyPair;
@@ -184,8 +183,6 @@ describe("a session on a worker", function () {
 });
 
 describe("a new key pair", function () {
-    this.timeout(60_000);
-
     it("is one that OpenSSH reads, whatever its bytes are", async function () {
         const { keygen } = foundOrSkip(this, await findOpenSsh());
         const folder = mkdtempSync(join(tmpdir(), "portcullis-keys-"));

@@ -37,7 +37,6 @@ const WITH_KEY: Readonly<Record<string, string | undefined>> = {
 };
 
 describe("the policies of SshKeyRotation, enforced", function () {
-    this.timeout(120_000);
     const ends: (() => unknown)[] = [];
     let simulator: Simulator;
     let held: HeldCluster;

@@ -31,7 +31,6 @@ const exported = (cronjob: string): string =>
     `namespace="monitoring",exported_namespace="vault",cronjob="${cronjob}"`;
 
 describe("the alerts of VaultBackup", function () {
-    this.timeout(120_000);
     let checker: AlertChecker;
     const names = buildObjectNames({ name: "backup" }, "0123456789");
     const groups = buildBackupAlertGroups(resolveSettings({ drill: DRILL }), names, {});

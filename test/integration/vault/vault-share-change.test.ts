@@ -20,7 +20,6 @@ const ROTATION = "sys/rotate/recovery";
 const responseSchema = z.object({ data: z.record(z.string(), z.unknown()) });
 
 describe("a change of recovery shares", function () {
-    this.timeout(120_000);
     let scene: VaultScene;
     let node: EmptyNode;
     let state: State;

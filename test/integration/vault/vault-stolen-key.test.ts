@@ -12,7 +12,6 @@ import { useVaultScene, type EmptyNode, type VaultScene } from "../../support/va
 const created = z.object({ auth: z.object({ client_token: z.string() }) });
 
 describe("a cluster whose administrator's key was stolen", function () {
-    this.timeout(120_000);
     let scene: VaultScene;
     let node: EmptyNode;
     let address: string;

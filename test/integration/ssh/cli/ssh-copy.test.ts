@@ -21,7 +21,6 @@ import { SECRET, sshScene, type SshScene } from "../../../support/ssh/ssh-scene"
 import { configureSshd, runInShell } from "../../../support/ssh/ssh-user";
 
 describe("portcullis ssh copy", function () {
-    this.timeout(120_000);
     let scene: SshScene;
     let end = () => Promise.resolve();
 

@@ -18,7 +18,6 @@ import { onTerminal } from "../../../support/shared/terminal";
 import { Traces } from "../../../support/shared/traces";
 
 describe("portcullis ssh exec", function () {
-    this.timeout(120_000);
     let scene: SshScene;
     let traces: Traces;
     let end = () => Promise.resolve();

@@ -12,7 +12,6 @@ import { CREDENTIALS } from "../../../../tools/services/aws/moto-calls";
 import { runPortcullis } from "../../../support/shared/portcullis";
 
 describe("portcullis ssh without a key", function () {
-    this.timeout(60_000);
     const directory = mkdtempSync(join(tmpdir(), "portcullis-ssh-secret-"));
     let secrets: RunningSecretsManager;
     let arn = "";

@@ -11,7 +11,6 @@ import { Traces } from "../../../support/shared/traces";
 import { startAgent } from "../../../../cli/ssh/with/agent";
 
 describe("portcullis ssh with", function () {
-    this.timeout(120_000);
     let scene: SshScene;
     let traces: Traces;
     let end = () => Promise.resolve();

@@ -15,7 +15,6 @@ import {
 import { foundOrSkip } from "../../../support/shared/skip";
 
 describe("the objects of VaultBackup", function () {
-    this.timeout(150_000);
     let validate: Validate;
     const names = buildObjectNames({ name: "backup" }, "0123456789");
     const secret = {

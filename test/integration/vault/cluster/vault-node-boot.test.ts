@@ -334,7 +334,6 @@ describe("a node's user data", function () {
 });
 
 describe("the boot program, when it looks at the server program of the image", function () {
-    this.timeout(30_000);
     const folder = mkdtempSync(join(tmpdir(), "portcullis-judge-"));
     after(() => {
         rmSync(folder, { recursive: true, force: true });

@@ -29,7 +29,6 @@ const BUCKET_REGIONS: Readonly<Record<string, string>> = { near: "eu-west-3", fa
 const hash = (content: string | Buffer): string => createHash("sha256").update(content).digest("hex");
 
 describe("a node's downloads", function () {
-    this.timeout(60_000);
     const folder = mkdtempSync(join(tmpdir(), "portcullis-download-"));
     const library = join(folder, "library");
     const files = new Map<string, string | Buffer>();

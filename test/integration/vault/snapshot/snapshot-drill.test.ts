@@ -24,7 +24,6 @@ const WHOLE_WAY = ["whole", "starting", "started", "taken", "answering"];
 
 // A restored server takes five seconds of its own until it answers: what does not touch the same things runs side by side.
 describe("a snapshot that is drilled", function () {
-    this.timeout(120_000);
     let at: SnapshotGround;
     let drills: Drills;
     before(async function () {

@@ -34,7 +34,6 @@ const canarySchema = z.object({
 });
 
 describe("a snapshot that is saved", function () {
-    this.timeout(120_000);
     let at: SnapshotGround;
     let program: SnapshotProgram;
     const save = (environment: Readonly<Record<string, string>> = {}): Promise<SnapshotRun> =>

@@ -30,7 +30,6 @@ const OWN = `${MINE} me\n`;
 
 export function describeEnemies(system: System): void {
     describe("the program on a worker, among enemies", function () {
-        this.timeout(120_000);
         let fleet: SshWorkers | undefined;
         let home: Home;
         /** A folder of root's with files that the user must not get at. */

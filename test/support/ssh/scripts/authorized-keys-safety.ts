@@ -31,7 +31,6 @@ const COMMANDS =
 
 export function describeSafety(system: System): void {
     describe("the program on a worker", function () {
-        this.timeout(120_000);
         let fleet: SshWorkers | undefined;
         let home: Home;
 

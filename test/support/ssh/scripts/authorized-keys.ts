@@ -142,7 +142,6 @@ const SCENES: readonly Scene[] = [
 
 export function describeKeyFiles(system: System): void {
     describe("the program that changes keys on a worker", function () {
-        this.timeout(120_000);
         let fleet: SshWorkers | undefined;
         let client: SshClient | undefined;
         let mine: KeyFile, first: KeyFile, second: KeyFile;

@@ -23,7 +23,6 @@ export async function changeAuthorities(worker: SshWorker, order: KeyChange) {
 
 export function describeAuthorities(system: System): void {
     describe("the program that changes trusted authorities on a worker", function () {
-        this.timeout(60_000);
         let workers: SshWorkers | undefined;
         let worker: SshWorker;
         let folder: string;
