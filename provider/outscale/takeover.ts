@@ -4,6 +4,7 @@ import { heldObjectError } from "../engine/held-objects";
 import { hasUnknown, isKnown } from "../engine/inputs";
 import type { Context, PlannedInputs, ResourceType } from "../engine/resource";
 import type { OutscaleApi } from "./api/client";
+import { isPermissionDenied } from "./api/errors";
 import { runIfOnline } from "./binding/online";
 import { readStack } from "./binding/stack-records";
 import { getResourceApi } from "./lockout/fallback-certificates";
@@ -17,7 +18,10 @@ type ReadAccount = <T>(work: (api: OutscaleApi) => Promise<T>) => Promise<T | un
 export interface Takeover<Inputs> {
     /** Returns the id of the object that `create` would reuse without `adoptId`. Default: it reuses none. */
     readonly findId?: (inputs: Inputs, api: OutscaleApi) => Promise<string | undefined>;
-    /** Returns a warning about what `create` would change in the object, or throws its refusal. Default: neither. */
+    /**
+     * Returns a warning about what `create` would change in the object, or throws its refusal. Neither quotes a declared
+     * value, which may be secret. Default: neither.
+     */
     readonly review?: (
         inputs: PlannedInputs<Inputs>,
         read: ReadAccount,
@@ -43,7 +47,8 @@ export function withTakeoverCheck<Inputs extends ApiInputs, State extends Inputs
                 // The cast is safe: nothing is unknown.
                 await assertNotHeld(() => read((api) => findId(inputs as Inputs, api)), context);
             }
-            return { ...result, warning: (await review?.(inputs, read, context.now())) ?? result.warning };
+            const warning = await review?.(inputs, warnIfDenied(read, context), context.now());
+            return { ...result, warning: warning ?? result.warning };
         },
     };
 }
@@ -57,6 +62,20 @@ function createReader(
         isKnown<ApiInputs>(inputs)
             ? runIfOnline(context, (online) => work(getResourceApi(online, inputs)))
             : undefined;
+}
+
+/** A denied call refuses nothing, because previews often run with a key that has fewer rights. */
+function warnIfDenied(read: ReadAccount, { log }: Context<OutscaleApi>): ReadAccount {
+    return (work) =>
+        read((api) =>
+            work(api).catch((error: unknown) => {
+                if (!isPermissionDenied(error)) throw error;
+                log?.(
+                    `warning: The access key in use may not call ${error.call}, so this run cannot say what the update changes in the existing object. Preview with a key that may.`,
+                );
+                return undefined;
+            }),
+        );
 }
 
 /**

@@ -4,7 +4,6 @@
  */
 import { isKnown } from "../../engine/inputs";
 import { PortcullisError } from "../../shared/errors";
-import { ignorePermissionDenied } from "../binding/verify-account";
 import { formatApiDate, optionalExpiration, parseApiDate } from "../dates";
 import type { Takeover } from "../takeover";
 import { listKeysIfUserExists, type KeySettings } from "./account-keys";
@@ -104,12 +103,17 @@ export const keyTakeover: Takeover<AccessKeyInputs> = {
     async review(inputs, read, now) {
         if (!isKnown<AccessKeyInputs>(inputs) || inputs.adoptId === undefined) return undefined;
         const { adoptId, userName, state } = inputs;
-        const keys = await read((api) => ignorePermissionDenied(listKeysIfUserExists(api, userName)));
+        const keys = await read((api) => listKeysIfUserExists(api, userName));
         const live = keys?.find(({ accessKeyId }) => accessKeyId === adoptId);
         if (live === undefined) return undefined;
         const declared = { state, ...optionalExpiration(computeExpirationDate(inputs, formatApiDate(now))) };
         refuseRevivalOnAdoption(adoptId, live, declared, now);
-        if (live.state === state && getExpiryMs(live) === getExpiryMs(declared)) return undefined;
-        return `Adopting the access key ${adoptId} changes it. Now: ${describeSettings(live)}; declared: ${describeSettings(declared)}.`;
+        const changes = [
+            ...(live.state === state ? [] : ["deactivates it"]),
+            ...(getExpiryMs(declared) < getExpiryMs(live) ? ["shortens its life"] : []),
+            ...(getExpiryMs(declared) > getExpiryMs(live) ? ["extends its life"] : []),
+        ];
+        if (changes.length === 0) return undefined;
+        return `Adopting the access key ${adoptId} ${changes.join(" and ")}. Now: ${describeSettings(live)}.`;
     },
 };

@@ -20,7 +20,6 @@ import { listAllKeys } from "../access-key/account-keys";
 import { readAccess } from "../lockout/account-access";
 import { accountRecordSchema, readPolicy } from "./account-record";
 import type { OutscaleApi } from "../api/client";
-import { ignorePermissionDenied } from "../binding/verify-account";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh, getProbeCertificate } from "../lockout/fallback-certificates";
 import { toMaxExpirationDuration, maxExpirationSchema, toMaxExpirationSeconds } from "./inputs";
@@ -140,10 +139,9 @@ export const policyTakeover: Takeover<ApiAccessPolicyInputs> = {
     async review({ maxAccessKeyExpiration, requireTrustedEnv }, read) {
         const inputs: PlannedInputs<PolicyInputs> = { maxAccessKeyExpiration, requireTrustedEnv };
         if (!isKnown<PolicyInputs>(inputs)) return undefined;
-        // Previews often run with a key that has fewer rights.
-        const live = await read((api) => ignorePermissionDenied(readPolicy(api)));
+        const live = await read(readPolicy);
         if (live === undefined || !isStricter(live, toPolicy(inputs))) return undefined;
-        return `The account's API access policy is stricter than the program's, and will be relaxed. Now: ${formatPolicy(live)}; declared: ${formatPolicy(toPolicy(inputs))}.`;
+        return `The account's API access policy is stricter than the program's, and will be relaxed. Now: ${formatPolicy(live)}.`;
     },
 };
 

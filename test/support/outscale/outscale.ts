@@ -25,8 +25,8 @@ export interface SeenCall {
     readonly status: number;
 }
 
-/** What happens to a call: its answer is lost after it was carried out, it never arrives, or it is refused. */
-export type Mishap = "lost" | "unsent" | "refused" | undefined;
+/** What happens to a call: its answer is lost after it was carried out, it never arrives, the rules refuse it, or the key lacks the right. */
+export type Mishap = "lost" | "unsent" | "refused" | "denied" | undefined;
 
 export interface ProcessOptions {
     /** What happens to the nth call of a name, counted from 1, with a client certificate or without. */
@@ -85,6 +85,11 @@ export function startProcess(account: OutscaleAccount, options: ProcessOptions =
                 const error = { Code: "14", Type: "AccessDenied", Details: "ErrorUnmatchedApiAccessRules" };
                 const answer = { Errors: [error], ResponseContext: { RequestId: "refused" } };
                 return Promise.resolve({ status: 401, body: JSON.stringify(answer) });
+            }
+            if (fate === "denied") {
+                seen(403);
+                const answer = { Errors: [{ Code: "5", Type: "AccessDenied", Details: "" }] };
+                return Promise.resolve({ status: 403, body: JSON.stringify(answer) });
             }
             const presented =
                 certificate === undefined

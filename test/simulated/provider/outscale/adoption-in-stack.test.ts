@@ -129,8 +129,8 @@ describe("the preview of an adoption", () => {
 
     test.each([
         [{}, []],
-        [{ state: "INACTIVE" as const }, [/changes it\. Now: ACTIVE, never expires; declared: INACTIVE/]],
-        [{ expirationDate: "2099-01-31" }, [/declared: ACTIVE, until 2099-01-31/]],
+        [{ state: "INACTIVE" as const }, [/deactivates it\. Now: ACTIVE, never expires\.$/]],
+        [{ expirationDate: "2099-01-31" }, [/shortens its life\. Now: ACTIVE, never expires\.$/]],
     ])("of a key with %j names what changes", async (args, warnings) => {
         const stack = await deploy(() => ({ id: DECLARE.AccessKey("made", {}, RETAINED).id }));
         const adoptId = String(stack.outputs.id);

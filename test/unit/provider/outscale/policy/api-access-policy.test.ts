@@ -340,7 +340,7 @@ describe("at preview", () => {
 
 test.each([
     [{ maxAccessKeyExpiration: "90d" }, {}, /will be relaxed\. Now: keys expire within 5184000 seconds/],
-    [{}, {}, /declared: keys need not expire/],
+    [{}, {}, /will be relaxed\. Now: [^;]*$/],
     [{ maxAccessKeyExpiration: "60d" }, {}, /^$/],
     [{ maxAccessKeyExpiration: "90d" }, { maxAccessKeyExpiration: "60d" }, /^$/],
 ])(
