@@ -10,11 +10,13 @@ export const UNSET_TOKEN_FIELDS = { tokenExplicitMaxTtl: 0, tokenNumUses: 0, tok
 /** Compares the fields of `written`, in camel or snake case. If a preview does not know one, the update compares. */
 export function findLostValues(from: string, actual: unknown, written: object, isSecret = false): Removal {
     const fold = (field: string): string => field.replaceAll("_", "").toLowerCase();
-    const kept = new Map(Object.entries(written).map(([field, value]) => [fold(field), listValues(value)]));
+    const kept = new Map(
+        Object.entries(written).map(([field, value]) => [fold(field), spellField(field, value)]),
+    );
     const items = Object.entries(hasUnknown(written) ? {} : (actual ?? {})).flatMap(([field, values]) =>
-        listValues(values)
-            .filter((value) => kept.get(fold(field))?.map(spellValue).includes(spellValue(value)) === false)
-            .map((value) => `${isSecret ? "[secret]" : spellValue(value)} in \`${field}\``),
+        spellField(field, values)
+            .filter((value) => kept.get(fold(field))?.includes(value) === false)
+            .map((value) => `${isSecret ? "[secret]" : value} in \`${field}\``),
     );
     return { from, items, fix: "declare what must stay, or move it to a role or policy of your own" };
 }
@@ -26,6 +28,13 @@ export function listValues(value: unknown): string[] {
     if (typeof value === "string") return value.match(/-----BEGIN[^]*?-----END[A-Z ]+-----/g) ?? [value];
     if (typeof value !== "object") return [JSON.stringify(value)];
     return Object.entries(value).flatMap(([key, part]) => listValues(part).map((item) => `${key}=${item}`));
+}
+
+/** Vault stores a policy's name as it was written, and ignores its case. */
+function spellField(field: string, value: unknown): string[] {
+    return listValues(value).map((each) =>
+        /policies$/i.test(field) ? each.toLowerCase() : spellValue(each),
+    );
 }
 
 function spellValue(value: string): string {

@@ -187,7 +187,10 @@ for (const [product, findProgram] of [
                 await refusalOf(stack.up(declare({}, { name: "other" }))),
                 /another component of this stack/,
             );
-            await stack.up(declare({ workloads: { main, edge: edge({ boundCidrs: ["127.0.2.0/24"] }) } }));
+            const workloads = { main, edge: edge({ boundCidrs: ["127.0.2.0/24"] }) };
+            const allowLockout = await readLockoutToken(stack.up(declare({ workloads })));
+            assert.ok(await signsIn("jwt-edge", edgeToken()));
+            await stack.up(declare({ workloads, allowLockout }));
             assert.deepEqual(await api.ok("GET", "sys/auth"), mounts);
             assert.deepEqual(
                 [await signsIn("jwt-edge", edgeToken()), await signsIn("jwt-edge", edgeToken(), "127.0.2.5")],

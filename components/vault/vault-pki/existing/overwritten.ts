@@ -32,7 +32,7 @@ export function listPkiRemovals(
         const appRole = settings[property];
         if (appRole === undefined) return [];
         const { name } = appRole;
-        const tokenPolicies = buildPolicyName(settings.mount, name).toLowerCase();
+        const tokenPolicies = buildPolicyName(settings.mount, name);
         const ranges = { secretIdBoundCidrs: planned[property], tokenBoundCidrs: planned[property] };
         const written = { ...UNSET_TOKEN_FIELDS, ...buildAppRoleFields(appRole), ...ranges, tokenPolicies };
         return compare(buildAppRolePath(settings.authMount, name), written);

@@ -48,13 +48,15 @@ const readTables = () => jest.spyOn(console, "log").mock.calls.splice(0).join("\
 
 useQuietConsole();
 
-test.each([{}, { groups_claim: "/groups", bound_claims: { amr: "mfa", "/groups": ["platform"] } }])(
-    "a faithful declaration has no table and no warning (%j)",
-    async (edit) => {
-        expect((await preview(program(), serve(PEOPLE, edit))).warnings).toEqual([]);
-        expect(readTables()).not.toContain("Who gets in");
-    },
-);
+test.each<[string, object]>([
+    [PEOPLE, {}],
+    [PEOPLE, { groups_claim: "/groups", bound_claims: { amr: "mfa", "/groups": ["platform"] } }],
+    [SHOP, { token_policies: ["Shop"] }],
+    [GROUP, { policies: ["Portcullis-Administrator"] }],
+])("a faithful declaration has no table and no warning (%s, %j)", async (path, edit) => {
+    expect((await preview(program(), serve(path, edit))).warnings).toEqual([]);
+    expect(readTables()).not.toContain("Who gets in");
+});
 
 test("an addition needs no confirmation, and is the only gain", async () => {
     await deploy(program({ groups: { ...ACCESS.groups, ops: { policies: ["ops"] } } }), serve(SHOP, {}));

@@ -21,3 +21,13 @@ test.each<[unknown, unknown, string[]]>([
     const { items } = findLostValues("role", { some_field: actual, other: "kept" }, { someField: written });
     expect(items).toEqual(lost.map((value) => `${value} in \`some_field\``));
 });
+
+test.each([
+    ["token_policies", ["Own-Sign"], ["own-sign"], []],
+    ["policies", ["own-sign"], ["Own-Sign"], []],
+    ["token_policies", ["Own-Sign", "Audit"], ["own-sign"], ["audit"]],
+    ["bound_audiences", ["Vault"], ["vault"], ["Vault"]],
+])("only a policy's name has no case: %s %j, overwritten with %j", (field, actual, written, lost) => {
+    const { items } = findLostValues("role", { [field]: actual }, { [field]: written });
+    expect(items).toEqual(lost.map((value) => `${value} in \`${field}\``));
+});
