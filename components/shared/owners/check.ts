@@ -39,22 +39,23 @@ export function createOwnerCheck(
         return given === undefined ? input : foresee(given);
     };
 
+    const identify = (child: Child): readonly unknown[] => listIdentifiers(child).map(foresee);
+
     const readScope = async (): Promise<Scope> => {
         const deployed = await context.readChildren(true);
         // Some children are only declared once the state is read.
         await nextTurn();
         const ownNames = new Map(deployed.map(({ urn, suffix }) => [urn, `${context.name}-${suffix}`]));
-        return { context, children, ownNames, lookUp };
+        return { context, children, ownNames, identify, lookUp };
     };
 
     /** Examines all children whose objects can be named by now. It waits for no input, and so for no child. */
     const inspect = async (): Promise<void> => {
         const current = (scope ??= await readScope());
         const found = [...pending].map(async (child) => {
-            const identifiers = listIdentifiers(child).map(foresee);
-            if (identifiers.some(isDeferred)) return [];
+            if (identify(child).some(isDeferred)) return [];
             pending.delete(child);
-            return listSuspects(current, child, identifiers);
+            return listSuspects(current, child);
         });
         const suspects = (await Promise.all(found)).flat();
         if (suspects.length === 0) return;
@@ -98,8 +99,7 @@ export function createOwnerCheck(
             const { props, opts } = child;
             // Of the objects that are only read, the roles depend on the identity provider alone.
             if (opts.id !== undefined && !type.endsWith("Provider")) return undefined;
-            for (const input of listIdentifiers(child).map(foresee).filter(isDeferred))
-                void rememberValue(input);
+            for (const input of identify(child).filter(isDeferred)) void rememberValue(input);
             return { props, opts: { ...opts, dependsOn: waitForCheck(check(child), opts.dependsOn) } };
         });
         return undefined;

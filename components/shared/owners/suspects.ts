@@ -1,4 +1,5 @@
 /** Decides which other resources of the stack name a child's object, and whether their removal would delete it. */
+import { isDeepStrictEqual } from "node:util";
 import { keepRunning } from "../../../provider/engine/classes/internals";
 import { isPluginProcess } from "../../../provider/engine/classes/plugin";
 import type { DeployedResource } from "../../../provider/engine/classes/stack-state";
@@ -24,6 +25,8 @@ export interface Scope {
     readonly children: ReadonlyMap<unknown, Child>;
     /** The names that its deployed children have in this run, by their deployed URNs. */
     readonly ownNames: ReadonlyMap<string, string>;
+    /** Returns a child's id, and then the inputs that name its object, as far as they are known by now. */
+    readonly identify: (child: Child) => readonly unknown[];
     readonly lookUp: (urns: string[]) => Promise<Holdings>;
 }
 
@@ -39,12 +42,9 @@ export interface Suspect {
 
 const ROLE_TYPE = "aws:iam/role:Role";
 
-export async function listSuspects(
-    scope: Scope,
-    child: Child,
-    [id, ...names]: readonly unknown[],
-): Promise<readonly Suspect[]> {
-    const { context, children, ownNames } = scope;
+export async function listSuspects(scope: Scope, child: Child): Promise<readonly Suspect[]> {
+    const { context, children, ownNames, identify } = scope;
+    const [id, ...names] = identify(child);
     const index = await readIndex();
     // Unlike a name, an ARN includes the account.
     const isArn = typeof id === "string" && id.startsWith("arn:");
@@ -74,7 +74,7 @@ export async function listSuspects(
         urns.includes(each.urn) || formerNames.includes(ownNames.get(each.urn) ?? "");
     // A role that only moves within the stack is not taken over, so the program decides which policies go.
     const candidates = [...others, ...(others.some(isAlias) ? [] : policies)].filter(
-        (each) => !isAlias(each),
+        (each) => !isAlias(each) && !isOtherLabel(scope, child, each),
     );
     const suspects = candidates.map(async (holder) => {
         const mayStay = isRead || policies.includes(holder);
@@ -83,6 +83,20 @@ export async function listSuspects(
             : [{ child, holder, own, mayStay }];
     });
     return (await Promise.all(suspects)).flat();
+}
+
+/** Returns whether the holder is a sibling that keeps the same object. `matchLabels` guards the removal of either. */
+function isOtherLabel(
+    { children, ownNames, identify }: Scope,
+    child: Child,
+    { urn }: DeployedResource,
+): boolean {
+    return [...children.values()].some(
+        (each) =>
+            each.name === ownNames.get(urn) &&
+            each.opts.id === undefined &&
+            isDeepStrictEqual(identify(each), identify(child)),
+    );
 }
 
 /** Returns whether the child would lose its object, or a part of it, with the holder. */

@@ -267,6 +267,20 @@ test.each<[string, (() => unknown)[], string[]]>([
     expect(await listHolders(steps)).toEqual(holders);
 });
 
+test.each([
+    ["keeps it", { first: "deploy", second: "deploy" }, []],
+    ["gets another", { first: "other", second: "deploy" }, ["ci-first"]],
+    ["is dropped", { second: "deploy" }, ["ci-first"]],
+])("a second child for an object, while the first %s", async (_title, after, holders) => {
+    const declare = (names: Record<string, string>) => () => {
+        const parent = new Owner("ci", "test:index:Other", {});
+        return Object.entries(names).map(
+            ([label, name]) => new Plain(ROLE, `ci-${label}`, { name }, { parent }),
+        );
+    };
+    expect(await listHolders([declare({ first: "deploy" }), declare(after)])).toEqual(holders);
+});
+
 test("VaultAccess is refused an auth method and a role that the stack holds", async () => {
     const before = () => [
         new Plain("vault:jwt/authBackend:AuthBackend", "method", { path: "main" }),

@@ -1,4 +1,5 @@
 /** Tests the changes to a deployed FederatedCredentials that would delete a role, a policy or the provider. */
+import { setTimeout } from "node:timers/promises";
 import { beforeAll, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { FederatedCredentials, type FederatedCredentialsArgs } from "../../../../../sdk/aws";
@@ -73,6 +74,25 @@ test("refuses to drop one of two labels of a policy, which would detach it", asy
         declare(withPolicies({ read: READ })),
         /pulumi state delete .*::sso-reader-again/,
     );
+});
+
+test.each<[string, () => Change]>([
+    ["a policy", () => withPolicies({ ...reader.managedPolicies, again: READ })],
+    [
+        "a policy that is an output",
+        () => {
+            const read = pulumi.secret(setTimeout(50, READ));
+            return withPolicies({ again: read, read, bills: BILLING });
+        },
+    ],
+])("adds a second label for %s, which deletes nothing", async (_case, toChange) => {
+    const stack = await deployWatched(declare());
+    const program = () => {
+        declare(toChange())();
+    };
+    const before = stack.listNames();
+    await stack.update(program);
+    expect(stack.listNames().toSorted()).toEqual([...before, "sso-reader-again"].toSorted());
 });
 
 test("keeps the attachments whose labels are renamed", async () => {
