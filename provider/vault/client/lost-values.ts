@@ -10,10 +10,9 @@ export const UNSET_TOKEN_FIELDS = { tokenExplicitMaxTtl: 0, tokenNumUses: 0, tok
 /** Compares the fields of `written`, in camel or snake case. If a preview does not know one, the update compares. */
 export function findLostValues(from: string, actual: unknown, written: object, isSecret = false): Removal {
     const fold = (field: string): string => field.replaceAll("_", "").toLowerCase();
-    const kept = new Map(
-        Object.entries(written).map(([field, value]) => [fold(field), spellField(field, value)]),
-    );
-    const items = Object.entries(hasUnknown(written) ? {} : (actual ?? {})).flatMap(([field, values]) =>
+    const compared = hasUnknown(written) ? [] : Object.entries(written);
+    const kept = new Map(compared.map(([field, value]) => [fold(field), spellField(field, value)]));
+    const items = Object.entries(actual ?? {}).flatMap(([field, values]) =>
         spellField(field, values)
             .filter((value) => kept.get(fold(field))?.includes(value) === false)
             .map((value) => `${isSecret ? "[secret]" : value} in \`${field}\``),

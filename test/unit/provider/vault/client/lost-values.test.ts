@@ -31,3 +31,10 @@ test.each([
     const { items } = findLostValues("role", { [field]: actual }, { [field]: written });
     expect(items).toEqual(lost.map((value) => `${value} in \`${field}\``));
 });
+
+test.each([
+    ["the list", UNKNOWN],
+    ["an item", ["own-sign", UNKNOWN]],
+])("leaves policies to the update if a preview does not know %s", (_part, policies) => {
+    expect(findLostValues("group", { policies: ["audit"] }, { policies }).items).toEqual([]);
+});
