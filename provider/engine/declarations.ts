@@ -45,6 +45,8 @@ export class Declarations {
     public stack: string | undefined;
     /** Undefined without a program, for a single resource in another language, and if 0.4.0 or earlier declares it. */
     public accounts: DeployedAccounts | undefined;
+    /** The stack's setting `pulumi:autonaming`, as JSON. */
+    public autonaming: string | undefined;
     /** The name of the provider resource that this process serves; undefined for Pulumi's default provider. */
     public provider: string | undefined;
     /** Whether this process is the plugin, rather than Pulumi's process for dynamic providers. */

@@ -31,6 +31,9 @@ export const PART_INPUT = "__part";
 /** The internal input with the stack's `DeployedAccounts`, as JSON. It is never stored. */
 export const ACCOUNTS_INPUT = "__accounts";
 
+/** The internal input with the stack's setting `pulumi:autonaming`, as JSON. It is never stored. */
+export const AUTONAMING_INPUT = "__autonaming";
+
 /** The variable that lets one run go on although the state cannot be read. */
 export const WITHOUT_STATE = "PORTCULLIS_WITHOUT_STATE";
 

@@ -158,4 +158,4 @@ export class PartialFailure<State> extends Error {
 export const NO_VALUE_MARKER = "portcullis:no-value";
 
 export const NO_VALUE =
-    "The output has no value. If it comes from another stack, check its name, and deploy that stack first.";
+    "The output has no value. If `--target` or `--exclude` leaves its resource out, include that. If it comes from another stack, check its name, and deploy that stack first.";

@@ -2,10 +2,12 @@
 import type { z } from "zod";
 import { rewordForPart, type ProductionPart } from "../shared/text/production-terms";
 import { cancellableSleep } from "./cancellation";
+import { deletesFirstError, findAutonamingExemption } from "../shared/autonaming";
 import { canonicalJson } from "../shared/canonical-json";
 import { Declarations, explicitProviderName, type DeployedAccounts } from "./declarations";
 import {
     ACCOUNTS_INPUT,
+    AUTONAMING_INPUT,
     DEPLOYING_INPUT,
     HINTS_INPUT,
     PROVIDER_NAME_SETTING,
@@ -14,6 +16,7 @@ import {
     STACK_INPUT,
     STACK_NAME_SETTING,
     PART_INPUT,
+    toEngineTypes,
 } from "./engine-names";
 import { trackInFlight } from "./engine-watchdog";
 import { PortcullisError } from "../shared/errors";
@@ -188,6 +191,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             // Throws if the credentials belong to a different account or cluster than the one in the state.
             await type.verify?.(state, planned, context());
             const diff = type.diff(state, planned, now());
+            if (diff.replaces.length > 0) assertCreatesFirst(type.token, id, declared);
             if (diff.note !== undefined && !declared.isDeployment) log(diff.note);
             // If the inputs are unchanged, look for changes made outside Pulumi. A refresh or destroy has no program.
             const shouldCheckDrift = diff.changed.length === 0 && declared.hasProgram && !hasUnknown(planned);
@@ -241,6 +245,15 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             return { id: live.id, props: encode(live.state), inputs: findInputsToDeclare(type, live.state) };
         }),
     };
+}
+
+/** The types whose objects let somebody in. */
+const GRANT_TOKENS = /^outscale:(ApiAccessRule|Ca|AccessKey)$/;
+
+function assertCreatesFirst(token: string, id: string, { autonaming, isPlugin }: Declarations): void {
+    const exemption = findAutonamingExemption(autonaming, toEngineTypes(token)[isPlugin ? 1 : 0] ?? "");
+    if (exemption !== undefined && GRANT_TOKENS.test(token))
+        throw deletesFirstError(`the ${token.replace(/.*:/, "")} ${id}`, [exemption]);
 }
 
 function notImportableError(token: string): PortcullisError {
@@ -298,6 +311,8 @@ function readProgramInputs(news: unknown, declared: Declarations): Props {
     const { [DEPLOYING_INPUT]: isDeploying, [STACK_INPUT]: stack, [HINTS_INPUT]: hints } = news as Props;
     const { [MASKED_VALUES_INPUT]: secrets, [ACCOUNTS_INPUT]: accounts } = news as Props;
     if (Array.isArray(secrets)) for (const secret of secrets) declared.secrets.add(String(secret));
+    const { [AUTONAMING_INPUT]: autonaming } = news as Props;
+    if (typeof autonaming === "string") declared.autonaming = autonaming;
     declared.hasProgram = true;
     if (isDeploying !== undefined) declared.markDeployment();
     if (typeof stack === "string") declared.stack = stack;

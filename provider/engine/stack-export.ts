@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { z } from "zod";
-import { toExportedState, type ExportedResource } from "./exported-state";
+import { SIGNATURE_KEY, toExportedState, type ExportedResource } from "./exported-state";
 import { errorCode } from "../shared/error-code";
 import { PortcullisError } from "../shared/errors";
 import { tryParseJson } from "../shared/json";
@@ -43,6 +43,8 @@ const nodeSchema = z.object({
     provider: z.string().optional(),
     external: z.boolean().optional(),
     retainOnDelete: z.boolean().optional(),
+    pendingReplacement: z.boolean().optional(),
+    inputs: z.record(z.string(), z.unknown()).nullish(),
     outputs: z.record(z.string(), z.unknown()).nullish(),
 });
 const graphSchema = z.object({
@@ -73,6 +75,10 @@ export interface Holding {
     /** Its AWS account, if the state shows that. */
     readonly account: string | undefined;
     readonly isRetained: boolean;
+    /** Whether an interrupted replacement has already deleted the object. */
+    readonly isDeleted: boolean;
+    /** Its inputs as JSON, without secrets. */
+    readonly inputs: string;
     /** Its place in the state, where its dependents come after it. */
     readonly position: number;
     readonly dependents: readonly string[];
@@ -92,13 +98,18 @@ export function findHoldings(
 ): Holdings {
     const entries = urns.flatMap((urn) => {
         const position = resources.findIndex((each) => each.urn === urn);
-        const { provider, outputs, external, retainOnDelete = false } = resources[position] ?? {};
+        const { provider, inputs, outputs, external, retainOnDelete, pendingReplacement } =
+            resources[position] ?? {};
         const peers = resources.filter((each) => each.provider === provider && each.external !== true);
         const arns = [outputs, ...peers.map((each) => each.outputs)].map((each) => String(each?.arn));
         const holding: Holding = {
             provider: provider?.replace(/::[^:]*$/, ""),
             account: arns.map((arn) => arn.split(":")[4]).find((id = "") => /^\d+$/.test(id)),
-            isRetained: retainOnDelete,
+            isRetained: retainOnDelete === true,
+            isDeleted: pendingReplacement === true,
+            inputs: JSON.stringify(inputs ?? {}, (_key, value: unknown) =>
+                SIGNATURE_KEY in Object(value) ? null : value,
+            ),
             position,
             dependents: resources
                 .filter((each) => [each.parent, each.deletedWith, each.dependencies].flat().includes(urn))

@@ -40,12 +40,21 @@ export function attachManagedPolicies(
             arns.map(([suffix, arn]) => chooseSuffix(deployed, labelled, suffix, arn)),
         ),
     );
+    const unknown = new Set<string>();
     const named = arns.map(async ([suffix, arn]) => {
         const value = typeof arn === "string" ? arn : await valueIfKnown(pulumi.output(arn));
-        return [chooseSuffix(await children, labelled, suffix, value), arn] as const;
+        const deployed = await children;
+        const chosen = chooseSuffix(deployed, labelled, suffix, value);
+        if (
+            value === undefined &&
+            pulumi.runtime.isDryRun() &&
+            deployed.some((child) => child.suffix === chosen)
+        )
+            unknown.add(chosen);
+        return [chosen, arn] as const;
     });
     return Promise.all(named).then((entries) =>
-        declareAttachments(context, owner, Object.fromEntries(entries)),
+        declareAttachments(context, owner, Object.fromEntries(entries), unknown),
     );
 }
 
@@ -71,10 +80,12 @@ function chooseSuffix(
     return same?.suffix ?? free;
 }
 
+/** @param unknown the deployed attachments whose ARN a preview does not know. An update would not replace them. */
 function declareAttachments(
     context: FederationContext,
     { role, roleName, nameInput, order }: PolicyOwner,
     arnsBySuffix: Arns,
+    unknown: ReadonlySet<string> = new Set(),
 ): readonly pulumi.Resource[] {
     // If the user renames a key of `managedPolicies`, an alias keeps the attachment from being replaced.
     const findAliases = createLabelAliases(context, {
@@ -90,7 +101,11 @@ function declareAttachments(
             new (aws("iam/rolePolicyAttachment").RolePolicyAttachment)(
                 `${context.name}-${suffix}`,
                 { role: nameInput, policyArn },
-                { parent: role, aliases: findAliases(suffix) },
+                {
+                    parent: role,
+                    aliases: findAliases(suffix),
+                    ...(unknown.has(suffix) && { ignoreChanges: ["policyArn"] }),
+                },
             ),
         ),
     );

@@ -17,7 +17,14 @@ import { filterRoles, readProvider } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
 import { listMissingClients, readExisting, type Existing } from "./existing";
 import { listQuotaWarnings } from "./quotas";
-import { describeRights, selectBoundary, selectPolicies, withRights, type PolicyInputs } from "./rights";
+import {
+    describeRights,
+    orDeployedPolicies,
+    selectBoundary,
+    selectPolicies,
+    withRights,
+    type PolicyInputs,
+} from "./rights";
 import { listRoles, type FederationSettings } from "./schema";
 import { selectTrust, type PartlyKnownTrust } from "./trust";
 
@@ -127,7 +134,12 @@ export function declareSignIn(
     return {
         args: withManagedRoles,
         inputs: { ...inputs, dates, earlierChecks },
-        rights: Object.fromEntries(roles.map((role) => [role.name, selectPolicies(role, args)])),
+        rights: Object.fromEntries(
+            roles.map((role) => [
+                role.name,
+                orDeployedPolicies(context, role.name, selectPolicies(role, args)),
+            ]),
+        ),
         unchecked: FEDERATION_UNCHECKED,
         describe: (values, policies) => ({
             gates: withRights([describePlanned(name, readDeclared(name, args, values), existing)], (role) =>

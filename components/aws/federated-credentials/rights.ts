@@ -1,11 +1,15 @@
 /** Describes what the roles of FederatedCredentials may do. Policies are listed and compared, but not evaluated. */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { digestValue } from "../../../provider/shared/access/confirmation";
 import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
 import { tryParseJson } from "../../../provider/shared/json";
+import { resolvePlanned } from "../../shared/access/planned-values";
+import { isPlain } from "../../shared/arguments/plain-values";
 import { isObject } from "../../shared/arguments/type-guards";
+import type { DeployedContext } from "../../shared/labels";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { RoleSettings } from "./schema";
 
@@ -53,6 +57,45 @@ export function selectBoundary(role: Bounded, component: Bounded): pulumi.Input<
 export function selectPolicies(role: RoleSettings, component: Bounded): PolicyInputs {
     const { managedPolicies: managed, inlinePolicies: inline, adopt } = role;
     return { managed, inline, boundary: adopt ? undefined : selectBoundary(role, component) };
+}
+
+/**
+ * In an update, a policy is unknown if a resource that it names has failed. Pulumi then skips it, so the role keeps the
+ * deployed one.
+ */
+export function orDeployedPolicies(
+    { readChildren }: Pick<DeployedContext, "readChildren">,
+    role: string,
+    policies: PolicyInputs,
+): PolicyInputs {
+    if (pulumi.runtime.isDryRun() || !canRunProviders()) return policies;
+    const orDeployed = <T>(input: T, output: string, suffix: string): T => {
+        if (isPlain(input)) return input;
+        const chosen = Promise.all([resolvePlanned(input), readChildren(true)]).then(
+            ([{ all }, children]) => {
+                const child = children.find(
+                    (each) => each.suffix.replace(/#\d+$/, "") === suffix && each.outputs[output],
+                );
+                if (!hasUnknown(all) || child === undefined) return input;
+                const value = child.outputs[output];
+                return child.secretNames?.includes(output) === true ? pulumi.secret(value) : value;
+            },
+        );
+        // The cast is safe: each policy is an `Input`, which may be a promise of a string.
+        return chosen as T;
+    };
+    const map = <T>(byLabel: Readonly<Record<string, T>>, output: string, end: string): Record<string, T> =>
+        Object.fromEntries(
+            Object.entries(byLabel).map(([label, input]) => [
+                label,
+                orDeployed(input, output, `${role}-${label}${end}`),
+            ]),
+        );
+    return {
+        managed: map(policies.managed, "policyArn", ""),
+        inline: map(policies.inline, "policy", "-policy"),
+        boundary: orDeployed(policies.boundary, "permissionsBoundary", role),
+    };
 }
 
 /** @param policies the `PolicyInputs` of a role, with `UNKNOWN` for what is unknown or secret */

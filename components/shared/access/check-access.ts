@@ -1,5 +1,5 @@
 /**
- * Checks a component's change of who gets in (docs/adr/0043, 0052 and 0074). A run goes through ten steps:
+ * Checks a component's change of who gets in (docs/adr/0043, 0052, 0074 and 0083). A run goes through ten steps:
  *
  *  1. The stack's state is read before the component registers, because an update rewrites it.
  *  2. The engine hands the component its last outputs, which identify its children in that state.
@@ -9,39 +9,44 @@
  *  6. `reviewAccess` compares the two, for everybody, for `protect`, and for whoever deploys. It has no I/O.
  *  7. Every grant waits for that verdict. A refusal is a resource that always fails.
  *  8. A change that passes is stored in `<name>-attempt`. It is reviewed again once its policies are known.
- *  9. The record depends on all grants. If Pulumi skips it, the run is ended before it deletes anything.
+ *  9. The record depends on all grants, and only advances if their outputs show the change. If Pulumi skips it, the
+ *     run is ended before it deletes anything. A preview also refuses to replace a grant by itself.
  * 10. The change has finished once the record has the attempt's number, and the removed grants are gone.
  */
 import * as pulumi from "@pulumi/pulumi";
-import { AccessRecord } from "../../../provider/engine/classes/access-record";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
-import { toDependency } from "../../../provider/engine/classes/internals";
-import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
+import {
+    UNFINISHED_WARNING,
+    mergeGates,
+    subtractGates,
+    type Attempt,
+} from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
-import type { Access, Expiry } from "../../../provider/shared/access/gate";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
+import { formatItems } from "../../../provider/shared/access/text";
 import { reviewSettings } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
-import { isPlain } from "../arguments/plain-values";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
-import { listDependencies, type Children } from "../chain";
 import type { Context } from "../component";
-import { RECORD_SUFFIX } from "../state/find-deployment";
-import { resolveUrn } from "../state/read-state";
+import type { DeployedChild } from "../state/find-deployment";
 import { inform, warn, warnWithoutSecrets } from "../warn";
 import { type DeclaredGrants, AccessAttempt, isGrant, planAttempt } from "./attempt";
 import { stopIfIncomplete } from "./completion";
 import { findDeployers } from "./deployer";
-import { gatherFacts, type AccessDeclaration, type Description, type Facts } from "./facts";
+import { gatherFacts, type AccessDeclaration, type Facts } from "./facts";
+import type { Grant } from "./grants";
+import { listLeftOut } from "./left-out";
 import { resolvePlanned } from "./planned-values";
-import type { History } from "./stored-access";
+import { declareRecord, type Completion, type Outcome } from "./record";
+import { listRecreated } from "./replacements";
+import type { History, RecordContent } from "./stored-access";
 import { readSettings } from "./unchecked-arguments";
 
-export interface Completion {
-    /** The children that must have succeeded before the deployment counts as finished. */
-    readonly after: Children;
-    /** The expiries that only the children reveal. They must not be secret. Default: none. */
-    readonly expiries?: pulumi.Input<Expiry[]>;
+/** The component's grants. Ask only once its constructor has returned. */
+export interface Grants {
+    readonly listNames: () => Promise<DeclaredGrants>;
+    /** Lists the children that decide who gets in, as far as they are declared. */
+    readonly listOwn: () => readonly Grant[];
 }
 
 export interface AccessCheck {
@@ -58,15 +63,14 @@ interface Decision extends Facts {
     readonly isConfirmed: boolean;
 }
 
-/** @param listGrants only called once the constructor has returned */
 export function checkAccess<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
-    listGrants: () => Promise<DeclaredGrants>,
+    grants: Grants,
 ): AccessCheck {
     const attempt = canRunProviders() ? new AccessAttempt(context) : undefined;
     const decideAndStore = async (facts: Facts, deployers: Attempt["deployers"]): Promise<Decision> => {
-        const decision = decideChange(facts, await listGrants(), declaration);
+        const decision = decideChange(facts, await grants.listNames(), declaration);
         attempt?.store({ ...decision.attempt, deployers }, facts.isKnown);
         return decision;
     };
@@ -91,16 +95,19 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     return {
         passed,
         record(completion) {
-            const record = declareRecord(context, declaration, result, completion, attempt);
+            // Some grants are only declared once an output has resolved.
+            const outcome = Promise.all([decided, result, ...completion.after]).then(([decision, content]) =>
+                context.guard(() => examineGrants(context, decision, content, grants)),
+            );
+            const record = declareRecord(context, declaration, outcome, completion, attempt);
             stopIfIncomplete(context, record, async () => {
                 const [{ change, stored }, { access, secretAccess = access }] = await Promise.all([
                     decided,
                     result,
                 ]);
-                const grants = await listGrants();
                 return (
                     takesAway([...(stored.recorded ?? []), ...change.deployed], secretAccess.gates) ||
-                    stored.children.some(({ type, suffix }) => isGrant(type) && !grants.has(suffix))
+                    dropsGrant(stored.children, await grants.listNames())
                 );
             });
             return record;
@@ -121,19 +128,12 @@ function decideChange(
     return { ...facts, attempt: planAttempt(stored, [...change.planned], grants), isConfirmed };
 }
 
-interface Result extends Description {
-    readonly secretRevision: number;
-    readonly attempt: number;
-    /** As JSON. Undefined if a preview does not know all of it. */
-    readonly history: string | undefined;
-}
-
 /** Waits for the rights and the unchecked arguments, and prints the tables and warnings. */
 async function reportChange<Inputs extends object, Rights extends object>(
     { parent }: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
     { change, stored, describe, attempt, isConfirmed }: Decision,
-): Promise<Result> {
+): Promise<RecordContent> {
     const unwrapped = getUnwrappedSecrets(parent);
     const [rights, settings] = await Promise.all([
         resolvePlanned<object>(declaration.rights ?? {}),
@@ -172,60 +172,48 @@ async function reportChange<Inputs extends object, Rights extends object>(
         settings: Object.fromEntries(known),
     } satisfies History);
     return {
-        ...description,
+        access: description.access,
+        secretAccess: description.secretAccess,
         secretRevision,
         attempt: attempt.number,
         history: isKnown ? history : undefined,
     };
 }
 
-function declareRecord(
-    { kind, name, parent, protection }: AccessContext,
-    { args, inputs, rights }: Pick<AccessDeclaration<object>, "args" | "inputs" | "rights">,
-    result: Promise<Result>,
-    { after, expiries = [] }: Completion,
-    attempt: AccessAttempt | undefined,
-): AccessRecord {
-    // Unknown in a preview if any input is, because the deployment will then record something else. Pulumi copies an
-    // object at each `apply`, which is slow for a large gate, but not a function.
-    const deferred = pulumi.all([inputs, isPlain(rights) ? {} : rights]);
-    const getResult = pulumi.unsecret(deferred.apply(() => result.then((value) => () => value)));
-    const extend = (part: "access" | "secretAccess") =>
-        // The cast is safe: an output that resolves to undefined is the same as an omitted argument.
-        pulumi.all([getResult, expiries]).apply(([get, late]) => {
-            const access = get()[part];
-            return access && { gates: access.gates, expiries: [...access.expiries, ...late] };
-        }) as pulumi.Output<Access>;
-    return new AccessRecord(
-        `${name}-${RECORD_SUFFIX}`,
-        {
-            componentType: kind,
-            componentName: name,
-            access: extend("access"),
-            secretAccess: extend("secretAccess"),
-            secretRevision: getResult.apply((get) => get().secretRevision),
-            attempt: getResult.apply((get) => get().attempt),
-            // The cast is safe: the SDK's marker makes the output unknown.
-            history: getResult.apply((get) => get().history ?? (pulumi.unknown as string)),
-            // Waiting here fails the run on a refusal, even if the other inputs are unknown.
-            protectedCount: pulumi.output(result.then(() => countItems(args.protect))),
-        },
-        // The table already shows the change, in far fewer lines than a diff.
-        {
-            parent,
-            ...protection,
-            dependsOn: listDependencies([
-                ...after,
-                ...(attempt ? [resolveUrn(attempt.urn).then(toDependency)] : []),
-            ]),
-            hideDiffs: ["access", "secretAccess", "secretRevision", "attempt", "history"],
-        },
-    );
+/** Asks the grants what the run has done to them. If one was left out, the record keeps what it has. */
+async function examineGrants(
+    context: AccessContext,
+    { change, stored }: Decision,
+    content: RecordContent,
+    grants: Grants,
+): Promise<Outcome> {
+    const { children, record, recordedNumber } = stored;
+    if (children.length === 0) return { content, recreated: [] };
+    const { gates } = content.secretAccess ?? content.access;
+    const removed = subtractGates(mergeGates(change.deployed, stored.unsettled ?? []), gates);
+    const isChanged =
+        content.attempt !== recordedNumber ||
+        removed.length + subtractGates(gates, change.deployed).length > 0;
+    const [leftOut, recreated] = await Promise.all([
+        isChanged ? listLeftOut(context, grants.listOwn(), children, removed) : [],
+        pulumi.runtime.isDryRun() ? listRecreated(context, grants.listOwn(), children) : [],
+    ]);
+    if (leftOut.length === 0) return { content, recreated };
+    const problem = `This run leaves ${formatItems(leftOut)} unchanged, against the program`;
+    const remedy =
+        "Run `pulumi up` without the `--target`, `--exclude` or `ignoreChanges` that leaves it out.";
+    if (record === undefined || dropsGrant(children, await grants.listNames()))
+        return {
+            content,
+            recreated,
+            refusal: `${problem}, so it stops before it deletes the old access.\n${remedy}`,
+        };
+    warn(`${problem}, so the change of access does not finish. ${remedy}`, context.parent);
+    // The attempt has not advanced if only a policy that is an output has changed.
+    const attempt = Math.min(recordedNumber, content.attempt - 1);
+    return { content: { ...record, attempt }, isHeldBack: true, recreated };
 }
 
-/** An item that is unknown or secret does not make the count so. */
-async function countItems(list: unknown = []): Promise<number> {
-    const { all } = await resolvePlanned(list);
-    // The cast is safe: the SDK's marker makes the output unknown.
-    return Array.isArray(all) ? all.length : (pulumi.unknown as number);
+function dropsGrant(children: readonly DeployedChild[], declared: DeclaredGrants): boolean {
+    return children.some(({ type, suffix }) => isGrant(type) && !declared.has(suffix));
 }

@@ -1,5 +1,5 @@
 /** Finds out how Pulumi gets in at a component's gate, in this run and in the last finished update (docs/adr/0074). */
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
 import type { Attempt } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
@@ -13,7 +13,7 @@ export type Answer = Pick<Deployer, "current" | "isUnknown">;
 
 export interface DeployerLookup extends Omit<Deployer, keyof Answer> {
     /**
-     * A failure is only a warning.
+     * After a failure, the last deployer is protected. If there is none, an update protects every identity.
      * @param change protects no deployer yet
      * @param startChange must be awaited if the lookup lets a part of the change go ahead of the verdict. It
      * returns false, and starts nothing, if the likely answer makes the change a lock-out.
@@ -37,42 +37,41 @@ export async function findDeployers(
     storeAttempt: (deployers: Attempt["deployers"]) => Promise<unknown>,
 ): Promise<FoundDeployers> {
     if (lookup === undefined || !canRunProviders()) return {};
-    const { planned } = change;
-    const last = attempt?.deployers?.[unsettled === undefined ? "own" : "last"];
-    const isAtRisk = takesAway(deployed, planned);
-    const remember = (current: string | undefined): Attempt["deployers"] => ({
-        own: rememberDeployer({ deployed, planned }, { ...lookup, current }, last),
-        last,
+    const { planned, isUpdate = false } = change;
+    // The last attempt's own deployer only counts if that attempt has finished.
+    const lastDeployer = unsettled === undefined ? attempt?.deployers?.own : attempt?.deployers?.last;
+    const remember = (identity: string | undefined): Attempt["deployers"] => ({
+        own: rememberDeployer({ deployed, planned }, { ...lookup, current: identity }, lastDeployer),
+        last: lastDeployer,
     });
     let outcome: string | undefined;
     const startChange = async (part: string, likely: Answer | undefined): Promise<boolean> => {
-        if (
-            likely &&
-            !passesUnconfirmed({ ...change, deployer: { ...lookup, ...likely }, lastDeployer: last })
-        )
+        if (likely && !passesUnconfirmed({ ...change, deployer: { ...lookup, ...likely }, lastDeployer }))
             return false;
-        await storeAttempt(remember(likely?.current ?? last?.identity));
-        if (change.isUpdate === true) outcome = `Only ${part} may have changed`;
+        await storeAttempt(remember(likely?.current ?? lastDeployer?.identity));
+        if (isUpdate) outcome = `Only ${part} may have changed`;
         return true;
     };
-    let answer: Answer = { current: undefined };
-    let ownIdentity = last?.identity;
-    try {
-        // A preview may have no credentials, so it only asks if the answer matters.
-        if (isAtRisk || !pulumi.runtime.isDryRun()) answer = await lookup.findCurrent(change, startChange);
-        if (answer.isUnknown !== true) ownIdentity = answer.current;
-    } catch (error) {
+    const isAtRisk = takesAway(deployed, planned);
+    // A preview may have no credentials, so it only asks if the answer matters.
+    const isAsking = isAtRisk || isUpdate;
+    const answer = await (
+        isAsking ? lookup.findCurrent(change, startChange) : Promise.resolve(undefined)
+    ).catch((error: unknown): Answer | undefined => {
         if (error instanceof PortcullisError) throw error;
         if (isAtRisk && !hasTestingMocks())
             warn(
                 `${lookup.source} has failed, so it is not known whether this change locks out whoever runs it.`,
                 parent,
             );
-    }
+        const isAnybody = isUpdate && lastDeployer?.identity === undefined;
+        return isAnybody ? { current: undefined, isUnknown: true } : undefined;
+    });
+    const isAnswered = answer !== undefined && answer.isUnknown !== true;
     return {
-        deployer: { ...lookup, ...answer },
-        lastDeployer: last,
+        deployer: { ...lookup, current: undefined, ...answer },
+        lastDeployer,
         outcome,
-        toStore: remember(ownIdentity),
+        toStore: remember(isAnswered ? answer.current : lastDeployer?.identity),
     };
 }

@@ -1,15 +1,22 @@
 /** Defines the base class of the components that decide who gets in: it runs the check, and writes the record. */
 import type * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { transformLast } from "../../../provider/engine/classes/internals";
 import { waitForCheck } from "../chain";
 import { Component, type ComponentKind, type Context } from "../component";
 import { isGrant } from "./attempt";
-import { checkAccess, type AccessCheck, type Completion } from "./check-access";
+import { checkAccess, type AccessCheck } from "./check-access";
 import type { AccessDeclaration } from "./facts";
+import { decidesAccess, type Grant } from "./grants";
+import type { Completion } from "./record";
+import { assertNotMoved, findExemption } from "./replacements";
 import { withTransformation } from "../transformations";
 
 interface GateInternals {
-    check?: AccessCheck;
+    check?: AccessCheck & { readonly context: Omit<Context, "tags"> };
+    /** By name suffix: whether the child is the component's own. */
     readonly grants: Map<string, boolean>;
+    readonly declared: (Grant & { readonly isOwn: boolean })[];
     readonly lateGrants: Promise<unknown>[];
     isDeclaringLate?: boolean;
     isRecorded?: true;
@@ -29,11 +36,13 @@ export abstract class GateComponent extends Component {
     private readonly __gate: GateInternals;
 
     protected constructor(kind: ComponentKind, name: string, opts?: pulumi.ComponentResourceOptions) {
-        const gate: GateInternals = { grants: new Map(), lateGrants: [] };
+        const gate: GateInternals = { grants: new Map(), declared: [], lateGrants: [] };
         const holdGrant: pulumi.ResourceTransformation = (child) => {
-            if (!isGrant(child.type) || !child.name.startsWith(`${name}-`)) return undefined;
+            if (!decidesAccess(child.type) || !child.name.startsWith(`${name}-`)) return undefined;
             const suffix = child.name.slice(name.length + 1);
             const isOwn = gate.isRecorded !== true || gate.isDeclaringLate === true;
+            if (canRunProviders() && child.opts.id === undefined) watchGrant(gate, child, suffix, isOwn);
+            if (!isGrant(child.type)) return undefined;
             gate.grants.set(suffix, isOwn || gate.grants.get(suffix) === true);
             const dependsOn = waitForCheck(requireCheck(gate).passed, child.opts.dependsOn);
             return { props: child.props, opts: { ...child.opts, dependsOn } };
@@ -50,11 +59,13 @@ export abstract class GateComponent extends Component {
         context: Omit<Context, "tags">,
         declaration: AccessDeclaration<Inputs, Rights>,
     ): AccessCheck["passed"] {
-        const { grants, lateGrants } = this.__gate;
-        this.__gate.check = checkAccess(context, declaration, () =>
-            Promise.all(lateGrants).then(() => grants),
-        );
-        return this.__gate.check.passed;
+        const { grants, declared, lateGrants } = this.__gate;
+        const check = checkAccess(context, declaration, {
+            listNames: () => Promise.all(lateGrants).then(() => grants),
+            listOwn: () => declared.filter(({ isOwn, suffix }) => isOwn || grants.get(suffix) === true),
+        });
+        this.__gate.check = { ...check, context };
+        return check.passed;
     }
 
     /**
@@ -105,7 +116,30 @@ export abstract class GateComponent extends Component {
     }
 }
 
-function requireCheck({ check }: GateInternals): AccessCheck {
+function watchGrant(
+    gate: GateInternals,
+    { resource, opts: { ignoreChanges = [] } }: pulumi.ResourceTransformationArgs,
+    suffix: string,
+    isOwn: boolean,
+): void {
+    transformLast(resource, (child) => {
+        // The cast is safe: only custom resources decide access.
+        const grant = {
+            ...child,
+            resource: resource as pulumi.CustomResource,
+            suffix,
+            unmanaged: ignoreChanges,
+        };
+        gate.declared.push({ ...grant, isOwn });
+        const exemption = findExemption(grant);
+        if (exemption === undefined) return undefined;
+        const checked = assertNotMoved(requireCheck(gate).context, grant, exemption);
+        const { props, opts } = child;
+        return { props, opts: { ...opts, dependsOn: waitForCheck(checked, opts.dependsOn) } };
+    });
+}
+
+function requireCheck({ check }: GateInternals): NonNullable<GateInternals["check"]> {
     if (check === undefined) throw new Error("The component has not called `startAccessCheck`.");
     return check;
 }

@@ -2,8 +2,14 @@
 import { z } from "zod";
 import { parseUrn } from "../../../provider/engine/engine-names";
 import { type Attempt, identifyChild, findUnsettled } from "../../../provider/shared/access/attempt";
-import { markSecretEntries, accessSchema, type Gate } from "../../../provider/shared/access/gate";
+import {
+    markSecretEntries,
+    accessSchema,
+    type Access,
+    type Gate,
+} from "../../../provider/shared/access/gate";
 import { settingSchema } from "../../../provider/shared/access/unchecked";
+import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { tryParseJson } from "../../../provider/shared/json";
 import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
@@ -27,7 +33,18 @@ const recordSchema = z.object({
     history: z.string().transform(tryParseJson).pipe(historySchema).nullish(),
 });
 
+export interface RecordContent {
+    readonly access: Access;
+    readonly secretAccess: Access | undefined;
+    readonly secretRevision: number;
+    readonly attempt: number;
+    /** As JSON. Undefined if a preview does not know all of it. */
+    readonly history: string | undefined;
+}
+
 export interface StoredAccess extends Omit<Baseline, "deployed">, History {
+    /** Undefined if there is none that could be written again as it is. */
+    readonly record: RecordContent | undefined;
     readonly recorded: readonly Gate[] | undefined;
     readonly secretRevision: number;
 }
@@ -47,14 +64,24 @@ export function readStoredAccess(
     const recorded = (record?.secretAccess ?? record?.access)?.gates ?? attempted;
     // The plugin of 0.3.0 encrypted the secrets in `access`, but did not mark the entries that have them.
     const hasUnmarkedSecrets = child?.secretNames?.includes("access") === true && !record?.history;
+    const secretRevision = record?.secretRevision ?? 0;
     return {
+        record: record?.history
+            ? {
+                  access: record.access,
+                  secretAccess: record.secretAccess ?? undefined,
+                  secretRevision,
+                  attempt: recordedNumber,
+                  history: canonicalJson(record.history),
+              }
+            : undefined,
         recorded: recorded && markSecretEntries(recorded, () => hasUnmarkedSecrets),
         unsettled:
             attempt && attempted === undefined ? findUnsettled(attempt, recordedNumber, childIds) : undefined,
         children,
         attempt,
         recordedNumber,
-        secretRevision: record?.secretRevision ?? 0,
+        secretRevision,
         ...(record?.history ?? { previous: {}, protect: [], settings: {} }),
     };
 }

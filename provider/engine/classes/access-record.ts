@@ -24,6 +24,8 @@ export interface AccessRecordArgs {
 
 /** Depends on the resources that grant the access, so Pulumi updates it only after all of them have succeeded. */
 export class AccessRecord extends DynamicResource {
+    declare public readonly secretRevision: pulumi.Output<number | undefined>;
+
     constructor(name: string, args: AccessRecordArgs, opts?: pulumi.CustomResourceOptions) {
         super("shared:AccessRecord", name, { ...args }, opts);
     }

@@ -1,8 +1,10 @@
 /** Defines the base class of this package's custom resources. A provider plugin or a dynamic provider serves them. */
 import * as pulumi from "@pulumi/pulumi";
+import { AUTONAMING_SETTING } from "../../shared/autonaming";
 import { findProductionPart } from "../../shared/text/production-terms";
 import {
     ACCOUNTS_INPUT,
+    AUTONAMING_INPUT,
     DEPLOYING_INPUT,
     HINTS_INPUT,
     toDynamicType,
@@ -87,6 +89,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             canRunProviders() && token !== "shared:Refusal"
                 ? findProductionPart(getUrnEnd(opts.parent))
                 : undefined;
+        const autonaming = canRunProviders() ? pulumi.runtime.getConfig(AUTONAMING_SETTING) : undefined;
         const props = {
             ...outputPlaceholders,
             ...args,
@@ -94,6 +97,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             ...(!isPlugin && { __provider: source }),
             ...(!pulumi.runtime.isDryRun() && { [DEPLOYING_INPUT]: true }),
             ...(canRunProviders() && { [STACK_INPUT]: getFullStackName() }),
+            ...(autonaming !== undefined && { [AUTONAMING_INPUT]: autonaming }),
             ...(part && { [PART_INPUT]: part }),
             ...(usesAccount && canRunProviders() && { [ACCOUNTS_INPUT]: describeAccounts(options.provider) }),
             ...(printed && canRunProviders() && { [SECRET_INPUTS]: listSecretInputs(args, printed) }),

@@ -1,0 +1,47 @@
+/** Keeps the children that decide who gets in, as the program declares them, beside what is deployed of them. */
+import type * as pulumi from "@pulumi/pulumi";
+import type { Child } from "../owners/holders";
+import type { DeployedChild } from "../state/find-deployment";
+import { isGrant } from "./attempt";
+import { resolvePlanned } from "./planned-values";
+
+/** Besides grants: what all of a gate's grants rely on, and what holds the rules of SSH logins. */
+const SETTING_TYPES = [
+    "aws:iam/openIdConnectProvider:OpenIdConnectProvider",
+    "aws:iam/samlProvider:SamlProvider",
+    "aws:lambda/function:Function",
+    "aws:ssm/document:Document",
+    "vault:generic/endpoint:Endpoint",
+    "vault:index/authBackend:AuthBackend",
+];
+
+export function decidesAccess(type: string): boolean {
+    return isGrant(type) || SETTING_TYPES.includes(type);
+}
+
+/** A child after the program's transformations. */
+export interface Grant extends Child {
+    readonly resource: pulumi.CustomResource;
+    readonly suffix: string;
+    /** The properties that the component itself leaves as they are, as while it adopts a role. */
+    readonly unmanaged: readonly string[];
+}
+
+export function findDeployed(
+    { type, suffix }: Grant,
+    children: readonly DeployedChild[],
+): DeployedChild | undefined {
+    return children.find((child) => child.suffix === suffix && child.type === type);
+}
+
+/** Resolves some of a grant's inputs. An output that is not known becomes `UNKNOWN`. */
+export async function resolveInputs(
+    { props }: Grant,
+    properties: readonly string[],
+): Promise<Readonly<Record<string, unknown>>> {
+    const inputs: Readonly<Record<string, unknown>> = props;
+    const resolved = properties.map(
+        async (name) => [name, (await resolvePlanned(inputs[name])).all] as const,
+    );
+    return Object.fromEntries(await Promise.all(resolved));
+}

@@ -1,0 +1,105 @@
+/** Declares a gate's record, which only advances if the grants show the change (docs/adr/0083). */
+import * as pulumi from "@pulumi/pulumi";
+import { AccessRecord } from "../../../provider/engine/classes/access-record";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { keepRunning, toDependency } from "../../../provider/engine/classes/internals";
+import { HINTS_INPUT } from "../../../provider/engine/engine-names";
+import type { Access, Expiry } from "../../../provider/shared/access/gate";
+import { isPlain, valueIfKnown } from "../arguments/plain-values";
+import { listDependencies, type Children } from "../chain";
+import type { Context } from "../component";
+import { RECORD_SUFFIX } from "../state/find-deployment";
+import { resolveUrn } from "../state/read-state";
+import type { AccessAttempt } from "./attempt";
+import { wasSkipped } from "./completion";
+import type { AccessDeclaration } from "./facts";
+import { resolvePlanned } from "./planned-values";
+import { replacementError, type Replacement } from "./replacements";
+import type { RecordContent } from "./stored-access";
+
+export interface Completion {
+    /** The children that must have succeeded before the deployment counts as finished. */
+    readonly after: Children;
+    /** The expiries that only the children reveal. They must not be secret. Default: none. */
+    readonly expiries?: pulumi.Input<Expiry[]>;
+}
+
+/** What the run has done to the grants. */
+export interface Outcome {
+    readonly content: RecordContent;
+    /** Whether `content` is that of the last finished deployment. Default: false. */
+    readonly isHeldBack?: boolean;
+    /** Why the record must not be written. It only fails a run that would write it. */
+    readonly refusal?: string;
+    readonly recreated: readonly Replacement[];
+}
+
+export function declareRecord(
+    { kind, name, parent, protection, guard }: Omit<Context, "tags">,
+    { args, inputs, rights }: Pick<AccessDeclaration<object>, "args" | "inputs" | "rights">,
+    outcome: Promise<Outcome>,
+    { after, expiries = [] }: Completion,
+    attempt: AccessAttempt | undefined,
+): AccessRecord {
+    // Unknown in a preview if any input is, because the deployment will then record something else. Pulumi copies an
+    // object at each `apply`, which is slow for a large gate, but not a function.
+    const deferred = pulumi.all([inputs, isPlain(rights) ? {} : rights]);
+    const getOutcome = pulumi.unsecret(deferred.apply(() => outcome.then((value) => () => value)));
+    // The casts are safe: the SDK's marker makes an output unknown, and one without a value is an omitted argument.
+    const select = <T>(read: (value: Outcome) => unknown) =>
+        getOutcome.apply((get) => read(get())) as pulumi.Output<T>;
+    const extend = (part: "access" | "secretAccess") =>
+        pulumi.all([getOutcome, expiries]).apply(([get, late]) => {
+            const { content, isHeldBack = false } = get();
+            const access = content[part];
+            return (
+                access && { gates: access.gates, expiries: [...access.expiries, ...(isHeldBack ? [] : late)] }
+            );
+        }) as pulumi.Output<Access>;
+    const recreated = outcome.then((value) => value.recreated.map(({ grant }) => grant.resource));
+    const isPreview = canRunProviders() && pulumi.runtime.isDryRun();
+    const props = {
+        componentType: kind,
+        componentName: name,
+        access: extend("access"),
+        secretAccess: extend("secretAccess"),
+        // An unknown input shows whether Pulumi takes the record up at all.
+        secretRevision: select<number>((value) =>
+            value.recreated.length > 0 ? pulumi.unknown : value.content.secretRevision,
+        ),
+        attempt: select<number>(({ content }) => content.attempt),
+        history: select<string>(({ content }) => content.history ?? pulumi.unknown),
+        // Waiting here fails the run on a refusal, even if the other inputs are unknown.
+        protectedCount: pulumi.output(outcome.then(() => countItems(args.protect))),
+        ...(canRunProviders() && { [HINTS_INPUT]: outcome.then(({ refusal }) => refusal) }),
+    };
+    const record = new AccessRecord(`${name}-${RECORD_SUFFIX}`, props, {
+        parent,
+        ...protection,
+        dependsOn: listDependencies([
+            ...after,
+            ...(attempt ? [resolveUrn(attempt.urn).then(toDependency)] : []),
+        ]),
+        // The cast is safe: the SDK resolves this list as it does `dependsOn`.
+        ...(isPreview && { replaceWith: listDependencies([recreated]) as pulumi.Resource[] }),
+        // The table already shows the change, in far fewer lines than a diff.
+        hideDiffs: ["access", "secretAccess", "secretRevision", "attempt", "history"],
+    });
+    if (isPreview)
+        keepRunning(async () => {
+            const id = await valueIfKnown(record.id);
+            const { recreated: replacements } = await outcome;
+            if (replacements.length === 0 || (await wasSkipped(record))) return;
+            // A record that is updated in place shows that the grants are created, because they were gone.
+            if (id !== undefined && (await valueIfKnown(record.secretRevision)) === undefined) return;
+            await guard(() => Promise.reject(replacementError(replacements)));
+        });
+    return record;
+}
+
+/** An item that is unknown or secret does not make the count so. */
+async function countItems(list: unknown = []): Promise<number> {
+    const { all } = await resolvePlanned(list);
+    // The cast is safe: the SDK's marker makes the output unknown.
+    return Array.isArray(all) ? all.length : (pulumi.unknown as number);
+}

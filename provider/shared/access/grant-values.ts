@@ -1,0 +1,76 @@
+/** Compares the values that a program gives a grant with those that the grant has (docs/adr/0083). */
+import { canonicalJson } from "../canonical-json";
+import { tryParseJson } from "../json";
+import { isPlainObject } from "../text/mask-arguments";
+import type { Gate } from "./gate";
+
+type Properties = Readonly<Record<string, unknown>>;
+
+/** The properties that decide who gets in, at AWS and in Vault. */
+export const ACCESS_PROPERTIES =
+    `url clientIdLists samlMetadataDocument assumeRolePolicy permissionsBoundary role policy
+    policyArn cidrIpv4 referencedSecurityGroupId environment input content
+    name path backend roleName policies dataJson groupsClaim oidcScopes boundAudiences boundClaims boundSubject
+    tokenPolicies tokenBoundCidrs secretIdBoundCidrs allowedUsers defaultCriticalOptions`.split(/\s+/);
+
+/** Teams add to these with transforms, whose results a component cannot see. */
+const EXTENSIBLE = ["assumeRolePolicy", "permissionsBoundary"];
+
+/**
+ * Lists the properties in which `actual` is not as planned, apart from spelling.
+ * @param removed the entries that the change removes
+ */
+export function listDifferences(planned: Properties, actual: Properties, removed: readonly Gate[]): string[] {
+    return Object.keys(planned).filter((property) => {
+        const [wanted, found] = [planned, actual].map((each) =>
+            normalize(selectOwn(property, each[property])),
+        );
+        if (!EXTENSIBLE.includes(property)) return canonicalJson(wanted) !== canonicalJson(found);
+        const [needed, present] = [listValues(wanted), listValues(found)];
+        const extra = [...present].filter(([key]) => !needed.has(key)).map(([, value]) => value);
+        return [...needed.keys()].some((key) => !present.has(key)) || mentionsAny(removed, extra);
+    });
+}
+
+/** Monitoring tools add their own variables to every Lambda function. */
+function selectOwn(property: string, value: unknown): unknown {
+    if (property !== "environment" || !isPlainObject(value)) return value;
+    const variables = Object.entries(isPlainObject(value.variables) ? value.variables : {});
+    return Object.fromEntries(variables.filter(([name]) => name.startsWith("PORTCULLIS_")));
+}
+
+/** Services reformat JSON, reorder lists, unwrap a single item, and drop what is empty or implied. */
+function normalize(value: unknown): unknown {
+    if (typeof value === "string") {
+        const document = /^\s*[[{]/.test(value) ? tryParseJson(value) : undefined;
+        if (document !== undefined) return normalize(document);
+        return value.replaceAll(/\s|^https:\/\/|\/(32|128)?$/g, "") || undefined;
+    }
+    if (typeof value !== "object" || value === null) return canonicalJson(value ?? undefined) || undefined;
+    const parts = Object.entries(value)
+        .map(([key, part]) => [key, normalize(part)] as const)
+        .filter(([, part]) => part !== undefined);
+    if (!Array.isArray(value)) return parts.length === 0 ? undefined : Object.fromEntries(parts);
+    const items = new Map(parts.map(([, item]) => [canonicalJson(item), item]));
+    return items.size <= 1 ? parts[0]?.[1] : [...items.keys()].sort().map((key) => items.get(key));
+}
+
+/** Returns each text in a document, by a key that also has its path. Positions in lists do not count. */
+function listValues(document: unknown, path = ""): ReadonlyMap<string, string> {
+    if (typeof document === "string") return new Map([[`${path}=${document}`, document]]);
+    const parts = Object.entries(Object(document) as Properties);
+    return new Map(
+        parts.flatMap(([key, part]) => [
+            ...listValues(part, Array.isArray(document) ? path : `${path}.${key}`),
+        ]),
+    );
+}
+
+function mentionsAny(gates: readonly Gate[], values: readonly string[]): boolean {
+    if (values.length === 0) return false;
+    const texts = gates.flatMap(({ entries }) =>
+        entries.flatMap(({ conditions, limits }) => [...listValues([conditions, limits]).values()]),
+    );
+    const words = new Set(texts.flatMap((text) => [text, ...text.split(" ")]).map(normalize));
+    return values.some((value) => words.has(value));
+}
