@@ -6,15 +6,15 @@ import { tryParseJson } from "./json";
 export function parseStatements(document: unknown): unknown {
     const policy: unknown = typeof document === "string" ? tryParseJson(document) : document;
     const hasStatements = typeof policy === "object" && policy !== null && "Statement" in policy;
-    return normalize(hasStatements ? policy.Statement : []);
+    return normalizeLists(hasStatements ? policy.Statement : []);
 }
 
 /** Turns every value into a sorted list without duplicates, and drops the statements' labels. */
-function normalize(value: unknown): unknown[] {
+export function normalizeLists(value: unknown): unknown[] {
     const items = (Array.isArray(value) ? value : [value]).map((item: unknown) => {
         if (typeof item !== "object" || item === null) return String(item);
         const entries = Object.entries(item).filter(([key]) => key !== "Sid");
-        return Object.fromEntries(entries.map(([key, part]) => [key, normalize(part)]));
+        return Object.fromEntries(entries.map(([key, part]) => [key, normalizeLists(part)]));
     });
     const byJson = new Map(items.map((item) => [canonicalJson(item), item]));
     return [...byJson.keys()].sort().map((json) => byJson.get(json));

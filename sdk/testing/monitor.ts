@@ -44,7 +44,9 @@ export function createMonitorMethods(run: Run): object {
                 isCustom: request.getCustom(),
                 existingId: emptyToUndefined(request.getImportid()),
                 ignoredInputs: request.getIgnorechangesList(),
-                replacingInputs: request.getReplaceonchangesList(),
+                replacingInputs: request.getReplaceWithList().some((urn) => run.isReplaced(urn))
+                    ? ["*"]
+                    : request.getReplaceonchangesList(),
                 dependencies: request.getDependenciesList(),
                 propertyDependencies: parsePropertyDependencies(request),
                 isProtected: (request.hasProtect() ? request.getProtect() : parent?.isProtected) === true,

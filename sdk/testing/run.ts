@@ -70,6 +70,10 @@ export class Run {
         return resource.isCustom ? stored : { ...stored, outputs: result.outputs };
     }
 
+    isReplaced(urn: string): boolean {
+        return this.#steps.some(({ operation, resource }) => operation === "replace" && resource.urn === urn);
+    }
+
     async call(args: pulumi.runtime.MockCallArgs): Promise<Properties> {
         this.#requests += 1;
         if (args.token === "pulumi:pulumi:readStackResourceOutputs") {

@@ -188,7 +188,6 @@ async function examineGrants(
     grants: Grants,
 ): Promise<Outcome> {
     const { children, record, recordedNumber } = stored;
-    if (children.length === 0) return { content, recreated: [] };
     const { gates } = content.secretAccess ?? content.access;
     const removed = subtractGates(mergeGates(change.deployed, stored.unsettled ?? []), gates);
     const isChanged =
@@ -199,16 +198,16 @@ async function examineGrants(
         pulumi.runtime.isDryRun() ? listRecreated(context, grants.listOwn(), children) : [],
     ]);
     if (leftOut.length === 0) return { content, recreated };
-    const problem = `This run leaves ${formatItems(leftOut)} unchanged, against the program`;
-    const remedy =
-        "Run `pulumi up` without the `--target`, `--exclude` or `ignoreChanges` that leaves it out.";
-    if (record === undefined || dropsGrant(children, await grants.listNames()))
+    const problem = `This run leaves out the change of ${formatItems(leftOut.map(({ text }) => text))}`;
+    const remedy = "Run `pulumi up` without the `--target`, `--exclude` or `ignoreChanges` that skips it.";
+    // Pulumi would go on to delete the old access, or store a record that depends on something that does not exist.
+    if (!record || leftOut.some(({ isNew }) => isNew) || dropsGrant(children, await grants.listNames()))
         return {
             content,
             recreated,
-            refusal: `${problem}, so it stops before it deletes the old access.\n${remedy}`,
+            refusal: `${problem}, so it stops before it deletes anything.\n${remedy}`,
         };
-    warn(`${problem}, so the change of access does not finish. ${remedy}`, context.parent);
+    warn(`${problem}, so it does not count as finished. ${remedy}`, context.parent);
     // The attempt has not advanced if only a policy that is an output has changed.
     const attempt = Math.min(recordedNumber, content.attempt - 1);
     return { content: { ...record, attempt }, isHeldBack: true, recreated };

@@ -13,6 +13,7 @@ const SETTING_TYPES = [
     "aws:ssm/document:Document",
     "vault:generic/endpoint:Endpoint",
     "vault:index/authBackend:AuthBackend",
+    "vault:pkiSecret/secretBackendRole:SecretBackendRole",
 ];
 
 export function decidesAccess(type: string): boolean {

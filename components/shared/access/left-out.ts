@@ -1,5 +1,6 @@
 /** Finds the grants that a run has left as they were, although the program changes them (docs/adr/0083). */
 import { isDeepStrictEqual } from "node:util";
+import * as pulumi from "@pulumi/pulumi";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Gate } from "../../../provider/shared/access/gate";
@@ -12,9 +13,22 @@ import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs, resolveUrn } from "../state/read-state";
 import { findDeployed, resolveInputs, type Grant } from "./grants";
 
+export interface LeftOut {
+    /** The grant's name, and what it lacks. */
+    readonly text: string;
+    readonly isNew: boolean;
+}
+
+interface Suspect {
+    readonly grant: Grant;
+    readonly urn: string;
+    /** The properties whose outputs are not as planned. Undefined if the grant does not exist. */
+    readonly differences: readonly string[] | undefined;
+    readonly compare: (actual: unknown) => readonly string[];
+}
+
 /**
- * Pulumi answers for a grant that `--target` or `--exclude` skips as for one that it has updated, but with its old
- * outputs. Returns each such grant's name, with the properties that differ.
+ * Pulumi answers for a grant that `--target` or `--exclude` skips as for one that it has updated, but with old outputs.
  * @param removed the entries that the change removes
  */
 export async function listLeftOut(
@@ -22,38 +36,43 @@ export async function listLeftOut(
     grants: readonly Grant[],
     children: readonly DeployedChild[],
     removed: readonly Gate[],
-): Promise<readonly string[]> {
-    const examined = grants.map(async (grant) => {
-        const properties = ACCESS_PROPERTIES.filter(
-            (property) =>
-                !grant.unmanaged.includes(property) &&
-                (grant.props[property] !== undefined || property === "permissionsBoundary"),
-        );
-        const inputs = Object.entries(await resolveInputs(grant, properties));
-        const planned = Object.fromEntries(inputs.filter(([, value]) => !hasUnknown(value)));
-        const compare = (actual: unknown): string[] =>
-            listDifferences(planned, isObject(actual) ? actual : {}, removed);
-        const before = findDeployed(grant, children)?.outputs;
-        if (before !== undefined && compare(before).length === 0) return [];
-        // The engine refuses to write the record if it depends on a new grant that is left out.
-        if ((await valueIfKnown(grant.resource.id)) === undefined) return [];
-        const urn = await resolveUrn(grant.resource.urn);
-        const { outputs } = await readRegisteredOutputs(urn).catch(() => ({ outputs: before ?? {} }));
-        const isWritten = before && properties.some((key) => !isDeepStrictEqual(before[key], outputs[key]));
-        const differences = isWritten === true ? [] : compare(outputs);
-        return differences.length === 0 ? [] : [{ grant, urn, compare, differences }];
-    });
-    const suspects = (await Promise.all(examined)).flat();
-    if (suspects.length === 0) return [];
-    // If the engine has stored the planned inputs, the provider has only respelt them.
-    const stored = await lookUpHoldings(
-        `${name}:inputs`,
-        suspects.map(({ urn }) => urn),
-        parent,
-    );
-    return suspects.flatMap(({ grant, urn, compare, differences }) => {
+): Promise<readonly LeftOut[]> {
+    const suspects = (await Promise.all(grants.map((grant) => examine(grant, children, removed)))).flat();
+    const urns = suspects.flatMap(({ urn, differences }) => (differences ? urn : []));
+    const stored = urns.length === 0 ? {} : await lookUpHoldings(`${name}:inputs`, urns, parent);
+    return suspects.flatMap(({ grant, urn, differences, compare }): LeftOut[] => {
+        if (differences === undefined) return [{ text: grant.name, isNew: true }];
+        // If the engine has stored the planned input, the provider has only respelt it.
         const unstored = compare(tryParseJson(stored[urn]?.inputs ?? ""));
-        const properties = differences.filter((property) => unstored.includes(property));
-        return properties.length === 0 ? [] : `${grant.name} (${properties.join(", ")})`;
+        const properties = differences.filter((property) => unstored.includes(property)).join(", ");
+        return properties === "" ? [] : [{ text: `${grant.name} (${properties})`, isNew: false }];
     });
+}
+
+async function examine(
+    grant: Grant,
+    children: readonly DeployedChild[],
+    removed: readonly Gate[],
+): Promise<Suspect[]> {
+    const hasId = (await valueIfKnown(grant.resource.id)) !== undefined;
+    if (hasId ? children.length === 0 : pulumi.runtime.isDryRun()) return [];
+    const properties = ACCESS_PROPERTIES.filter(
+        (key) =>
+            !grant.unmanaged.includes(key) &&
+            (grant.props[key] !== undefined || key === "permissionsBoundary"),
+    );
+    const inputs = Object.entries(await resolveInputs(grant, properties));
+    const planned = Object.fromEntries(inputs.filter(([, value]) => !hasUnknown(value)));
+    const compare = (actual: unknown): string[] =>
+        listDifferences(planned, isObject(actual) ? actual : {}, removed);
+    const before = findDeployed(grant, children)?.outputs;
+    if (before !== undefined && compare(before).length === 0) return [];
+    const urn = await resolveUrn(grant.resource.urn);
+    // The engine does not know a grant that has failed. It skips the record then.
+    const after = (await readRegisteredOutputs(urn).catch(() => undefined))?.outputs;
+    if (after === undefined) return [];
+    if (!hasId) return [{ grant, urn, differences: undefined, compare }];
+    const isWritten = before && properties.some((key) => !isDeepStrictEqual(before[key], after[key]));
+    const differences = isWritten === true ? [] : compare(after);
+    return differences.length === 0 ? [] : [{ grant, urn, differences, compare }];
 }

@@ -90,9 +90,11 @@ export function declareRecord(
             const id = await valueIfKnown(record.id);
             const { recreated: replacements } = await outcome;
             if (replacements.length === 0 || (await wasSkipped(record))) return;
+            const isUpdated = (await valueIfKnown(record.secretRevision)) === undefined;
             // A record that is updated in place shows that the grants are created, because they were gone.
-            if (id !== undefined && (await valueIfKnown(record.secretRevision)) === undefined) return;
-            await guard(() => Promise.reject(replacementError(replacements)));
+            if (id !== undefined && isUpdated) return;
+            const refused = replacements.filter(({ isPlanned }) => isPlanned || id === undefined);
+            if (refused.length > 0) await guard(() => Promise.reject(replacementError(refused)));
         });
     return record;
 }

@@ -14,6 +14,7 @@ import type { ComponentContext } from "../component-context";
 import type { DeployedContext } from "../labels";
 import { getIdentity } from "../owners/objects";
 import type { DeployedChild } from "../state/find-deployment";
+import { readRegisteredOutputs, resolveUrn } from "../state/read-state";
 import { findDeployed, resolveInputs, type Grant } from "./grants";
 
 /** The types whose deletion takes no access away. Of the invocations, only those for the whole lifecycle do. */
@@ -67,6 +68,8 @@ export async function assertNotMoved(
 export interface Replacement {
     readonly grant: Grant;
     readonly isSameObject: boolean;
+    /** Whether the provider has predicted a new object. It has not in a refresh that finds the old one deleted. */
+    readonly isPlanned: boolean;
 }
 
 /**
@@ -86,7 +89,11 @@ export async function listRecreated(
         const role = grants.find(({ resource }) => resource === grant.opts.parent);
         if (role !== undefined && (await valueIfKnown(role.resource.id)) === undefined) return [];
         const isSameObject = (await compareObject(grant, deployed)) === "same";
-        return isSameObject || findExemption(grant) !== undefined ? [{ grant, deployed, isSameObject }] : [];
+        if (!isSameObject && findExemption(grant) === undefined) return [];
+        const planned = await readRegisteredOutputs(await resolveUrn(grant.resource.urn)).catch(
+            () => undefined,
+        );
+        return [{ grant, deployed, isSameObject, isPlanned: Object.keys(planned?.outputs ?? {}).length > 0 }];
     });
     const suspects = (await Promise.all(found)).flat();
     if (suspects.length === 0) return [];

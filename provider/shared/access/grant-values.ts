@@ -1,5 +1,6 @@
 /** Compares the values that a program gives a grant with those that the grant has (docs/adr/0083). */
 import { canonicalJson } from "../canonical-json";
+import { normalizeLists } from "../iam-policy";
 import { tryParseJson } from "../json";
 import { isPlainObject } from "../text/mask-arguments";
 import type { Gate } from "./gate";
@@ -23,7 +24,7 @@ const EXTENSIBLE = ["assumeRolePolicy", "permissionsBoundary"];
 export function listDifferences(planned: Properties, actual: Properties, removed: readonly Gate[]): string[] {
     return Object.keys(planned).filter((property) => {
         const [wanted, found] = [planned, actual].map((each) =>
-            normalize(selectOwn(property, each[property])),
+            normalizeLists(respell(selectOwn(property, each[property])) ?? []),
         );
         if (!EXTENSIBLE.includes(property)) return canonicalJson(wanted) !== canonicalJson(found);
         const [needed, present] = [listValues(wanted), listValues(found)];
@@ -39,20 +40,19 @@ function selectOwn(property: string, value: unknown): unknown {
     return Object.fromEntries(variables.filter(([name]) => name.startsWith("PORTCULLIS_")));
 }
 
-/** Services reformat JSON, reorder lists, unwrap a single item, and drop what is empty or implied. */
-function normalize(value: unknown): unknown {
+/** Services reformat JSON, and drop what is empty or implied. */
+function respell(value: unknown): unknown {
     if (typeof value === "string") {
         const document = /^\s*[[{]/.test(value) ? tryParseJson(value) : undefined;
-        if (document !== undefined) return normalize(document);
+        if (document !== undefined) return respell(document);
         return value.replaceAll(/\s|^https:\/\/|\/(32|128)?$/g, "") || undefined;
     }
-    if (typeof value !== "object" || value === null) return canonicalJson(value ?? undefined) || undefined;
+    if (typeof value !== "object" || value === null) return value ?? undefined;
     const parts = Object.entries(value)
-        .map(([key, part]) => [key, normalize(part)] as const)
+        .map(([key, part]) => [key, respell(part)] as const)
         .filter(([, part]) => part !== undefined);
-    if (!Array.isArray(value)) return parts.length === 0 ? undefined : Object.fromEntries(parts);
-    const items = new Map(parts.map(([, item]) => [canonicalJson(item), item]));
-    return items.size <= 1 ? parts[0]?.[1] : [...items.keys()].sort().map((key) => items.get(key));
+    if (parts.length === 0) return undefined;
+    return Array.isArray(value) ? parts.map(([, item]) => item) : Object.fromEntries(parts);
 }
 
 /** Returns each text in a document, by a key that also has its path. Positions in lists do not count. */
@@ -71,6 +71,6 @@ function mentionsAny(gates: readonly Gate[], values: readonly string[]): boolean
     const texts = gates.flatMap(({ entries }) =>
         entries.flatMap(({ conditions, limits }) => [...listValues([conditions, limits]).values()]),
     );
-    const words = new Set(texts.flatMap((text) => [text, ...text.split(" ")]).map(normalize));
+    const words = new Set(texts.flatMap((text) => [text, ...text.split(" ")]).map(respell));
     return values.some((value) => words.has(value));
 }

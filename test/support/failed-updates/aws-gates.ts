@@ -43,7 +43,7 @@ function deleteCreated(aws: AwsMock, { action, form }: AwsCall, answer: string):
     return callEc2(aws.url, "RevokeSecurityGroupIngress", { GroupId, "SecurityGroupRuleId.1": rule });
 }
 
-async function openAws({
+export async function openAws({
     calls,
     hook,
     onEnd,

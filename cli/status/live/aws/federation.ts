@@ -1,7 +1,9 @@
-/** Compares the identity provider and the roles' trust policies of FederatedCredentials with those in IAM. */
+/** Compares the identity provider and the roles of FederatedCredentials with those in IAM. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { accessSchema } from "../../../../provider/shared/access/gate";
+import { PortcullisError } from "../../../../provider/shared/errors";
+import { groupBy } from "../../group-by";
 import { filterByType, listComponents, parseAll } from "../deployed";
 import {
     describeSetChange,
@@ -13,10 +15,12 @@ import {
 } from "../probe";
 import { connectToAws, type AwsApi } from "./api";
 import { comparePolicies } from "./policy-drift";
+import { compareRolePolicy, rolePolicySchema } from "./ssh-policies";
 import { listElements, listTexts, readPolicyText, readText } from "../../../../provider/aws/api/xml";
 
 const samlSchema = z.object({ arn: z.string(), samlMetadataDocument: z.string() });
 const oidcSchema = z.object({ arn: z.string(), clientIdLists: z.array(z.string()) });
+const attachmentSchema = z.object({ role: z.string(), policyArn: z.string() });
 const roleSchema = z.object({ name: z.string(), assumeRolePolicy: z.string() });
 
 const UNMANAGED_REMEDY = `No update changes a role with \`adopt\` or the provider in \`existingArn\`, so correct those in IAM. For the others: ${REFRESH_REMEDY}`;
@@ -26,12 +30,13 @@ export function listFederationProbes(resources: readonly ExportedResource[]): re
         component: name,
         topic: "drift",
         subject: "the identity provider and the roles in IAM",
-        run: (context) => checkFederation(children, context),
+        run: (context) => checkFederation(children, resources, context),
     }));
 }
 
 async function checkFederation(
     children: readonly ExportedResource[],
+    stack: readonly ExportedResource[],
     context: ProbeContext,
 ): Promise<Verdict> {
     const saml = parseAll(children, "aws:iam/samlProvider:SamlProvider", samlSchema);
@@ -50,11 +55,41 @@ async function checkFederation(
         ...oidc.map((provider) => compareOidcProvider(aws, provider, isUsed)),
         ...roles.map((role) => compareTrustPolicy(aws, role)),
     ]);
+    const urns = new Set(children.map(({ urn }) => urn));
+    const policies = stack.filter(({ parent = "" }) => urns.has(parent));
+    const [missing, gap] = await comparePermissions(aws, policies).then(
+        (found) => [found, ""] as const,
+        (error: unknown) => {
+            // Roles that were set up for an older release lack the rights, and a policy may be secret.
+            if (!(error instanceof PortcullisError) || !/AccessDenied|encrypted/.test(error.problem))
+                throw error;
+            return [[], ` Their other policies were not checked. ${error.problem} ${error.remedy}`] as const;
+        },
+    );
     return toDriftVerdict(
-        differences.flat(),
-        "The identity provider and the roles' trust policies are as deployed.",
+        [...differences.flat(), ...missing],
+        `The identity provider and the roles' ${gap === "" ? "" : "trust "}policies are as deployed.${gap}`,
         hasUnmanaged ? UNMANAGED_REMEDY : REFRESH_REMEDY,
     );
+}
+
+/** Finds the declared policies that a role has lost. */
+async function comparePermissions(aws: AwsApi, policies: readonly ExportedResource[]): Promise<string[]> {
+    const attachments = parseAll(
+        policies,
+        "aws:iam/rolePolicyAttachment:RolePolicyAttachment",
+        attachmentSchema,
+    );
+    const inline = parseAll(policies, "aws:iam/rolePolicy:RolePolicy", rolePolicySchema);
+    const detached = [...groupBy(attachments, ({ role }) => role)].map(async ([role, declared]) => {
+        // One page has 100 policies, and a role at most 25.
+        const xml = await aws.query("iam", "ListAttachedRolePolicies", { RoleName: role });
+        const live = listElements(xml ?? "<none/>", "PolicyArn").map(({ textContent }) => textContent);
+        const lost = declared.filter(({ policyArn }) => xml !== undefined && !live.includes(policyArn));
+        return lost.map(({ policyArn }) => `The role ${role} has lost the policy ${policyArn}.`);
+    });
+    const changed = inline.map((policy) => compareRolePolicy(aws, policy));
+    return (await Promise.all([...detached, ...changed])).flat();
 }
 
 async function compareSamlProvider(

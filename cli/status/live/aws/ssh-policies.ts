@@ -7,7 +7,7 @@ import { connectToAws, type AwsApi } from "./api";
 import { comparePolicies } from "./policy-drift";
 import { readPolicyText } from "../../../../provider/aws/api/xml";
 
-const rolePolicySchema = z.object({ role: z.string(), name: z.string(), policy: z.string() });
+export const rolePolicySchema = z.object({ role: z.string(), name: z.string(), policy: z.string() });
 const resourceSchema = z.object({ arn: z.string(), policy: z.string().nullish() });
 const responseSchema = z.object({ Policy: z.string().optional(), ResourcePolicy: z.string().nullish() });
 
@@ -49,7 +49,7 @@ async function checkPolicies(
     );
 }
 
-async function compareRolePolicy(
+export async function compareRolePolicy(
     aws: AwsApi,
     { role, name, policy }: z.output<typeof rolePolicySchema>,
 ): Promise<readonly string[]> {
