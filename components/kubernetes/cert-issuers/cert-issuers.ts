@@ -25,7 +25,7 @@ import { declareTokenAccounts, type TokenAccount } from "./token-accounts";
 import { getVaultServiceAccount, buildVaultIssuer } from "./vault";
 import type { VaultIssuerSettings } from "./vault-schema";
 import { Component } from "../../shared/component";
-import { warnAboutIssuers } from "./warnings";
+import { warnAboutIssuers, warnAboutZones } from "./warnings";
 
 export type { IssuerHandle };
 
@@ -73,6 +73,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         const validation = resolvePlanned({ ...parsed, tags: undefined });
         const manager = resolveCertManager(parsed.certManager);
         const rejectUnsafeChanges = async (): Promise<void> => {
+            await warnAboutZones(this, parsed);
             await rejectServiceAccountRename(deployedContext, letsEncrypt);
             await rejectReleaseRemoval(deployedContext, manager);
         };

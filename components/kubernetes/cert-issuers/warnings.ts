@@ -39,3 +39,22 @@ export function warnAboutIssuers(component: pulumi.ComponentResource, args: Pars
             component,
         );
 }
+
+/** Warns of zones whose only common parent is a public suffix, such as "org" or "co.uk", which is nobody's hosted zone. */
+export async function warnAboutZones(
+    component: pulumi.ComponentResource,
+    { letsEncrypt }: ParsedIssuersArgs,
+): Promise<void> {
+    const { zones = [], followCnames } = letsEncrypt ?? {};
+    if (followCnames === true || zones.length < 2) return;
+    // Despite its name, this function returns the domain below the public suffix.
+    const { getPublicSuffix } = await import("tough-cookie");
+    const domains = new Set(
+        zones.map((zone) => getPublicSuffix(zone, { allowSpecialUseDomain: true }) ?? zone),
+    );
+    if (domains.size > 1)
+        warn(
+            `letsEncrypt.zones: No hosted zone contains ${[...domains].join(" and ")}, so hosts outside hostedZoneId get no certificate. Point their _acme-challenge names into a hosted zone for challenges with CNAME records, and set followCnames: true. Or use an issuer of your own for them.`,
+            component,
+        );
+}
