@@ -136,6 +136,14 @@ export function buildIssuerAnnotations(issuer: Issuer, listeners: readonly Serve
     return { ...issuerReference, ...(commonName !== undefined && { [`${PREFIX}common-name`]: commonName }) };
 }
 
+/** Returns the issuer that a Gateway's annotations select, if any. */
+export function readAnnotatedIssuer(annotations: Annotations): Issuer | undefined {
+    const read = (key: string) => readAnnotation(annotations, key);
+    const name = read("issuer") ?? read("cluster-issuer");
+    const kind = read("issuer-kind") ?? (read("issuer") === undefined ? "ClusterIssuer" : "Issuer");
+    return name === undefined ? undefined : { name, kind, group: read("issuer-group") };
+}
+
 /** Warns about annotations whose prefix looks like a misspelling of "cert-manager.io". */
 export function findMisspeltPrefixWarnings(annotations: Readonly<Record<string, string>>): readonly string[] {
     return Object.keys(annotations).flatMap((key) => {

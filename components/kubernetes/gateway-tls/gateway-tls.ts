@@ -4,7 +4,8 @@ import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
 import { findArgFailures } from "../../shared/arguments/parse-args";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
-import { warnWithoutSecrets } from "../../shared/warn";
+import { isRenderingYaml } from "../../shared/rendering";
+import { warn, warnWithoutSecrets } from "../../shared/warn";
 import type { GatewayTlsArgs } from "./args";
 import {
     declareCertificates,
@@ -15,6 +16,7 @@ import { reviewCertificateChanges } from "./checks/certificate-changes";
 import { claimObjects } from "./checks/claims";
 import type { KnownSettings } from "./checks/gateway-schema";
 import { findRedirectWarnings, listKeepablePorts, readKeptPorts } from "./checks/redirects";
+import { reviewServedHosts } from "./checks/served-hosts";
 import { checkClassChange } from "./controller/class-change";
 import { isStatusRead } from "./controller/status-reader";
 import { verifyWithController, type ControlledObject } from "./controller/verify";
@@ -27,7 +29,7 @@ import {
     listSecretNames,
     type ObjectInputs,
 } from "./inputs";
-import { findDowntimeWarnings } from "./secret-moves";
+import { findRenameWarnings } from "./secret-moves";
 import { planGateway, type GatewayPlan } from "./plan";
 import { declareObject, type OwningComponent } from "./resources";
 import { groupRedirects } from "./routes";
@@ -38,6 +40,8 @@ import { Component } from "../../shared/component";
 /** The warning for a user who sets `retainOnDelete` on the component. */
 const RETAINED_ROUTES_WARNING =
     "routes and listener sets that are taken out of the program stay in the cluster, and may still serve requests. Delete them with kubectl.";
+const UNKNOWN_WARNING =
+    "An argument is not known yet, so this preview cannot tell whether the hosts keep their certificates and their CA. The update checks that first, but only warns of another CA or Secret.";
 
 /**
  * Creates a Gateway (Gateway API v1) that terminates TLS, or adds listeners to an existing one. cert-manager issues one
@@ -134,7 +138,10 @@ function validateAndPlan(
     return Promise.all([initialCheck, inferredPerListener, inferredPorts, deployed.readChildren()]).then(
         async ([initial, isPerListener, keptPorts = [], children]) => {
             if (args.gatewayName === undefined) await rejectGatewayRename(deployed, args);
-            if (initial === undefined) return undefined;
+            if (initial === undefined) {
+                if (children.length > 0) warn(UNKNOWN_WARNING, component);
+                return undefined;
+            }
             const plan = await deployed.guard(() => {
                 if (!needsState) return initial.plan;
                 const settings =
@@ -146,13 +153,16 @@ function validateAndPlan(
                 return finalPlan;
             });
             const certificateReview = reviewCertificateChanges(children, plan);
+            const waitForReady = (await isRenderingYaml(component)) ? false : args.waitForReady;
+            const hostReview = reviewServedHosts(children, plan, waitForReady);
             await deployed.guard(() => {
-                throwIfFailures("GatewayTls", name, certificateReview.failures);
+                throwIfFailures("GatewayTls", name, [...certificateReview.failures, ...hostReview.failures]);
             });
             const warnings = [
                 ...plan.warnings,
                 ...certificateReview.warnings,
-                ...findDowntimeWarnings(children, plan),
+                ...hostReview.warnings,
+                ...findRenameWarnings(children, plan),
                 ...findRedirectWarnings(children, initial.resolvedArgs, keptPorts),
             ];
             await warnWithoutSecrets(warnings, component);

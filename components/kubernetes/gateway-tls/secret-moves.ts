@@ -14,40 +14,44 @@ export type DeployedObjects = readonly Pick<DeployedChild, "outputs">[];
 const metadataSchema = z.object({
     name: z.string(),
     namespace: z.string(),
-    annotations: z.record(z.string(), z.unknown()).nullish(),
+    annotations: z.record(z.string(), z.coerce.string()).nullish(),
 });
+const referenceSchema = z.object({ name: z.string(), namespace: z.string().optional() });
 const listenerSchema = z.object({
     name: z.string(),
     hostname: z.string().optional(),
     port: z.number(),
-    tls: z.object({ certificateRefs: z.array(z.object({ name: z.string() })) }).optional(),
+    tls: z.object({ certificateRefs: z.array(referenceSchema) }).optional(),
 });
-const gatewaySchema = z.object({
+export const gatewaySchema = z.object({
     kind: z.enum(["Gateway", "ListenerSet"]),
     metadata: metadataSchema,
     spec: z.object({ listeners: z.array(listenerSchema) }),
 });
-const certificateSchema = z.object({
+export const certificateSchema = z.object({
     kind: z.literal("Certificate"),
     metadata: metadataSchema,
     spec: z.object({
         dnsNames: z.array(z.string()),
-        issuerRef: z.object({ kind: z.string(), name: z.string() }),
+        issuerRef: z.object({ kind: z.string(), name: z.string(), group: z.string().optional() }),
     }),
     status: z.unknown().optional(),
 });
 
-interface TlsListener {
+export interface TlsListener {
     readonly name: string;
     readonly hostname: string;
     readonly port: number;
     readonly secret: string;
+    /** The secret's `<namespace>/<name>`. */
+    readonly secretId: string;
 }
 
-function listTlsListeners({ spec }: z.infer<typeof gatewaySchema>): readonly TlsListener[] {
+export function listTlsListeners({ metadata, spec }: z.infer<typeof gatewaySchema>): readonly TlsListener[] {
     return spec.listeners.flatMap(({ name, hostname, port, tls }) => {
-        const secret = tls?.certificateRefs[0]?.name;
-        return hostname === undefined || secret === undefined ? [] : [{ name, hostname, port, secret }];
+        const { name: secret, namespace = metadata.namespace } = tls?.certificateRefs[0] ?? {};
+        if (hostname === undefined || secret === undefined) return [];
+        return [{ name, hostname, port, secret, secretId: `${namespace}/${secret}` }];
     });
 }
 
@@ -66,10 +70,10 @@ function compareListeners(
 }
 
 /** Finds the listener that serves a host. An exact name beats wildcards; a longer wildcard beats a shorter one. */
-function findListener(
-    listeners: readonly TlsListener[],
-    { hostname, port }: TlsListener,
-): TlsListener | undefined {
+export function findListener<Listener extends TlsListener>(
+    listeners: readonly Listener[],
+    { hostname, port }: Pick<TlsListener, "hostname" | "port">,
+): Listener | undefined {
     const rank = (listener: TlsListener): number =>
         isWildcard(listener.hostname) ? listener.hostname.length : Number.MAX_SAFE_INTEGER;
     return listeners
@@ -81,7 +85,7 @@ function findListener(
 function findMoves(before: readonly TlsListener[], after: readonly TlsListener[]): readonly TlsListener[] {
     const moves = [...before, ...after].flatMap((host) => {
         const [from, to] = [findListener(before, host), findListener(after, host)];
-        return from === undefined || to === undefined || from.secret === to.secret ? [] : [to];
+        return from === undefined || to === undefined || from.secretId === to.secretId ? [] : [to];
     });
     return [...new Set(moves)];
 }
@@ -142,18 +146,10 @@ function isDeployed(before: readonly TlsListener[], { hostname, secret }: TlsLis
     return before.some((listener) => listener.hostname === hostname && listener.secret === secret);
 }
 
-/** Returns warnings about listener changes that cause downtime even if the deployment waits. */
-export function findDowntimeWarnings(deployed: DeployedObjects, plan: GatewayPlan): readonly string[] {
+/** Warns of renamed listeners, whose routes stop serving even if the deployment waits. */
+export function findRenameWarnings(deployed: DeployedObjects, plan: GatewayPlan): readonly string[] {
     const { before, after } = compareListeners(deployed, plan);
-    const emptySecretWarnings = findMoves(before, after)
-        .filter(
-            (listener) => plan.undeclaredSecrets.includes(listener.secret) && !isDeployed(before, listener),
-        )
-        .map(
-            ({ name, secret }) =>
-                `The listener "${name}" serves a host from the secret "${secret}" before cert-manager has issued its certificate, and clients cannot connect until then. To have the update wait, declare that secret in \`certificates\`.`,
-        );
-    const renameWarnings = before.flatMap((oldListener) => {
+    return before.flatMap((oldListener) => {
         const successor = after.find(
             ({ hostname, port }) => hostname === oldListener.hostname && port === oldListener.port,
         );
@@ -162,5 +158,4 @@ export function findDowntimeWarnings(deployed: DeployedObjects, plan: GatewayPla
             `The listener "${oldListener.name}" is now called "${successor.name}". Routes that are declared elsewhere with sectionName "${oldListener.name}" stop serving: before you deploy, give those routes a parentRef with the new name.`,
         ];
     });
-    return [...emptySecretWarnings, ...renameWarnings];
 }

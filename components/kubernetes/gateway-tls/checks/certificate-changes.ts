@@ -8,20 +8,16 @@ import { WAIT_FOR } from "../../readiness";
 import { formatAnnotationPath, readAnnotatedKey, readAnnotation } from "../annotations";
 import type { Certificate } from "../certificates";
 import type { GatewayPlan } from "../plan";
+import { gatewaySchema } from "../secret-moves";
 import { locatePage } from "../../../../provider/shared/manual";
 
 type Deployed = readonly Pick<DeployedChild, "outputs">[];
 
 const ANNOTATION_MODE_WARNING = `Certificates from the Gateway's annotations are deprecated. Set secretPerListener: true, and remove the cert-manager.io annotations and the certificateRefs of issued certificates: each listener moves once its new certificate is ready. To keep settings or a secret's name, see "Leave the annotation mode" in ${locatePage("docs/operate/gateway.md")}.`;
 
-const metadataSchema = z.object({
-    name: z.string(),
-    namespace: z.string(),
-    annotations: z.record(z.string(), z.string()).nullish(),
-});
 const certificateSchema = z.object({
     kind: z.literal("Certificate"),
-    metadata: metadataSchema,
+    metadata: gatewaySchema.shape.metadata,
     spec: z.object({
         issuerRef: z.object({ kind: z.string(), name: z.string() }),
         privateKey: z.object({ algorithm: z.string(), size: z.number().optional() }),
@@ -29,11 +25,6 @@ const certificateSchema = z.object({
     status: z
         .object({ conditions: z.array(z.object({ reason: z.string().optional() })).optional() })
         .nullish(),
-});
-const tlsSchema = z.object({ certificateRefs: z.array(z.object({ name: z.string() })) });
-const gatewaySchema = z.object({
-    metadata: metadataSchema,
-    spec: z.object({ listeners: z.array(z.object({ tls: tlsSchema.optional() })) }),
 });
 
 type DeployedCertificate = z.output<typeof certificateSchema>;

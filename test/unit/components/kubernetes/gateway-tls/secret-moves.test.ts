@@ -2,7 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import {
     decideWait,
-    findDowntimeWarnings,
+    findRenameWarnings,
     type DeployedObjects,
     type WaitRequest,
 } from "../../../../../components/kubernetes/gateway-tls/secret-moves";
@@ -99,15 +99,9 @@ test("waitForReady overrides the default both ways", () => {
     expect(listAwaited(deploy(plan(SHOP)), plan(STORE), never)).toEqual([]);
 });
 
-test("warns of a move that cannot be waited for, and of routes that lose their listener", () => {
-    const shared = plan(SHOP, { secretPerListener: false });
-    expect(findDowntimeWarnings(deploy(shared), shared)).toEqual([]);
-    expect(findDowntimeWarnings(deploy(plan(SHOP)), shared)).toEqual([
-        expect.stringContaining(
-            '"shop" serves a host from the secret "platform-tls" before cert-manager has issued',
-        ),
-    ]);
-    expect(findDowntimeWarnings(deploy(plan(SHOP)), plan(STORE))).toEqual([
+test("warns of routes that lose their listener", () => {
+    expect(findRenameWarnings(deploy(plan(SHOP)), plan(SHOP))).toEqual([]);
+    expect(findRenameWarnings(deploy(plan(SHOP)), plan(STORE))).toEqual([
         expect.stringContaining('with sectionName "shop" stop serving'),
     ]);
 });

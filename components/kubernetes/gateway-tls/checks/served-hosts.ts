@@ -1,0 +1,136 @@
+/** Compares the certificate with which a Gateway serves each host today with the planned one. */
+import type { StoredOutputs } from "../../../../provider/engine/classes/stack-state";
+import type { CheckFailure } from "../../../../provider/engine/resource";
+import { CERT_MANAGER_GROUP, describeIssuer, type Issuer } from "../../api/issuer";
+import { certificateCovers, listenerAccepts } from "../../api/names";
+import { getAcmeIssuerName } from "../../cert-issuers/acme";
+import { parseIgnoredListeners, readAnnotatedIssuer } from "../annotations";
+import type { GatewayPlan } from "../plan";
+import {
+    certificateSchema,
+    decideWait,
+    findListener,
+    gatewaySchema,
+    listTlsListeners,
+    type TlsListener,
+} from "../secret-moves";
+
+const STAGING = getAcmeIssuerName("staging");
+
+/** A listener with its certificate. The user's own has no issuer, and is taken to cover its listeners. */
+type Source = TlsListener & { readonly issuer: Issuer | undefined; readonly names: readonly string[] };
+/** A host that is served today, and that a planned listener accepts. */
+type Move = Readonly<{ host: string; from: Source; to: Source }>;
+
+const covers = (names: readonly string[], host: string) =>
+    names.some((name) => certificateCovers(name, host));
+const listHosts = (sources: readonly Source[]) =>
+    sources.flatMap(({ hostname, names }) => [hostname, ...names]);
+
+function listSources(objects: readonly unknown[]): readonly Source[] {
+    const certificates = objects.flatMap((object) => certificateSchema.safeParse(object).data ?? []);
+    const specs = new Map(
+        certificates.map(({ metadata, spec }) => [`${metadata.namespace}/${metadata.name}`, spec]),
+    );
+    return objects
+        .flatMap((object) => gatewaySchema.safeParse(object).data ?? [])
+        .flatMap((gateway) => {
+            const annotations = gateway.metadata.annotations ?? {};
+            return listTlsListeners(gateway).map((listener, _, all) => {
+                const spec = specs.get(listener.secretId);
+                const isIgnored = parseIgnoredListeners(annotations).includes(listener.name);
+                const issuer = spec?.issuerRef ?? (isIgnored ? undefined : readAnnotatedIssuer(annotations));
+                const sharing = all.filter(({ secretId }) => secretId === listener.secretId);
+                return {
+                    ...listener,
+                    issuer,
+                    names: spec?.dnsNames ?? sharing.map(({ hostname }) => hostname),
+                };
+            });
+        });
+}
+
+function listMoves(before: readonly Source[], after: readonly Source[]): readonly Move[] {
+    const ports = [...new Set([...before, ...after].map(({ port }) => port))];
+    return [...new Set(listHosts([...before, ...after]))].flatMap((host) => {
+        const listServing = (sources: readonly Source[]) =>
+            ports.flatMap((port) => findListener(sources, { hostname: host, port }) ?? []);
+        const [old, planned] = [listServing(before), listServing(after)];
+        const onNewPort = planned.find((listener) => !old.some(({ port }) => port === listener.port));
+        return old.flatMap((from) => {
+            const to = planned.find(({ port }) => port === from.port) ?? onNewPort;
+            return to !== undefined && covers(from.names, host) ? [{ host, from, to }] : [];
+        });
+    });
+}
+
+/** An issuer of the same name in another namespace or API group is another CA. */
+function describeCertificate({ issuer, secretId }: Source): string {
+    if (issuer === undefined) return `your own certificate in the Secret "${secretId}"`;
+    const { name, kind, group = CERT_MANAGER_GROUP } = issuer;
+    const namespace = kind.includes("Cluster") ? undefined : secretId.split("/")[0];
+    return `a certificate of the ${describeIssuer({ name, kind, namespace })} (${group})`;
+}
+
+/** The Gateway changes after its declared Certificates, and cert-manager reissues into the secret that is served. */
+function checkReissue(
+    { host, from, to }: Move,
+    { gateway, certificateSettings }: GatewayPlan,
+): string | undefined {
+    const next = certificateSettings.find(
+        ({ secretName }) => `${gateway.metadata.namespace}/${secretName}` === from.secretId,
+    );
+    if (next === undefined || covers(next.dnsNames, host) || !covers(to.names, host)) return undefined;
+    return `would lose TLS: cert-manager would reissue the secret "${from.secret}" for other names while the Gateway still serves them from it. Keep each listener's name with its host, or give the listener "${from.name}" a new name. With \`certificates\`, list the old and the new names in that secret's dnsNames for one update.`;
+}
+
+function checkCertificate({ host, from, to }: Move): string | undefined {
+    const lost = `lose TLS: the listener "${to.name}" accepts them, but its certificate is for other names.`;
+    // A host that falls to a wider listener, which has no certificate for it, is removed on purpose.
+    if (!covers(to.names, host)) return listenerAccepts(from.hostname, to.hostname) ? lost : undefined;
+    const [old, planned] = [describeCertificate(from), describeCertificate(to)];
+    const isKept = old === planned || (to.issuer === undefined && from.secretId === to.secretId);
+    if (isKept || from.issuer?.name === STAGING) return undefined;
+    return to.issuer?.name === STAGING
+        ? `will get ${planned}, which no browser trusts. Going back needs new certificates, which a rate limit may refuse. Test on a separate Gateway.`
+        : `will get ${planned}. If that has another CA than today's, make sure that they trust it first.`;
+}
+
+/** @param waitForReady the argument, or false if the objects are only rendered */
+export function reviewServedHosts(
+    deployed: readonly StoredOutputs[],
+    plan: GatewayPlan,
+    waitForReady: boolean | undefined,
+): { readonly failures: readonly CheckFailure[]; readonly warnings: readonly string[] } {
+    const before = listSources(deployed.map(({ outputs }) => outputs));
+    const after = listSources([plan.gateway, ...Object.values(plan.certificates)]);
+    const checkSecret = ({ host, to: { secret, secretId, issuer, names } }: Move): string | undefined => {
+        const isServed = before.some((old) => old.secretId === secretId && covers(old.names, host));
+        if (isServed || !covers(names, host)) return undefined;
+        if (issuer === undefined)
+            return `move to the Secret "${secretId}", and lose TLS unless it exists and covers them. Check that first. If this program creates it, add it to the component's \`dependsOn\`.`;
+        const declared = plan.certificateSettings.find(({ secretName }) => secretName === secret);
+        const request = {
+            secretName: secret,
+            waitForReady,
+            waitForCertificates: declared?.issuer.waitForCertificates,
+        };
+        if (declared !== undefined && decideWait(deployed, plan, request).isAnnotated) return undefined;
+        return `move to the secret "${secret}", and have no TLS until cert-manager has issued its certificate. To have an update of a cluster wait, ${declared === undefined ? "declare that secret in `certificates`" : "set `waitForReady: true`"}.`;
+    };
+    // A name that has left the arguments is not masked with them.
+    const hadSecrets = deployed.some(({ secretNames }) => secretNames?.includes("spec"));
+    const mask = ({ host }: Move) => (hadSecrets && !listHosts(after).includes(host) ? "[secret]" : host);
+    const moves = listMoves(before, after);
+    const report = (check: (move: Move, plan: GatewayPlan) => string | undefined): readonly string[] => {
+        const texts = moves.map((move) => check(move, plan));
+        return [...new Set(texts)].flatMap((text) => {
+            const hosts = new Set(moves.filter((_, index) => texts[index] === text).map(mask));
+            return text === undefined ? [] : `Clients of ${[...hosts].join(", ")} ${text}`;
+        });
+    };
+    return {
+        failures: report(checkReissue).map((reason) => ({ property: "listeners", reason })),
+        warnings: [checkCertificate, checkSecret].flatMap(report),
+    };
+}
