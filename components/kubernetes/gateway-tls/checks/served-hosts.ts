@@ -81,7 +81,7 @@ function checkReissue(
         ({ secretName }) => `${gateway.metadata.namespace}/${secretName}` === from.secretId,
     );
     if (next === undefined || covers(next.dnsNames, host) || !covers(to.names, host)) return undefined;
-    return `would lose TLS: cert-manager would reissue the secret "${from.secret}" for other names while the Gateway still serves them from it. Keep each listener's name with its host, or give the listener "${from.name}" a new name. With \`certificates\`, list the old and the new names in that secret's dnsNames for one update.`;
+    return `would lose TLS: cert-manager would reissue the secret "${from.secret}" for other names while the Gateway still serves them from it. Keep each listener's name with its host, or give the listener "${from.name}" a new name. With \`certificates\`, instead list the old and the new names in that secret's dnsNames for one update.`;
 }
 
 function checkCertificate({ host, from, to }: Move): string | undefined {

@@ -59,6 +59,7 @@ export const REFUSED: Readonly<Record<string, string>> = {
     "^SshCertificates\\.vault": "The keys of authorities cannot move.",
     "^GatewayTls\\.listeners\\.\\*\\.tls\\.certificateRefs$":
         "A Gateway with a certificate for each listener keeps that, until the program declares `certificates`.",
+    "^GatewayTls\\.listeners\\.\\*\\.tls$": "A host cannot leave a shared secret while that loses its name.",
     "^CertIssuers\\.certManager\\.(namespace|existingVersion)$": "It would uninstall cert-manager.",
     "^HsmCluster\\.activated$": "The HSMs and the key store that it declares hold keys.",
     "^VaultCluster\\.seal\\.(kmsKeyArn|replicaRegions)$":

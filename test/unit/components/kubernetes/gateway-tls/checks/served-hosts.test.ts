@@ -261,7 +261,7 @@ describe("the component", () => {
         const stack = await deploy(declare(numbered("shop")));
         const cluster = scriptProviders();
         await expect(stack.update(declare(numbered("blog", "shop"), "renamed"), cluster)).rejects.toThrow(
-            'listeners: Clients of shop.example.org would lose TLS: cert-manager would reissue the secret "platform-https-0-tls" for other names while the Gateway still serves them from it. Keep each listener\'s name with its host, or give the listener "https-0" a new name. With `certificates`, list the old and the new names in that secret\'s dnsNames for one update.',
+            'listeners: Clients of shop.example.org would lose TLS: cert-manager would reissue the secret "platform-https-0-tls" for other names while the Gateway still serves them from it. Keep each listener\'s name with its host, or give the listener "https-0" a new name. With `certificates`, instead list the old and the new names in that secret\'s dnsNames for one update.',
         );
         expect(cluster.changed).toEqual([]);
         await stack.update(declare(serve(listen("blog"), listen("https-1", "shop"))));
