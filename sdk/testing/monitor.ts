@@ -44,9 +44,7 @@ export function createMonitorMethods(run: Run): object {
                 isCustom: request.getCustom(),
                 existingId: emptyToUndefined(request.getImportid()),
                 ignoredInputs: request.getIgnorechangesList(),
-                replacingInputs: request.getReplaceWithList().some((urn) => run.isReplaced(urn))
-                    ? ["*"]
-                    : request.getReplaceonchangesList(),
+                replacingInputs: request.getReplaceonchangesList(),
                 dependencies: request.getDependenciesList(),
                 propertyDependencies: parsePropertyDependencies(request),
                 isProtected: (request.hasProtect() ? request.getProtect() : parent?.isProtected) === true,
@@ -55,9 +53,11 @@ export function createMonitorMethods(run: Run): object {
                 deletedWith: emptyToUndefined(request.getDeletedwith()) ?? parent?.deletedWith,
             };
             const { urn, id, outputs } = await register(resource, listAliases(request, formerUrns));
+            // Of the option `replaceWith`, only the unknown id in a preview is imitated.
+            const isReplaced = request.getReplaceWithList().some((other) => run.isReplaced(other));
             return new messages.RegisterResourceResponse()
                 .setUrn(urn)
-                .setId(id)
+                .setId(isReplaced && pulumi.runtime.isDryRun() ? "" : id)
                 .setObject(await toWire(outputs));
         }),
         readResource: serve(async (request: ReadResourceRequest) => {

@@ -29,18 +29,16 @@ async function compareObject(grant: Grant, { outputs }: DeployedChild): Promise<
     const naming = grant.type.endsWith(":Invocation")
         ? ["lifecycleScope"]
         : getIdentity(grant.type).properties;
+    const isNamed = naming.length > 0 && naming.every((key) => grant.props[key] !== undefined);
     // A role has another ARN under another path, and an alias goes with its group.
     const { path = "/", ...inputs } = await resolveInputs(grant, [...naming, "path", "canonicalId"]);
-    const planned = Object.entries({ ...inputs, ...(outputs.path !== undefined && { path }) }).filter(
+    const planned = Object.entries({ ...inputs, ...(isNamed && { path }) }).filter(
         ([key]) => !grant.unmanaged.includes(key),
     );
-    if (
-        planned.some(
-            ([key, value]) => typeof value === "string" && trimUrl(value) !== trimUrl(String(outputs[key])),
-        )
-    )
-        return "other";
-    const isNamed = naming.length > 0 && naming.every((key) => grant.props[key] !== undefined);
+    const deployed: DeployedChild["outputs"] = { path: "/", ...outputs };
+    const isOther = ([key, value]: [string, unknown]): boolean =>
+        typeof value === "string" && trimUrl(value) !== trimUrl(String(deployed[key]));
+    if (planned.some(isOther)) return "other";
     return isNamed && planned.every(([, value]) => value !== UNKNOWN) ? "same" : "open";
 }
 

@@ -1,0 +1,267 @@
+/** What a gate does if the engine skips, replaces or fails a grant. test/e2e/shared/engine-options has the real engine. */
+import { describe, expect, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
+import { ACCESS_PROPERTIES } from "../../../../../provider/shared/access/grant-values";
+import { deploy, type TestStack } from "../../../../../sdk/testing";
+import {
+    ADMIN,
+    declare,
+    GITHUB,
+    GROUPS,
+    MAIN,
+    ROLES,
+    tryChange,
+    useGates,
+    withDeployRole,
+    withWorkloads,
+    type Changes,
+    type Kind,
+} from "./programs";
+
+useGates();
+
+/** Gives resource options to the children whose types match. */
+const withOptions = (types: RegExp, options: pulumi.CustomResourceOptions) => ({
+    transformations: [
+        ({ type, props, opts }: pulumi.ResourceTransformationArgs) =>
+            types.test(type) ? { props, opts: { ...opts, ...options } } : undefined,
+    ],
+});
+const skipping = (types: RegExp) => withOptions(types, { ignoreChanges: ACCESS_PROPERTIES });
+const federate = (changes: Changes = {}, opts = {}) => declare("FederatedCredentials", changes, "gate", opts);
+const readRecord = ({ resources }: TestStack) =>
+    resources.find(({ name }) => name === "gate-access")?.outputs;
+const isUnfinished = async (stack: TestStack, program: () => void) =>
+    (await tryChange(stack, program)).text.includes("did not finish");
+const allow = (Action: string, Resource: pulumi.Input<string> = "*") => ({
+    Version: "2012-10-17",
+    Statement: [{ Effect: "Allow", Action, Resource }],
+});
+const LEAVER = withDeployRole({ subjects: [MAIN, "leaver"] });
+
+describe("a grant that keeps its old outputs", () => {
+    const withPolicy = (action: string) => () =>
+        withDeployRole({ inlinePolicies: { work: pulumi.output(allow(action)) } });
+    const withClients = (...more: string[]) => ({
+        oidc: { ...GITHUB, clientIds: [...GITHUB.clientIds, ...more] },
+    });
+    const withReader = (other: string) => ({ readers: { master: "cluster-master", other } });
+
+    test.each<[Kind, RegExp, Changes, Changes]>([
+        ["FederatedCredentials", /:Role$/, LEAVER, {}],
+        ["FederatedCredentials", /:OpenIdConnectProvider$/, withClients("old"), withClients()],
+        ["FederatedCredentials", /:RolePolicy$/, withPolicy("s3:*"), withPolicy("s3:Get*")],
+        [
+            "HsmCluster",
+            /IngressRule$/,
+            ...(["sg-0b", "sg-0c"].map((other) => ({
+                clientSecurityGroupIds: { runner: "sg-0a", other },
+            })) as [object, object]),
+        ],
+        ["SshKeyRotation", /:RolePolicy$/, withReader("leaver"), withReader("joiner")],
+        ["SshCertificates", /:Function$/, { principals: ["ec2-user", "root"] }, {}],
+        ["VaultAccess", /:AuthBackendRole$/, withWorkloads({ policies: ["shop-read", "more"] }), {}],
+        [
+            "VaultAccess",
+            /:Group$/,
+            { groups: { ...GROUPS, developers: { policies: ["read-secrets", "more"] } } },
+            {},
+        ],
+        [
+            "VaultPki",
+            /:AuthBackendRole$/,
+            { certManager: { boundCidrs: ["10.0.0.0/20", "10.9.0.0/20"] } },
+            {},
+        ],
+    ])("keeps the record of %s as it is: %s", async (kind, types, before, after) => {
+        const stack = await deploy(declare(kind, before));
+        const { access } = readRecord(stack) ?? {};
+        const partial = declare(kind, after, "gate", skipping(types));
+        expect((await tryChange(stack, partial)).text).toContain("does not count as finished");
+        await stack.update(partial);
+        await stack.update(partial);
+        expect(readRecord(stack)?.access).toEqual(access);
+        expect(await isUnfinished(stack, declare(kind, after))).toBe(true);
+        await stack.update(declare(kind, after));
+        expect(readRecord(stack)?.access).not.toEqual(access);
+        expect(await isUnfinished(stack, declare(kind, after))).toBe(false);
+    });
+
+    test("stops the run before another grant is deleted", async () => {
+        const stack = await deploy(federate());
+        const merged = { roles: { deploy: { ...ADMIN, subjects: [MAIN, ...ROLES.plan.subjects] } } };
+        await expect(stack.update(federate(merged, skipping(/:Role$/)))).rejects.toThrow(
+            /leaves out the change of gate-deploy \(assumeRolePolicy\), so it stops/,
+        );
+        await stack.update(federate(merged));
+    });
+
+    test("keeps a secret subject out of the record's plain part", async () => {
+        const secret = () => withDeployRole({ subjects: [MAIN, pulumi.secret("leaver")] });
+        const stack = await deploy(federate(secret));
+        await stack.update(federate({}, skipping(/:Role$/)));
+        expect(JSON.stringify(readRecord(stack)?.secretAccess)).toContain("leaver");
+        expect(JSON.stringify(readRecord(stack)?.access)).not.toContain("leaver");
+    });
+
+    test("is finished if the provider only respells it, however it does so", async () => {
+        const newResource = ({ type, inputs }: pulumi.runtime.MockResourceArgs) =>
+            type.endsWith(":Role")
+                ? {
+                      state: {
+                          assumeRolePolicy: btoa(
+                              String((inputs as Record<string, unknown>).assumeRolePolicy),
+                          ),
+                      },
+                  }
+                : undefined;
+        const stack = await deploy(federate(LEAVER), { mocks: { newResource } });
+        await stack.update(federate());
+        expect(await isUnfinished(stack, federate())).toBe(false);
+        expect(JSON.stringify(readRecord(stack))).not.toContain("leaver");
+    });
+});
+
+describe("a replacement", () => {
+    const replacing = (types: RegExp) => withOptions(types, { replaceOnChanges: ["*"] });
+
+    test.each<[Kind, RegExp, Changes]>([
+        ["FederatedCredentials", /:Role$/, { ...LEAVER, deletionProtection: false }],
+        ["VaultAccess", /:AuthBackendRole$/, withWorkloads({ policies: ["shop-read", "more"] })],
+        ["VaultPki", /:AuthBackendRole$/, { certManager: { boundCidrs: ["10.0.0.0/20", "10.9.0.0/20"] } }],
+        ["SshCertificates", /:Invocation$/, { authorities: ["2026", "2027"] }],
+    ])("of a grant by itself is refused for %s", async (kind, types, change) => {
+        const stack = await deploy(declare(kind));
+        expect(await tryChange(stack, declare(kind, change, "gate", replacing(types)))).toEqual({
+            verdict: "refused",
+            text: expect.stringContaining("deleting one deletes both"),
+        });
+        expect((await tryChange(stack, declare(kind, change))).verdict).not.toBe("refused");
+    });
+
+    test.each<[string, Kind, RegExp, Changes, Changes]>([
+        [
+            "a generated name",
+            "SshKeyRotation",
+            /:RolePolicy$/,
+            {},
+            { kmsKeyArn: "arn:aws:kms:eu-west-3:123456789012:key/0a" },
+        ],
+        [
+            "another name",
+            "VaultAccess",
+            /^$/,
+            {},
+            {
+                groups: {
+                    ...GROUPS,
+                    platform: { ...GROUPS.platform, name: "other" },
+                    second: { administrators: true },
+                },
+                protect: [],
+            },
+        ],
+        [
+            "another path",
+            "FederatedCredentials",
+            /:Role$/,
+            { deletionProtection: false },
+            { roles: { ...ROLES, plan: { ...ROLES.plan, path: "/ci/" } }, deletionProtection: false },
+        ],
+    ])("passes with %s", async (_title, kind, types, before, after) => {
+        const stack = await deploy(declare(kind, before));
+        const { changes } = await stack.preview(declare(kind, after, "gate", replacing(types)));
+        expect(changes.map(({ operation }) => operation)).toContain("replace");
+    });
+});
+
+describe("`pulumi:autonaming` without a random part", () => {
+    const configure = (providers = {}) => ({
+        config: { "pulumi:autonaming": { mode: "verbatim", providers } },
+    });
+    const POLICY = "aws:iam/rolePolicy:RolePolicy";
+    const readers = (other: string) => ({ readers: { master: "cluster-master", other } });
+
+    test.each<[Kind, object, object, object, string]>([
+        [
+            "SshKeyRotation",
+            readers("old"),
+            readers("new"),
+            { aws: { resources: { [POLICY]: { mode: "default" } } } },
+            `providers: { aws: { resources: { "${POLICY}": { mode: default } } } }`,
+        ],
+        [
+            "AccountMfa",
+            {},
+            { backupIpRanges: ["192.0.2.11/32"] },
+            { "pulumi-nodejs": { mode: "default" } },
+            "providers: { pulumi-nodejs: { mode: default } }",
+        ],
+    ])(
+        "refuses only the change of %s that would delete first",
+        async (kind, before, after, exempt, printed) => {
+            const stack = await deploy(declare(kind, before), configure());
+            await stack.update(
+                declare(kind, { ...before, ...(kind === "AccountMfa" && { deletionProtection: true }) }),
+            );
+            await expect(stack.update(declare(kind, after))).rejects.toThrow(printed);
+            await stack.update(declare(kind, after), configure(exempt));
+        },
+    );
+
+    test("refuses in a preview whatever else replaces a grant with a generated name", async () => {
+        const stack = await deploy(declare("SshKeyRotation"), configure());
+        const change = { kmsKeyArn: "arn:aws:kms:eu-west-3:123456789012:key/0a" };
+        const replacing = withOptions(/:RolePolicy$/, { replaceOnChanges: ["*"] });
+        await expect(stack.preview(declare("SshKeyRotation", change, "gate", replacing))).rejects.toThrow(
+            /would delete .*gate-reader-master.* before the replacement exists/s,
+        );
+    });
+
+    test("lets grants come, go and change in place", async () => {
+        const stack = await deploy(federate(LEAVER), configure());
+        const change = federate({ roles: { deploy: ROLES.deploy, audit: ROLES.plan } });
+        expect((await tryChange(stack, change)).verdict).not.toBe("refused");
+        await stack.update(change);
+    });
+});
+
+describe("an update in which the question who deploys fails", () => {
+    const mocks = {
+        call({ token }: pulumi.runtime.MockCallArgs) {
+            if (token.endsWith(":getCallerIdentity")) throw new Error("STS is unavailable.");
+            return undefined;
+        },
+    };
+    const open = { protect: [] };
+    const MISSPELT = { ...open, ...withDeployRole({ subjects: ["mian"] }) };
+
+    test("refuses a lock-out of any role until it is confirmed, and passes the rest", async () => {
+        const stack = await deploy(federate(open), { mocks });
+        await stack.update(federate(open));
+        await stack.update(federate({ ...open, ...LEAVER }));
+        await stack.update(federate(open));
+        expect((await tryChange(stack, federate(MISSPELT))).verdict).not.toBe("refused");
+        const refusal = await stack.update(federate(MISSPELT)).then(() => "", String);
+        expect(refusal).toMatch(/lock out deploy.*may be using this access/s);
+        await stack.update(
+            federate({ ...MISSPELT, allowLockout: /allowLockout:\s+"(.+?)"/.exec(refusal)?.[1] }),
+        );
+    });
+
+    test("protects only the last deployer, if there is one", async () => {
+        const call = () => ({ arn: "arn:aws:sts::123456789012:assumed-role/plan/run" });
+        const stack = await deploy(federate(open), { mocks: { call } });
+        await stack.update(federate(MISSPELT), { mocks });
+        expect(JSON.stringify(readRecord(stack))).toContain("mian");
+    });
+});
+
+test("a policy whose input has failed counts as the deployed one in an update", async () => {
+    const withQueue = (arn: unknown) => () =>
+        withDeployRole({ inlinePolicies: { work: allow("sqs:*", pulumi.output(arn as string)) } });
+    const stack = await deploy(federate(withQueue("arn:aws:sqs:eu-west-3:123456789012:jobs")));
+    const { access } = readRecord(stack) ?? {};
+    await stack.update(federate(withQueue(pulumi.unknown), skipping(/:RolePolicy$/)));
+    expect(readRecord(stack)?.access).toEqual(access);
+});
