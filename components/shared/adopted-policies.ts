@@ -10,7 +10,7 @@ import { isObject } from "./arguments/type-guards";
 import { createAwsLoader } from "./aws";
 import type { Context } from "./component";
 import { listLostStatements } from "./iam-statements";
-import { warnWithoutSecrets } from "./warn";
+import { warn } from "./warn";
 
 const aws = createAwsLoader("This component");
 const CLASSES = {
@@ -63,7 +63,7 @@ export function withPolicyCheck(
             isPartial: true,
         });
         if (refusal) await guard(() => Promise.reject(refusal));
-        await warnWithoutSecrets(warnings, parent);
+        for (const warning of warnings) warn(warning, parent);
         return id;
     };
 }

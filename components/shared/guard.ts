@@ -2,13 +2,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { Refusal } from "../../provider/engine/classes/refusal";
-import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { maskError } from "../../provider/shared/text/mask-arguments";
 import { isPlain, valueIfKnown } from "./arguments/plain-values";
 import { listResolvedSecrets } from "./arguments/secret-values";
 import { foreseenValues } from "./output-dependencies";
 import { resolveUrn } from "./state/read-state";
-import { rewordMessage } from "./warn";
+import { logError, rewordMessage } from "./warn";
 
 /** Runs work that other resources wait for, and fails the run if the work throws. */
 export type Guard = <T>(work: () => T | Promise<T>) => Promise<T>;
@@ -45,7 +44,7 @@ async function failRun(name: string, parent: pulumi.Resource, message: Promise<s
     await resolveUrn(new Refusal(`${name}-check`, { message }, { parent }).urn);
     // Reached if `--target` made the engine skip the first Refusal. A resource with an `id` is read instead of created,
     // and the engine never skips a read. It repeats the error of a read, so the message is logged separately.
-    await pulumi.log.error(escapeMultiline(await message), parent);
+    await logError(await message, parent);
     const summary = `The change is refused: see the error of "${name}".`;
     await resolveUrn(new Refusal(`${name}-refused`, { message: summary }, { parent, id: "refused" }).urn);
     // Reached with `--continue-on-error`, which goes on after a failed read. Nothing goes on after a duplicate URN.

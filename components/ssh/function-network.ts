@@ -4,7 +4,7 @@ import { canRunProviders } from "../../provider/engine/classes/engine";
 import { valueIfKnown } from "../shared/arguments/plain-values";
 import { NetworkReader } from "../shared/vpc/lookups";
 import { listRouteWarnings } from "../shared/vpc/routes";
-import { warnWithoutSecrets } from "../shared/warn";
+import { warn } from "../shared/warn";
 import type { Aws } from "./packaged-function";
 
 interface NetworkArgs {
@@ -27,8 +27,6 @@ export async function checkFunctionNetwork(
     if (subnetIds?.length === 0 || destinations.length === 0) return;
     const reader = new NetworkReader(aws, { parent });
     const network = await reader.read({ subnetIds, destinations });
-    await warnWithoutSecrets(
-        [...reader.listWarnings(), ...listRouteWarnings(network, destinations, "functions")],
-        parent,
-    );
+    for (const text of [...reader.listWarnings(), ...listRouteWarnings(network, destinations, "functions")])
+        warn(text, parent);
 }

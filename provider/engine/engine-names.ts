@@ -40,7 +40,7 @@ export const WITHOUT_STATE = "PORTCULLIS_WITHOUT_STATE";
 /** The internal input in which a component passes details about itself to a child's provider. It is never stored. */
 export const HINTS_INPUT = "__component";
 
-/** The internal input that tells a provider which inputs are secret. It is stored: see secret-inputs.ts. */
+/** The internal input that tells a provider which inputs are secret. Some types store it: see secret-inputs.ts. */
 export const SECRET_INPUTS = "__secretInputs";
 
 /** The internal input that lists the values of a component's secret arguments, to mask them. It is never stored. */

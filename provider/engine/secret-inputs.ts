@@ -6,16 +6,32 @@ import { SECRET_INPUTS } from "./engine-names";
 import { hasUnknown } from "./inputs";
 import { UNKNOWN } from "./resource";
 import { RESOURCE_TYPES, type TypeDeclaration } from "../catalogue";
+import { listStrings } from "../shared/text/mask-arguments";
 
 type Props = Readonly<Record<string, unknown>>;
+
+const DECLARATIONS: Readonly<Record<string, TypeDeclaration | undefined>> = RESOURCE_TYPES;
+
+/**
+ * Lists the strings of the secret inputs, to mask them. Leaves out a type's own secrets, such as keys, and the inputs of
+ * records and refusals: no message quotes those, and their public parts would be masked in other messages.
+ */
+export function listSecretStrings(
+    token: string,
+    secretNames: unknown,
+    ...versions: Props[]
+): readonly string[] {
+    if (!Array.isArray(secretNames) || token.startsWith("shared:")) return [];
+    const names = secretNames.map(String).filter((name) => !DECLARATIONS[token]?.secrets.includes(name));
+    return listStrings(versions.map((inputs) => names.map((name) => inputs[name])));
+}
 
 /**
  * Returns the internal input with a flag for each of the type's `printed` inputs.
  * @param secretNames the names of the secret inputs, as the program or the plugin sends them
  */
 export function buildSecretFlags(token: string, inputs: Props, secretNames: unknown): Props {
-    const declarations: Readonly<Record<string, TypeDeclaration | undefined>> = RESOURCE_TYPES;
-    const printed = declarations[token]?.printed;
+    const printed = DECLARATIONS[token]?.printed;
     if (printed === undefined || !Array.isArray(secretNames)) return {};
     // An unknown value may turn out to be secret, and `pulumi up --plan` would reject a flag that changes.
     const flags = printed.map(

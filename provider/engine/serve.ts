@@ -30,7 +30,7 @@ import {
     type ReadConfig,
     type ResourceType,
 } from "./resource";
-import { buildSecretFlags } from "./secret-inputs";
+import { buildSecretFlags, listSecretStrings } from "./secret-inputs";
 import { maskArguments, maskError } from "../shared/text/mask-arguments";
 import { formatTruncatedList } from "../shared/text/shorten";
 import { stabilizeInputs } from "./stable-inputs";
@@ -158,6 +158,11 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             parts.add(part);
             const lastInputs = decode(olds ?? {}) as Props;
             const { [SECRET_INPUTS]: secretNames, ...givenInputs } = readProgramInputs(news, declared);
+            const listed = (news as Props)[MASKED_VALUES_INPUT];
+            const secrets = Array.isArray(listed)
+                ? listed
+                : listSecretStrings(type.token, secretNames, givenInputs, lastInputs);
+            for (const secret of secrets) declared.secrets.add(String(secret));
             const secretFlags = buildSecretFlags(type.token, givenInputs, secretNames);
             const programInputs = { ...givenInputs, ...secretFlags };
             await prepare(lastInputs);
@@ -305,13 +310,11 @@ async function runChecks<Inputs extends object, State extends Inputs, Client>(
 
 /**
  * Returns the program's inputs, including any hints (facts that the parent component passes to this resource's check).
- * The program also sends the stack's name and accounts, a deployment flag and secret values, for `declared`.
+ * The program also sends the stack's name and accounts, and a deployment flag, for `declared`.
  */
 function readProgramInputs(news: unknown, declared: Declarations): Props {
     const { [DEPLOYING_INPUT]: isDeploying, [STACK_INPUT]: stack, [HINTS_INPUT]: hints } = news as Props;
-    const { [MASKED_VALUES_INPUT]: secrets, [ACCOUNTS_INPUT]: accounts } = news as Props;
-    if (Array.isArray(secrets)) for (const secret of secrets) declared.secrets.add(String(secret));
-    const { [AUTONAMING_INPUT]: autonaming } = news as Props;
+    const { [ACCOUNTS_INPUT]: accounts, [AUTONAMING_INPUT]: autonaming } = news as Props;
     if (typeof autonaming === "string") declared.autonaming = autonaming;
     declared.hasProgram = true;
     if (isDeploying !== undefined) declared.markDeployment();

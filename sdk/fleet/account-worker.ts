@@ -2,8 +2,10 @@
  * The child process that runs the Pulumi program for one account of a fleet (a set of accounts that are deployed
  * together). It reports its progress and its result to the parent process.
  */
+import { inspect } from "node:util";
 import type { WorkerRequest, WorkerMessage } from "./account-process";
 import { runAccount } from "./engine";
+import { maskSecrets } from "./failures";
 import { loadProgram } from "./project";
 import { findPulumiCommand } from "./pulumi-command";
 
@@ -29,7 +31,7 @@ process.on("message", (message: WorkerRequest | "interrupt") => {
     // On an unexpected error, exit without a result: the parent then reports the account as failed.
     else
         handleRequest(message).catch((error: unknown) => {
-            console.error(error);
+            console.error(maskSecrets(inspect(error), message.account.secrets));
             process.exit(1);
         });
 });

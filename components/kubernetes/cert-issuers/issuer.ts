@@ -7,7 +7,7 @@ import type { KubernetesObject } from "../api/object";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { warn } from "../../shared/warn";
+import { inform, warn } from "../../shared/warn";
 import {
     describeWait,
     formatDescribeCommand,
@@ -145,7 +145,7 @@ async function requireReady(
     const [plannedSpec] = await Promise.all([valueIfKnown(context.gate(spec)), context.installation]);
     const wasReady = deployedIssuer !== undefined && isReady(deployedIssuer.outputs.status);
     if (!wasReady || !isDeepStrictEqual(deployedIssuer.outputs.spec, JSON.parse(JSON.stringify(plannedSpec))))
-        await pulumi.log.info(describeWait({ kind, name, namespace }, readiness), context.parent);
+        inform(describeWait({ kind, name, namespace }, readiness), context.parent);
     // The provider waits only on create and update. An unchanged issuer whose earlier wait failed would therefore pass
     // unnoticed, so the code below checks an issuer that is deployed but was not ready.
     if (deployedIssuer === undefined || wasReady) return;

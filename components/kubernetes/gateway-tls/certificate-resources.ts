@@ -5,7 +5,7 @@ import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
 import { isRenderingYaml } from "../../shared/rendering";
-import { warn } from "../../shared/warn";
+import { inform, warn } from "../../shared/warn";
 import {
     describeRetry,
     describeWait,
@@ -95,7 +95,7 @@ function declareCertificate(context: CertificateContext, source: CertificateSour
         });
         const certificateRef = { kind: "Certificate", name: secretName ?? "", namespace };
         if (decision.logsWait && !pulumi.runtime.isDryRun())
-            await pulumi.log.info(describeWait(certificateRef, args), component);
+            inform(describeWait(certificateRef, args), component);
         return { ...decision, object: certificateRef };
     })();
     const annotations = pulumi.output(

@@ -5,7 +5,7 @@ import { checkWhenKnown, createInputGate } from "../../shared/guard";
 import { findArgFailures } from "../../shared/arguments/parse-args";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
 import { isRenderingYaml } from "../../shared/rendering";
-import { warn, warnWithoutSecrets } from "../../shared/warn";
+import { warn } from "../../shared/warn";
 import type { GatewayTlsArgs } from "./args";
 import {
     declareCertificates,
@@ -165,7 +165,7 @@ function validateAndPlan(
                 ...findRenameWarnings(children, plan),
                 ...findRedirectWarnings(children, initial.resolvedArgs, keptPorts),
             ];
-            await warnWithoutSecrets(warnings, component);
+            for (const warning of warnings) warn(warning, component);
             return plan;
         },
     );

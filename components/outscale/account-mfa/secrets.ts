@@ -1,8 +1,9 @@
-/** Tells the provider which of AccountMfa's arguments are secret. Pulumi hands a provider only their values. */
+/** Tells the provider which of AccountMfa's arguments are secret. It would otherwise mask all of a partly secret input. */
 import * as pulumi from "@pulumi/pulumi";
 import { MASKED_VALUES_INPUT, toEngineTypes } from "../../../provider/engine/engine-names";
 import { RESOURCE_TYPES } from "../../../provider/catalogue";
-import { readArgumentStrings } from "../../shared/arguments/secret-values";
+import { collectStrings } from "../../../provider/engine/classes/argument-strings";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
 import type { AccountMfaArgs } from "./args";
 import { withTransformation } from "../../shared/transformations";
 
@@ -18,7 +19,8 @@ export interface QuotableValues {
 }
 
 export async function readQuotableValues(args: AccountMfaArgs): Promise<QuotableValues> {
-    const { secret, plain } = await readArgumentStrings(args, (key) => !NEVER_QUOTED.test(key));
+    const { secret, plain, done } = collectStrings(args, (key) => !NEVER_QUOTED.test(key));
+    await done;
     return { secret: [...secret], plain: [...plain] };
 }
 
@@ -28,7 +30,7 @@ export function withMaskedSecrets(
     opts: pulumi.ComponentResourceOptions,
 ): pulumi.ComponentResourceOptions {
     const secrets = readQuotableValues(args).then(({ secret }) =>
-        secret.length === 0 ? undefined : pulumi.secret(secret),
+        secret.length > 0 ? pulumi.secret(secret) : canRunProviders() ? [] : undefined,
     );
     const addSecrets: pulumi.ResourceTransformation = ({ type, props, opts: childOpts }) =>
         OWN_TYPES.has(type)

@@ -7,8 +7,6 @@ import { findRangeWarnings, collectSettingsWarnings } from "../../../provider/ou
 import { computeKeyIdentifier } from "../../../provider/pki/x509/certificates";
 import { tryParseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
-import { maskArguments } from "../../../provider/shared/text/mask-arguments";
-import { listResolvedSecrets } from "../../shared/arguments/secret-values";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { warn } from "../../shared/warn";
 import { locatePage } from "../../../provider/shared/manual";
@@ -33,9 +31,8 @@ export function warnAboutSettings(
         ? []
         : collectSettingsWarnings(readStackSetting))
         warn(message, component);
-    pulumi.output(backupIpRanges).apply(async (ranges) => {
-        for (const message of findRangeWarnings("backupIpRanges", ranges))
-            warn(maskArguments(message, await listResolvedSecrets(component)), component);
+    pulumi.output(backupIpRanges).apply((ranges) => {
+        for (const message of findRangeWarnings("backupIpRanges", ranges)) warn(message, component);
     });
 }
 

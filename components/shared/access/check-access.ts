@@ -29,7 +29,7 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import type { DeployedChild } from "../state/find-deployment";
-import { inform, warn, warnWithoutSecrets } from "../warn";
+import { inform, warn } from "../warn";
 import { type DeclaredGrants, AccessAttempt, isGrant, planAttempt } from "./attempt";
 import { stopIfIncomplete } from "./completion";
 import { findDeployers } from "./deployer";
@@ -155,7 +155,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const unchecked = reviewSettings(stored.settings, settings);
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
     for (const text of canRunProviders() ? [...unchecked.notes, ...tables] : []) inform(text, parent);
-    await warnWithoutSecrets([...warnings, ...unchecked.warnings], parent);
+    for (const text of [...warnings, ...unchecked.warnings]) warn(text, parent);
     if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
 
     const secretRevision = stored.secretRevision + (changesSecretEntries({ ...change, planned }) ? 1 : 0);

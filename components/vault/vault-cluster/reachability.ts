@@ -25,7 +25,7 @@ import {
     type Network,
 } from "../../shared/vpc/network";
 import { isOutside, listRouteWarnings } from "../../shared/vpc/routes";
-import { warnWithoutSecrets } from "../../shared/warn";
+import { warn } from "../../shared/warn";
 import { locateDownload } from "../download-hosts";
 import { aws } from "./aws";
 import { parseSettings } from "./aws-lookups";
@@ -98,14 +98,8 @@ export async function checkReachability(
             ...listRouteWarnings(network, destinations, "nodes"),
             ...listSourceWarnings(network, sources),
         ];
-        await warnWithoutSecrets(
-            [
-                ...reader.listWarnings(),
-                ...(cidrs ? [] : [UNKNOWN_EGRESS]),
-                ...warnings.map((text) => (isUnfinished ? text + UNFINISHED_NOTE : text)),
-            ],
-            parent,
-        );
+        for (const text of [...reader.listWarnings(), ...(cidrs ? [] : [UNKNOWN_EGRESS])]) warn(text, parent);
+        for (const text of warnings) warn(isUnfinished ? text + UNFINISHED_NOTE : text, parent);
         throwIfFailures("VaultCluster", name, failures);
     });
 }

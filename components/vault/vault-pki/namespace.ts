@@ -21,7 +21,7 @@ export function lookUpNamespace(
     lookups: Pick<VaultReader, "readNamespace">,
     lastUpdate: Promise<LastUpdate>,
 ): NamespaceLookup {
-    const lookupGuard = new LookupGuard();
+    const lookupGuard = new LookupGuard(component);
     const isPreview = pulumi.runtime.isDryRun();
     const read = async (): Promise<string> => {
         // The component gets its URN once everything in its `dependsOn` exists, such as Vault itself.

@@ -19,7 +19,7 @@ interface DeployedState {
 /** Provides the resource options that carry out the plan. */
 export class Takeover {
     constructor(
-        private readonly component: pulumi.ComponentResource,
+        readonly component: pulumi.ComponentResource,
         private readonly lookups: VaultLookups,
         private readonly deployed: DeployedState,
         private readonly plan: Promise<TakeoverPlan>,
@@ -65,6 +65,6 @@ export class Takeover {
             const ignoreChanges = [...(opts.ignoreChanges ?? []), ...(isNewPath ? [] : ["type", "keyRef"])];
             const inputs = keys === undefined ? props : { ...props, type: "existing", keyRef: keyName };
             return replaceOptions({ props: inputs }, { ...opts, ignoreChanges });
-        });
+        }, this.component);
     }
 }

@@ -1,7 +1,7 @@
 /** Builds Pulumi transforms for VaultPki's children. Each runs once the child's dependencies have been created. */
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
-import { escapeMultiline } from "../../../provider/shared/text/escape-controls";
+import { logError } from "../../shared/warn";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
 
 export type TransformOptions = Pick<pulumi.CustomResourceOptions, "transforms">;
@@ -10,8 +10,12 @@ export type TransformOptions = Pick<pulumi.CustomResourceOptions, "transforms">;
  * Returns resource options that apply the transform. A transform that throws would hang an Automation API inline
  * program. So the error is logged instead, and the child's inputs are removed. The provider's check then reports the
  * missing inputs, which stops the run.
+ * @param component whose secrets to mask. Omit it only if every error comes from a guard, which has masked it.
  */
-export function withTransform(transform: pulumi.ResourceTransform): TransformOptions {
+export function withTransform(
+    transform: pulumi.ResourceTransform,
+    component?: pulumi.Resource,
+): TransformOptions {
     // Pulumi's mocks have no engine, and throw if a resource has a transform.
     if (pulumi.runtime.getEngine() === undefined) return {};
     const safeTransform: pulumi.ResourceTransform = async (args) => {
@@ -19,11 +23,8 @@ export function withTransform(transform: pulumi.ResourceTransform): TransformOpt
             return await transform(args);
         } catch (error) {
             const message = error instanceof Error ? error.message : String(error);
-            await pulumi.log.error(
-                escapeMultiline(
-                    `${message}\nThe errors about missing inputs of "${args.name}" are caused by this error.`,
-                ),
-            );
+            const consequence = `The errors about missing inputs of "${args.name}" are caused by this error.`;
+            await logError(`${message}\n${consequence}`, component);
             return { props: {}, opts: args.opts };
         }
     };
@@ -57,11 +58,14 @@ export function applyTakeover(plan: Promise<TakeoverPlan>, key: string): Transfo
 /** Fails a child resource whose inputs could not be looked up. Pass `options` to the child; call `fail` on an error. */
 export class LookupGuard {
     #failure: Error | undefined;
+    readonly options: TransformOptions;
 
-    readonly options = withTransform(() => {
-        if (this.#failure !== undefined) throw this.#failure;
-        return undefined;
-    });
+    constructor(component: pulumi.Resource) {
+        this.options = withTransform(() => {
+            if (this.#failure !== undefined) throw this.#failure;
+            return undefined;
+        }, component);
+    }
 
     fail(error: unknown): void {
         this.#failure = error instanceof Error ? error : new Error(String(error));

@@ -14,7 +14,7 @@ import type { HsmOperation } from "../operation/operation";
 import type { ApprovalPolicy } from "../quorum/policy";
 import { readSmallFile } from "../exchange/small-file";
 import { describeApprovalStatus, type ProposedOperation } from "../approval-status";
-import { logForResource } from "./log";
+import { createResourceLog, type ResourceLog } from "./log";
 
 export interface ApprovedOperationArgs {
     /** The cluster's ID, such as "cluster-likphkxygsn". */
@@ -99,7 +99,9 @@ export class ApprovedOperation extends DynamicResource {
         super("cloudhsm:ApprovedOperation", name, inputs, opts);
         const resolvedArgs = pulumi.output({ cluster, requester, operation, policy });
         pulumi.all([files, resolvedArgs, ledger]).apply(([loadedFiles, values, ledgerPath]) => {
-            keepRunning(() => logStatus({ ...loadedFiles, ...values }, ledgerPath, name));
+            keepRunning(() =>
+                logStatus({ ...loadedFiles, ...values }, ledgerPath, createResourceLog(name, args)),
+            );
         });
     }
 }
@@ -119,11 +121,7 @@ async function loadManifestFiles(
 }
 
 /** Logs the operation's approval status, such as which approvers have not signed yet. */
-async function logStatus(
-    proposed: ProposedOperation,
-    ledgerPath: string,
-    resourceName: string,
-): Promise<void> {
+async function logStatus(proposed: ProposedOperation, ledgerPath: string, log: ResourceLog): Promise<void> {
     try {
         const state = canRunProviders() ? await readStackState() : { resources: [] };
         const deployed =
@@ -133,10 +131,10 @@ async function logStatus(
         const ledger = await readLedgerFile(ledgerPath, listStoredOperations(states, ledgerPath));
         const status = describeApprovalStatus({ ...proposed, ledger }, new Date());
         if (status === undefined) return;
-        logForResource(status.level, resourceName, status.text);
-        for (const effect of listSideEffects(proposed)) logForResource("warn", resourceName, effect);
+        log(status.level, status.text);
+        for (const effect of listSideEffects(proposed)) log("warn", effect);
     } catch (error) {
         // Only warn: the provider reports the same problem as an error.
-        logForResource("warn", resourceName, error instanceof Error ? error.message : String(error));
+        log("warn", error instanceof Error ? error.message : String(error));
     }
 }

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { DynamicResource } from "../../engine/classes/dynamic";
 import { listPolicyWarnings, type ApprovalPolicy } from "../quorum/policy";
 import { formatSteps } from "../message-format";
-import { logForResource } from "./log";
+import { createResourceLog } from "./log";
 
 /** An administrator of the HSMs who approves operations. */
 export interface ApproverArgs {
@@ -90,19 +90,20 @@ export class QuorumPolicy extends DynamicResource {
                 approvals,
                 ...(requesterMayApprove !== undefined && { requesterMayApprove }),
             }));
+        const log = createResourceLog(name, args);
         this.policy.apply((policy) => {
-            for (const warning of listPolicyWarnings(policy)) logForResource("warn", name, warning);
+            for (const warning of listPolicyWarnings(policy)) log("warn", warning);
         });
         this.pending.apply(async (pending: string[] | undefined) => {
             if (pending === undefined || pending.length === 0) return;
             if (await pulumi.isSecret(pulumi.output(args.approvers))) {
-                logForResource("warn", name, SECRET_STEPS_WARNING);
+                log("warn", SECRET_STEPS_WARNING);
                 return;
             }
             // A preview shows `pending` from the stored state, which may be out of date.
             const prefix = pending.length > 1 ? "these steps must be done by hand, " : "";
             const staleNote = "(As last seen. Run `pulumi refresh` to check again.)";
-            logForResource("warn", name, `${prefix}${formatSteps(pending)}\n${staleNote}`);
+            log("warn", `${prefix}${formatSteps(pending)}\n${staleNote}`);
         });
     }
 }

@@ -32,11 +32,9 @@ const NEEDS_PLUGIN =
     "This option needs the plugin (`npx portcullis plugin`). Without the plugin, import the object with `adopt`.";
 const IMPORT_OPTIONS: UnsupportedOptions = { import: NEEDS_PLUGIN, id: NEEDS_PLUGIN };
 
-/** Resolves to those of the named inputs that contain a secret. */
-async function listSecretInputs(
-    args: Readonly<Record<string, unknown>>,
-    names: readonly string[],
-): Promise<string[]> {
+/** Resolves to the names of the inputs that contain a secret. */
+async function listSecretInputs(args: Readonly<Record<string, unknown>>): Promise<string[]> {
+    const names = Object.keys(args).filter((name) => typeof args[name] === "object" && name !== HINTS_INPUT);
     // An input that fails reports its own error.
     const flags = await Promise.all(
         names.map((name) => pulumi.isSecret(pulumi.output(args[name])).catch(() => true)),
@@ -61,7 +59,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         opts: pulumi.CustomResourceOptions = {},
     ) {
         const declaration: TypeDeclaration = RESOURCE_TYPES[token];
-        const { outputs, secrets, printed, limits = [] } = declaration;
+        const { outputs, secrets, limits = [] } = declaration;
         const defaultLabel = `${pulumi.getProject()}/${pulumi.getStack()} ${name}`;
         const args = withDefaultLabel(declaration, inputs as Readonly<Record<string, unknown>>, defaultLabel);
         const { source, options } = chooseProvider(token, name, opts);
@@ -100,7 +98,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             ...(autonaming !== undefined && { [AUTONAMING_INPUT]: autonaming }),
             ...(part && { [PART_INPUT]: part }),
             ...(usesAccount && canRunProviders() && { [ACCOUNTS_INPUT]: describeAccounts(options.provider) }),
-            ...(printed && canRunProviders() && { [SECRET_INPUTS]: listSecretInputs(args, printed) }),
+            ...(canRunProviders() && { [SECRET_INPUTS]: listSecretInputs(args) }),
         };
         const type = isPlugin ? `${PACKAGE}:${token}` : toDynamicType(token);
         const mergedOptions = pulumi.mergeOptions(opts, { additionalSecretOutputs: [...secrets], aliases });

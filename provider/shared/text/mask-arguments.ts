@@ -5,6 +5,8 @@ import { listSecretForms } from "./redaction";
 
 /** Longer values are keys and documents, which no message quotes. */
 const MAX_LENGTH = 1_000;
+/** A table's first column with its padding, which keeps its width. */
+const FIRST_COLUMN = /^.*?\S {2,}/gm;
 
 /** Masks whole words only: replacing the start of a longer, public word would show what the secret is. */
 export function maskArguments(text: string, secrets: Iterable<string>): string {
@@ -13,7 +15,11 @@ export function maskArguments(text: string, secrets: Iterable<string>): string {
         .filter((secret) => secret !== "" && secret.length <= MAX_LENGTH)
         .flatMap(listPatterns)
         .sort((a, b) => b.length - a.length);
-    return patterns.length === 0 ? text : text.replace(new RegExp(patterns.join("|"), "g"), "[secret]");
+    if (patterns.length === 0) return text;
+    // The mask matches itself, so that a text can be masked twice.
+    const pattern = new RegExp([...patterns, "\\[secret\\]"].join("|"), "g");
+    const mask = (part: string): string => part.replace(pattern, "[secret]");
+    return mask(text.replace(FIRST_COLUMN, (cell) => `${mask(cell.trimEnd()).padEnd(cell.length - 1)} `));
 }
 
 /** Masks every string in a value, at any depth. */
@@ -24,6 +30,11 @@ export function maskStrings(value: unknown, secrets: Iterable<string>, reword: R
     return Object.fromEntries(
         Object.entries(value).map(([key, item]) => [key, maskStrings(item, secrets, reword)]),
     );
+}
+
+export function listStrings(value: unknown): readonly string[] {
+    if (typeof value === "string") return [value];
+    return typeof value === "object" && value !== null ? Object.values(value).flatMap(listStrings) : [];
 }
 
 /** Edits a text once its secrets are masked. */

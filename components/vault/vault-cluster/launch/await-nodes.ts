@@ -9,7 +9,7 @@ import { explainLaunchFailure, type LaunchQuery } from "../../../../provider/vau
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import type { ArnScope } from "../../../shared/iam-policies";
 import { readLastOutputs } from "../../../shared/state/read-state";
-import { warn } from "../../../shared/warn";
+import { inform, warn } from "../../../shared/warn";
 import type { ClusterContext } from "../context";
 import type { ClusterPlan } from "../plan";
 import { getCapacityTimeout } from "../resources/group";
@@ -61,7 +61,7 @@ export function awaitNodes(
                 explainFailure: () =>
                     explainFailure(group, scope, { groupName: clusterName, groupArn, since }),
                 report: (progress) => {
-                    void pulumi.log.info(progress, parent, undefined, true).catch(() => undefined);
+                    inform(progress, parent, { isProgress: true });
                 },
                 now: () => performance.now(),
                 sleep,

@@ -58,7 +58,7 @@ export function declareSignedIssuer(
     const chainImport = importCertificate("chain", pulumi.concat(intermediate, root));
     const issuerImport = importCertificate("signed", validated.certificate);
     // If the lookup of the chains fails, this guard makes the issuer resource fail with the same error.
-    const lookupGuard = new LookupGuard();
+    const lookupGuard = new LookupGuard(context.takeover.component);
     const chosenChains = pulumi
         .all([validated, chainImport.id, issuerImport.id])
         .apply(([current]) => lookUpChains(backend, current, context, lookupGuard));
