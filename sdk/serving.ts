@@ -4,14 +4,11 @@ import { exitWithEngine, getEngineAddress } from "../provider/engine/engine-watc
 import { PortcullisError } from "../provider/shared/errors";
 import { REGISTRY, type RegistryEntry } from "../provider/registry";
 import { InitializationError, createProvider, type ResourceProvider } from "../provider/engine/serve";
-import { readRunningStack } from "./root-resource";
+import { readRunningStack } from "../provider/engine/classes/root-resource";
 
 /** The resources that this run has declared. Each deployment has its own process, so runs never share this. */
 const declared = new Declarations();
-declared.findRunningStack = async () => {
-    const address = getEngineAddress();
-    return address && readRunningStack(address);
-};
+declared.findRunningStack = () => readRunningStack(getEngineAddress());
 const registry: Readonly<Record<string, RegistryEntry>> = REGISTRY;
 
 /**

@@ -1,6 +1,6 @@
 /** Implements the argument `keepSigned`, which refuses to drop a certificate that is already deployed. */
 import { getMocks } from "../../provider/engine/classes/internals";
-import { WITHOUT_STATE } from "../../provider/engine/engine-names";
+import { mayGoWithoutState } from "../../provider/engine/engine-names";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
 import { isObject } from "../shared/arguments/type-guards";
 import type { DeployedContext } from "../shared/labels";
@@ -25,7 +25,7 @@ export const LOST_STATE_HINT = `If the state was lost, follow "Vault's stack" in
 
 /** A unit test has other keys than those that a program's certificates were signed for. */
 export function knowsStackKeys(): boolean {
-    return getMocks() === undefined && process.env[WITHOUT_STATE] !== "1";
+    return getMocks() === undefined && !mayGoWithoutState();
 }
 
 /**

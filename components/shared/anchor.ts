@@ -1,6 +1,6 @@
 /** Protects a component's children from `destroy`, but still lets the program remove them (docs/adr/0030). */
 import * as pulumi from "@pulumi/pulumi";
-import { WITHOUT_STATE } from "../../provider/engine/engine-names";
+import { mayGoWithoutState } from "../../provider/engine/engine-names";
 import { wasSkipped } from "./access/completion";
 import { listDependencies } from "./chain";
 import type { ComponentContext } from "./component-context";
@@ -48,6 +48,6 @@ async function awaitRecord(
     readChildren: ReadChildren,
 ): Promise<readonly pulumi.Resource[]> {
     // Without the state, a deployed anchor would look new.
-    if (!(await wasSkipped(record)) || process.env[WITHOUT_STATE] === "1") return [];
+    if (!(await wasSkipped(record)) || mayGoWithoutState()) return [];
     return (await readChildren(true)).some(({ type }) => type === ANCHOR_TYPE) ? [] : [record];
 }

@@ -37,6 +37,10 @@ export const AUTONAMING_INPUT = "__autonaming";
 /** The variable that lets one run go on although the state cannot be read. */
 export const WITHOUT_STATE = "PORTCULLIS_WITHOUT_STATE";
 
+export function mayGoWithoutState(): boolean {
+    return process.env[WITHOUT_STATE] === "1";
+}
+
 /** The internal input in which a component passes details about itself to a child's provider. It is never stored. */
 export const HINTS_INPUT = "__component";
 

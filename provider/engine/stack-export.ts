@@ -9,7 +9,7 @@ import { errorCode } from "../shared/error-code";
 import { PortcullisError } from "../shared/errors";
 import { tryParseJson } from "../shared/json";
 import { toShortLine } from "../shared/text/one-line";
-import { listStackNames, parseUrn, toEngineTypes, WITHOUT_STATE } from "./engine-names";
+import { listStackNames, mayGoWithoutState, parseUrn, toEngineTypes, WITHOUT_STATE } from "./engine-names";
 import type { Context } from "./resource";
 import { resolveProgram } from "../shared/files/find-program";
 
@@ -137,9 +137,9 @@ async function readExport<T>(
             cause ??= describeFailure(error);
         }
     }
-    if (cause === undefined) return [];
+    cause ??= "it printed the state of another stack.";
     const problem = `This change cannot be checked against the stack's state, because \`${["pulumi stack export", ...flags].join(" ")}\` failed: ${cause}`;
-    if (process.env[WITHOUT_STATE] !== "1")
+    if (!mayGoWithoutState())
         throw new PortcullisError({
             code: "InvalidConfiguration",
             problem: `${problem}\nThis change was not made.`,

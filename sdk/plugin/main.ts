@@ -11,7 +11,7 @@ import { createConfiguration } from "./configuration";
 import { createEngineLog } from "./engine-log";
 import { Empty, grpc } from "./protocol";
 import { getTypeDeclaration, parseUrn, createResourceHandlers } from "./resources";
-import { setRootResource } from "../root-resource";
+import { setRootResource } from "../../provider/engine/classes/root-resource";
 import { buildServedSchema, VERSION } from "./schema";
 
 /** The same message size limit as Pulumi's own. It is large because a resource's state may hold many certificates. */

@@ -6,7 +6,12 @@ import {
     type DeployedResource,
     type StackState,
 } from "../../../provider/engine/classes/stack-state";
-import { parseUrn, toEngineTypes, WITHOUT_STATE } from "../../../provider/engine/engine-names";
+import {
+    mayGoWithoutState,
+    parseUrn,
+    toEngineTypes,
+    WITHOUT_STATE,
+} from "../../../provider/engine/engine-names";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { valueIfKnown } from "../arguments/plain-values";
 import type { Guard } from "../guard";
@@ -48,7 +53,7 @@ export function createDeploymentReader(
         if (last.status !== "unreadable") return last.status === "found" ? last.children : [];
         const problem = `The last deployment of "${parseUrn((await getIdentity()).urn).name}" cannot be read from the stack's state: ${last.problem}`;
         const risk = "a renamed label may delete its object, and other checks of the change are incomplete";
-        if (process.env[WITHOUT_STATE] !== "1")
+        if (!mayGoWithoutState())
             throw new PortcullisError({
                 code: "InvalidConfiguration",
                 problem: `${problem}\nSo this change cannot be checked. Nothing was changed.`,

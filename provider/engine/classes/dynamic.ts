@@ -1,4 +1,5 @@
 /** Defines the base class of this package's custom resources. A provider plugin or a dynamic provider serves them. */
+import type { Client } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
 import { AUTONAMING_SETTING } from "../../shared/autonaming";
 import { findProductionPart } from "../../shared/text/production-terms";
@@ -14,9 +15,10 @@ import {
     PART_INPUT,
 } from "../engine-names";
 import { describeAccounts } from "./deployed-accounts";
-import { canRunProviders, getFullStackName } from "./engine";
+import { canRunProviders, getFullStackName, oncePerRun } from "./engine";
 import { findForeignProvider, TIMEOUT_OPTIONS, validateOptions, type UnsupportedOptions } from "./options";
 import { chooseProvider } from "./plugin";
+import { setRootResource } from "./root-resource";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
 import { offerDynamicHost } from "../installation/inline-host";
 import { isProgramProcess, getUrnEnd } from "./internals";
@@ -31,6 +33,14 @@ if (!isProgramProcess()) offerDynamicHost(process.env);
 const NEEDS_PLUGIN =
     "This option needs the plugin (`npx portcullis plugin`). Without the plugin, import the object with `adopt`.";
 const IMPORT_OPTIONS: UnsupportedOptions = { import: NEEDS_PLUGIN, id: NEEDS_PLUGIN };
+
+/** Returns the stack's full name, once the engine knows that a program runs. Deletions are only checked if it does. */
+const announceStack = oncePerRun((): pulumi.Input<string> => {
+    // The cast is safe: the SDK's client of the engine is a gRPC client.
+    const address = (pulumi.runtime.getEngine() as Client | undefined)?.getChannel().getTarget();
+    const urn = `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::`;
+    return address === undefined ? getFullStackName() : setRootResource(address, urn).then(getFullStackName);
+});
 
 /** Resolves to the names of the inputs that contain a secret. */
 async function listSecretInputs(args: Readonly<Record<string, unknown>>): Promise<string[]> {
@@ -94,7 +104,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             ...Object.fromEntries([...limitInputs, ...secretInputs]),
             ...(!isPlugin && { __provider: source }),
             ...(!pulumi.runtime.isDryRun() && { [DEPLOYING_INPUT]: true }),
-            ...(canRunProviders() && { [STACK_INPUT]: getFullStackName() }),
+            ...(canRunProviders() && { [STACK_INPUT]: announceStack() }),
             ...(autonaming !== undefined && { [AUTONAMING_INPUT]: autonaming }),
             ...(part && { [PART_INPUT]: part }),
             ...(usesAccount && canRunProviders() && { [ACCOUNTS_INPUT]: describeAccounts(options.provider) }),

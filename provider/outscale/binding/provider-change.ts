@@ -22,7 +22,7 @@ import { storedCertificates } from "../stored-certificates";
 import { extractAccountEvidence, type Evidence } from "./evidence";
 import { runIfOnline } from "./online";
 import { ACCOUNT_TOKENS, filterByCurrentProvider, readStack, readStackRecords } from "./stack-records";
-import { ADOPT_VARIABLE, areDifferentAccounts, isLiveAccount } from "./verify-account";
+import { areDifferentAccounts, isLiveAccount, readAdoptedAccountId } from "./verify-account";
 
 type Resources = readonly ExportedResource[];
 
@@ -87,15 +87,15 @@ async function filterByLiveAccount(groups: readonly Resources[], client: Outscal
 /** Reads the state as the running update has saved it so far. Returns undefined if no program runs. */
 async function readCheckpoint({ token, id }: Deletion, context: RunContext) {
     if ((await context.declared.findRunningStack()) === undefined) return undefined;
-    // Pulumi lists what it has yet to delete after everything that the program has declared.
-    const findOwn = (stack: Resources) =>
-        filterByToken(filterByCurrentProvider(stack, context), token).findLast((each) => each.id === id);
-    const isOwn = (stack: Resources): boolean => findOwn(stack) !== undefined;
+    const isOwn = (stack: Resources): boolean => filterByToken(stack, token).some((each) => each.id === id);
     const resources = await exportStack(context, { isOwn }).catch((error: unknown) => {
         if (context.declared.accounts?.isOnlyProvider === true) return [];
         throw error;
     });
-    const own = findOwn(resources);
+    // Pulumi lists what it has yet to delete after everything that the program has declared.
+    const own = filterByToken(filterByCurrentProvider(resources, context), token).findLast(
+        (each) => each.id === id,
+    );
     return own && { own, resources };
 }
 
@@ -117,7 +117,7 @@ function hasMovedToOtherAccount(
     resources: Resources,
     { declared }: RunContext,
 ): boolean {
-    const adopted = process.env[ADOPT_VARIABLE]?.trim();
+    const adopted = readAdoptedAccountId();
     return (
         ACCOUNT_TOKENS.every((token) => declared.list(token).length === 0) &&
         areDifferentAccounts(getAccountId(own), adopted) &&

@@ -17,6 +17,7 @@ import { readStackRecords } from "./stack-records";
 
 /** The environment variable that moves the stack to another account. Its value is that account's id. */
 export const ADOPT_VARIABLE = "PORTCULLIS_ADOPT_ACCOUNT";
+export const readAdoptedAccountId = (): string | undefined => process.env[ADOPT_VARIABLE]?.trim();
 
 /** The prefix of a substitute account id, used if the access key has no permission to read the real id. */
 const SUBSTITUTE_ID_PREFIX = "key-";
@@ -68,9 +69,7 @@ export async function readAccountId(api: OutscaleApi, context: RunContext): Prom
  * runs: those commands would create nothing in the new account, and would lose the state of the old account.
  */
 export function isAdoptingAccount(accountId: string | undefined, { declared }: RunContext): boolean {
-    return (
-        declared.hasProgram && accountId !== undefined && process.env[ADOPT_VARIABLE]?.trim() === accountId
-    );
+    return declared.hasProgram && accountId !== undefined && readAdoptedAccountId() === accountId;
 }
 
 /** Returns the account id to store in state. A real id is only replaced if the stack moves to another account. */

@@ -1,0 +1,69 @@
+/** Reads and sets the engine's root resource, which shows every provider process that a program runs (docs/adr/0053). */
+import { createRequire } from "node:module";
+import type * as Grpc from "@grpc/grpc-js";
+import type * as Services from "@pulumi/pulumi/proto/engine_grpc_pb";
+import type * as Messages from "@pulumi/pulumi/proto/engine_pb";
+import { PortcullisError } from "../../shared/errors";
+import { mayGoWithoutState, WITHOUT_STATE } from "../engine-names";
+
+const URN_START = /^urn:pulumi:(.+?)::(.+?)::/;
+
+/**
+ * Returns the name of the stack whose program runs, without its organization. Undefined in a refresh or a destroy.
+ * @throws PortcullisError `InvalidConfiguration` if the engine does not answer
+ */
+export async function readRunningStack(address: string | undefined): Promise<string | undefined> {
+    const { EngineService, GetRootResourceRequest } = loadProtocol();
+    const response = await callEngine(address, EngineService.getRootResource, new GetRootResourceRequest());
+    return URN_START.exec(response?.getUrn() ?? "")?.[1];
+}
+
+/** Sets the root resource to the stack of a declared resource. Pulumi's SDKs only do so for their older versions. */
+export async function setRootResource(address: string, resourceUrn: string): Promise<void> {
+    const [start = "", stack = "", project = ""] = URN_START.exec(resourceUrn) ?? [];
+    const { EngineService, SetRootResourceRequest } = loadProtocol();
+    const request = new SetRootResourceRequest().setUrn(`${start}pulumi:pulumi:Stack::${project}-${stack}`);
+    await callEngine(address, EngineService.setRootResource, request);
+}
+
+async function callEngine<Request, Response>(
+    address: string | undefined,
+    { path, requestSerialize, responseDeserialize }: Grpc.MethodDefinition<Request, Response>,
+    request: Request,
+): Promise<Response | undefined> {
+    const { Client, credentials } = loadProtocol();
+    try {
+        if (address === undefined) throw new Error("Its address is unknown.");
+        // The engine is on this machine, but gRPC would otherwise connect through `https_proxy`.
+        const engine = new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
+        return await new Promise((resolve, reject) => {
+            engine.makeUnaryRequest(
+                path,
+                requestSerialize,
+                responseDeserialize,
+                request,
+                (error, response) => {
+                    engine.close();
+                    if (error) reject(error);
+                    else resolve(response);
+                },
+            );
+        });
+    } catch (error) {
+        if (mayGoWithoutState()) return undefined;
+        throw new PortcullisError({
+            code: "InvalidConfiguration",
+            problem: `Deletions cannot be checked, because Pulumi's engine cannot tell an update from a destroy. ${String(error)}`,
+            remedy: `Try again, or upgrade pulumi-portcullis. To skip the check, set ${WITHOUT_STATE}=1 for one run.`,
+        });
+    }
+}
+
+/** Loads the SDK's modules by hand, so that the build leaves them out of the provider's bundle. */
+function loadProtocol() {
+    const load = createRequire(createRequire(__filename).resolve("@pulumi/pulumi/package.json"));
+    // `require` returns `any`, so cast each module to its declared types.
+    const { Client, credentials } = load("@grpc/grpc-js") as typeof Grpc;
+    const { EngineService } = load("./proto/engine_grpc_pb") as typeof Services;
+    return { Client, credentials, EngineService, ...(load("./proto/engine_pb") as typeof Messages) };
+}
