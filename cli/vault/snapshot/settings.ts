@@ -1,4 +1,5 @@
 /** Reads the settings of the snapshot commands from flags and environment variables, and their secrets from files. */
+import { isSwitchedOff } from "../../../provider/shared/settings/switched-off";
 import { errorCode } from "../../../provider/shared/error-code";
 import type { VaultTarget } from "../../../provider/vault/client/client";
 import { isMountPath, isNamespacePath } from "../../../provider/vault/client/mount-path";
@@ -87,8 +88,7 @@ export function readVaultTarget(flags: VaultFlags, environment: Environment): Va
     const readVariable = (name: string): string | undefined =>
         [environment[`VAULT_${name}`], environment[`BAO_${name}`]].find((value) => (value ?? "") !== "");
     for (const name of ["VAULT_SKIP_VERIFY", "BAO_SKIP_VERIFY"]) {
-        const value = (environment[name] ?? "").toLowerCase();
-        if (["", "0", "f", "false"].includes(value)) continue;
+        if (isSwitchedOff(environment[name])) continue;
         throw invalidSettingError(
             name,
             `${name} is set: a man-in-the-middle attacker could steal the token.`,

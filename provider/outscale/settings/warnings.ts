@@ -1,4 +1,5 @@
 /** Finds mistakes in OUTSCALE settings and IP ranges without calling the API, so that a preview can warn early. */
+import { isSwitchedOff } from "../../shared/settings/switched-off";
 import { PortcullisError } from "../../shared/errors";
 import { isRange, getNetworkAddress, parseRange } from "../../shared/ranges";
 import { AmbiguousProfile } from "./default-profile";
@@ -13,7 +14,7 @@ const UP_WILL_FAIL = "The preview still works, but `pulumi up` will fail.";
  * checked, because runners that preview pull requests often have no keys or certificate files.
  */
 export function findSettingsWarnings(sources: SettingSources): readonly string[] {
-    const isCi = !["", "false", "0"].includes(sources.environment.CI ?? "");
+    const isCi = !isSwitchedOff(sources.environment.CI);
     const warnings: string[] = [];
     const warnOnError = <T>(work: () => T): T | undefined => {
         try {

@@ -2,6 +2,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { homedir } from "node:os";
 import { readFileText } from "../../shared/input/file-text";
+import { isSwitchedOff } from "../../shared/settings/switched-off";
 import { readAdoptedClusterId } from "../../shared/settings/adopted-cluster";
 import { readSettingFile, resolveSettingPath } from "../../shared/settings/files";
 import { rejectSetting } from "../../shared/settings/reject";
@@ -64,7 +65,7 @@ export function loadVaultAccess(
     return {
         identity,
         caCertificatePem,
-        ...(recoveryToken ? { recoveryToken } : {}),
+        ...(!isSwitchedOff(recoveryToken) && { recoveryToken }),
         adoptedClusterId: readAdoptedClusterId(environment),
         open: (target, options, presented = identity) =>
             createVaultClient(
