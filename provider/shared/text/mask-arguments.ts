@@ -13,7 +13,7 @@ export function maskArguments(text: string, secrets: Iterable<string>): string {
     const patterns = [...secrets]
         .map((secret) => secret.trim())
         .filter((secret) => secret !== "" && secret.length <= MAX_LENGTH)
-        .flatMap(listPatterns)
+        .flatMap((secret) => listPatterns(secret, text))
         .sort((a, b) => b.length - a.length);
     if (patterns.length === 0) return text;
     // The mask matches itself, so that a text can be masked twice.
@@ -63,11 +63,16 @@ export function isPlainObject(value: unknown): value is Readonly<Record<string, 
 }
 
 /** Messages also write a range as its network, or with another prefix length, and a URL as its host. */
-function listPatterns(secret: string): readonly string[] {
+function listPatterns(secret: string, text: string): readonly string[] {
+    // With hundreds of secrets, parsing each as a range and compiling all patterns would be slow.
+    const mayOccur = (form: string): boolean => text.includes(form.replace(/\s[^]*/, ""));
     const hosts = /^https?:\/\//i.test(secret) && URL.canParse(secret) ? [new URL(secret).hostname] : [];
-    if (!isRange(secret)) return [...listSecretForms(secret), ...hosts].map(toPattern);
+    if (!/^[\da-f:./]+$/i.test(secret) || !isRange(secret))
+        return [...listSecretForms(secret), ...hosts].filter(mayOccur).map(toPattern);
     const [address = secret, prefix = secret.includes(":") ? "128" : "32"] = secret.split("/");
-    return [address, getNetworkAddress(`${address}/${prefix}`)].map((form) => `${toPattern(form)}(?:/\\d+)?`);
+    return [address, getNetworkAddress(`${address}/${prefix}`)]
+        .filter(mayOccur)
+        .map((form) => `${toPattern(form)}(?:/\\d+)?`);
 }
 
 /** Any white space matches a space, because a message may be wrapped there. */

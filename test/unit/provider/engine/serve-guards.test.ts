@@ -67,6 +67,24 @@ test.each(["diff", "create", "read", "update", "delete"] as const)(
     },
 );
 
+test.each<[string, string, object, string]>([
+    ["a secret input, now and before", "outscale:Ca", {}, "[secret] [secret] public key"],
+    [
+        "only what its component lists",
+        "outscale:Ca",
+        { [MASKED_VALUES_INPUT]: ["new"] },
+        "[secret] old public key",
+    ],
+    ["nothing of a record", "shared:AccessRecord", {}, "new old public key"],
+])("a provider masks %s", async (_title, token, listed, expected) => {
+    const provider = served({ token, create: () => Promise.reject(new Error("new old public key")) });
+    const inputs = { names: [{ name: "new" }], label: "public", clientCertificates: ["key"] };
+    const secretNames = { [SECRET_INPUTS]: ["names", "clientCertificates"] };
+    const checked = await provider.check({ names: ["old"] }, { ...inputs, ...secretNames, ...listed });
+    expect(checked.inputs).toEqual(inputs);
+    await expect(provider.create({})).rejects.toThrow(expected);
+});
+
 test.each([
     ["vault:VaultInitialization", "administrators", { node: false }],
     ["cloudhsm:QuorumPolicy", "approvers", {}],

@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 import { Declarations } from "../../../../provider/engine/declarations";
 import { identifyAccount } from "../../../../provider/outscale/binding/verify-account";
-import { assertProviderCanChange } from "../../../../provider/outscale/binding/provider-change";
+import {
+    assertProviderCanChange,
+    prepareDeletion,
+} from "../../../../provider/outscale/binding/provider-change";
 import { initComponentRun } from "../../../../provider/outscale/mfa/component-run";
 import { trustRecord } from "../../../../provider/pki/trust-record";
 import { PortcullisError } from "../../../../provider/shared/errors";
@@ -46,11 +49,29 @@ test.each([
     },
 );
 
+test.each([undefined, "", "0", "false", "1"])(
+    "a deletion is refused if the CLI exports another stack, unless PORTCULLIS_WITHOUT_STATE is 1: %p",
+    async (value) => {
+        const context = {
+            ...startProcess(newAccount()).context,
+            declared: runWith({ resources: [] }).declared,
+        };
+        setVariable("PORTCULLIS_WITHOUT_STATE", value);
+        const deletion = prepareDeletion({ token: "outscale:Ca", id: "ca-1", state: {} }, context);
+        expect(await deletion.then(() => "deleted", String)).toContain(
+            value === "1" ? "deleted" : "another stack",
+        );
+    },
+);
+
 test.each<[string | undefined, Partial<Declarations>, boolean]>([
     ["true", { isPlugin: true, provider: "shop" }, true],
     ["1", { isPlugin: false }, true],
     ["true", { isPlugin: true }, false],
     [undefined, { isPlugin: true, provider: "shop" }, false],
+    ["", { isPlugin: false }, false],
+    ["0", { isPlugin: false }, false],
+    ["false", { isPlugin: false }, false],
 ])(
     "with PULUMI_SKIP_CHECKPOINTS=%s, a move to the provider %j is refused: %p",
     async (skips, process, isRefused) => {

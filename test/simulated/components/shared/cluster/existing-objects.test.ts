@@ -111,6 +111,12 @@ test("warns of a takeover that the provider's environment variable allows", asyn
     expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("takes it over"));
 });
 
+test.each(["", "0", "false"])("refuses that takeover if the variable is %p", async (value) => {
+    scriptCluster({ Role: THEIRS });
+    setVariable("PULUMI_K8S_UPSERT_EXISTING_OBJECTS", value);
+    await expect(deploy(program(), { config: configure() })).rejects.toThrow('Role "shop/edge" exists');
+});
+
 test.each([
     ["kubectl is not on PATH", "{}"],
     ["there is no kubeconfig", join(__dirname, "absent")],

@@ -1,0 +1,73 @@
+/** How a program tells every provider that it runs, against an engine on loopback that only keeps the root resource. */
+import { promisify } from "node:util";
+import { afterEach, beforeEach, expect, test } from "@jest/globals";
+import { EngineClient, EngineService } from "@pulumi/pulumi/proto/engine_grpc_pb";
+import * as messages from "@pulumi/pulumi/proto/engine_pb";
+import { getStore } from "@pulumi/pulumi/runtime/state";
+import type { handleUnaryCall, Server } from "@grpc/grpc-js";
+import { readRunningStack, setRootResource } from "../../../../../provider/engine/classes/root-resource";
+import { outscale } from "../../../../../sdk";
+import { grpc } from "../../../../../sdk/plugin/protocol";
+import { provider } from "../../../../../sdk/serving";
+import { preview } from "../../../../../sdk/testing";
+import { useEnvironment } from "../../../cleanup";
+
+const URN = "urn:pulumi:prod::shop::portcullis:outscale:Ca::ca";
+const setVariable = useEnvironment();
+let server: Server;
+let address: string;
+
+beforeEach(async () => {
+    let root = "";
+    const get: handleUnaryCall<unknown, unknown> = (_call, reply) => {
+        reply(null, new messages.GetRootResourceResponse().setUrn(root));
+    };
+    const set: handleUnaryCall<messages.SetRootResourceRequest, unknown> = ({ request }, reply) => {
+        root = request.getUrn();
+        reply(null, new messages.SetRootResourceResponse());
+    };
+    server = new grpc.Server();
+    server.addService(EngineService, { getRootResource: get, setRootResource: set });
+    const bind = promisify(server.bindAsync.bind(server));
+    address = `127.0.0.1:${await bind("127.0.0.1:0", grpc.ServerCredentials.createInsecure())}`;
+});
+afterEach(() => {
+    server.forceShutdown();
+});
+
+test("no program runs until the root resource is set", async () => {
+    expect(await readRunningStack(address)).toBeUndefined();
+    await setRootResource(address, URN);
+    expect(await readRunningStack(address)).toBe("prod");
+});
+
+test("a program sets it with its first resource, although Pulumi's SDK has not", async () => {
+    const program = () => {
+        const { settings } = getStore();
+        const engine = (settings.engine = new EngineClient(address, grpc.credentials.createInsecure()));
+        new outscale.ApiAccessRule("office", { ipRanges: ["198.51.100.0/24"] });
+        settings.engine = undefined;
+        engine.close();
+    };
+    await preview(program, { stack: "prod" });
+    expect(await readRunningStack(address)).toBe("prod");
+});
+
+test.each([undefined, "", "0", "false"])(
+    "an engine that does not answer is not taken for a destroy, with PORTCULLIS_WITHOUT_STATE=%p",
+    async (value) => {
+        setVariable("PORTCULLIS_WITHOUT_STATE", value);
+        server.removeService(EngineService);
+        await expect(readRunningStack(address)).rejects.toThrow(
+            /UNIMPLEMENTED[^]*PORTCULLIS_WITHOUT_STATE=1/,
+        );
+        await expect(setRootResource(address, URN)).rejects.toThrow("Deletions cannot be checked");
+    },
+);
+
+test("a provider that does not know the engine's address deletes nothing, unless it is told to go on", async () => {
+    const remove = () => provider("pki:TrustRecord").delete("trust", { roots: "", lists: [] });
+    await expect(remove()).rejects.toThrow("address is unknown");
+    setVariable("PORTCULLIS_WITHOUT_STATE", "1");
+    await expect(remove()).resolves.toBeUndefined();
+});
