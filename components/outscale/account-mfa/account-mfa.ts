@@ -74,7 +74,7 @@ export class AccountMfa extends Component {
     constructor(name: string, args: AccountMfaArgs, opts: pulumi.ComponentResourceOptions = {}) {
         // The children inherit the option, except those that a change of the arguments may remove.
         if (isObject(args) && args.deletionProtection === true) opts = { ...opts, protect: true };
-        super({ type: "portcullis:index:AccountMfa" }, name, withMaskedSecrets(args, opts));
+        super({ type: "portcullis:index:AccountMfa" }, name, withMaskedSecrets(name, args, opts));
         validateComponentOptions(this, name, opts);
         const settings = this.parseArgs(args, accountSchema);
         // Hints are extra inputs of the child resources. They give the provider the last finished deployment's outputs.

@@ -10,7 +10,7 @@ import { withTransformation } from "../../shared/transformations";
 /** Keys, passwords and certificates are in no message and no summary, so the provider need not look for them. */
 const NEVER_QUOTED = /Pems?$|^(password|secretKey|certificates)$/;
 
-/** A program may give the component children of its own, whose providers must not get the secrets. */
+/** A program may give the component children of its own, which have other secrets and may have other providers. */
 const OWN_TYPES = new Set(Object.keys(RESOURCE_TYPES).flatMap(toEngineTypes));
 
 export interface QuotableValues {
@@ -26,14 +26,15 @@ export async function readQuotableValues(args: AccountMfaArgs): Promise<Quotable
 
 /** Gives each child a hidden input with the secret values, which the provider masks in all that it prints. */
 export function withMaskedSecrets(
+    name: string,
     args: AccountMfaArgs,
     opts: pulumi.ComponentResourceOptions,
 ): pulumi.ComponentResourceOptions {
     const secrets = readQuotableValues(args).then(({ secret }) =>
         secret.length > 0 ? pulumi.secret(secret) : canRunProviders() ? [] : undefined,
     );
-    const addSecrets: pulumi.ResourceTransformation = ({ type, props, opts: childOpts }) =>
-        OWN_TYPES.has(type)
+    const addSecrets: pulumi.ResourceTransformation = ({ type, name: childName, props, opts: childOpts }) =>
+        OWN_TYPES.has(type) && childName.startsWith(`${name}-`)
             ? { props: { ...props, [MASKED_VALUES_INPUT]: secrets }, opts: childOpts }
             : undefined;
     return withTransformation(opts, addSecrets);

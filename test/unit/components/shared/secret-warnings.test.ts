@@ -79,6 +79,16 @@ test.each<[string, string, (wrap: Wrap) => Promise<unknown>]>([
         },
     ],
     [
+        "a program's own child of AccountMfa",
+        "aar-0123456789abcdef0123456789abcdef",
+        (wrap) =>
+            deploy(() => {
+                const parent = new AccountMfa("account", { authority: EC, clients: { ada: EC } });
+                const adoptId = wrap("aar-0123456789abcdef0123456789abcdef");
+                new outscale.ApiAccessRule("office", { ipRanges: ["198.51.100.0/24"], adoptId }, { parent });
+            }),
+    ],
+    [
         "a CloudHSM resource's note",
         "hush-admin",
         (wrap) =>

@@ -1,4 +1,5 @@
 /** Arguments judged by their types, for programs without any: all faults at once, and nothing harmless refused. */
+import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from "@jest/globals";
 import { z } from "zod";
@@ -14,7 +15,9 @@ beforeAll(() => {
     });
 });
 afterAll(() => void jest.restoreAllMocks());
-afterEach(() => void warned.splice(0));
+/** Warnings are logged once they are masked. */
+const readWarnings = (): Promise<string[]> => setImmediate(warned);
+afterEach(async () => void (await readWarnings()).splice(0));
 
 const judge = (args: unknown, type = "AccountMfa"): unknown => {
     // Only the log gets it.
@@ -111,9 +114,9 @@ describe("a former name", () => {
     });
     const address = "https://vault.example.org";
 
-    test("works on, at any depth, and its new one is named once", () => {
+    test("works on, at any depth, and its new one is named once", async () => {
         expect(judge(issuers({ server: address }), "CertIssuers")).toEqual(issuers({ address }));
-        expect(warned).toEqual([
+        expect(await readWarnings()).toEqual([
             'CertIssuers: vault["main"].server is now called `address`. The old name still works.',
         ]);
     });
@@ -136,23 +139,23 @@ describe("a former name", () => {
 });
 
 describe("lets pass", () => {
-    test("what is known only later, and what is absent", () => {
+    test("what is known only later, and what is absent", async () => {
         const later = pulumi.output("request");
         judge({ clients: { ada: { csrPem: later } }, rules: undefined });
         judge({ clients: { ada: {} }, backupIpRanges: [pulumi.output("192.0.2.1")] });
-        expect(warned).toEqual([]);
+        expect(await readWarnings()).toEqual([]);
     });
 
-    test("names of another component in a spread object, where what they are like is given", () => {
+    test("names of another component in a spread object, where what they are like is given", async () => {
         judge({ vpcId: "vpc-1", subnet: [], subnets: [], alerts: {}, clients: {} });
-        expect(warned).toHaveLength(1);
+        expect(await readWarnings()).toHaveLength(1);
         judge({ clients: {}, client: "ada" });
-        expect(warned[1]).toContain("ignores unknown arguments: client.");
+        expect((await readWarnings())[1]).toContain("ignores unknown arguments: client.");
     });
 
-    test("outputs that work, though the types do not have them", () => {
+    test("outputs that work, though the types do not have them", async () => {
         judge({ clients: {}, operator: pulumi.secret({}), knownRules: pulumi.output([]) });
-        expect(warned).toEqual([]);
+        expect(await readWarnings()).toEqual([]);
     });
 
     test("null, which stands for nothing", () => {
@@ -161,8 +164,8 @@ describe("lets pass", () => {
         expect(() => judge({ clients: null })).toThrow("clients: It is missing.");
     });
 
-    test("names that are nobody's, with a warning: a spread object may hold more", () => {
+    test("names that are nobody's, with a warning: a spread object may hold more", async () => {
         judge({ clients: {}, region: "eu-west-2", team: undefined });
-        expect(warned).toEqual(["AccountMfa ignores unknown arguments: region."]);
+        expect(await readWarnings()).toEqual(["AccountMfa ignores unknown arguments: region."]);
     });
 });
