@@ -21,7 +21,7 @@ import { chooseProvider } from "./plugin";
 import { setRootResource } from "./root-resource";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
 import { offerDynamicHost } from "../installation/inline-host";
-import { isProgramProcess, getUrnEnd } from "./internals";
+import { isProgramProcess, getMocks, getUrnEnd } from "./internals";
 import { NO_VALUE_MARKER } from "../resource";
 import { isPlainObject } from "../../shared/text/mask-arguments";
 
@@ -37,9 +37,10 @@ const IMPORT_OPTIONS: UnsupportedOptions = { import: NEEDS_PLUGIN, id: NEEDS_PLU
 /** Returns the stack's full name, once the engine knows that a program runs. Deletions are only checked if it does. */
 const announceStack = oncePerRun((): pulumi.Input<string> => {
     // The cast is safe: the SDK's client of the engine is a gRPC client.
-    const address = (pulumi.runtime.getEngine() as Client | undefined)?.getChannel().getTarget();
+    const engine = pulumi.runtime.getEngine() as Client | undefined;
+    if (engine === undefined || getMocks() !== undefined) return getFullStackName();
     const urn = `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::`;
-    return address === undefined ? getFullStackName() : setRootResource(address, urn).then(getFullStackName);
+    return setRootResource(engine.getChannel().getTarget(), urn).then(getFullStackName);
 });
 
 /** Resolves to the names of the inputs that contain a secret. */

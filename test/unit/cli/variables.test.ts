@@ -6,6 +6,7 @@ import { Declarations } from "../../../provider/engine/declarations";
 import { mayGoWithoutState } from "../../../provider/engine/engine-names";
 import { isAdoptingAccount } from "../../../provider/outscale/binding/verify-account";
 import { findSettingsWarnings } from "../../../provider/outscale/settings/warnings";
+import type { SealStatus } from "../../../provider/vault/client/node-status";
 import { loadVaultAccess } from "../../../provider/vault/client/connect";
 import { assertSnapshotSource } from "../../../provider/vault/nodes/snapshot-source";
 import { useEnvironment } from "../cleanup";
@@ -51,7 +52,7 @@ describe.each<[string, string, (environment: Environment) => unknown]>([
         "PORTCULLIS_ADOPT_CLUSTER",
         "other",
         (environment) => {
-            const status = { initialized: true, sealed: false, cluster_id: "other" };
+            const status = { initialized: true, cluster_id: "other" } as SealStatus;
             const { adoptedClusterId } = connect(environment);
             assertSnapshotSource({ cluster: "vault", clusterId: "own" }, "", status, adoptedClusterId);
         },

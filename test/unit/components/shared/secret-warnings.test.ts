@@ -100,8 +100,8 @@ test.each<[string, string, (wrap: Wrap) => Promise<unknown>]>([
 ])(
     "%s quotes %s unless it is secret",
     async (_title, value, run) => {
-        expect((await listMessages(() => run(pulumi.output))).join("\n")).toContain(value);
-        const masked = (await listMessages(() => run(pulumi.secret))).join("\n");
+        expect((await listMessages(() => run((text) => pulumi.output(text)))).join("\n")).toContain(value);
+        const masked = (await listMessages(() => run((text) => pulumi.secret(text)))).join("\n");
         expect(masked).toContain("[secret]");
         expect(masked).not.toContain(value);
     },
@@ -134,7 +134,7 @@ describe("a component's messages", () => {
         }
     }
     const run = (speak: (self: Example) => unknown, getArgs: (self: Example) => object = () => ({})) =>
-        listMessages(() => preview(() => void new Example(getArgs, speak)));
+        listMessages(() => preview(() => new Example(getArgs, speak).urn));
 
     test.each<[string, (self: Example) => object]>([
         ["is known", () => ({})],

@@ -57,7 +57,10 @@ test.each([undefined, "", "0", "false", "1"])(
             declared: runWith({ resources: [] }).declared,
         };
         setVariable("PORTCULLIS_WITHOUT_STATE", value);
-        const deletion = prepareDeletion({ token: "outscale:Ca", id: "ca-1", state: {} }, context);
+        const deletion = prepareDeletion(
+            { token: "outscale:Ca", id: "ca-1", state: { clientCertificates: [] } },
+            context,
+        );
         expect(await deletion.then(() => "deleted", String)).toContain(
             value === "1" ? "deleted" : "another stack",
         );

@@ -3,16 +3,19 @@ import { promisify } from "node:util";
 import { afterEach, beforeEach, expect, test } from "@jest/globals";
 import { EngineClient, EngineService } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import * as messages from "@pulumi/pulumi/proto/engine_pb";
-import { getStore } from "@pulumi/pulumi/runtime/state";
 import type { handleUnaryCall, Server } from "@grpc/grpc-js";
+import { loadFromSdk } from "../../../../../provider/engine/classes/internals";
 import { readRunningStack, setRootResource } from "../../../../../provider/engine/classes/root-resource";
 import { outscale } from "../../../../../sdk";
 import { grpc } from "../../../../../sdk/plugin/protocol";
 import { provider } from "../../../../../sdk/serving";
 import { preview } from "../../../../../sdk/testing";
 import { useEnvironment } from "../../../cleanup";
+import { hideMocks } from "../../../components/shared/hide-mocks";
 
 const URN = "urn:pulumi:prod::shop::portcullis:outscale:Ca::ca";
+// The SDK's types omit this function.
+const { getStore } = loadFromSdk("./runtime/state") as { getStore: () => { settings: { engine: unknown } } };
 const setVariable = useEnvironment();
 let server: Server;
 let address: string;
@@ -43,6 +46,7 @@ test("no program runs until the root resource is set", async () => {
 
 test("a program sets it with its first resource, although Pulumi's SDK has not", async () => {
     const program = () => {
+        hideMocks();
         const { settings } = getStore();
         const engine = (settings.engine = new EngineClient(address, grpc.credentials.createInsecure()));
         new outscale.ApiAccessRule("office", { ipRanges: ["198.51.100.0/24"] });
