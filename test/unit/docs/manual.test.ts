@@ -129,6 +129,14 @@ test("no page has a heading twice, which links could not tell apart", () => {
     expect(links).toEqual([...new Set(links)]);
 });
 
+test("each of Pulumi's options that holds or is refused has a case on the real engine", () => {
+    const rows = [...read("docs/concepts/lockouts.md").matchAll(/^\| (.+?) +\| (?:holds|refused) +\|/gm)];
+    const subjects = rows.map(([, text = ""]) => /^`.+?`|^\w+ \w+ \w+/.exec(text)?.[0]);
+    const cases = read("test/e2e/shared/engine-options.test.ts");
+    expect(subjects.length).toBeGreaterThan(10);
+    expect(subjects.filter((subject) => !cases.includes(`it("${subject}`))).toEqual([]);
+});
+
 test.each(listFolder("start"))("%s has one diagram", (page) => {
     expect(read(page).match(/^```mermaid$/gm)).toHaveLength(1);
 });

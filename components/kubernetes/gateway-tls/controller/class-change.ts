@@ -32,7 +32,9 @@ export async function checkClassChange(context: CertificateContext): Promise<voi
         .flatMap(({ outputs }) => targetSchema.safeParse(outputs.spec).data ?? [])
         .find((target) => !isDeepStrictEqual(target, next));
     if (next === undefined || last === undefined || (await isRenderingYaml(component))) return;
-    const move = `The listeners move from the ${last.kind} "${last.name}" to the ${next.kind} "${next.name}", and usually get a new address.`;
+    // The deployed name is no argument any more, so nothing else masks it.
+    const wasSecret = children.some(({ secretNames }) => secretNames?.includes("spec"));
+    const move = `The listeners move from the ${last.kind} "${wasSecret ? "[secret]" : last.name}" to the ${next.kind} "${next.name}", and usually get a new address.`;
     if (args.waitForReady === false) {
         warn(
             `${move} If no controller serves "${next.name}", their hosts go down. To check that first, remove \`waitForReady: false\`.`,
