@@ -3,8 +3,8 @@ import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { accessSchema } from "../../../../provider/shared/access/gate";
 import { PortcullisError } from "../../../../provider/shared/errors";
-import { groupBy } from "../../group-by";
-import { filterByType, listComponents, parseAll } from "../deployed";
+import { memoize } from "../../../../provider/shared/memo";
+import { filterByType, listComponents, parseAll, parseOutputs } from "../deployed";
 import {
     describeSetChange,
     REFRESH_REMEDY,
@@ -57,39 +57,46 @@ async function checkFederation(
     ]);
     const urns = new Set(children.map(({ urn }) => urn));
     const policies = stack.filter(({ parent = "" }) => urns.has(parent));
-    const [missing, gap] = await comparePermissions(aws, policies).then(
-        (found) => [found, ""] as const,
-        (error: unknown) => {
-            // Roles that were set up for an older release lack the rights, and a policy may be secret.
-            if (!(error instanceof PortcullisError) || !/AccessDenied|encrypted/.test(error.problem))
-                throw error;
-            return [[], ` Their other policies were not checked. ${error.problem} ${error.remedy}`] as const;
-        },
-    );
+    const { changes, gap } = await comparePermissions(aws, policies);
     return toDriftVerdict(
-        [...differences.flat(), ...missing],
-        `The identity provider and the roles' ${gap === "" ? "" : "trust "}policies are as deployed.${gap}`,
+        [...differences.flat(), ...changes],
+        gap === undefined
+            ? "The identity provider and the roles' policies are as deployed."
+            : `The identity provider and the roles' trust policies are as deployed. Not all other policies were checked. ${gap.problem} ${gap.remedy}`,
         hasUnmanaged ? UNMANAGED_REMEDY : REFRESH_REMEDY,
     );
 }
 
-/** Finds the declared policies that a role has lost. */
-async function comparePermissions(aws: AwsApi, policies: readonly ExportedResource[]): Promise<string[]> {
-    const attachments = parseAll(
-        policies,
-        "aws:iam/rolePolicyAttachment:RolePolicyAttachment",
-        attachmentSchema,
-    );
-    const inline = parseAll(policies, "aws:iam/rolePolicy:RolePolicy", rolePolicySchema);
-    const detached = [...groupBy(attachments, ({ role }) => role)].map(async ([role, declared]) => {
-        // One page has 100 policies, and a role at most 25.
-        const xml = await aws.query("iam", "ListAttachedRolePolicies", { RoleName: role });
-        const live = listElements(xml ?? "<none/>", "PolicyArn").map(({ textContent }) => textContent);
-        const lost = declared.filter(({ policyArn }) => xml !== undefined && !live.includes(policyArn));
-        return lost.map(({ policyArn }) => `The role ${role} has lost the policy ${policyArn}.`);
-    });
-    const changed = inline.map((policy) => compareRolePolicy(aws, policy));
-    return (await Promise.all([...detached, ...changed])).flat();
+/** Finds the declared policies that a role has lost. `gap` tells why some could not be compared. */
+async function comparePermissions(
+    aws: AwsApi,
+    policies: readonly ExportedResource[],
+): Promise<{ readonly changes: readonly string[]; readonly gap: PortcullisError | undefined }> {
+    // One page has 100 policies, and a role at most 25.
+    const listAttached = memoize((RoleName) => aws.query("iam", "ListAttachedRolePolicies", { RoleName }));
+    const compare = async (policy: ExportedResource): Promise<readonly string[]> => {
+        if (policy.type.endsWith(":RolePolicy"))
+            return compareRolePolicy(aws, parseOutputs(policy, rolePolicySchema));
+        const { role, policyArn } = parseOutputs(policy, attachmentSchema);
+        const xml = await listAttached(role);
+        const isKept =
+            xml === undefined ||
+            listElements(xml, "PolicyArn").some((each) => each.textContent === policyArn);
+        return isKept ? [] : [`The role ${role} has lost the policy ${policyArn}.`];
+    };
+    let gap: PortcullisError | undefined;
+    const changes = policies
+        .filter(({ type }) => /^aws:iam.*:RolePolicy(Attachment)?$/.test(type))
+        .map((policy) =>
+            compare(policy).catch((error: unknown) => {
+                // A role that was set up for release 0.5.0 lacks the rights, and a policy may be secret.
+                if (!(error instanceof PortcullisError) || !/AccessDenied|encrypted/.test(error.problem))
+                    throw error;
+                gap ??= error;
+                return [];
+            }),
+        );
+    return { changes: (await Promise.all(changes)).flat(), gap };
 }
 
 async function compareSamlProvider(

@@ -67,7 +67,8 @@ describe("AWS sign-in", () => {
         ["ok", "roles' policies are as deployed", attached(ADMIN), inline("own")],
         ["attention", `reader has lost the policy ${ADMIN}`, attached(`${ADMIN}-Amplify`), inline("own")],
         ["attention", "work of the role reader has gained", attached(ADMIN), inline("*")],
-        ["ok", "other policies were not checked. AWS refused iam:ListAttached", ACCESS_DENIED, inline("own")],
+        ["attention", "reader has lost the policy", attached("other"), ACCESS_DENIED],
+        ["ok", "other policies were checked. AWS refused iam:ListAttached", ACCESS_DENIED, inline("own")],
         ["unknown", "(HTTP 404)", { status: 404, body: "<html>A proxy's page</html>" }, inline("own")],
     ])("is %s for a role's policies: %s", async (state, phrase, attachments, policy) => {
         const replies = Object.entries({

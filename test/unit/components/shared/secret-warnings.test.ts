@@ -49,6 +49,12 @@ test.each<[string, string, (wrap: Wrap) => Promise<unknown>]>([
             (await deploy(gateway({}), { mocks })).update(gateway({ gatewayClassName: wrap("hush-class") })),
     ],
     [
+        "GatewayTls's former class",
+        "hush-class",
+        async (wrap) =>
+            (await deploy(gateway({ gatewayClassName: wrap("hush-class") }), { mocks })).update(gateway({})),
+    ],
+    [
         "GatewayTls's wait",
         "hush-space",
         (wrap) => deploy(gateway({ namespace: wrap("hush-space"), waitForReady: true })),
