@@ -1,5 +1,5 @@
 /** Finds out how Pulumi gets in at a component's gate, in this run and in the last finished update (docs/adr/0074). */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
 import type { Attempt } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
@@ -37,7 +37,8 @@ export async function findDeployers(
     storeAttempt: (deployers: Attempt["deployers"]) => Promise<unknown>,
 ): Promise<FoundDeployers> {
     if (lookup === undefined || !canRunProviders()) return {};
-    const { planned, isUpdate = false } = change;
+    const { planned } = change;
+    const isUpdate = !pulumi.runtime.isDryRun();
     // The last attempt's own deployer only counts if that attempt has finished.
     const lastDeployer = unsettled === undefined ? attempt?.deployers?.own : attempt?.deployers?.last;
     const remember = (identity: string | undefined): Attempt["deployers"] => ({
