@@ -173,6 +173,15 @@ describe("Pulumi's commands and options", function () {
         await assertRefused(preview({}, { replace: [ATTACHMENT], target: [ATTACHMENT] }), SAME_NAME);
     });
 
+    it("`--replace` may finish once an update without a preview has deleted the grant", async () => {
+        calls.reset({ name: "AttachRolePolicy arn:aws:iam::aws:policy/SecurityAudit admin" });
+        await assertRefused(up({}, { replace: ["**::sso-admin-audit"] }), /Denied by the test/);
+        calls.reset();
+        await preview();
+        await up();
+        assert.match(await read("ListAttachedRolePolicies", "admin"), /SecurityAudit/);
+    });
+
     it("`state taint` is refused until `state untaint`", async () => {
         const urn = await findUrn("sso-deploy");
         await stack.command(["state", "taint", "--yes", urn]);
@@ -186,8 +195,6 @@ describe("Pulumi's commands and options", function () {
     });
 
     it("Replacing a provider changes no grant", async () => {
-        await up();
-        calls.reset();
         const { changes } = await up({}, { replace: ["**::main"] });
         assert.deepEqual([changes.replace, calls.names], [1, []]);
     });

@@ -1,8 +1,11 @@
 /** What a gate does if the engine skips, replaces or fails a grant. test/e2e/shared/engine-options has the real engine. */
-import { describe, expect, test } from "@jest/globals";
+import { describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
+import { SIGNATURE_KEY } from "../../../../../provider/engine/exported-state";
+import { findHoldings } from "../../../../../provider/engine/stack-export";
 import { ACCESS_PROPERTIES } from "../../../../../provider/shared/access/grant-values";
 import { deploy, type TestStack } from "../../../../../sdk/testing";
+import { Run } from "../../../../../sdk/testing/run";
 import {
     ADMIN,
     declare,
@@ -96,6 +99,16 @@ describe("a grant that keeps its old outputs", () => {
         await stack.update(federate(merged));
     });
 
+    test("stops the run if it is new, and so does not exist", async () => {
+        const stack = await deploy(federate());
+        const newResource = ({ name }: pulumi.runtime.MockResourceArgs) =>
+            name === "gate-audit" ? { id: "" } : undefined;
+        const added = federate({ roles: { ...ROLES, audit: { subjects: ["bob"] } } });
+        await expect(stack.update(added, { mocks: { newResource } })).rejects.toThrow(
+            "change of gate-audit, so it stops",
+        );
+    });
+
     test("keeps a secret subject out of the record's plain part", async () => {
         const secret = () => withDeployRole({ subjects: [MAIN, pulumi.secret("leaver")] });
         const stack = await deploy(federate(secret));
@@ -172,6 +185,30 @@ describe("a replacement", () => {
         const stack = await deploy(declare(kind, before));
         const { changes } = await stack.preview(declare(kind, after, "gate", replacing(types)));
         expect(changes.map(({ operation }) => operation)).toContain("replace");
+    });
+
+    test("is told from the creation of a grant that a refresh has found deleted", async () => {
+        const stack = await deploy(federate());
+        const isReplaced = jest.spyOn(Run.prototype, "isReplaced").mockReturnValue(false);
+        const { verdict } = await tryChange(stack, federate(LEAVER, replacing(/:Role$/)));
+        isReplaced.mockRestore();
+        expect(verdict).toBe("passed");
+    });
+
+    test("is not previewed for an attachment whose ARN is unknown", async () => {
+        const stack = await deploy(federate());
+        const unknown = () => withDeployRole({ managedPolicies: { all: pulumi.output(pulumi.unknown) } });
+        const { changes } = await stack.preview(federate(unknown, replacing(/Attachment$/)));
+        expect(changes.map(({ name }) => name)).toEqual(["gate-access"]);
+    });
+
+    test("that is half done shows in the state's export, which hands over no secret", () => {
+        const inputs = { role: "deploy", policy: { [SIGNATURE_KEY]: "secret", ciphertext: "v1:" } };
+        expect(
+            findHoldings(["urn"], [{ urn: "urn", type: "", inputs, pendingReplacement: true }]),
+        ).toMatchObject({
+            urn: { isDeleted: true, inputs: '{"role":"deploy","policy":null}' },
+        });
     });
 });
 
