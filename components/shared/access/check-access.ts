@@ -190,16 +190,15 @@ async function examineGrants(
     const { children, record, recordedNumber } = stored;
     const { gates } = content.secretAccess ?? content.access;
     const removed = subtractGates(mergeGates(change.deployed, stored.unsettled ?? []), gates);
-    const isChanged =
-        content.attempt !== recordedNumber ||
-        removed.length + subtractGates(gates, change.deployed).length > 0;
+    // Grants can change although the gate does not, as when a right moves from one policy to another.
     const [leftOut, recreated] = await Promise.all([
-        isChanged ? listLeftOut(context, grants.listOwn(), children, removed) : [],
+        listLeftOut(context, grants.listOwn(), children, removed),
         pulumi.runtime.isDryRun() ? listRecreated(context, grants.listOwn(), children) : [],
     ]);
     if (leftOut.length === 0) return { content, recreated };
     const problem = `This run leaves out the change of ${formatItems(leftOut.map(({ text }) => text))}`;
-    const remedy = "Run `pulumi up` without the `--target`, `--exclude` or `ignoreChanges` that skips it.";
+    const remedy =
+        "Run `pulumi up` without the `--target`, `--exclude`, `ignoreChanges` or transform that keeps it from the grant.";
     // Pulumi would go on to delete the old access, or store a record that depends on something that does not exist.
     if (!record || leftOut.some(({ isNew }) => isNew) || dropsGrant(children, await grants.listNames()))
         return {
@@ -208,7 +207,7 @@ async function examineGrants(
             refusal: `${problem}, so it stops before it deletes anything.\n${remedy}`,
         };
     warn(`${problem}, so it does not count as finished. ${remedy}`, context.parent);
-    // The attempt has not advanced if only a policy that is an output has changed.
+    // The attempt has not advanced if the gate is unchanged, or only a policy that is an output has changed.
     const attempt = Math.min(recordedNumber, content.attempt - 1);
     return { content: { ...record, attempt }, isHeldBack: true, recreated };
 }

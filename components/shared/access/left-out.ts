@@ -72,7 +72,7 @@ async function examine(
     const after = (await readRegisteredOutputs(urn).catch(() => undefined))?.outputs;
     if (after === undefined) return [];
     if (!hasId) return [{ grant, urn, differences: undefined, compare }];
-    const isWritten = before && properties.some((key) => !isDeepStrictEqual(before[key], after[key]));
-    const differences = isWritten === true ? [] : compare(after);
+    // What the run has written is the plan in the provider's spelling.
+    const differences = compare(after).filter((key) => !before || isDeepStrictEqual(before[key], after[key]));
     return differences.length === 0 ? [] : [{ grant, urn, differences, compare }];
 }

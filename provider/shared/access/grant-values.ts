@@ -14,23 +14,42 @@ export const ACCESS_PROPERTIES =
     name path backend roleName policies dataJson groupsClaim oidcScopes boundAudiences boundClaims boundSubject
     tokenPolicies tokenBoundCidrs secretIdBoundCidrs allowedUsers defaultCriticalOptions`.split(/\s+/);
 
-/** Teams add to these with transforms, whose results a component cannot see. */
-const EXTENSIBLE = ["assumeRolePolicy", "permissionsBoundary"];
-
 /**
- * Lists the properties in which `actual` is not as planned, apart from spelling.
+ * Lists the properties in which `actual` is not as planned, apart from spelling. Teams add to IAM's documents with
+ * transforms, which a component cannot see. So more than is planned only counts there if the change removes it.
  * @param removed the entries that the change removes
  */
 export function listDifferences(planned: Properties, actual: Properties, removed: readonly Gate[]): string[] {
     return Object.keys(planned).filter((property) => {
-        const [wanted, found] = [planned, actual].map((each) =>
+        if (planned[property] === actual[property]) return false;
+        const [wanted = [], found = []] = [planned, actual].map((each) =>
             normalizeLists(respell(selectOwn(property, each[property])) ?? []),
         );
-        if (!EXTENSIBLE.includes(property)) return canonicalJson(wanted) !== canonicalJson(found);
-        const [needed, present] = [listValues(wanted), listValues(found)];
-        const extra = [...present].filter(([key]) => !needed.has(key)).map(([, value]) => value);
+        const listParts = PARTS[property];
+        if (listParts === undefined) return canonicalJson(wanted) !== canonicalJson(found);
+        const [needed, present] = [listParts(wanted), listParts(found)];
+        const extra = [...present].flatMap(([key, words]) => (needed.has(key) ? [] : words));
         return [...needed.keys()].some((key) => !present.has(key)) || mentionsAny(removed, extra);
     });
+}
+
+/** Splits a document into parts, each with the words by which a gate's entries would mention it. */
+const PARTS: Readonly<Record<string, ((document: unknown[]) => ReadonlyMap<string, string[]>) | undefined>> =
+    {
+        assumeRolePolicy: listValues,
+        permissionsBoundary: listValues,
+        policy: listStatements,
+    };
+
+/** A statement without actions is mentioned as `*`. A policy of Vault is a single part. */
+function listStatements([policy]: unknown[]): ReadonlyMap<string, string[]> {
+    const { Statement = [policy] } = Object(policy) as { Statement?: unknown[] };
+    return new Map(
+        Statement.map((each) => [
+            canonicalJson(each),
+            (Object(each) as { Action?: string[] }).Action ?? ["*"],
+        ]),
+    );
 }
 
 /** Monitoring tools add their own variables to every Lambda function. */
@@ -56,8 +75,8 @@ function respell(value: unknown): unknown {
 }
 
 /** Returns each text in a document, by a key that also has its path. Positions in lists do not count. */
-function listValues(document: unknown, path = ""): ReadonlyMap<string, string> {
-    if (typeof document === "string") return new Map([[`${path}=${document}`, document]]);
+function listValues(document: unknown, path = ""): ReadonlyMap<string, string[]> {
+    if (typeof document === "string") return new Map([[`${path}=${document}`, [document]]]);
     const parts = Object.entries(Object(document) as Properties);
     return new Map(
         parts.flatMap(([key, part]) => [
@@ -69,7 +88,9 @@ function listValues(document: unknown, path = ""): ReadonlyMap<string, string> {
 function mentionsAny(gates: readonly Gate[], values: readonly string[]): boolean {
     if (values.length === 0) return false;
     const texts = gates.flatMap(({ entries }) =>
-        entries.flatMap(({ conditions, limits }) => [...listValues([conditions, limits]).values()]),
+        entries.flatMap(({ conditions, rights, limits }) =>
+            [...listValues([conditions, rights, limits]).values()].flat(),
+        ),
     );
     const words = new Set(texts.flatMap((text) => [text, ...text.split(" ")]).map(respell));
     return values.some((value) => words.has(value));

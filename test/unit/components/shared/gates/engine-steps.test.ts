@@ -99,6 +99,24 @@ describe("a grant that keeps its old outputs", () => {
         await stack.update(federate(merged));
     });
 
+    test("is found if a right only moves between policies, which leaves the gate as it is", async () => {
+        const [files, queues] = [allow("s3:*"), allow("sqs:*")];
+        const both = { ...files, Statement: [...files.Statement, ...queues.Statement] };
+        const partial = (inlinePolicies: object) =>
+            federate(withDeployRole({ inlinePolicies }), skipping(/:RolePolicy$/));
+        const stack = await deploy(partial({ files, queues }));
+        await expect(stack.update(partial({ queues: both }))).rejects.toThrow("so it stops");
+        await stack.update(partial({ files, queues: both }));
+        expect(await isUnfinished(stack, partial({ files, queues }))).toBe(true);
+    });
+
+    test("is found if the run writes another of its properties", async () => {
+        const stack = await deploy(federate(LEAVER));
+        const bounded = { permissionsBoundary: "arn:aws:iam::123456789012:policy/boundary" };
+        await stack.update(federate(bounded, withOptions(/:Role$/, { ignoreChanges: ["assumeRolePolicy"] })));
+        expect(JSON.stringify(readRecord(stack))).toContain("leaver");
+    });
+
     test("stops the run if it is new, and so does not exist", async () => {
         const stack = await deploy(federate());
         const newResource = ({ name }: pulumi.runtime.MockResourceArgs) =>

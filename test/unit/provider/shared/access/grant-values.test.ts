@@ -9,7 +9,13 @@ const policy = (...Statement: object[]) => JSON.stringify({ Statement });
 const [allow, deny] = [{ Effect: "Allow" }, { Effect: "Deny" }];
 const variables = (own: string, others = {}) => ({ variables: { PORTCULLIS_ROTATION: own, ...others } });
 const entries = [
-    { who: "leaver", how: "", conditions: { sub: { equals: "leaver" } }, limits: ["the boundary arn:old"] },
+    {
+        who: "leaver",
+        how: "",
+        conditions: { sub: { equals: "leaver" } },
+        rights: ["sqs:* on *"],
+        limits: ["the boundary arn:old"],
+    },
 ];
 const REMOVED: Gate[] = [{ id: "sign-in", title: "", fix: "", recovery: "", entries }];
 
@@ -26,6 +32,8 @@ test.each<[string, string, unknown, unknown]>([
         policy({ ...allow, Action: "a" }, { ...deny, Action: "b" }),
         policy({ ...allow, Action: "b" }, { ...deny, Action: "a" }),
     ],
+    ["a statement that stays", "policy", policy(allow), policy(allow, { ...allow, Action: "sqs:*" })],
+    ["another policy of Vault", "policy", 'path "a" {}', 'path "b" {}'],
     ["another network", "cidrIpv4", "10.0.0.0/16", "10.0.0.0/17"],
     ["a list that is not emptied", "tokenBoundCidrs", [], ["10.0.0.1"]],
     ["a function's old settings", "environment", variables('{"a":1}'), variables('{"a":1,"b":2}')],
@@ -42,6 +50,7 @@ test.each<[string, string, unknown, unknown]>([
     ["an empty list that is dropped", "tokenBoundCidrs", [], null],
     ["other line endings", "samlMetadataDocument", "<a>\r\n</a>\n", "<a>\n</a>"],
     ["a transform's statement", "assumeRolePolicy", trust("ada"), trust("ada", { Principal: "audit" })],
+    ["a transform's denial", "policy", policy(allow), policy(allow, { ...deny, Action: "s3:DeleteBucket" })],
     ["a transform's boundary", "permissionsBoundary", undefined, "arn:team"],
     ["a transform's variable", "environment", variables("{}"), variables("{}", { DD_SITE: "eu" })],
 ])("%s is no difference", (_title, property, planned, actual) => {
