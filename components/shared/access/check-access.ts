@@ -26,6 +26,7 @@ import { changesSecretEntries, reviewAccess } from "../../../provider/shared/acc
 import { formatItems } from "../../../provider/shared/access/text";
 import { reviewSettings } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { PortcullisError } from "../../../provider/shared/errors";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import type { DeployedChild } from "../state/find-deployment";
@@ -199,6 +200,12 @@ async function examineGrants(
     const problem = `This run leaves out the change of ${formatItems(leftOut.map(({ text }) => text))}`;
     const remedy =
         "Run `pulumi up` without the `--target`, `--exclude`, `ignoreChanges` or transform that keeps it from the grant.";
+    if (pulumi.runtime.isDryRun() && leftOut.some(({ isBypassed }) => isBypassed))
+        throw new PortcullisError({
+            code: "Lockout",
+            problem: `${problem}, but changes a grant beside it. Access that moves between the two would be lost.`,
+            remedy,
+        });
     // Pulumi would go on to delete the old access, or store a record that depends on something that does not exist.
     if (!record || leftOut.some(({ isNew }) => isNew) || dropsGrant(children, await grants.listNames()))
         return {

@@ -17,12 +17,14 @@ export interface LeftOut {
     /** The grant's name, and what it lacks. */
     readonly text: string;
     readonly isNew: boolean;
+    /** Whether the run changes another grant, from which access may be moving to this one. */
+    readonly isBypassed: boolean;
 }
 
 interface Suspect {
     readonly grant: Grant;
     readonly urn: string;
-    /** The properties whose outputs are not as planned. Undefined if the grant does not exist. */
+    /** The properties whose outputs are not as planned. Empty if the run has written them, and undefined if the grant does not exist. */
     readonly differences: readonly string[] | undefined;
     readonly compare: (actual: unknown) => readonly string[];
 }
@@ -38,15 +40,27 @@ export async function listLeftOut(
     removed: readonly Gate[],
 ): Promise<readonly LeftOut[]> {
     const suspects = (await Promise.all(grants.map((grant) => examine(grant, children, removed)))).flat();
-    const urns = suspects.flatMap(({ urn, differences }) => (differences ? urn : []));
+    const urns = suspects.flatMap(({ urn, differences }) => (differences?.length ? urn : []));
     const stored = urns.length === 0 ? {} : await lookUpHoldings(`${name}:inputs`, urns, parent);
     return suspects.flatMap(({ grant, urn, differences, compare }): LeftOut[] => {
-        if (differences === undefined) return [{ text: grant.name, isNew: true }];
+        if (differences === undefined) return [{ text: grant.name, isNew: true, isBypassed: false }];
         // If the engine has stored the planned input, the provider has only respelt it.
         const unstored = compare(tryParseJson(stored[urn]?.inputs ?? ""));
         const properties = differences.filter((property) => unstored.includes(property)).join(", ");
-        return properties === "" ? [] : [{ text: `${grant.name} (${properties})`, isNew: false }];
+        const isBypassed = suspects.some(
+            (other) => other.differences?.length === 0 && sharesAccess(grant, other.grant),
+        );
+        return properties === "" ? [] : [{ text: `${grant.name} (${properties})`, isNew: false, isBypassed }];
     });
+}
+
+/** Access can move among a role's policies, among the labels of SSH's roles, and among the rules of a network. */
+function sharesAccess(one: Grant, other: Grant): boolean {
+    return (
+        /:RolePolicy$|IngressRule$/.test(one.type) &&
+        one.type === other.type &&
+        one.opts.parent === other.opts.parent
+    );
 }
 
 async function examine(
@@ -74,5 +88,5 @@ async function examine(
     if (!hasId) return [{ grant, urn, differences: undefined, compare }];
     // What the run has written is the plan in the provider's spelling.
     const differences = compare(after).filter((key) => !before || isDeepStrictEqual(before[key], after[key]));
-    return differences.length === 0 ? [] : [{ grant, urn, differences, compare }];
+    return before === undefined && differences.length === 0 ? [] : [{ grant, urn, differences, compare }];
 }

@@ -28,10 +28,15 @@ export function listDifferences(planned: Properties, actual: Properties, removed
         const listParts = PARTS[property];
         if (listParts === undefined) return canonicalJson(wanted) !== canonicalJson(found);
         const [needed, present] = [listParts(wanted), listParts(found)];
-        const extra = [...present].flatMap(([key, words]) => (needed.has(key) ? [] : words));
+        const extra = [...present].flatMap(([key, words]) =>
+            needed.has(key) ? [] : [...words, ...(ROLE_FEATURES.test(key) ? [String(planned.name)] : [])],
+        );
         return [...needed.keys()].some((key) => !present.has(key)) || mentionsAny(removed, extra);
     });
 }
+
+/** An entry does not spell these parts of a trust policy, but it names their role. */
+const ROLE_FEATURES = /\.Action=sts:TagSession$|\.SAML:aud=/;
 
 /** Splits a document into parts, each with the words by which a gate's entries would mention it. */
 const PARTS: Readonly<Record<string, ((document: unknown[]) => ReadonlyMap<string, string[]>) | undefined>> =

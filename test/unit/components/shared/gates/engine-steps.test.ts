@@ -52,6 +52,7 @@ describe("a grant that keeps its old outputs", () => {
 
     test.each<[Kind, RegExp, Changes, Changes]>([
         ["FederatedCredentials", /:Role$/, LEAVER, {}],
+        ["FederatedCredentials", /:Role$/, withDeployRole({ allowSessionTags: true }), {}],
         ["FederatedCredentials", /:OpenIdConnectProvider$/, withClients("old"), withClients()],
         ["FederatedCredentials", /:RolePolicy$/, withPolicy("s3:*"), withPolicy("s3:Get*")],
         [
@@ -108,6 +109,25 @@ describe("a grant that keeps its old outputs", () => {
         await expect(stack.update(partial({ queues: both }))).rejects.toThrow("so it stops");
         await stack.update(partial({ files, queues: both }));
         expect(await isUnfinished(stack, partial({ files, queues }))).toBe(true);
+    });
+
+    test("is refused at preview if another policy of its role changes, but not for one of another role", async () => {
+        const transformations = [
+            (child: pulumi.ResourceTransformationArgs) =>
+                child.name === "gate-deploy-b-policy" ? skipping(/./).transformations[0]?.(child) : undefined,
+        ];
+        const partial = (a: string, b: string, other: string) => {
+            const deployer = { ...ROLES.deploy, inlinePolicies: { a: allow(a), b: allow(b) } };
+            return federate(
+                { roles: { deploy: deployer, plan: { ...ROLES.plan, inlinePolicies: { a: allow(other) } } } },
+                { transformations },
+            );
+        };
+        const stack = await deploy(partial("iam:*", "s3:*", "sqs:*"));
+        await expect(stack.preview(partial("s3:*", "iam:*", "sqs:*"))).rejects.toThrow(
+            "changes a grant beside it",
+        );
+        expect((await tryChange(stack, partial("iam:*", "kms:*", "sns:*"))).verdict).toBe("warned");
     });
 
     test("is found if the run writes another of its properties", async () => {
