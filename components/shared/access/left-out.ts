@@ -24,7 +24,7 @@ export interface LeftOut {
 interface Suspect {
     readonly grant: Grant;
     readonly urn: string;
-    /** The properties whose outputs are not as planned. Empty if the run has written them, and undefined if the grant does not exist. */
+    /** The properties that are not as planned: none if the run has written them. Undefined if there is no grant. */
     readonly differences: readonly string[] | undefined;
     readonly compare: (actual: unknown) => readonly string[];
 }
