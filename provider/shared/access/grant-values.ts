@@ -64,12 +64,15 @@ function selectOwn(property: string, value: unknown): unknown {
     return Object.fromEntries(variables.filter(([name]) => name.startsWith("PORTCULLIS_")));
 }
 
+/** The comment that VaultPki's own transform appends to a policy. */
+const OWNER_MARK = /^# managed by "urn:.*$/m;
+
 /** Services reformat JSON, and drop what is empty or implied. */
 function respell(value: unknown): unknown {
     if (typeof value === "string") {
         const document = /^\s*[[{]/.test(value) ? tryParseJson(value) : undefined;
         if (document !== undefined) return respell(document);
-        return value.replaceAll(/\s|^https:\/\/|\/(32|128)?$/g, "") || undefined;
+        return value.replace(OWNER_MARK, "").replaceAll(/\s|^https:\/\/|\/(32|128)?$/g, "") || undefined;
     }
     if (typeof value !== "object" || value === null) return value ?? undefined;
     const parts = Object.entries(value)

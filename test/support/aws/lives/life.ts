@@ -86,7 +86,8 @@ export function describeLife<Facts>(life: Life<Facts>): void {
         /** Without providers: a refused `destroy` drops the engine's own, which no resource uses. */
         async function listUrns(): Promise<string[]> {
             const urns = JSON.stringify(await stack.exportState()).match(/(?<="urn":")[^"]+/g) ?? [];
-            return urns.filter((urn) => !urn.includes("::pulumi:providers:")).sort();
+            // A gate looks up its grants' inputs after moto has refused to return a document to an earlier content.
+            return urns.filter((urn) => !/::pulumi:providers:|:inputs$/.test(urn)).sort();
         }
 
         function assertNothingReplaced({ resources }: RunResult): void {

@@ -1,5 +1,6 @@
 /** Which differences between a program's values and a grant's mean that the grant lacks the change. */
 import { expect, test } from "@jest/globals";
+import { markPolicy } from "../../../../../components/vault/ownership/decision";
 import type { Gate } from "../../../../../provider/shared/access/gate";
 import { listDifferences } from "../../../../../provider/shared/access/grant-values";
 
@@ -50,6 +51,12 @@ test.each<[string, string, unknown, unknown]>([
     ["an empty list that is dropped", "tokenBoundCidrs", [], null],
     ["other line endings", "samlMetadataDocument", "<a>\r\n</a>\n", "<a>\n</a>"],
     ["a transform's statement", "assumeRolePolicy", trust("ada"), trust("ada", { Principal: "audit" })],
+    [
+        "the mark of a policy's owner",
+        "policy",
+        'path "a" {}\n',
+        markPolicy('path "a" {}\n', "urn:pulumi:prod"),
+    ],
     ["a transform's denial", "policy", policy(allow), policy(allow, { ...deny, Action: "s3:DeleteBucket" })],
     ["a transform's boundary", "permissionsBoundary", undefined, "arn:team"],
     ["a transform's variable", "environment", variables("{}"), variables("{}", { DD_SITE: "eu" })],
