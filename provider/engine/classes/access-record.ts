@@ -24,6 +24,7 @@ export interface AccessRecordArgs {
 
 /** Depends on the resources that grant the access, so Pulumi updates it only after all of them have succeeded. */
 export class AccessRecord extends DynamicResource {
+    /** How many deployments have changed the secret entries. The value of `allowLockout` depends on it. Default: 0. */
     declare public readonly secretRevision: pulumi.Output<number | undefined>;
 
     constructor(name: string, args: AccessRecordArgs, opts?: pulumi.CustomResourceOptions) {
