@@ -13,47 +13,36 @@
  *     run is ended before it deletes anything. A preview also refuses to replace a grant by itself.
  * 10. The change has finished once the record has the attempt's number, and the removed grants are gone.
  */
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
-import {
-    UNFINISHED_WARNING,
-    mergeGates,
-    subtractGates,
-    type Attempt,
-} from "../../../provider/shared/access/attempt";
+import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
-import { formatItems } from "../../../provider/shared/access/text";
 import { reviewSettings } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
-import { PortcullisError } from "../../../provider/shared/errors";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
-import type { DeployedChild } from "../state/find-deployment";
+import { readLastOutputs } from "../state/read-state";
 import { inform, warn } from "../warn";
-import { type DeclaredGrants, AccessAttempt, isGrant, planAttempt } from "./attempt";
+import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
 import { stopIfIncomplete } from "./completion";
 import { findDeployers } from "./deployer";
 import { gatherFacts, type AccessDeclaration, type Facts } from "./facts";
-import type { Grant } from "./grants";
-import { listLeftOut } from "./left-out";
+import type { Grants } from "./grants";
+import { examineGrants, listDropped, storeApplied } from "./outcome";
 import { resolvePlanned } from "./planned-values";
-import { declareRecord, type Completion, type Outcome } from "./record";
-import { listRecreated } from "./replacements";
+import { declareRecord, type Completion } from "./record";
 import type { History, RecordContent } from "./stored-access";
 import { readSettings } from "./unchecked-arguments";
-
-/** The component's grants. Ask only once its constructor has returned. */
-export interface Grants {
-    readonly listNames: () => Promise<DeclaredGrants>;
-    /** Lists the children that decide who gets in, as far as they are declared. */
-    readonly listOwn: () => readonly Grant[];
-}
 
 export interface AccessCheck {
     /** Resolves once the change has passed. `rightsPassed` also waits for the rights that are outputs. */
     readonly passed: Promise<{ readonly isConfirmed: boolean; readonly rightsPassed: Promise<unknown> }>;
-    readonly record: (completion: Completion) => pulumi.CustomResource;
+    /** Also returns the outputs that the component stores for the next check. */
+    readonly record: (completion: Completion) => {
+        readonly record: pulumi.CustomResource;
+        readonly outputs: pulumi.Inputs;
+    };
 }
 
 type AccessContext = Omit<Context, "tags">;
@@ -91,14 +80,18 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         context.guard(() => reportChange(context, declaration, decision)),
     );
     const passed = decided.then(({ isConfirmed }) => ({ isConfirmed, rightsPassed: result }));
+    const lastApplied = decided.then(async () =>
+        canRunProviders() ? (await readLastOutputs(context.parent)).appliedInputs : undefined,
+    );
     // Avoid an unhandled rejection: the resources that wait for the check report its failure.
-    for (const promise of [passed, result]) promise.catch(() => undefined);
+    for (const promise of [passed, result, lastApplied]) promise.catch(() => undefined);
     return {
         passed,
         record(completion) {
             // Some grants are only declared once an output has resolved.
-            const outcome = Promise.all([decided, result, ...completion.after]).then(([decision, content]) =>
-                context.guard(() => examineGrants(context, decision, content, grants)),
+            const outcome = Promise.all([decided, result, lastApplied, ...completion.after]).then(
+                ([decision, content, last]) =>
+                    context.guard(() => examineGrants(context, decision, content, grants, last)),
             );
             const record = declareRecord(context, declaration, outcome, completion, attempt);
             stopIfIncomplete(context, record, async () => {
@@ -108,10 +101,11 @@ export function checkAccess<Inputs extends object, Rights extends object>(
                 ]);
                 return (
                     takesAway([...(stored.recorded ?? []), ...change.deployed], secretAccess.gates) ||
-                    dropsGrant(stored.children, await grants.listNames())
+                    listDropped(stored.children, await grants.listNames()).length > 0
                 );
             });
-            return record;
+            if (!canRunProviders()) return { record, outputs: {} };
+            return { record, outputs: { appliedInputs: storeApplied(outcome, lastApplied) } };
         },
     };
 }
@@ -179,46 +173,4 @@ async function reportChange<Inputs extends object, Rights extends object>(
         attempt: attempt.number,
         history: isKnown ? history : undefined,
     };
-}
-
-/** Asks the grants what the run has done to them. If one was left out, the record keeps what it has. */
-async function examineGrants(
-    context: AccessContext,
-    { change, stored }: Decision,
-    content: RecordContent,
-    grants: Grants,
-): Promise<Outcome> {
-    const { children, record, recordedNumber } = stored;
-    const { gates } = content.secretAccess ?? content.access;
-    const removed = subtractGates(mergeGates(change.deployed, stored.unsettled ?? []), gates);
-    // Grants can change although the gate does not, as when a right moves from one policy to another.
-    const [leftOut, recreated] = await Promise.all([
-        listLeftOut(context, grants.listOwn(), children, removed),
-        pulumi.runtime.isDryRun() ? listRecreated(context, grants.listOwn(), children) : [],
-    ]);
-    if (leftOut.length === 0) return { content, recreated };
-    const problem = `This run leaves out the change of ${formatItems(leftOut.map(({ text }) => text))}`;
-    const remedy =
-        "Run `pulumi up` without the `--target`, `--exclude`, `ignoreChanges` or transform that keeps it from the grant.";
-    if (pulumi.runtime.isDryRun() && leftOut.some(({ isBypassed }) => isBypassed))
-        throw new PortcullisError({
-            code: "Lockout",
-            problem: `${problem}, but changes a grant beside it. Access that moves between the two would be lost.`,
-            remedy,
-        });
-    // Pulumi would go on to delete the old access, or store a record that depends on something that does not exist.
-    if (!record || leftOut.some(({ isNew }) => isNew) || dropsGrant(children, await grants.listNames()))
-        return {
-            content,
-            recreated,
-            refusal: `${problem}, so it stops before it deletes anything.\n${remedy}`,
-        };
-    warn(`${problem}, so it does not count as finished. ${remedy}`, context.parent);
-    // The attempt has not advanced if the gate is unchanged, or only a policy that is an output has changed.
-    const attempt = Math.min(recordedNumber, content.attempt - 1);
-    return { content: { ...record, attempt }, isHeldBack: true, recreated };
-}
-
-function dropsGrant(children: readonly DeployedChild[], declared: DeclaredGrants): boolean {
-    return children.some(({ type, suffix }) => isGrant(type) && !declared.has(suffix));
 }

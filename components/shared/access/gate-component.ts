@@ -19,7 +19,8 @@ interface GateInternals {
     readonly declared: (Grant & { readonly isOwn: boolean })[];
     readonly lateGrants: Promise<unknown>[];
     isDeclaringLate?: boolean;
-    isRecorded?: true;
+    /** Set once the record is declared. */
+    outputs?: pulumi.Inputs;
 }
 
 export type DeclareLater = <Plan>(
@@ -40,7 +41,7 @@ export abstract class GateComponent extends Component {
         const holdGrant: pulumi.ResourceTransformation = (child) => {
             if (!decidesAccess(child.type) || !child.name.startsWith(`${name}-`)) return undefined;
             const suffix = child.name.slice(name.length + 1);
-            const isOwn = gate.isRecorded !== true || gate.isDeclaringLate === true;
+            const isOwn = gate.outputs === undefined || gate.isDeclaringLate === true;
             if (canRunProviders() && child.opts.id === undefined) watchGrant(gate, child, suffix, isOwn);
             if (!isGrant(child.type)) return undefined;
             gate.grants.set(suffix, isOwn || gate.grants.get(suffix) === true);
@@ -105,14 +106,16 @@ export abstract class GateComponent extends Component {
      * @internal
      */
     protected recordAccess(completion: Completion): pulumi.CustomResource {
-        this.__gate.isRecorded = true;
-        return requireCheck(this.__gate).record(completion);
+        const { record, outputs } = requireCheck(this.__gate).record(completion);
+        this.__gate.outputs = outputs;
+        return record;
     }
 
     protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
-        if (outputs !== undefined && this.__gate.isRecorded !== true)
-            throw new Error("The component has not called `recordAccess`.");
-        super.registerOutputs(outputs);
+        if (outputs === undefined) return;
+        const stored = this.__gate.outputs;
+        if (stored === undefined) throw new Error("The component has not called `recordAccess`.");
+        super.registerOutputs(Promise.resolve(outputs).then((own) => ({ ...own, ...stored })));
     }
 }
 

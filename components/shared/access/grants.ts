@@ -2,7 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Child } from "../owners/holders";
 import type { DeployedChild } from "../state/find-deployment";
-import { isGrant } from "./attempt";
+import { isGrant, type DeclaredGrants } from "./attempt";
 import { resolvePlanned } from "./planned-values";
 
 /** Besides grants: what all of a gate's grants rely on, and what holds the rules of SSH logins. */
@@ -26,6 +26,13 @@ export interface Grant extends Child {
     readonly suffix: string;
     /** The properties that the component itself leaves as they are, as while it adopts a role. */
     readonly unmanaged: readonly string[];
+}
+
+/** The component's grants. Ask only once its constructor has returned. */
+export interface Grants {
+    readonly listNames: () => Promise<DeclaredGrants>;
+    /** Lists the children that decide who gets in, as far as they are declared. */
+    readonly listOwn: () => readonly Grant[];
 }
 
 export function findDeployed(

@@ -32,6 +32,8 @@ export interface Outcome {
     /** Why the record must not be written. It only fails a run that would write it. */
     readonly refusal?: string;
     readonly recreated: readonly Replacement[];
+    /** Which inputs have reached the grants, as JSON. */
+    readonly applied: string;
 }
 
 export function declareRecord(

@@ -1,11 +1,8 @@
 /** Compares the values that a program gives a grant with those that the grant has (docs/adr/0083). */
+import { createHash } from "node:crypto";
 import { canonicalJson } from "../canonical-json";
 import { normalizeLists } from "../iam-policy";
 import { tryParseJson } from "../json";
-import { isPlainObject } from "../text/mask-arguments";
-import type { Gate } from "./gate";
-
-type Properties = Readonly<Record<string, unknown>>;
 
 /** The properties that decide who gets in, at AWS and in Vault. */
 export const ACCESS_PROPERTIES =
@@ -14,65 +11,43 @@ export const ACCESS_PROPERTIES =
     name path backend roleName policies dataJson groupsClaim oidcScopes boundAudiences boundClaims boundSubject
     tokenPolicies tokenBoundCidrs secretIdBoundCidrs allowedUsers defaultCriticalOptions`.split(/\s+/);
 
+/** Returns a digest that does not depend on how a service spells the values. */
+export function digestValues(...values: readonly unknown[]): string {
+    return createHash("sha256")
+        .update(canonicalJson(values.map(normalize)))
+        .digest("base64")
+        .slice(0, 12);
+}
+
+/** What a change adds and removes, in any form that has the values. */
+export interface ChangedValues {
+    readonly added: unknown;
+    readonly removed: unknown;
+}
+
 /**
- * Lists the properties in which `actual` is not as planned, apart from spelling. Teams add to IAM's documents with
- * transforms, which a component cannot see. So more than is planned only counts there if the change removes it.
- * @param removed the entries that the change removes
+ * Tells from the values alone whether a grant is as it was before a change. What it has beyond the plan must all be
+ * something that the change removes: anything else shows that a transform rewrites the grant.
  */
-export function listDifferences(planned: Properties, actual: Properties, removed: readonly Gate[]): string[] {
-    return Object.keys(planned).filter((property) => {
-        if (planned[property] === actual[property]) return false;
-        const [wanted = [], found = []] = [planned, actual].map((each) =>
-            normalizeLists(respell(selectOwn(property, each[property])) ?? []),
-        );
-        const listParts = PARTS[property];
-        if (listParts === undefined) return canonicalJson(wanted) !== canonicalJson(found);
-        const [needed, present] = [listParts(wanted), listParts(found)];
-        const extra = [...present].flatMap(([key, words]) =>
-            needed.has(key) ? [] : [...words, ...(ROLE_FEATURES.test(key) ? [String(planned.name)] : [])],
-        );
-        return [...needed.keys()].some((key) => !present.has(key)) || mentionsAny(removed, extra);
-    });
+export function predatesChange(planned: unknown, actual: unknown, change: ChangedValues): boolean {
+    const [wanted, found] = [listValues(normalize(planned)), listValues(normalize(actual))];
+    const extra = [...found].filter(([path]) => !wanted.has(path));
+    const missing = [...wanted].filter(([path]) => !found.has(path));
+    const words = listWords(extra.length > 0 ? change.removed : change.added);
+    const isMentioned = ([, value]: [string, string]): boolean => words.has(value);
+    return extra.length > 0 ? extra.every(isMentioned) : missing.some(isMentioned);
 }
 
-/** An entry does not spell these parts of a trust policy, but it names their role. */
-const ROLE_FEATURES = /\.Action=sts:TagSession$|\.SAML:aud=/;
-
-/** Splits a document into parts, each with the words by which a gate's entries would mention it. */
-const PARTS: Readonly<Record<string, ((document: unknown[]) => ReadonlyMap<string, string[]>) | undefined>> =
-    {
-        assumeRolePolicy: listValues,
-        permissionsBoundary: listValues,
-        policy: listStatements,
-    };
-
-/** A statement without actions is mentioned as `*`. A policy of Vault is a single part. */
-function listStatements([policy]: unknown[]): ReadonlyMap<string, string[]> {
-    const { Statement = [policy] } = Object(policy) as { Statement?: unknown[] };
-    return new Map(
-        Statement.map((each) => [
-            canonicalJson(each),
-            (Object(each) as { Action?: string[] }).Action ?? ["*"],
-        ]),
-    );
+function normalize(value: unknown): unknown[] {
+    return normalizeLists(respell(value) ?? []);
 }
-
-/** Monitoring tools add their own variables to every Lambda function. */
-function selectOwn(property: string, value: unknown): unknown {
-    if (property !== "environment" || !isPlainObject(value)) return value;
-    const variables = Object.entries(isPlainObject(value.variables) ? value.variables : {});
-    return Object.fromEntries(variables.filter(([name]) => name.startsWith("PORTCULLIS_")));
-}
-
-/** The comment that VaultPki's own transform appends to a policy. */
-const OWNER_MARK = /^# managed by "urn:.*$/m;
 
 /** Services reformat JSON, and drop what is empty or implied. */
 function respell(value: unknown): unknown {
     if (typeof value === "string") {
         const document = /^\s*[[{]/.test(value) ? tryParseJson(value) : undefined;
         if (document !== undefined) return respell(document);
-        return value.replace(OWNER_MARK, "").replaceAll(/\s|^https:\/\/|\/(32|128)?$/g, "") || undefined;
+        return value.replaceAll(/\s|^https:\/\/|\/(32|128)?$/g, "") || undefined;
     }
     if (typeof value !== "object" || value === null) return value ?? undefined;
     const parts = Object.entries(value)
@@ -83,9 +58,9 @@ function respell(value: unknown): unknown {
 }
 
 /** Returns each text in a document, by a key that also has its path. Positions in lists do not count. */
-function listValues(document: unknown, path = ""): ReadonlyMap<string, string[]> {
-    if (typeof document === "string") return new Map([[`${path}=${document}`, [document]]]);
-    const parts = Object.entries(Object(document) as Properties);
+function listValues(document: unknown, path = ""): ReadonlyMap<string, string> {
+    if (typeof document === "string") return new Map([[`${path}=${document}`, document]]);
+    const parts = Object.entries(Object(document) as Readonly<Record<string, unknown>>);
     return new Map(
         parts.flatMap(([key, part]) => [
             ...listValues(part, Array.isArray(document) ? path : `${path}.${key}`),
@@ -93,13 +68,7 @@ function listValues(document: unknown, path = ""): ReadonlyMap<string, string[]>
     );
 }
 
-function mentionsAny(gates: readonly Gate[], values: readonly string[]): boolean {
-    if (values.length === 0) return false;
-    const texts = gates.flatMap(({ entries }) =>
-        entries.flatMap(({ conditions, rights, limits }) =>
-            [...listValues([conditions, rights, limits]).values()].flat(),
-        ),
-    );
-    const words = new Set(texts.flatMap((text) => [text, ...text.split(" ")]).map(respell));
-    return values.some((value) => words.has(value));
+function listWords(document: unknown): ReadonlySet<string> {
+    const words = [...listValues(document).values()].flatMap((text) => [text, ...text.split(" ")]);
+    return new Set(listValues(normalize(words)).values());
 }

@@ -3,6 +3,7 @@
  * AWS provider. After every write, and at the end, IAM is asked whether the pipeline still gets in.
  */
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { Policy } from "@pulumi/aws/iam/policy";
 import { Provider } from "@pulumi/aws/provider";
 import type * as pulumi from "@pulumi/pulumi";
@@ -159,6 +160,21 @@ describe("Pulumi's commands and options", function () {
         await assertLeaver(true);
         await up();
         await assertLeaver(false);
+    });
+
+    it("A transform that rewrites a policy lets changes finish, and a saved plan apply", async () => {
+        const narrow: pulumi.ResourceTransform = ({ type, props, opts }) =>
+            type.endsWith(":RolePolicy")
+                ? { props: { ...props, policy: JSON.stringify(allow("arn:aws:iam::*:policy/own")) }, opts }
+                : undefined;
+        const options = { transforms: [narrow] };
+        const plan = join(directory, "plan.json");
+        await up({ options, leaver: true });
+        await preview({ options, withoutAudit: true }, { plan });
+        await up({ options, withoutAudit: true }, { plan });
+        await assertLeaver(false);
+        assert.doesNotMatch(await read("ListAttachedRolePolicies", "admin"), /SecurityAudit/);
+        await up();
     });
 
     it("`--continue-on-error` goes on if an unchanged policy names a resource that fails", async () => {

@@ -1,5 +1,5 @@
 /** What a gate does if the engine skips, replaces or fails a grant. test/e2e/shared/engine-options has the real engine. */
-import { describe, expect, jest, test } from "@jest/globals";
+import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { SIGNATURE_KEY } from "../../../../../provider/engine/exported-state";
 import { findHoldings } from "../../../../../provider/engine/stack-export";
@@ -170,6 +170,122 @@ describe("a grant that keeps its old outputs", () => {
         await stack.update(federate());
         expect(await isUnfinished(stack, federate())).toBe(false);
         expect(JSON.stringify(readRecord(stack))).not.toContain("leaver");
+    });
+});
+
+type Inputs = Record<string, unknown>;
+const register = Reflect.get(Run.prototype, "register");
+
+/** Rewrites inputs as an engine's transform does, unseen by the program. */
+function transformInputs(rewrite: (inputs: Inputs, type: string) => Inputs | undefined): void {
+    jest.spyOn(Run.prototype, "register").mockImplementation(function (this: Run, declared, old) {
+        const inputs = { ...declared.inputs, ...rewrite(declared.inputs, declared.type) };
+        return register.call(this, { ...declared, inputs }, old);
+    });
+}
+
+/** Leaves the stack as a release would that stored no digests. */
+async function forgetInputs(stack: TestStack, program: () => void): Promise<void> {
+    const component = pulumi.ComponentResource.prototype as unknown as {
+        registerOutputs: (outputs: Promise<Inputs>) => void;
+    };
+    const { registerOutputs } = component;
+    const omitting = jest.spyOn(component, "registerOutputs").mockImplementation(function (
+        this: object,
+        outputs,
+    ) {
+        registerOutputs.call(
+            this,
+            Promise.resolve(outputs).then((all) => ({ ...all, appliedInputs: undefined })),
+        );
+    });
+    await stack.update(program);
+    omitting.mockRestore();
+}
+
+const rewriteStatements = (rewrite: (statements: object[]) => object[]) => (inputs: Inputs, type: string) => {
+    if (!type.endsWith(":RolePolicy")) return undefined;
+    const { Statement } = JSON.parse(String(inputs.policy)) as { Statement: object[] };
+    return { policy: JSON.stringify({ Version: "2012-10-17", Statement: rewrite(Statement) }) };
+};
+
+describe.each<[string, (inputs: Inputs, type: string) => Inputs | undefined]>([
+    [
+        "adds a condition to each statement",
+        rewriteStatements((all) => all.map((each) => ({ ...each, Condition: { Bool: { tls: "true" } } }))),
+    ],
+    ["narrows each resource", rewriteStatements((all) => all.map((each) => ({ ...each, Resource: "own" })))],
+    ["drops a statement", rewriteStatements((all) => all.slice(1))],
+    [
+        "puts a prefix before names",
+        ({ name }, type) => (/:Role(Policy)?$/.test(type) ? { name: `team-${String(name)}` } : undefined),
+    ],
+])("a transform that %s", (_title, rewrite) => {
+    afterEach(() => void jest.restoreAllMocks());
+    const declareRoles = (actions: Record<string, string[]>, opts = {}) => {
+        const roles = Object.entries(actions).map(([name, each]) => {
+            const Statement = (action: string) => ["iam:*", action].flatMap((one) => allow(one).Statement);
+            const policies = each.map(
+                (action, index) => [`p${index}`, { Statement: Statement(action) }] as const,
+            );
+            return [name, { subjects: [name], inlinePolicies: Object.fromEntries(policies) }] as const;
+        });
+        return federate({ roles: { ...ROLES, ...Object.fromEntries(roles) } }, opts);
+    };
+    const FIRST = { one: ["s3:*", "kms:*"], two: ["sqs:*"] };
+    const expectFinished = async (stack: TestStack, program: () => void) => {
+        expect((await tryChange(stack, program)).text).not.toContain("leaves out");
+        await stack.update(program);
+        expect(await isUnfinished(stack, program)).toBe(false);
+    };
+
+    test("lets every ordinary change finish", async () => {
+        transformInputs(rewrite);
+        const stack = await deploy(declareRoles(FIRST));
+        await expectFinished(stack, declareRoles(FIRST));
+        await expectFinished(stack, declareRoles({ ...FIRST, three: ["sqs:*"] }));
+        await expectFinished(stack, declareRoles({ ...FIRST, one: ["sns:*", "kms:*"] }));
+        await expectFinished(stack, declareRoles({ one: ["sns:*"] }));
+    });
+
+    test("lets the first update after an upgrade finish, also if it removes a role", async () => {
+        transformInputs(rewrite);
+        const stack = await deploy(declareRoles(FIRST));
+        await forgetInputs(stack, declareRoles(FIRST));
+        await expectFinished(stack, declareRoles({ one: FIRST.one }));
+    });
+
+    test("does not hide a change that is left out", async () => {
+        transformInputs(rewrite);
+        const stack = await deploy(declareRoles(FIRST));
+        const changed = { ...FIRST, two: ["sns:*"] };
+        await stack.update(declareRoles(changed, skipping(/:RolePolicy$/)));
+        await stack.update(declareRoles(changed, skipping(/:RolePolicy$/)));
+        expect(JSON.stringify(readRecord(stack))).not.toContain("sns:*");
+        await expectFinished(stack, declareRoles(changed));
+    });
+});
+
+describe("a grant whose inputs are not remembered", () => {
+    test.each<[string, Changes, Changes]>([
+        ["a leaver", LEAVER, {}],
+        ["a joiner", {}, LEAVER],
+    ])("shows by its values that %s was left out", async (_title, before, after) => {
+        const stack = await deploy(federate(before));
+        await forgetInputs(stack, federate(before));
+        await stack.update(federate(after, skipping(/:Role$/)));
+        await stack.update(federate(after, skipping(/:Role$/)));
+        expect(JSON.stringify(readRecord(stack)).includes("leaver")).toBe(before === LEAVER);
+    });
+
+    test("stops the run before a policy is deleted whose rights it lacks", async () => {
+        const [files, queues] = [allow("s3:*"), allow("sqs:*")];
+        const both = { ...files, Statement: [...files.Statement, ...queues.Statement] };
+        const partial = (inlinePolicies: object) =>
+            federate(withDeployRole({ inlinePolicies }), skipping(/:RolePolicy$/));
+        const stack = await deploy(partial({ files, queues }));
+        await forgetInputs(stack, partial({ files, queues }));
+        await expect(stack.update(partial({ queues: both }))).rejects.toThrow("so it stops");
     });
 });
 

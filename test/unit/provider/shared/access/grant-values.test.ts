@@ -1,65 +1,63 @@
-/** Which differences between a program's values and a grant's mean that the grant lacks the change. */
+/** Which values of a grant count as the planned ones, and which show that it is as it was before a change. */
 import { expect, test } from "@jest/globals";
-import { markPolicy } from "../../../../../components/vault/ownership/decision";
-import type { Gate } from "../../../../../provider/shared/access/gate";
-import { listDifferences } from "../../../../../provider/shared/access/grant-values";
+import { digestValues, predatesChange } from "../../../../../provider/shared/access/grant-values";
 
 const trust = (sub: string | string[], ...more: object[]) =>
     JSON.stringify({ Statement: [{ Effect: "Allow", Condition: { StringEquals: { sub } } }, ...more] });
 const policy = (...Statement: object[]) => JSON.stringify({ Statement });
 const [allow, deny] = [{ Effect: "Allow" }, { Effect: "Deny" }];
-const variables = (own: string, others = {}) => ({ variables: { PORTCULLIS_ROTATION: own, ...others } });
-const entries = [
-    {
-        who: "leaver",
-        how: "",
-        conditions: { sub: { equals: "leaver" } },
-        rights: ["sqs:* on *"],
-        limits: ["the boundary arn:old"],
-    },
-];
-const REMOVED: Gate[] = [{ id: "sign-in", title: "", fix: "", recovery: "", entries }];
 
-test.each<[string, string, unknown, unknown]>([
-    ["a subject that stays", "assumeRolePolicy", trust(["ada"]), trust(["ada", "leaver"])],
-    ["a subject that is missing", "assumeRolePolicy", trust(["ada", "bob"]), trust(["ada"])],
-    ["a subject in another case", "assumeRolePolicy", trust("Ada"), trust("ada")],
-    ["a boundary that stays", "permissionsBoundary", undefined, "arn:old"],
-    ["a boundary that is missing", "permissionsBoundary", "arn:new", undefined],
-    ["a condition that stays", "policy", policy(allow), policy({ ...allow, Condition: { a: "b" } })],
+test.each<[string, unknown, unknown]>([
+    ["a subject that stays", trust(["ada"]), trust(["ada", "leaver"])],
+    ["a subject in another case", trust("Ada"), trust("ada")],
+    ["a boundary that stays", undefined, "arn:old"],
+    ["a condition that stays", policy(allow), policy({ ...allow, Condition: { a: "b" } })],
     [
         "actions that have changed places",
-        "policy",
         policy({ ...allow, Action: "a" }, { ...deny, Action: "b" }),
         policy({ ...allow, Action: "b" }, { ...deny, Action: "a" }),
     ],
-    ["a statement that stays", "policy", policy(allow), policy(allow, { ...allow, Action: "sqs:*" })],
-    ["another policy of Vault", "policy", 'path "a" {}', 'path "b" {}'],
-    ["another network", "cidrIpv4", "10.0.0.0/16", "10.0.0.0/17"],
-    ["a list that is not emptied", "tokenBoundCidrs", [], ["10.0.0.1"]],
-    ["a function's old settings", "environment", variables('{"a":1}'), variables('{"a":1,"b":2}')],
-])("%s is a difference", (_title, property, planned, actual) => {
-    expect(listDifferences({ [property]: planned }, { [property]: actual }, REMOVED)).toEqual([property]);
+    ["another policy of Vault", 'path "a" {}', 'path "b" {}'],
+    ["another network", "10.0.0.0/16", "10.0.0.0/17"],
+    ["a list that is not emptied", [], ["10.0.0.1"]],
+])("%s is a difference", (_title, planned, actual) => {
+    expect(digestValues(planned)).not.toBe(digestValues(actual));
 });
 
-test.each<[string, string, unknown, unknown]>([
-    ["reformatted JSON", "policy", policy(allow), '{\n  "Statement": { "Sid": "", "Effect": "Allow" }\n}'],
-    ["a list in another order", "policies", ["a", "b"], ["b", "a"]],
-    ["a single item without its list", "assumeRolePolicy", trust(["ada"]), trust("ada")],
-    ["an issuer without its scheme", "url", "https://ci.example.org/", "ci.example.org"],
-    ["an address without its prefix length", "tokenBoundCidrs", ["10.0.0.1/32"], ["10.0.0.1"]],
-    ["an empty list that is dropped", "tokenBoundCidrs", [], null],
-    ["other line endings", "samlMetadataDocument", "<a>\r\n</a>\n", "<a>\n</a>"],
-    ["a transform's statement", "assumeRolePolicy", trust("ada"), trust("ada", { Principal: "audit" })],
+test.each<[string, unknown, unknown]>([
+    ["reformatted JSON", policy(allow), '{\n  "Statement": { "Sid": "", "Effect": "Allow" }\n}'],
+    ["a list in another order", ["a", "b"], ["b", "a"]],
+    ["a single item without its list", trust(["ada"]), trust("ada")],
+    ["an issuer without its scheme", "https://ci.example.org/", "ci.example.org"],
+    ["an address without its prefix length", ["10.0.0.1/32"], ["10.0.0.1"]],
+    ["an empty list that is dropped", [], null],
+    ["other line endings", "<a>\r\n</a>\n", "<a>\n</a>"],
+])("%s is no difference", (_title, planned, actual) => {
+    expect(digestValues(planned)).toBe(digestValues(actual));
+});
+
+const CHANGE = {
+    added: [{ sub: { equals: "joiner" } }, policy({ ...allow, Action: "kms:*" })],
+    removed: [{ sub: { equals: "leaver" } }, ["sqs:* on *"], ["the boundary arn:old"], ["10.0.0.9/32"]],
+};
+
+test.each<[string, boolean, unknown, unknown]>([
+    ["a leaver who stays", true, trust(["ada"]), trust(["ada", "leaver"])],
+    ["a leaver in place of a joiner", true, trust("joiner"), trust("leaver")],
+    ["a joiner who is missing", true, trust(["ada", "joiner"]), trust("ada")],
+    ["a boundary that stays", true, undefined, "arn:old"],
+    ["an address that stays, respelt", true, [], ["10.0.0.9"]],
+    ["a statement that stays", true, policy(allow), policy(allow, { ...allow, Action: "sqs:*" })],
+    ["a statement that has not arrived", true, policy(allow, { ...allow, Action: "kms:*" }), policy(allow)],
+    ["a subject that a transform drops", false, trust(["ada", "bob"]), trust("ada")],
+    ["a subject that a transform rewrites", false, trust("joiner"), trust("team:joiner")],
+    ["a transform's boundary", false, undefined, "arn:team"],
     [
-        "the mark of a policy's owner",
-        "policy",
-        'path "a" {}\n',
-        markPolicy('path "a" {}\n', "urn:pulumi:prod"),
+        "a transform's denial of a removed action",
+        false,
+        policy(allow),
+        policy(allow, { ...deny, Action: "sqs:*" }),
     ],
-    ["a transform's denial", "policy", policy(allow), policy(allow, { ...deny, Action: "s3:DeleteBucket" })],
-    ["a transform's boundary", "permissionsBoundary", undefined, "arn:team"],
-    ["a transform's variable", "environment", variables("{}"), variables("{}", { DD_SITE: "eu" })],
-])("%s is no difference", (_title, property, planned, actual) => {
-    expect(listDifferences({ [property]: planned }, { [property]: actual }, REMOVED)).toEqual([]);
+])("whether %s shows the state before a change: %s", (_title, expected, planned, actual) => {
+    expect(predatesChange(planned, actual, CHANGE)).toBe(expected);
 });

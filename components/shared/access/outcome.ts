@@ -1,0 +1,84 @@
+/** Decides what a gate stores at the end of a run, by what the run has done to its grants (docs/adr/0083). */
+import * as pulumi from "@pulumi/pulumi";
+import { mergeGates, subtractGates } from "../../../provider/shared/access/attempt";
+import type { Gate } from "../../../provider/shared/access/gate";
+import { formatItems } from "../../../provider/shared/access/text";
+import { PortcullisError } from "../../../provider/shared/errors";
+import type { ComponentContext } from "../component-context";
+import type { DeployedChild } from "../state/find-deployment";
+import { warn } from "../warn";
+import { isGrant, type DeclaredGrants } from "./attempt";
+import type { Facts } from "./facts";
+import type { Grants } from "./grants";
+import { findLeftOut } from "./left-out";
+import type { Outcome } from "./record";
+import { listRecreated } from "./replacements";
+import type { RecordContent } from "./stored-access";
+
+/** Asks the grants what the run has done to them. If one was left out, the record keeps what it has. */
+export async function examineGrants(
+    context: Pick<ComponentContext, "name" | "parent">,
+    { change, stored }: Facts,
+    content: RecordContent,
+    grants: Grants,
+    lastApplied: unknown,
+): Promise<Outcome> {
+    const { children, record, recordedNumber } = stored;
+    const { gates } = content.secretAccess ?? content.access;
+    const dropped = listDropped(children, await grants.listNames());
+    const values = {
+        // What a deleted grant has may be moving to another, which leaves the gate as it is.
+        added: [
+            listTerms(subtractGates(gates, change.deployed)),
+            dropped.map(({ outputs }) => outputs.policy),
+        ],
+        removed: listTerms(subtractGates(mergeGates(change.deployed, stored.unsettled ?? []), gates)),
+    };
+    const [{ leftOut, applied }, recreated] = await Promise.all([
+        findLeftOut(context, grants.listOwn(), children, values, lastApplied),
+        pulumi.runtime.isDryRun() ? listRecreated(context, grants.listOwn(), children) : [],
+    ]);
+    const outcome = { content, recreated, applied };
+    if (leftOut.length === 0) return outcome;
+    const problem = `This run leaves out the change of ${formatItems(leftOut.map(({ text }) => text))}`;
+    const remedy =
+        "Run `pulumi up` without the `--target`, `--exclude`, `ignoreChanges` or transform that keeps it from the grant. Or take that change out of the program.";
+    if (pulumi.runtime.isDryRun() && leftOut.some(({ isBypassed }) => isBypassed))
+        throw new PortcullisError({
+            code: "Lockout",
+            problem: `${problem}, but changes a grant beside it. Access that moves between the two would be lost.`,
+            remedy,
+        });
+    // Pulumi would go on to delete the old access, or store a record that depends on something that does not exist.
+    if (!record || leftOut.some(({ isNew }) => isNew) || dropped.length > 0)
+        return { ...outcome, refusal: `${problem}, so it stops before it deletes anything.\n${remedy}` };
+    warn(`${problem}, so it does not count as finished. ${remedy}`, context.parent);
+    // The attempt has not advanced if the gate is unchanged, or only a policy that is an output has changed.
+    const attempt = Math.min(recordedNumber, content.attempt - 1);
+    return { ...outcome, content: { ...record, attempt }, isHeldBack: true };
+}
+
+function listTerms(gates: readonly Gate[]): unknown {
+    return gates.flatMap(({ entries }) =>
+        entries.map(({ conditions, rights, limits }) => [conditions, rights, limits]),
+    );
+}
+
+export function listDropped(children: readonly DeployedChild[], declared: DeclaredGrants): DeployedChild[] {
+    return children.filter(({ type, suffix }) => isGrant(type) && !declared.has(suffix));
+}
+
+/** Returns the digests as a secret, because an input may be one. A preview leaves them open, for a saved plan. */
+export async function storeApplied(
+    outcome: Promise<Outcome>,
+    lastApplied: Promise<unknown>,
+): Promise<unknown> {
+    const last = await lastApplied.catch(() => undefined);
+    const next = await outcome.then(
+        ({ applied }) => applied,
+        () => last,
+    );
+    if (next === undefined) return undefined;
+    // The SDK sends an unknown output without its secret flag, and a plan compares that flag too.
+    return pulumi.secret(pulumi.runtime.isDryRun() ? pulumi.runtime.unknownValue : next);
+}
