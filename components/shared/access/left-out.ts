@@ -21,6 +21,7 @@ import { findDeployed, resolveInputs, type Grant } from "./grants";
 /** For each value that a grant has, the input that led to it. Both are digests. A transform makes the two differ. */
 const appliedSchema = z.string().transform(tryParseJson).pipe(z.record(z.string(), z.string())).catch({});
 type Applied = Readonly<Record<string, string | undefined>>;
+type Properties = Readonly<Record<string, unknown>>;
 
 export interface LeftOut {
     /** The grant's name, and what it lacks. */
@@ -36,6 +37,7 @@ interface Value {
     /** Its key in `Applied`. */
     readonly key: string;
     readonly input: string;
+    /** A stale value is not the planned one, although the program has changed it. */
     readonly state: "kept" | "written" | "stale" | "unknown";
 }
 
@@ -113,11 +115,9 @@ async function examine(
     );
     const planned = await resolveInputs(grant, properties);
     const before = findDeployed(grant, children)?.outputs;
-    const differs = (key: string, one = planned, other = before): boolean =>
-        one[key] !== other?.[key] && digestValues(one[key]) !== digestValues(other?.[key]);
     // The engine does not know a grant that has failed. It skips the record then.
     const after =
-        before === undefined || properties.some((key) => differs(key))
+        before === undefined || properties.some((key) => differs(key, planned, before))
             ? (await readRegisteredOutputs(urn).catch(() => undefined))?.outputs
             : before;
     // A grant that the state lacks under this name is new or renamed. A new one has all that a transform lets it have.
@@ -127,7 +127,7 @@ async function examine(
         const key = digestValues(grant.type, grant.suffix, property, actual);
         const value = { property, key, input: digestValues(planned[property]) };
         if (after === undefined || hasUnknown(planned[property])) return { ...value, state: "unknown" };
-        if (before !== undefined && differs(property, after)) return { ...value, state: "written" };
+        if (before !== undefined && differs(property, before, after)) return { ...value, state: "written" };
         if (!differs(property, planned, after)) return { ...value, state: "kept" };
         // No run has seen this value after an upgrade, a refresh, or an update that failed.
         const isStale =
@@ -137,4 +137,8 @@ async function examine(
         return { ...value, state: isStale ? "stale" : "kept" };
     });
     return { grant, urn, isMissing: !hasId && after !== undefined, values };
+}
+
+function differs(property: string, one: Properties, other: Properties): boolean {
+    return one[property] !== other[property] && digestValues(one[property]) !== digestValues(other[property]);
 }
