@@ -64,6 +64,6 @@ export function reportUnsettled(unsettled: Unsettled): readonly Finding[] {
         topic: "deployment",
         state: "attention",
         text: UNFINISHED_WARNING,
-        remedy: "Run `pulumi up` without `--target`. It tries again, and shows the error if it remains.",
+        remedy: "Run `pulumi up` without `--target` or `--exclude`. It tries again, and shows the error if it remains.",
     }));
 }

@@ -7,7 +7,7 @@ import {
     ACCESS_PROPERTIES,
     digestValues,
     predatesChange,
-    type ChangedValues,
+    type AccessChange,
 } from "../../../provider/shared/access/grant-values";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { tryParseJson } from "../../../provider/shared/json";
@@ -31,14 +31,21 @@ export interface LeftOut {
     readonly isBypassed: boolean;
 }
 
+export interface Comparison {
+    readonly leftOut: readonly LeftOut[];
+    /** The grants that differ from the program for an unknown reason, with their properties. */
+    readonly unexplained: readonly string[];
+    readonly applied: string;
+}
+
 /** One property of a grant, after the run. */
 interface Value {
     readonly property: string;
     /** Its key in `Applied`. */
     readonly key: string;
     readonly input: string;
-    /** A stale value is not the planned one, although the program has changed it. */
-    readonly state: "kept" | "written" | "stale" | "unknown";
+    /** The program has changed a stale value. Nothing shows whether it has changed an unexplained one. */
+    readonly state: "kept" | "written" | "stale" | "unexplained" | "unknown";
 }
 
 interface Examined {
@@ -56,38 +63,49 @@ export async function findLeftOut(
     { name, parent }: Pick<ComponentContext, "name" | "parent">,
     grants: readonly Grant[],
     children: readonly DeployedChild[],
-    change: ChangedValues,
+    change: AccessChange,
     lastApplied: unknown,
-): Promise<{ readonly leftOut: readonly LeftOut[]; readonly applied: string }> {
+): Promise<Comparison> {
     const last: Applied = appliedSchema.parse(lastApplied);
-    const all = await Promise.all(grants.map((grant) => examine(grant, children, change, last)));
-    const urns = all.flatMap((each) => (hasValue(each, "stale") ? each.urn : []));
+    const examined = await Promise.all(grants.map((grant) => examine(grant, children, change, last)));
+    const urns = examined.flatMap((each) =>
+        (describe(each, "stale") ?? describe(each, "unexplained")) ? each.urn : [],
+    );
     const stored = urns.length === 0 ? {} : await lookUpHoldings(`${name}:inputs`, urns, parent);
-    const applied = new Map<string, string | undefined>();
-    const leftOut = all.flatMap(({ grant, urn, isMissing, values }): LeftOut[] => {
-        if (isMissing) return [{ text: grant.name, isNew: true, isBypassed: false }];
-        const inputs = tryParseJson(stored[urn]?.inputs ?? "");
-        // If the engine has stored the planned input, the provider has only respelt it.
-        const isStored = ({ property, input }: Value): boolean =>
-            isObject(inputs) && digestValues(inputs[property]) === input;
-        const stale = values.filter((value) => value.state === "stale" && !isStored(value));
-        for (const value of values) {
-            const isOpen = value.state === "unknown" || stale.includes(value);
-            applied.set(value.key, isOpen ? last[value.key] : value.input);
-        }
-        if (stale.length === 0) return [];
+    const all = examined.map((each) => acceptRespelt(each, tryParseJson(stored[each.urn]?.inputs ?? "")));
+    const leftOut = all.flatMap((each): LeftOut[] => {
+        const text = each.isMissing ? each.grant.name : describe(each, "stale");
+        if (text === undefined) return [];
         const isBypassed = all.some(
             (other) =>
-                other.grant !== grant && hasValue(other, "written") && sharesAccess(grant, other.grant),
+                other !== each &&
+                describe(other, "written") !== undefined &&
+                sharesAccess(each.grant, other.grant),
         );
-        const properties = stale.map(({ property }) => property).join(", ");
-        return [{ text: `${grant.name} (${properties})`, isNew: false, isBypassed }];
+        return [{ text, isNew: each.isMissing, isBypassed: isBypassed && !each.isMissing }];
     });
-    return { leftOut, applied: canonicalJson(Object.fromEntries(applied)) };
+    const applied = all
+        .flatMap(({ values }) => values)
+        .map(({ key, input, state }) => [key, state === "stale" || state === "unknown" ? last[key] : input]);
+    const unexplained = all.flatMap((each) => describe(each, "unexplained") ?? []);
+    return { leftOut, unexplained, applied: canonicalJson(Object.fromEntries(applied)) };
 }
 
-function hasValue({ values }: Examined, wanted: Value["state"]): boolean {
-    return values.some(({ state }) => state === wanted);
+/** If the engine has stored the planned input, the provider has only respelt it. */
+function acceptRespelt(examined: Examined, inputs: unknown): Examined {
+    if (!isObject(inputs)) return examined;
+    const values = examined.values.map((value): Value =>
+        value.state !== "written" && digestValues(inputs[value.property]) === value.input
+            ? { ...value, state: "kept" }
+            : value,
+    );
+    return { ...examined, values };
+}
+
+/** Names the grant with its properties that are in this state, if it has any. */
+function describe({ grant, values }: Examined, wanted: Value["state"]): string | undefined {
+    const properties = values.filter(({ state }) => state === wanted).map(({ property }) => property);
+    return properties.length === 0 ? undefined : `${grant.name} (${properties.join(", ")})`;
 }
 
 /** Access can move among a role's policies, among the labels of SSH's roles, and among the rules of a network. */
@@ -102,7 +120,7 @@ function sharesAccess(one: Grant, other: Grant): boolean {
 async function examine(
     grant: Grant,
     children: readonly DeployedChild[],
-    change: ChangedValues,
+    change: AccessChange,
     last: Applied,
 ): Promise<Examined> {
     const hasId = (await valueIfKnown(grant.resource.id)) !== undefined;
@@ -120,21 +138,21 @@ async function examine(
         before === undefined || properties.some((key) => differs(key, planned, before))
             ? (await readRegisteredOutputs(urn).catch(() => undefined))?.outputs
             : before;
-    // A grant that the state lacks under this name is new or renamed. A new one has all that a transform lets it have.
-    const evidence = before === undefined ? { ...change, added: [] } : change;
     const values = properties.map((property): Value => {
         const actual = (after ?? before)?.[property];
         const key = digestValues(grant.type, grant.suffix, property, actual);
         const value = { property, key, input: digestValues(planned[property]) };
         if (after === undefined || hasUnknown(planned[property])) return { ...value, state: "unknown" };
-        if (before !== undefined && differs(property, before, after)) return { ...value, state: "written" };
-        if (!differs(property, planned, after)) return { ...value, state: "kept" };
-        // No run has seen this value after an upgrade, a refresh, or an update that failed.
-        const isStale =
-            last[key] === undefined
-                ? predatesChange(planned[property], actual, evidence)
-                : last[key] !== value.input;
-        return { ...value, state: isStale ? "stale" : "kept" };
+        const isWritten = before === undefined || differs(property, before, after);
+        const applied = before !== undefined && isWritten ? "written" : "kept";
+        if (!differs(property, planned, after)) return { ...value, state: applied };
+        if (!isWritten && last[key] !== undefined)
+            return { ...value, state: last[key] === value.input ? "kept" : "stale" };
+        // No run has seen this value: it comes from this one, a refresh, a failed update or an earlier release.
+        const name = after.role ?? after.roleName ?? after.name;
+        if (predatesChange({ name, planned: planned[property], actual, isWritten }, change))
+            return { ...value, state: "stale" };
+        return { ...value, state: isWritten ? applied : "unexplained" };
     });
     return { grant, urn, isMissing: !hasId && after !== undefined, values };
 }

@@ -1,7 +1,6 @@
 /** Decides what a gate stores at the end of a run, by what the run has done to its grants (docs/adr/0083). */
 import * as pulumi from "@pulumi/pulumi";
-import { mergeGates, subtractGates } from "../../../provider/shared/access/attempt";
-import type { Gate } from "../../../provider/shared/access/gate";
+import type { Entry, Gate } from "../../../provider/shared/access/gate";
 import { formatItems } from "../../../provider/shared/access/text";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { ComponentContext } from "../component-context";
@@ -27,22 +26,25 @@ export async function examineGrants(
     const { gates } = content.secretAccess ?? content.access;
     const dropped = listDropped(children, await grants.listNames());
     const values = {
-        // What a deleted grant has may be moving to another, which leaves the gate as it is.
-        added: [
-            listTerms(subtractGates(gates, change.deployed)),
-            dropped.map(({ outputs }) => outputs.policy),
-        ],
-        removed: listTerms(subtractGates(mergeGates(change.deployed, stored.unsettled ?? []), gates)),
+        deployed: listEntries(change.deployed),
+        unsettled: listEntries(stored.unsettled ?? []),
+        planned: listEntries(gates),
+        deleted: dropped.map(({ outputs }) => outputs),
     };
-    const [{ leftOut, applied }, recreated] = await Promise.all([
+    const [{ leftOut, unexplained, applied }, recreated] = await Promise.all([
         findLeftOut(context, grants.listOwn(), children, values, lastApplied),
         pulumi.runtime.isDryRun() ? listRecreated(context, grants.listOwn(), children) : [],
     ]);
+    if (unexplained.length > 0)
+        warn(
+            `What is deployed differs from the program in ${formatItems(unexplained)}, and \`status\` lists the program's version. That is expected under a transform or \`ignoreChanges\`. Otherwise run \`pulumi up\` without \`--target\` or \`--exclude\`.`,
+            context.parent,
+        );
     const outcome = { content, recreated, applied };
     if (leftOut.length === 0) return outcome;
     const problem = `This run leaves out the change of ${formatItems(leftOut.map(({ text }) => text))}`;
     const remedy =
-        "Run `pulumi up` without the `--target`, `--exclude`, `ignoreChanges` or transform that keeps it from the grant. Or take that change out of the program.";
+        "Run `pulumi up` without the `--target`, `--exclude`, `ignoreChanges` or transform that keeps it from the grant. Or deploy the previous program.";
     if (pulumi.runtime.isDryRun() && leftOut.some(({ isBypassed }) => isBypassed))
         throw new PortcullisError({
             code: "Lockout",
@@ -58,10 +60,8 @@ export async function examineGrants(
     return { ...outcome, content: { ...record, attempt }, isHeldBack: true };
 }
 
-function listTerms(gates: readonly Gate[]): unknown {
-    return gates.flatMap(({ entries }) =>
-        entries.map(({ conditions, rights, limits }) => [conditions, rights, limits]),
-    );
+function listEntries(gates: readonly Gate[]): Entry[] {
+    return gates.flatMap(({ entries }) => entries);
 }
 
 export function listDropped(children: readonly DeployedChild[], declared: DeclaredGrants): DeployedChild[] {

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { canonicalJson } from "../canonical-json";
 import { normalizeLists } from "../iam-policy";
 import { tryParseJson } from "../json";
+import type { Entry } from "./gate";
 
 /** The properties that decide who gets in, at AWS and in Vault. */
 export const ACCESS_PROPERTIES =
@@ -19,35 +20,81 @@ export function digestValues(...values: readonly unknown[]): string {
         .slice(0, 12);
 }
 
-/** What a change adds and removes, in any form that has the values. */
-export interface ChangedValues {
-    readonly added: unknown;
-    readonly removed: unknown;
+export interface AccessChange {
+    readonly deployed: readonly Entry[];
+    /** The entries that an unfinished update may have added. */
+    readonly unsettled: readonly Entry[];
+    readonly planned: readonly Entry[];
+    /** The outputs of the grants that the change deletes. */
+    readonly deleted: readonly Readonly<Record<string, unknown>>[];
 }
 
-/**
- * Tells from the values alone whether a grant is as it was before a change. What it has beyond the plan must all be
- * something that the change removes: anything else shows that a transform rewrites the grant.
- */
-export function predatesChange(planned: unknown, actual: unknown, change: ChangedValues): boolean {
+export interface GrantValue {
+    /** The name of the grant or its role, by which entries may refer to it. */
+    readonly name: unknown;
+    readonly planned: unknown;
+    readonly actual: unknown;
+    /** Whether it has changed in this run, which a refresh can also do. */
+    readonly isWritten: boolean;
+}
+
+/** A transform may well add these, so they show nothing by themselves. */
+const COMMON_WORDS = /^(\*|true|false)$/;
+
+/** Tells from the values alone whether a grant is as it was before a change, although a transform may rewrite it. */
+export function predatesChange(
+    { name, planned, actual, isWritten }: GrantValue,
+    change: AccessChange,
+): boolean {
     const [wanted, found] = [listValues(normalize(planned)), listValues(normalize(actual))];
-    const extra = [...found].filter(([path]) => !wanted.has(path));
-    const missing = [...wanted].filter(([path]) => !found.has(path));
-    const words = listWords(extra.length > 0 ? change.removed : change.added);
-    const isMentioned = ([, value]: [string, string]): boolean => words.has(value);
-    return extra.length > 0 ? extra.every(isMentioned) : missing.some(isMentioned);
+    const extra = [...found].flatMap(([path, word]) => (wanted.has(path) ? [] : word));
+    const missing = [...wanted].flatMap(([path, word]) => (found.has(path) ? [] : word));
+    const isOwn = ({ conditions }: Entry): boolean =>
+        Object.values(conditions).some((condition) => "equals" in condition && condition.equals === name);
+    const isNamed = [change.deployed, change.unsettled, change.planned].some((entries) =>
+        entries.some(isOwn),
+    );
+    const listOnlyIn = (one: readonly Entry[], other: readonly Entry[], parts: (keyof Entry)[]): string[] => {
+        const read = (entries: readonly Entry[]): ReadonlySet<string> =>
+            listWords(
+                entries
+                    .filter((entry) => !isNamed || isOwn(entry))
+                    .map((entry) => parts.map((part) => entry[part])),
+            );
+        const others = read(other);
+        return [...read(one)].filter((word) => !others.has(word));
+    };
+    const hasCaller = (words: string[], callers: string[]): boolean =>
+        callers.some((word) => words.includes(word) && !COMMON_WORDS.test(word));
+    const before = [...change.deployed, ...change.unsettled];
+    if (hasCaller(extra, listOnlyIn(before, change.planned, ["conditions"]))) return true;
+    if (isWritten) return false;
+    // A single value that differs has been replaced, as a name is by a transform.
+    if (wanted.size > 1 && hasCaller(missing, listOnlyIn(change.planned, change.deployed, ["conditions"])))
+        return true;
+    if (extra.length > 0) {
+        const removed = listOnlyIn(before, change.planned, ["rights", "limits"]);
+        return extra.every((word) => removed.includes(word));
+    }
+    // What a deleted grant allows may be moving to this one, even within an unchanged gate.
+    const moving = change.deleted.length === 0 ? [] : listOnlyIn(change.planned, change.deployed, ["rights"]);
+    const deleted = listWords(change.deleted.map(({ policy }) => policy));
+    return missing.some((word) => moving.includes(word) || deleted.has(word));
 }
 
 function normalize(value: unknown): unknown[] {
     return normalizeLists(respell(value) ?? []);
 }
 
+/** The comment that VaultPki's own transform appends to a policy. */
+const OWNER_MARK = /^# managed by "urn:.*$/m;
+
 /** Services reformat JSON, and drop what is empty or implied. */
 function respell(value: unknown): unknown {
     if (typeof value === "string") {
         const document = /^\s*[[{]/.test(value) ? tryParseJson(value) : undefined;
         if (document !== undefined) return respell(document);
-        return value.replaceAll(/\s|^https:\/\/|\/(32|128)?$/g, "") || undefined;
+        return value.replace(OWNER_MARK, "").replaceAll(/\s|^https:\/\/|\/(32|128)?$/g, "") || undefined;
     }
     if (typeof value !== "object" || value === null) return value ?? undefined;
     const parts = Object.entries(value)

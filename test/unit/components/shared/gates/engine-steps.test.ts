@@ -171,6 +171,27 @@ describe("a grant that keeps its old outputs", () => {
         expect(await isUnfinished(stack, federate())).toBe(false);
         expect(JSON.stringify(readRecord(stack))).not.toContain("leaver");
     });
+
+    test("is finished if the provider takes the new input for the old one in another spelling", async () => {
+        const state = { assumeRolePolicy: "as the service spells it" };
+        const newResource = ({ type }: pulumi.runtime.MockResourceArgs) =>
+            type.endsWith(":Role") ? { state } : undefined;
+        const stack = await deploy(federate(LEAVER), { mocks: { newResource } });
+        // The mocks export the state from before the run, so it takes a second one.
+        await stack.update(federate());
+        await stack.update(federate());
+        expect(await isUnfinished(stack, federate())).toBe(false);
+    });
+
+    test("is not remembered by a digest in plain state", async () => {
+        const calls = jest.spyOn(Run.prototype, "finish");
+        await deploy(federate());
+        const { resources } = await (calls.mock.results[0]?.value as ReturnType<Run["finish"]>);
+        calls.mockRestore();
+        expect(resources.find(({ name }) => name === "gate")?.outputs.appliedInputs).toHaveProperty([
+            SIGNATURE_KEY,
+        ]);
+    });
 });
 
 type Inputs = Record<string, unknown>;
@@ -204,7 +225,7 @@ async function forgetInputs(stack: TestStack, program: () => void): Promise<void
 }
 
 const rewriteStatements = (rewrite: (statements: object[]) => object[]) => (inputs: Inputs, type: string) => {
-    if (!type.endsWith(":RolePolicy")) return undefined;
+    if (!type.endsWith(":RolePolicy") || !String(inputs.policy).startsWith("{")) return undefined;
     const { Statement } = JSON.parse(String(inputs.policy)) as { Statement: object[] };
     return { policy: JSON.stringify({ Version: "2012-10-17", Statement: rewrite(Statement) }) };
 };
@@ -226,7 +247,7 @@ describe.each<[string, (inputs: Inputs, type: string) => Inputs | undefined]>([
         const roles = Object.entries(actions).map(([name, each]) => {
             const Statement = (action: string) => ["iam:*", action].flatMap((one) => allow(one).Statement);
             const policies = each.map(
-                (action, index) => [`p${index}`, { Statement: Statement(action) }] as const,
+                (action, index) => [`p${index}`, { ...allow(action), Statement: Statement(action) }] as const,
             );
             return [name, { subjects: [name], inlinePolicies: Object.fromEntries(policies) }] as const;
         });
@@ -244,15 +265,29 @@ describe.each<[string, (inputs: Inputs, type: string) => Inputs | undefined]>([
         const stack = await deploy(declareRoles(FIRST));
         await expectFinished(stack, declareRoles(FIRST));
         await expectFinished(stack, declareRoles({ ...FIRST, three: ["sqs:*"] }));
-        await expectFinished(stack, declareRoles({ ...FIRST, one: ["sns:*", "kms:*"] }));
+        const changed = declareRoles({ ...FIRST, one: ["sns:*", "kms:*"] });
+        expect((await tryChange(stack, changed)).text).not.toContain("differs");
+        await expectFinished(stack, changed);
         await expectFinished(stack, declareRoles({ one: ["sns:*"] }));
     });
 
-    test("lets the first update after an upgrade finish, also if it removes a role", async () => {
+    test("lets the first update after an upgrade finish, with one warning", async () => {
         transformInputs(rewrite);
         const stack = await deploy(declareRoles(FIRST));
         await forgetInputs(stack, declareRoles(FIRST));
-        await expectFinished(stack, declareRoles({ one: FIRST.one }));
+        const changed = declareRoles({ one: FIRST.one, three: FIRST.two });
+        expect((await tryChange(stack, changed)).text).toContain("differs from the program in gate-");
+        await expectFinished(stack, changed);
+        expect((await tryChange(stack, changed)).text).not.toContain("differs");
+    });
+
+    test("lets a policy finish whose input had failed in the last update", async () => {
+        transformInputs(rewrite);
+        const withQueue = (arn: unknown) => () =>
+            withDeployRole({ inlinePolicies: { work: allow("sqs:*", pulumi.output(arn as string)) } });
+        const stack = await deploy(federate(withQueue("jobs")));
+        await stack.update(federate(withQueue(pulumi.unknown), skipping(/:RolePolicy$/)));
+        await expectFinished(stack, federate(withQueue("jobs")));
     });
 
     test("does not hide a change that is left out", async () => {
@@ -276,6 +311,40 @@ describe("a grant whose inputs are not remembered", () => {
         await stack.update(federate(after, skipping(/:Role$/)));
         await stack.update(federate(after, skipping(/:Role$/)));
         expect(JSON.stringify(readRecord(stack)).includes("leaver")).toBe(before === LEAVER);
+    });
+
+    test("shows a leaver who keeps another role", async () => {
+        const plan = { ...ROLES.plan, subjects: ["leaver"] };
+        const before = federate({ roles: { deploy: { ...ADMIN, subjects: [MAIN, "leaver"] }, plan } });
+        const stack = await deploy(before);
+        await forgetInputs(stack, before);
+        const partial = federate({ roles: { ...ROLES, plan } }, skipping(/:Role$/));
+        expect((await tryChange(stack, partial)).text).toContain("leaves out the change of gate-deploy");
+    });
+
+    test("shows a subject whom only an unfinished update has added", async () => {
+        const stack = await deploy(federate());
+        const oidc = { ...GITHUB, clientIds: ["other"].concat(GITHUB.clientIds) };
+        await forgetInputs(stack, federate({ ...LEAVER, oidc }, skipping(/:OpenIdConnectProvider$/)));
+        const { text } = await tryChange(stack, federate({}, skipping(/:Role$/)));
+        expect(text).toContain("leaves out the change of gate-deploy");
+    });
+
+    test("shows a leaver in a value that has changed otherwise, as by `up --refresh`", async () => {
+        const stack = await deploy(federate(LEAVER));
+        transformInputs(({ assumeRolePolicy }, type) =>
+            type.endsWith(":Role")
+                ? {
+                      assumeRolePolicy: String(assumeRolePolicy).replace(
+                          `"${MAIN}"`,
+                          `"${MAIN}","leaver","eve"`,
+                      ),
+                  }
+                : undefined,
+        );
+        await stack.update(federate());
+        jest.restoreAllMocks();
+        expect(JSON.stringify(readRecord(stack))).toContain("leaver");
     });
 
     test("stops the run before a policy is deleted whose rights it lacks", async () => {
