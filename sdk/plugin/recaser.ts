@@ -14,7 +14,14 @@ export interface Recaser {
     recaseLogLine(text: string): string;
 }
 
-const snakeCase = (name: string): string => name.replace(/(?<=[a-z0-9])[A-Z]+/g, "_$&").toLowerCase();
+/** The schema's names that are keywords in Python, which the generated SDK ends with an underscore. */
+const PYTHON_KEYWORDS = /^except$/;
+
+const snakeCase = (name: string): string =>
+    name
+        .replace(/(?<=[a-z0-9])[A-Z]+/g, "_$&")
+        .toLowerCase()
+        .replace(PYTHON_KEYWORDS, "$&_");
 const pascalCase = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1);
 
 /** The casing of Pulumi's generated SDKs, by the project's `runtime`. Other languages keep camelCase. */

@@ -23,6 +23,7 @@ describe("a message", () => {
         ["`protect` names the operator", "`protect` names the operator", "`Protect` names the operator"],
         ["Remove `retainOnDelete`.", "Remove `retain_on_delete`.", "Remove `RetainOnDelete`."],
         ["Add it to dnsNames.", "Add it to dns_names.", "Add it to DnsNames."],
+        ["Remove `except`.", "Remove `except_`.", "Remove `Except`."],
         ["saml.metadata has ended", "saml.metadata has ended", "Saml.Metadata has ended"],
         [
             "Give { path, passphraseVariable }.",
@@ -87,10 +88,13 @@ describe("a path", () => {
     it.each(Object.keys(schema.resources))("is rewritten at every place in the arguments of %s", (type) => {
         for (const { path } of schemaPositions(schema, type)) {
             expect(python?.recaseLogLine(`\`${path}\``)).toBe(
-                `\`${path.replace(/[A-Z]/g, "_$&").toLowerCase()}\``,
+                `\`${path
+                    .replace(/[A-Z]/g, "_$&")
+                    .toLowerCase()
+                    .replace(/\bexcept\b/, "except_")}\``,
             );
             expect(go?.recasePath(path)).not.toMatch(/(?:^|\.)[a-z]/);
-            // Pulumi has rules of its own for acronyms and for Python's keywords, which no name needs so far.
+            // Pulumi has rules of its own for acronyms and for Python's keywords, which no other name needs so far.
             expect(path).not.toMatch(/[A-Z]{2}|\b(?:as|class|from|global|import|in|is|lambda|pass|with)\b/);
         }
     });
