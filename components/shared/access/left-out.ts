@@ -79,10 +79,10 @@ export async function findLeftOut(
         const isBypassed = all.some(
             (other) =>
                 other !== each &&
-                describe(other, "written") !== undefined &&
-                sharesAccess(each.grant, other.grant),
+                sharesAccess(each.grant, other.grant) &&
+                other.values.some(({ state }) => state === "written"),
         );
-        return [{ text, isNew: each.isMissing, isBypassed: isBypassed && !each.isMissing }];
+        return [{ text, isNew: each.isMissing, isBypassed }];
     });
     const applied = all
         .flatMap(({ values }) => values)

@@ -27,7 +27,7 @@ describe("a call to a wrong region", () => {
         const { inputs } = await served.check({}, { caPem });
         await assert.rejects(served.create(inputs), (error: unknown) => {
             assert.ok(error instanceof Error);
-            assert.match(error.message, /^OUTSCALE refused Read\w+ .*code 1/);
+            assert.match(error.message, /^OUTSCALE refused ReadCas .*code 1/);
             assert.match(error.message, / The region is "eu-west-2" \(from outscale:region\)\.$/);
             assert.equal(error.name, "OutscaleError");
             return true;

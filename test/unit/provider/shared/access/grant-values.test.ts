@@ -10,6 +10,9 @@ const [allow, deny] = [{ Effect: "Allow" }, { Effect: "Deny" }];
 
 test.each<[string, unknown, unknown]>([
     ["a subject that stays", trust(["ada"]), trust(["ada", "leaver"])],
+    ["a subject that is missing", trust(["ada", "bob"]), trust(["ada"])],
+    ["a boundary that is missing", "arn:new", undefined],
+    ["a function's old settings", { variables: { A: '{"a":1}' } }, { variables: { A: '{"a":1,"b":2}' } }],
     ["a subject in another case", trust("Ada"), trust("ada")],
     ["a boundary that stays", undefined, "arn:old"],
     ["a condition that stays", policy(allow), policy({ ...allow, Condition: { a: "b" } })],
