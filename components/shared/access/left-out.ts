@@ -10,6 +10,7 @@ import {
     type AccessChange,
 } from "../../../provider/shared/access/grant-values";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { PortcullisError } from "../../../provider/shared/errors";
 import { tryParseJson } from "../../../provider/shared/json";
 import { valueIfKnown } from "../arguments/plain-values";
 import { isObject } from "../arguments/type-guards";
@@ -133,10 +134,9 @@ async function examine(
     );
     const planned = await resolveInputs(grant, properties);
     const before = findDeployed(grant, children)?.outputs;
-    // The engine does not know a grant that has failed. It skips the record then.
     const after =
         before === undefined || properties.some((key) => differs(key, planned, before))
-            ? (await readRegisteredOutputs(urn).catch(() => undefined))?.outputs
+            ? await readOutputs(urn)
             : before;
     const values = properties.map((property): Value => {
         const actual = (after ?? before)?.[property];
@@ -155,6 +155,16 @@ async function examine(
         return { ...value, state: isWritten ? applied : "unexplained" };
     });
     return { grant, urn, isMissing: !hasId && after !== undefined, values };
+}
+
+/** Undefined for a grant that has failed, which the engine does not know. It skips the record then. */
+async function readOutputs(urn: string): Promise<Properties | undefined> {
+    try {
+        return (await readRegisteredOutputs(urn)).outputs;
+    } catch (error) {
+        if (error instanceof PortcullisError) return undefined;
+        throw error;
+    }
 }
 
 function differs(property: string, one: Properties, other: Properties): boolean {

@@ -183,6 +183,24 @@ describe("a grant that keeps its old outputs", () => {
         expect(await isUnfinished(stack, federate())).toBe(false);
     });
 
+    test("fails the run if the engine cannot return them", async () => {
+        const stack = await deploy(federate(LEAVER));
+        const program = () => {
+            type Request = { getArgs(): { toJavaScript(): { urn?: string } } };
+            const monitor = pulumi.runtime.getMonitor() as unknown as {
+                invoke: (request: Request, reply: (error: Error) => void) => void;
+            };
+            const invoke = monitor.invoke.bind(monitor);
+            monitor.invoke = (request, reply) => {
+                if (request.getArgs().toJavaScript().urn?.endsWith("::gate-deploy"))
+                    reply(new Error("It is busy."));
+                else invoke(request, reply);
+            };
+            federate({}, skipping(/:Role$/))();
+        };
+        await expect(stack.update(program)).rejects.toThrow("It is busy.");
+    });
+
     test("is not remembered by a digest in plain state", async () => {
         const calls = jest.spyOn(Run.prototype, "finish");
         await deploy(federate());
