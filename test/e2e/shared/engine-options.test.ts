@@ -175,6 +175,8 @@ describe("Pulumi's commands and options", function () {
         await assertLeaver(false);
         assert.doesNotMatch(await read("ListAttachedRolePolicies", "admin"), /SecurityAudit/);
         await up();
+        // The role's policy has waited for the new attachment. Until a run drops that dependency, `--target` may fail.
+        await up();
     });
 
     it("`--continue-on-error` goes on if an unchanged policy names a resource that fails", async () => {
