@@ -23,7 +23,8 @@ export async function listLiveFindings(
         const result = repeated.find((other) => other.component === component && other.topic === topic);
         if (result === undefined || !needsSecrets(finding)) return finding;
         const text = `The ${topic} check ${MASKED_VERDICTS[result.state]}. It read secrets, so its details are not shown.`;
-        return { ...result, text, remedy: result.state === "ok" ? undefined : MASKED_REMEDY };
+        const { state, at } = result;
+        return { component, topic, state, text, at, remedy: state === "ok" ? undefined : MASKED_REMEDY };
     });
 }
 

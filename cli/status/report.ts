@@ -45,6 +45,12 @@ export interface Finding {
     readonly remedy?: string | undefined;
     /** The time of the event in question, such as the newest snapshot, ISO 8601. */
     readonly at?: string | undefined;
+    /** All differences that `--live` found, if `text` has only the first few. */
+    readonly differences?: readonly string[] | undefined;
+    /** What the program does not declare, but teams may add on purpose. It does not affect `state`. */
+    readonly additions?: readonly string[] | undefined;
+    /** The parts that were left out, each with the right that it needs. They do not affect `state`. */
+    readonly unchecked?: readonly string[] | undefined;
 }
 
 export interface StackReport {

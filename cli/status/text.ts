@@ -48,7 +48,7 @@ export const EARLIER_HEADINGS = {
 type Lines = readonly string[];
 
 export function formatReport(report: StackReport, { details = false } = {}): string {
-    const urgent = formatUrgentSections(report);
+    const urgent = formatUrgentSections(report, details);
     const text = joinSections([...urgent, ...formatQuietSections(report, details ? DETAILS : SUMMARY)]);
     if (details || text.trimEnd().split("\n").length <= SCREEN_LINES) return text;
     return joinSections([...urgent, ...formatQuietSections(report, BRIEF)]);
@@ -58,7 +58,7 @@ export function joinSections(sections: readonly Lines[]): string {
     return `${sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
 }
 
-function formatUrgentSections(report: StackReport): readonly Lines[] {
+function formatUrgentSections(report: StackReport, details: boolean): readonly Lines[] {
     const due = report.expiries.filter(({ state }) => state === "attention");
     const formatDue = (matches: (expiry: ExpiryReport) => boolean): Lines =>
         formatExpiries(due.filter(matches), Date.parse(report.at));
@@ -69,7 +69,10 @@ function formatUrgentSections(report: StackReport): readonly Lines[] {
             formatDue(({ isExpired }) => isExpired),
         ),
         formatExpiryHelp(due),
-        withHeading("Needs attention:", formatFindings(report, "attention")),
+        withHeading("Needs attention:", [
+            ...formatFindings(report, "attention"),
+            ...(details ? formatLists(report, "differences") : []),
+        ]),
         withHeading(
             "New credentials to hand out:",
             formatDue(({ kind }) => kind === "handover"),
@@ -79,6 +82,8 @@ function formatUrgentSections(report: StackReport): readonly Lines[] {
             formatDue(({ kind, isExpired }) => kind === "current" && !isExpired),
         ),
         withHeading("Unknown:", formatFindings(report, "unknown")),
+        withHeading("Added outside the program:", formatLists(report, "additions")),
+        withHeading("Not checked:", formatLists(report, "unchecked")),
     ];
 }
 
@@ -227,6 +232,12 @@ function formatFindings({ findings }: StackReport, wanted: State): Lines {
     return findings
         .filter(({ state }) => state === wanted)
         .flatMap(({ component, text, remedy = "" }) => formatItem(component, `${text} ${remedy}`));
+}
+
+function formatLists({ findings }: StackReport, key: "differences" | "additions" | "unchecked"): Lines {
+    return findings.flatMap((finding) =>
+        (finding[key] ?? []).flatMap((item) => formatItem(finding.component, item)),
+    );
 }
 
 /** Wraps the text in the right column. A label that is too long for the left one gets its own line. */

@@ -104,6 +104,14 @@ function explainError(error: unknown): Pick<PortcullisError, "problem" | "remedy
 
 /** Joins two findings on one topic. The worse state wins, and a bad finding leaves out the text of a good one. */
 function mergeFindings(first: LiveFinding, second: LiveFinding): LiveFinding {
+    const lists = (["differences", "additions", "unchecked"] as const).flatMap((key) => {
+        const items = [first, second].flatMap((finding) => finding[key] ?? []);
+        return items.length === 0 ? [] : [[key, items] as const];
+    });
+    return { ...mergeVerdicts(first, second), ...Object.fromEntries(lists) };
+}
+
+function mergeVerdicts(first: LiveFinding, second: LiveFinding): LiveFinding {
     if ((first.state === "ok") !== (second.state === "ok")) return first.state === "ok" ? second : first;
     const remedy = [...new Set([first.remedy ?? [], second.remedy ?? []].flat())].join(" ");
     const worse = second.state === "attention" ? second : first;

@@ -1,11 +1,12 @@
 /** Defines the findings of `portcullis status --live`, and the probes that ask services for them. */
 import type { AccountFlags } from "../../outscale/access/account-settings";
 import { PortcullisError } from "../../../provider/shared/errors";
-import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
+import { joinNames } from "../../../provider/shared/text/join-names";
+import type { Finding } from "../report";
 
 export type LiveTopic = "drift" | "health" | "version" | "workers" | "snapshot" | "copy" | "restore";
 
-export interface Verdict {
+export interface Verdict extends Pick<Finding, "differences" | "additions" | "unchecked"> {
     readonly state: "ok" | "attention" | "unknown";
     /** One or more sentences. If the state is unknown, they give the reason. */
     readonly text: string;
@@ -56,7 +57,8 @@ export function toDriftVerdict(
     remedy = REFRESH_REMEDY,
 ): Verdict {
     if (differences.length === 0) return { state: "ok", text: unchanged };
-    return { state: "attention", text: joinSentences(differences), remedy };
+    const text = joinSentences(differences);
+    return { state: "attention", text, remedy, ...(differences.length > MAX_LISTED && { differences }) };
 }
 
 /** Joins the first few sentences, and counts the rest. */
@@ -70,7 +72,7 @@ export function describeSetChange(deployed: readonly string[], live: readonly st
     const describe = (verb: string, values: readonly string[], others: readonly string[]): string[] => {
         const known = new Set(others);
         const difference = [...new Set(values)].filter((value) => !known.has(value));
-        return difference.length === 0 ? [] : [`${verb} ${joinNamesTruncated(difference, MAX_LISTED)}`];
+        return difference.length === 0 ? [] : [`${verb} ${joinNames(difference)}`];
     };
     const changes = [...describe("gained", live, deployed), ...describe("lost", deployed, live)];
     return changes.length === 0 ? undefined : `has ${changes.join(", and ")}`;
