@@ -26,7 +26,7 @@ const PORTCULLIS_TYPES = new Set(Object.keys(RESOURCE_TYPES).map(toDynamicType))
  * Returns the state with only this package's resources and their children, the first resource, whose URN names the
  * stack, and the resources that failed to initialize.
  * @param subject what error messages call the text
- * @param withChildren also keeps the outputs of the components' children that are resources of other packages
+ * @param withChildren also keeps the outputs of the components' children that are resources of other packages, and the inputs of the gates' records
  * @throws InputRefused if the text is not JSON, or exceeds a limit
  */
 export function parseStateJson(text: string, subject: string, withChildren = false): unknown {
@@ -56,7 +56,7 @@ export function parseStateJson(text: string, subject: string, withChildren = fal
         const [index, key] = [path[listDepth + 1], path[listDepth + 2]];
         if (typeof index !== "number") return;
         if (key !== undefined) {
-            if (typeof key === "string" && USED_KEYS.has(key))
+            if (typeof key === "string" && (USED_KEYS.has(key) || (key === "inputs" && withChildren)))
                 resourceFields.set(key, text.slice(start, end));
             return;
         }
@@ -65,6 +65,7 @@ export function parseStateJson(text: string, subject: string, withChildren = fal
         const isPortcullis = (isChild && withChildren) || isPortcullisType(resourceFields.get("type"));
         if (index === 0) append(text.slice(copiedUntil, start));
         if (isPortcullis === false) resourceFields.delete("outputs");
+        if (resourceFields.get("type")?.endsWith(':AccessRecord"') !== true) resourceFields.delete("inputs");
         if (index === 0 || isChild || isPortcullis !== false || resourceFields.has("initErrors")) {
             append(index === 0 ? "{" : ",{");
             for (const [position, [name, value]] of [...resourceFields].entries()) {

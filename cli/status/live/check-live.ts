@@ -10,6 +10,7 @@ import { listSecurityGroupProbes } from "./aws/security-groups";
 import { listSshPolicyProbes } from "./aws/ssh-policies";
 import { listWorkerProbes } from "./aws/workers";
 import { listQuorumProbes } from "./cloudhsm";
+import { restoreDeclared } from "./declared";
 import { groupBy } from "../group-by";
 import { listOutscaleProbes } from "./outscale";
 import type { LiveFinding, LiveOptions, Probe, ProbeContext, Verdict } from "./probe";
@@ -21,6 +22,8 @@ import type { GateKey } from "../../../provider/catalogue";
 export type { LiveFinding, LiveOptions, LiveTopic } from "./probe";
 
 const DEFAULT_TIMEOUT_MS = 20_000;
+const REFRESHED =
+    "Changes that a refresh has copied into the state. Run `pulumi up` once, which stores what the program declares.";
 
 /** Every gate needs a probe. Each function runs once, on the whole stack. */
 const PROBE_SOURCES = {
@@ -53,7 +56,8 @@ export async function checkLive(
     // Silence the AWS SDK's warning that future versions need a newer Node.js. Users cannot act on it.
     process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
     // A replaced resource may already be gone, and its successor describes what should be there.
-    const current = resources.filter(({ isPendingDelete }) => !isPendingDelete);
+    const declared = restoreDeclared(resources.filter(({ isPendingDelete }) => !isPendingDelete));
+    const current = declared.resources;
     const probes = [...new Set(Object.values(PROBE_SOURCES).flat())].flatMap((list) => list(current));
     const findings = await Promise.all(
         probes.map(async (probe): Promise<LiveFinding> => {
@@ -65,8 +69,16 @@ export async function checkLive(
             };
         }),
     );
-    const byTopic = groupBy(findings, ({ component, topic }) => JSON.stringify([component, topic]));
-    return [...byTopic.values()].map((group) => group.reduce(mergeFindings));
+    const byTopic = groupBy([...findings, ...declared.findings], ({ component, topic }) =>
+        JSON.stringify([component, topic]),
+    );
+    return [...byTopic.values()]
+        .map((group) => group.reduce(mergeFindings))
+        .map((finding) =>
+            finding.topic === "drift" && declared.outdated.has(finding.component)
+                ? { ...finding, unchecked: [...(finding.unchecked ?? []), REFRESHED] }
+                : finding,
+        );
 }
 
 async function runProbe({ subject, run }: Probe, options: Omit<ProbeContext, "signal">): Promise<Verdict> {

@@ -7,7 +7,7 @@ import { Component, type ComponentKind, type Context } from "../component";
 import { isGrant } from "./attempt";
 import { checkAccess, type AccessCheck } from "./check-access";
 import type { AccessDeclaration } from "./facts";
-import { decidesAccess, type Grant } from "./grants";
+import { decidesAccess, type Compared, type Grant } from "./grants";
 import type { Completion } from "./record";
 import { assertNotMoved, findExemption } from "./replacements";
 import { withTransformation } from "../transformations";
@@ -17,6 +17,7 @@ interface GateInternals {
     /** By name suffix: whether the child is the component's own. */
     readonly grants: Map<string, boolean>;
     readonly declared: (Grant & { readonly isOwn: boolean })[];
+    readonly keys: Compared[];
     readonly lateGrants: Promise<unknown>[];
     isDeclaringLate?: boolean;
     /** Set once the record is declared. */
@@ -37,8 +38,11 @@ export abstract class GateComponent extends Component {
     private readonly __gate: GateInternals;
 
     protected constructor(kind: ComponentKind, name: string, opts?: pulumi.ComponentResourceOptions) {
-        const gate: GateInternals = { grants: new Map(), declared: [], lateGrants: [] };
+        const gate: GateInternals = { grants: new Map(), declared: [], keys: [], lateGrants: [] };
         const holdGrant: pulumi.ResourceTransformation = (child) => {
+            // The cast is safe: a key is a custom resource.
+            if (child.type === "aws:kms/key:Key" && gate.outputs === undefined && canRunProviders())
+                gate.keys.push({ ...child, resource: child.resource as pulumi.CustomResource });
             if (!decidesAccess(child.type) || !child.name.startsWith(`${name}-`)) return undefined;
             const suffix = child.name.slice(name.length + 1);
             const isOwn = gate.outputs === undefined || gate.isDeclaringLate === true;
@@ -60,10 +64,11 @@ export abstract class GateComponent extends Component {
         context: Omit<Context, "tags">,
         declaration: AccessDeclaration<Inputs, Rights>,
     ): AccessCheck["passed"] {
-        const { grants, declared, lateGrants } = this.__gate;
+        const { grants, declared, keys, lateGrants } = this.__gate;
         const check = checkAccess(context, declaration, {
             listNames: () => Promise.all(lateGrants).then(() => grants),
             listOwn: () => declared.filter(({ isOwn, suffix }) => isOwn || grants.get(suffix) === true),
+            keys,
         });
         this.__gate.check = { ...check, context };
         return check.passed;

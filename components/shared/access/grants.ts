@@ -28,11 +28,16 @@ export interface Grant extends Child {
     readonly unmanaged: readonly string[];
 }
 
+/** A child whose values `status --live` compares with the service. */
+export type Compared = Pick<Grant, "type" | "name" | "props" | "resource">;
+
 /** The component's grants. Ask only once its constructor has returned. */
 export interface Grants {
     readonly listNames: () => Promise<DeclaredGrants>;
     /** Lists the children that decide who gets in, as far as they are declared. */
     readonly listOwn: () => readonly Grant[];
+    /** Its KMS keys. They have policies too, but hold data, so the checks of grants are not for them. */
+    readonly keys: readonly Compared[];
 }
 
 export function findDeployed(

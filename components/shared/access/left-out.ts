@@ -36,6 +36,8 @@ export interface Comparison {
     readonly leftOut: readonly LeftOut[];
     /** The grants that differ from the program for an unknown reason, with their properties. */
     readonly unexplained: readonly string[];
+    /** Each grant's properties that are left out, or differ for an unknown reason. */
+    readonly unapplied: ReadonlyMap<Grant, readonly string[]>;
     readonly applied: string;
 }
 
@@ -70,7 +72,7 @@ export async function findLeftOut(
     const last: Applied = appliedSchema.parse(lastApplied);
     const examined = await Promise.all(grants.map((grant) => examine(grant, children, change, last)));
     const urns = examined.flatMap((each) =>
-        (describe(each, "stale") ?? describe(each, "unexplained")) ? each.urn : [],
+        listProperties(each, "stale", "unexplained").length > 0 ? each.urn : [],
     );
     const stored = urns.length === 0 ? {} : await lookUpHoldings(`${name}:inputs`, urns, parent);
     const all = examined.map((each) => acceptRespelt(each, tryParseJson(stored[each.urn]?.inputs ?? "")));
@@ -89,7 +91,8 @@ export async function findLeftOut(
         .flatMap(({ values }) => values)
         .map(({ key, input, state }) => [key, state === "stale" || state === "unknown" ? last[key] : input]);
     const unexplained = all.flatMap((each) => describe(each, "unexplained") ?? []);
-    return { leftOut, unexplained, applied: canonicalJson(Object.fromEntries(applied)) };
+    const unapplied = new Map(all.map((each) => [each.grant, listProperties(each, "stale", "unexplained")]));
+    return { leftOut, unexplained, unapplied, applied: canonicalJson(Object.fromEntries(applied)) };
 }
 
 /** If the engine has stored the planned input, the provider has only respelt it. */
@@ -103,10 +106,14 @@ function acceptRespelt(examined: Examined, inputs: unknown): Examined {
     return { ...examined, values };
 }
 
+function listProperties({ values }: Examined, ...states: readonly Value["state"][]): readonly string[] {
+    return values.filter(({ state }) => states.includes(state)).map(({ property }) => property);
+}
+
 /** Names the grant with its properties that are in this state, if it has any. */
-function describe({ grant, values }: Examined, wanted: Value["state"]): string | undefined {
-    const properties = values.filter(({ state }) => state === wanted).map(({ property }) => property);
-    return properties.length === 0 ? undefined : `${grant.name} (${properties.join(", ")})`;
+function describe(examined: Examined, wanted: Value["state"]): string | undefined {
+    const properties = listProperties(examined, wanted);
+    return properties.length === 0 ? undefined : `${examined.grant.name} (${properties.join(", ")})`;
 }
 
 /** Access can move among a role's policies, among the labels of SSH's roles, and among the rules of a network. */

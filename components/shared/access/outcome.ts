@@ -7,6 +7,7 @@ import type { ComponentContext } from "../component-context";
 import type { DeployedChild } from "../state/find-deployment";
 import { warn } from "../warn";
 import { isGrant, type DeclaredGrants } from "./attempt";
+import { listDeclaredValues } from "./declared-values";
 import type { Facts } from "./facts";
 import type { Grants } from "./grants";
 import { findLeftOut } from "./left-out";
@@ -31,7 +32,7 @@ export async function examineGrants(
         planned: listEntries(gates),
         deleted: dropped.map(({ outputs }) => outputs),
     };
-    const [{ leftOut, unexplained, applied }, recreated] = await Promise.all([
+    const [{ leftOut, unexplained, unapplied, applied }, recreated] = await Promise.all([
         findLeftOut(context, grants.listOwn(), children, values, lastApplied),
         pulumi.runtime.isDryRun() ? listRecreated(context, grants.listOwn(), children) : [],
     ]);
@@ -40,7 +41,8 @@ export async function examineGrants(
             `What is deployed differs from the program in ${formatItems(unexplained)}, and \`status\` lists the program's version. That is expected under a transform or \`ignoreChanges\`. Otherwise run \`pulumi up\` without \`--target\` or \`--exclude\`.`,
             context.parent,
         );
-    const outcome = { content, recreated, applied };
+    const declared = await listDeclaredValues([...grants.listOwn(), ...grants.keys], unapplied);
+    const outcome = { content, recreated, applied, declared };
     if (leftOut.length === 0) return outcome;
     const problem = `This run leaves out the change of ${formatItems(leftOut.map(({ text }) => text))}`;
     const remedy =

@@ -5,6 +5,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { keepRunning, toDependency } from "../../../provider/engine/classes/internals";
 import { HINTS_INPUT } from "../../../provider/engine/engine-names";
 import type { Access, Expiry } from "../../../provider/shared/access/gate";
+import { GRANT_INPUTS } from "../../../provider/shared/access/record";
 import { isPlain, valueIfKnown } from "../arguments/plain-values";
 import { listDependencies, type Children } from "../chain";
 import type { Context } from "../component";
@@ -12,6 +13,7 @@ import { RECORD_SUFFIX } from "../state/find-deployment";
 import { resolveUrn } from "../state/read-state";
 import type { AccessAttempt } from "./attempt";
 import { wasSkipped } from "./completion";
+import type { DeclaredValues } from "./declared-values";
 import type { AccessDeclaration } from "./facts";
 import { resolvePlanned } from "./planned-values";
 import { replacementError, type Replacement } from "./replacements";
@@ -34,6 +36,7 @@ export interface Outcome {
     readonly recreated: readonly Replacement[];
     /** Which inputs have reached the grants, as JSON. */
     readonly applied: string;
+    readonly declared: DeclaredValues;
 }
 
 export function declareRecord(
@@ -73,7 +76,11 @@ export function declareRecord(
         history: select<string>(({ content }) => content.history ?? pulumi.unknown),
         // Waiting here fails the run on a refusal, even if the other inputs are unknown.
         protectedCount: pulumi.output(outcome.then(() => countItems(args.protect))),
-        ...(canRunProviders() && { [HINTS_INPUT]: outcome.then(({ refusal }) => refusal) }),
+        ...(canRunProviders() && {
+            [HINTS_INPUT]: outcome.then(({ refusal }) => refusal),
+            grantValues: outcome.then(({ declared }) => declared.plain),
+            secretGrantValues: pulumi.secret(outcome.then(({ declared }) => declared.secret)),
+        }),
     };
     const record = new AccessRecord(`${name}-${RECORD_SUFFIX}`, props, {
         parent,
@@ -85,7 +92,14 @@ export function declareRecord(
         // The cast is safe: the SDK resolves this list as it does `dependsOn`.
         ...(isPreview && { replaceWith: listDependencies([recreated]) as pulumi.Resource[] }),
         // The table already shows the change, in far fewer lines than a diff.
-        hideDiffs: ["access", "secretAccess", "secretRevision", "attempt", "history"],
+        hideDiffs: [
+            "access",
+            "secretAccess",
+            "secretRevision",
+            "attempt",
+            "history",
+            ...(canRunProviders() ? GRANT_INPUTS : []),
+        ],
     });
     if (isPreview)
         keepRunning(async () => {

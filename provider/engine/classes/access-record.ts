@@ -18,6 +18,10 @@ export interface AccessRecordArgs {
     attempt?: pulumi.Input<number>;
     /** The unchecked arguments and the items of `protect`, as JSON. Always encrypted in state. */
     history?: pulumi.Input<string>;
+    /** The values that the update has given the grants, as JSON. A change of them is no update. */
+    grantValues?: pulumi.Input<string>;
+    /** Those of them that are secret. */
+    secretGrantValues?: pulumi.Input<string>;
     /** The number of items in the component's `protect` argument, for policy packs. */
     protectedCount: pulumi.Input<number>;
 }

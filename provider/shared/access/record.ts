@@ -18,17 +18,46 @@ export const accessRecordSchema = z.object({
 });
 export type AccessRecordState = z.output<typeof accessRecordSchema>;
 
-const PROPERTIES = accessRecordSchema.keyof().options;
+/** The outputs that `status --live` compares with a service. */
+export const COMPARED_PROPERTIES =
+    `clientIdLists samlMetadataDocument assumeRolePolicy permissionsBoundary maxSessionDuration policy
+    ipProtocol fromPort toPort cidrIpv4 cidrIpv6 prefixListId referencedSecurityGroupId
+    name policies metadata groupsClaim boundAudiences boundClaims boundSubject allowedRedirectUris
+    roleId bindSecretId tokenPolicies tokenBoundCidrs secretIdBoundCidrs allowedUsers`.split(/\s+/);
 
-export const accessRecord: ResourceType<AccessRecordState, AccessRecordState, undefined> = {
+export const declaredGrantSchema = z.object({
+    type: z.string(),
+    name: z.string(),
+    id: z.string(),
+    /** Null stands for a property without a value. */
+    values: z.record(z.string(), z.unknown()),
+});
+export type DeclaredGrant = z.output<typeof declaredGrantSchema>;
+
+/** The record's inputs with lists of such grants, as JSON. Its diff ignores them, and its outputs lack them. */
+export const GRANT_INPUTS = ["grantValues", "secretGrantValues"];
+
+/** Pulumi stores the inputs of an unchanged resource too, but only in an update: see docs/adr/0084. */
+const inputsSchema = accessRecordSchema.extend({
+    grantValues: z.string().optional(),
+    secretGrantValues: z.string().optional(),
+});
+type Inputs = z.output<typeof inputsSchema>;
+
+const stored = storeInputs<AccessRecordState>("access", accessRecordSchema.keyof().options);
+const toState = ({ grantValues: _plain, secretGrantValues: _secret, ...state }: Inputs): Inputs => state;
+
+export const accessRecord: ResourceType<Inputs, Inputs, undefined> = {
     token: "shared:AccessRecord",
-    schema: accessRecordSchema,
+    schema: inputsSchema,
     check(inputs) {
-        const checked = checkInputs(accessRecordSchema, inputs);
+        const checked = checkInputs(inputsSchema, inputs);
         // Pulumi checks no record in a refresh, or outside `--target`. Such a run deletes none of the record's grants.
         const refusal: unknown = Reflect.get(Object(inputs), HINTS_INPUT);
         if (typeof refusal !== "string") return checked;
         return { ...checked, failures: [{ property: "access", reason: refusal }] };
     },
-    ...storeInputs<AccessRecordState>("access", PROPERTIES),
+    ...stored,
+    create: (inputs, context) => stored.create(toState(inputs), context),
+    update: (id, state, inputs, context) => stored.update(id, state, toState(inputs), context),
 };

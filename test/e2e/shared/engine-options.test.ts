@@ -170,6 +170,7 @@ describe("Pulumi's commands and options", function () {
         const options = { transforms: [narrow] };
         const plan = join(directory, "plan.json");
         await up({ options, leaver: true });
+        assertFinding(await checkLive(), "sso drift", "ok");
         await preview({ options, withoutAudit: true }, { plan });
         await up({ options, withoutAudit: true }, { plan });
         await assertLeaver(false);
@@ -252,6 +253,27 @@ describe("Pulumi's commands and options", function () {
         await preview({}, { refresh: true });
         await up({}, { refresh: true });
         assert.match(await read("ListAttachedRolePolicies", "admin"), /SecurityAudit/);
+    });
+
+    it("`refresh` hides no change by hand from `status --live`", async () => {
+        const [, trust = ""] = /<AssumeRolePolicyDocument>(.+?)</s.exec(await read("GetRole", "admin")) ?? [];
+        const PolicyDocument = trust.replaceAll(/&(quot|#34);/g, '"').replace("stayer", "intruder");
+        await callIam(aws, "UpdateAssumeRolePolicy", { RoleName: "admin", PolicyDocument });
+        const PolicyArn = "arn:aws:iam::aws:policy/SecurityAudit";
+        await callIam(aws, "DetachRolePolicy", { RoleName: "admin", PolicyArn });
+        for (const options of [{}, { runProgram: true, program: declare() }]) {
+            await stack.refresh(options);
+            assert.match(JSON.stringify(await stack.exportState()), /intruder/);
+            assertFinding(
+                await checkLive(),
+                "sso drift",
+                "attention",
+                /gained .*intruder/,
+                /sso-admin-audit/,
+            );
+        }
+        await up();
+        assertFinding(await checkLive(), "sso drift", "ok");
     });
 });
 

@@ -1,0 +1,59 @@
+/** Undoes what a refresh has copied into the state, so that the probes compare with the program (docs/adr/0084). */
+import { z } from "zod";
+import { parseResourceName, type ExportedResource } from "../../../provider/engine/exported-state";
+import { declaredGrantSchema } from "../../../provider/shared/access/record";
+import { tryParseJson } from "../../../provider/shared/json";
+import { groupBy } from "../group-by";
+import { filterByType } from "./deployed";
+import { toDriftVerdict, type LiveFinding } from "./probe";
+
+const grantsSchema = z.string().transform(tryParseJson).pipe(z.array(declaredGrantSchema));
+
+export interface Declared {
+    readonly resources: readonly ExportedResource[];
+    /** The grants that the state has lost. */
+    readonly findings: readonly LiveFinding[];
+    /** The names of the components whose records do not have the values, as under 0.5.0. */
+    readonly outdated: ReadonlySet<string>;
+}
+
+export function restoreDeclared(resources: readonly ExportedResource[]): Declared {
+    const byParent = groupBy(resources, ({ parent = "" }) => parent);
+    const listChildren = (urn: string): readonly ExportedResource[] => byParent.get(urn) ?? [];
+    const restored = new Map<ExportedResource, ExportedResource["outputs"]>();
+    const outdated = new Set<string>();
+    const findings = filterByType(resources, "shared:AccessRecord").flatMap(
+        ({ parent = "", inputs = {} }): LiveFinding[] => {
+            const component = parseResourceName(parent);
+            const grants = grantsSchema.safeParse(inputs.grantValues).data;
+            if (grants === undefined) {
+                outdated.add(component);
+                return [];
+            }
+            // A role's policies are its own children.
+            const children = listChildren(parent).flatMap((child) => [child, ...listChildren(child.urn)]);
+            const byId = groupBy(children, ({ type, id = "" }) => `${type} ${id}`);
+            const secrets = grantsSchema.safeParse(inputs.secretGrantValues).data ?? [];
+            for (const { type, id, values } of [...grants, ...secrets])
+                for (const child of byId.get(`${type} ${id}`) ?? []) {
+                    const declared = Object.entries(values).map(([key, value]) => [key, value ?? undefined]);
+                    const outputs = restored.get(child) ?? child.outputs;
+                    restored.set(child, {
+                        ...outputs,
+                        ...Object.fromEntries(declared as [string, unknown][]),
+                    });
+                }
+            const lost = grants
+                .filter(({ type, id }) => !byId.has(`${type} ${id}`))
+                .map(
+                    ({ name, id }) => `The last update declared ${name} (${id}), but the state has lost it.`,
+                );
+            return lost.length === 0 ? [] : [{ component, topic: "drift", ...toDriftVerdict(lost, "") }];
+        },
+    );
+    return {
+        resources: resources.map((each) => ({ ...each, outputs: restored.get(each) ?? each.outputs })),
+        findings,
+        outdated,
+    };
+}

@@ -1,0 +1,54 @@
+/** Lists the values that an update has given a gate's grants, for `status --live` to compare with (docs/adr/0084). */
+import * as pulumi from "@pulumi/pulumi";
+import { hasUnknown } from "../../../provider/engine/inputs";
+import { COMPARED_PROPERTIES, type DeclaredGrant } from "../../../provider/shared/access/record";
+import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { valueIfKnown } from "../arguments/plain-values";
+import type { Compared } from "./grants";
+import { resolvePlanned } from "./planned-values";
+
+/** Both are JSON. */
+export interface DeclaredValues {
+    readonly plain: string;
+    readonly secret: string;
+}
+
+/**
+ * Takes the grants' outputs, which include what transforms have done. A preview leaves them open, for a saved plan.
+ * @param unapplied the properties that have not reached a grant, for which its inputs are taken
+ */
+export async function listDeclaredValues(
+    children: readonly Compared[],
+    unapplied: ReadonlyMap<Compared, readonly string[]>,
+): Promise<DeclaredValues> {
+    if (pulumi.runtime.isDryRun())
+        return { plain: pulumi.runtime.unknownValue, secret: pulumi.runtime.unknownValue };
+    const grants = await Promise.all(children.map((child) => readValues(child, unapplied.get(child))));
+    const format = (hasSecrets: boolean): string => {
+        const parts = grants.flat().flatMap(({ properties, ...identity }): DeclaredGrant[] => {
+            const own = properties.filter((property) => property.hasSecrets === hasSecrets);
+            const values = Object.fromEntries(own.map(({ key, all }) => [key, all ?? null]));
+            return hasSecrets && own.length === 0 ? [] : [{ ...identity, values }];
+        });
+        return canonicalJson(parts.toSorted((a, b) => Number(a.name > b.name) - Number(a.name < b.name)));
+    };
+    return { plain: format(false), secret: format(true) };
+}
+
+interface Values extends Omit<DeclaredGrant, "values"> {
+    readonly properties: readonly { key: string; all: unknown; hasSecrets: boolean }[];
+}
+
+async function readValues(
+    { type, name, props, resource }: Compared,
+    unapplied: readonly string[] = [],
+): Promise<Values[]> {
+    const id = await valueIfKnown(resource.id);
+    if (id === undefined) return [];
+    const resolved = COMPARED_PROPERTIES.filter((key) => key in resource).map(async (key) => {
+        const value: unknown = Reflect.get(unapplied.includes(key) ? props : resource, key);
+        return { key, ...(await resolvePlanned(value)) };
+    });
+    const properties = (await Promise.all(resolved)).filter(({ all }) => !hasUnknown(all));
+    return [{ type, name, id, properties }];
+}
