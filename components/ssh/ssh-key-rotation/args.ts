@@ -53,8 +53,8 @@ export interface SshKeyRotationArgs extends LockoutArgs {
     rotateImmediately?: boolean;
     /**
      * How long a key keeps working on every worker after it has been replaced. It should cover the time for which
-     * clients cache the key, and must not exceed the time between two rotations. Default: "1d", or the time between two
-     * rotations if that is shorter.
+     * clients cache the key, and must not exceed the time between two rotations. Raising it does not affect keys that
+     * are already replaced. Default: "1d", or the time between two rotations if that is shorter.
      */
     overlap?: string;
     /**

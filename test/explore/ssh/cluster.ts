@@ -145,6 +145,13 @@ export class Cluster {
         this.tell(`${machine.id} ${JSON.stringify(change)}`);
     }
 
+    /** Deploys a longer overlap. `Promised` goes on with the first, which every key has at least. */
+    public raiseOverlap(): void {
+        const { settings } = this.place;
+        this.place.settings = { ...settings, overlapSeconds: settings.overlapSeconds + 6 * 3_600 };
+        this.tell("overlap raised");
+    }
+
     public terminate(): void {
         const { random, machines } = this.place;
         if (machines.all.length <= 2) return;

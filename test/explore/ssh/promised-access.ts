@@ -13,7 +13,10 @@ const BEFORE = 150;
 /** For so long, a run may take the key for current that was, in milliseconds: the secret is read first, and reads lag. */
 const STALE = 120_000;
 
-/** A moment at which somebody who may rely on a key was out. */
+/** For so long, a run that began before a key's end may still send it: Lambda's limit, in milliseconds. */
+const LONGEST_RUN = 900_000;
+
+/** A moment at which somebody who may rely on a key was out, or a retired key came back. */
 export class GateFell extends Error {}
 
 export class Promised {
@@ -21,6 +24,8 @@ export class Promised {
     readonly #readable = new Map<string, number>();
     /** Successful logins: with which keys, on which machine. */
     readonly #seen = new Map<string, Set<string>>();
+    /** When each key was first removed from a machine. */
+    readonly #retired = new Map<string, number>();
     #current: string | undefined;
     public readonly broken: GateFell[] = [];
     /** How often another key became current. */
@@ -63,6 +68,7 @@ export class Promised {
         if (before !== undefined) this.#readable.set(before, this.clock.time);
         if (key !== undefined) this.#readable.set(key, this.clock.time);
         this.#current = key;
+        if (key !== undefined) this.#retired.delete(key);
         if (key !== before) this.changes += 1;
         if (key === before || key === undefined || began === undefined) return;
         const running = this.machines().all.filter(({ isRunning }) => isRunning);
@@ -82,6 +88,11 @@ export class Promised {
     /** To be told after every change of a machine's keys. */
     public watchKeys(machine: VirtualMachine, before: readonly string[]): void {
         const removed = before.filter((key) => !machine.keys.includes(key));
+        const isRetired = (key: string) =>
+            (this.#retired.get(key) ?? Infinity) < this.clock.time - LONGEST_RUN;
+        if (machine.keys.some((key) => !before.includes(key) && isRetired(key)))
+            this.fell(`${machine.id} got a retired key`);
+        for (const key of removed) if (!this.#retired.has(key)) this.#retired.set(key, this.clock.time);
         if (removed.length === 0) return;
         const inUse = this.keysInUse();
         const early = removed.filter((key) => inUse.includes(key));

@@ -29,7 +29,8 @@ export interface Place {
     readonly records: Map<string, WorkerRecord | KeyRecord>;
     fleet?: FleetRecord | undefined;
     readonly promised: Promised;
-    readonly settings: RotationSettings;
+    /** A run keeps those with which it began. */
+    settings: RotationSettings;
     /** Keys made so far. */
     made: number;
     /** All calls so far. */

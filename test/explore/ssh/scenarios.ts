@@ -90,6 +90,12 @@ export async function tellRandom(seed: number): Promise<Told> {
             },
         ],
         [4, () => cluster.rollBack()],
+        [
+            4,
+            () => {
+                cluster.raiseOverlap();
+            },
+        ],
     ];
     const weighted = events.flatMap(([weight, event]) => Array.from({ length: weight }, () => event));
     await cluster.live(async () => {

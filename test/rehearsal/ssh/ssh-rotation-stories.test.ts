@@ -10,7 +10,7 @@ const STORIES = Math.max(400, Number(process.env.PORTCULLIS_EXPLORE_RUNS ?? 0) |
 describe("the rotation of SSH keys, in random stories", function () {
     this.timeout(900_000 + STORIES * 1_000);
 
-    it(`locks nobody out and leaves nothing behind over ${STORIES} stories of random trouble`, async () => {
+    it(`locks nobody out, revives no key and leaves nothing behind over ${STORIES} stories of random trouble`, async () => {
         let runs = 0;
         await runSeeds(STORIES, async (seed) => {
             runs += (await tellRandom(seed)).runs;

@@ -42,10 +42,14 @@ export function planKeys(
     const currentRecord = existingRecords.find((record) => belongsTo(record, versions.current));
     const currentKeyTimes = [currentRecord?.since ?? timestamp, currentRecord?.currentSince ?? timestamp];
     // The later of when the current key came into use and when it became current. ISO timestamps sort by time.
-    const currentKeySince = currentKeyTimes.sort().at(-1);
+    const currentKeySince = currentKeyTimes.sort().at(-1) ?? timestamp;
+
+    // A table that lacks the current key was lost or is a backup. Its keys were replaced by the secret's last change.
+    const replacedAt = (currentRecord === undefined && versions.previous?.until.toISOString()) || timestamp;
 
     const markSuperseded = (record: KeyRecord): KeyRecord => {
-        const { supersededAt = timestamp } = record;
+        const { supersededAt = replacedAt } = record;
+        const overlapMs = findOverlapMs(record, overlapSeconds);
         const secretChangedAt = belongsTo(record, versions.previous?.id)
             ? versions.previous?.until
             : undefined;
@@ -56,10 +60,11 @@ export function planKeys(
         const restartsOverlap =
             secretChangedAt !== undefined &&
             secretChangedAt.toISOString() > supersededAt &&
-            !isKeyExpired(record, { now: secretChangedAt, overlapSeconds }) &&
-            !isKeyExpired({ supersededAt: currentKeySince }, { now: secretChangedAt, overlapSeconds });
+            [supersededAt, currentKeySince].every(
+                (time) => secretChangedAt.getTime() < Date.parse(time) + overlapMs,
+            );
         const overlapStart = restartsOverlap ? secretChangedAt.toISOString() : supersededAt;
-        const opensUntil = new Date(Date.parse(overlapStart) + overlapSeconds * 1000).toISOString();
+        const opensUntil = new Date(Date.parse(overlapStart) + overlapMs).toISOString();
         return { ...record, supersededAt: overlapStart, opensUntil };
     };
     const updateRecord = (record: KeyRecord): KeyRecord => {
@@ -92,9 +97,13 @@ export function planKeys(
 }
 
 /** Checks whether the key was superseded and its overlap has passed. */
-export function isKeyExpired(
-    { supersededAt }: { readonly supersededAt?: string | undefined },
-    { now, overlapSeconds }: KeyTimes,
-): boolean {
-    return supersededAt !== undefined && now.getTime() >= Date.parse(supersededAt) + overlapSeconds * 1000;
+export function isKeyExpired(record: KeyRecord, { now, overlapSeconds }: KeyTimes): boolean {
+    if (record.supersededAt === undefined) return false;
+    return now.getTime() >= Date.parse(record.supersededAt) + findOverlapMs(record, overlapSeconds);
+}
+
+/** Returns a replaced key's overlap. A later setting can shorten it, but never extend it: the key may have leaked. */
+function findOverlapMs({ supersededAt, opensUntil }: KeyRecord, overlapSeconds: number): number {
+    if (supersededAt === undefined || opensUntil === undefined) return overlapSeconds * 1000;
+    return Math.min(overlapSeconds * 1000, Date.parse(opensUntil) - Date.parse(supersededAt));
 }

@@ -7,6 +7,7 @@ import type { Records } from "../workers/registry";
 import { awaitAll, createLimiter } from "../lambda/concurrency";
 import { loadAndRecordContext, loadContext, getKeyRecord, type RotationContext } from "./context";
 import { WORKER_STARTUP_MS, type InstanceChange } from "../workers/instance-events";
+import { isKeyExpired } from "./keys";
 import { syncWorkers } from "./sync-workers";
 import type { RotationSettings } from "./settings";
 import { runRotationStep } from "./steps";
@@ -88,10 +89,13 @@ async function deleteWorkerRecords(
 
 /**
  * Omits the keys that a concurrent rotation has created but not yet recorded. That rotation installs those keys itself.
+ * Also omits the keys that have expired, although this run's settings still name them as CAs.
  */
 function withRecordedKeys(context: RotationContext, { keys: recorded }: Records): RotationContext {
-    const isRecorded = (publicKey: string): boolean => recorded.some((key) => key.publicKey === publicKey);
-    const { keys, current } = context;
+    const { keys, current, deps, settings } = context;
+    const times = { now: deps.now(), overlapSeconds: settings.overlapSeconds };
+    const isRecorded = (publicKey: string): boolean =>
+        recorded.some((key) => key.publicKey === publicKey && !isKeyExpired(key, times));
     return {
         ...context,
         current: current !== undefined && isRecorded(current.publicKey) ? current : undefined,

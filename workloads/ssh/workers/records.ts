@@ -52,7 +52,7 @@ export interface KeyRecord {
     readonly currentSince?: string;
     /** When the Lambda first saw that the key had been replaced. Absent while the key is current or pending. */
     readonly supersededAt?: string;
-    /** Until when a replaced key is expected to work on all workers. For display only. */
+    /** When a replaced key ends. No later setting postpones that. */
     readonly opensUntil?: string;
 }
 

@@ -63,7 +63,7 @@ const keySchema = z.object({
     currentSince: z.string().optional(),
     /** When the key was first seen to have been replaced. Absent while the key is current or pending. */
     supersededAt: z.string().optional(),
-    /** Until when a replaced key is expected to still open SSH sessions on all workers. For display only. */
+    /** When a replaced key ends. No later setting postpones that. */
     opensUntil: z.string().optional(),
 });
 
