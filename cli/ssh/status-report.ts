@@ -1,6 +1,7 @@
 /** Builds the `portcullis ssh status` report on a key's rotation across workers (the machines that accept the key). */
 import { computeSshFingerprint } from "../../provider/ssh/public-key";
 import type { KeyRecord, WorkerRecord } from "../../workloads/ssh/workers/records";
+import { findKeyEnd } from "../../workloads/ssh/workers/worker-state";
 import { formatColumns } from "../shared/terminal/columns";
 import type { RotationState } from "./access/secret";
 
@@ -35,6 +36,8 @@ export interface StatusReport {
         /** For a superseded key, the time until which every worker accepts it. */
         readonly until: string | null;
     }[];
+    /** Whether a key has ended, but may still be on a worker, also on a stopped one that `workers` omits. */
+    readonly isRemovalPending: boolean;
     readonly problems: readonly string[];
 }
 
@@ -51,7 +54,7 @@ export interface StatusInputs {
     readonly hasAuthorities?: boolean;
 }
 
-/** How long the scheduled Lambda function may be late with a rotation or a test login before that is a problem. */
+/** How long the Lambda function may be late with a rotation, a removal or a test login before that is a problem. */
 const STALE_AFTER_MS = 24 * 3_600_000;
 
 export function buildStatusReport(inputs: StatusInputs, now: Date): StatusReport {
@@ -95,6 +98,7 @@ export function buildStatusReport(inputs: StatusInputs, now: Date): StatusReport
         problems.push(
             `No test login to ${id} has succeeded with the current ${keyNoun}. The next reconciliation tries again.`,
         );
+    for (const worker of workers) problems.push(...describeEndedKeys(worker, keys, keyNoun, now));
     if (lastLoginTime !== undefined && isStale(lastLoginTime))
         problems.push(
             `No login to any worker has succeeded since ${lastLoginTime}. Check that the workers are running, and read the Lambda function's log.`,
@@ -128,12 +132,40 @@ export function buildStatusReport(inputs: StatusInputs, now: Date): StatusReport
             reason: reason ?? null,
         })),
         keys: sortedKeys,
+        isRemovalPending: keyRows.some(({ until }) => until !== null && new Date(until) <= now),
         problems,
     };
 }
 
-function describeProgress({ keys, workers }: StatusReport): string | undefined {
+/** Reports the ended keys that a worker still has, unless they only wait for the first reconciliation since then. */
+function describeEndedKeys(
+    worker: WorkerRecord,
+    keys: readonly KeyRecord[],
+    noun: string,
+    now: Date,
+): string[] {
+    const { id, status, since, removalFailure } = worker;
+    const overdue = (worker.keys ?? []).filter((key) => {
+        const end = findKeyEnd(key, keys);
+        if (end === undefined || end > now) return false;
+        const wasAbsent = status === "quarantined" || new Date(since) > end;
+        return removalFailure !== undefined || wasAbsent || now.getTime() - end.getTime() > STALE_AFTER_MS;
+    });
+    if (overdue.length === 0) return [];
+    const remedy =
+        removalFailure === undefined
+            ? "A reconciliation removes it once the worker is ready. If it stays, read the Lambda function's log."
+            : `The removal failed: ${removalFailure.replace(/\.?$/, ".")} Repair the worker, and the next reconciliation tries again.`;
+    return [
+        `${id} still has a retired ${noun} (${overdue.map(computeSshFingerprint).join(", ")}). ${remedy}`,
+    ];
+}
+
+function describeProgress(report: StatusReport): string | undefined {
+    const { keys, workers, hasAuthorities, isRemovalPending } = report;
     if (keys.some(({ status }) => status === "pending")) return "A rotation is in progress.";
+    if (isRemovalPending)
+        return `A retired ${hasAuthorities ? "CA" : "key"} is still on some workers. The next reconciliation removes it from those that are running.`;
     const startingCount = workers.filter(({ status }) => status === "starting").length;
     return startingCount === 0 ? undefined : `${startingCount} of ${workers.length} workers are starting.`;
 }

@@ -33,6 +33,8 @@ export interface VirtualWorker {
     keys: string[];
     /** How its commands end; `Success` unless changed. */
     outcome: string;
+    /** How a removal fails, as on a full disk: with an error, or with a report that still has the key. */
+    removal?: "fails" | "staysSilent" | undefined;
     /** Whether its sshd takes anybody. */
     isOpen: boolean;
     startedAt?: Date;
@@ -55,6 +57,8 @@ export class RotationWorld {
     public around: (call: string, when: "before" | "after") => void = () => undefined;
     public time = Date.parse("2030-01-01T00:00:00Z");
     public changedAt = this.time;
+    /** The deployed settings. */
+    public settings = SETTINGS;
     readonly #commands = new Map<string, readonly CommandInvocation[]>();
     #made = 0;
 
@@ -94,7 +98,7 @@ export class RotationWorld {
 
     public async send(event: unknown, settings: Partial<RotationSettings> = {}): Promise<unknown> {
         const deadline = new Date(this.time + 15 * 60_000);
-        return handleRotationEvent({ deps: this.world, deadline }, { ...SETTINGS, ...settings }, event);
+        return handleRotationEvent({ deps: this.world, deadline }, { ...this.settings, ...settings }, event);
     }
 
     public async reconcile(): Promise<void> {
@@ -155,7 +159,10 @@ export class RotationWorld {
     ): CommandInvocation {
         if (worker?.isOnline !== true) return { id, status: "DeliveryTimedOut", output: "" };
         if (worker.outcome !== "Success") return { id, status: worker.outcome, output: "" };
-        const kept = worker.keys.filter((key) => release !== true && !remove.includes(key));
+        if (worker.removal === "fails" && remove.length > 0)
+            return { id, status: "Failed", output: "no space" };
+        const removed = worker.removal === undefined ? remove : [];
+        const kept = worker.keys.filter((key) => release !== true && !removed.includes(key));
         worker.keys = [...new Set([...kept, ...add])];
         const lines = worker.keys.map((key) => `key ${key}`);
         const hostKey = `hostkey ssh-ed25519 ${Buffer.from("\0\0\0\x0bssh-ed25519").toString("base64")}`;

@@ -106,7 +106,7 @@ export async function saveWorker(context: RotationContext, record: WorkerRecord)
         context.deps.log({ event: `worker-${record.status}`, worker: record.id, reason: record.reason });
 }
 
-/** Logs two CloudWatch metrics: the running workers that are ready, and those that are not ("quarantined"). */
+/** Logs two CloudWatch metrics: the running workers that are ready, and those that need attention. */
 export function logWorkerMetrics({ deps, running, workers, settings }: RotationContext): void {
     const now = deps.now();
     const notReady = running.filter(({ id }) => workers.get(id)?.status !== "ready");
@@ -114,6 +114,8 @@ export function logWorkerMetrics({ deps, running, workers, settings }: RotationC
     const overdue = notReady.filter(
         ({ startedAt }) => now.getTime() - (startedAt?.getTime() ?? 0) >= WORKER_STARTUP_MS,
     );
-    const counts = { ready: running.length - notReady.length, quarantined: overdue.length };
+    const withEndedKeys = running.filter(({ id }) => workers.get(id)?.removalFailure !== undefined);
+    const quarantined = new Set([...overdue, ...withEndedKeys]).size;
+    const counts = { ready: running.length - notReady.length, quarantined };
     deps.log(buildMetricsEntry(settings.secretArn, counts, now));
 }

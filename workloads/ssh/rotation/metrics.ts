@@ -10,7 +10,7 @@ export const METRICS = {
     dimension: "Secret",
     /** The number of running workers that accepted the key when the rotation tried an SSH login. */
     ready: "WorkersReady",
-    /** The number of running workers on which that login failed. Workers that have just started are not counted. */
+    /** The number of running workers on which a key's removal failed, or that login, unless they have just started. */
     quarantined: "WorkersQuarantined",
 } as const;
 

@@ -1,5 +1,6 @@
 /** Installs SSH keys on workers (the managed machines), tests them by logging in, and removes expired keys. */
 import { computeSshFingerprint } from "../../../provider/ssh/public-key";
+import type { CommandResult } from "../workers/command-result";
 import type { WorkerLogin } from "../workers/records";
 import type { WorkerReport } from "../workers/worker-report";
 import { awaitAll } from "../lambda/concurrency";
@@ -92,16 +93,29 @@ export async function removeStaleKeys(context: RotationContext, ids: readonly st
 
     const removals = [...workersByStaleKeys.values()].map(({ remove, ids }) =>
         runOnWorkers(context, ids, { document: settings.document, add: [], remove }, (id, result) =>
-            context.limit(async () => {
-                const worker = workers.get(id);
-                if (worker === undefined || "reason" in result) {
-                    deps.log({ event: "keys-not-removed", worker: id, ...result });
-                    return;
-                }
-                await saveWorker(context, { ...worker, keys: result.report.keys });
-                deps.log({ event: "keys-removed", worker: id, keys: remove.map(computeSshFingerprint) });
-            }),
+            context.limit(() => recordRemoval(context, id, remove, result)),
         ),
     );
     await awaitAll(removals);
+}
+
+/** Records which keys a worker has after a removal. If that failed, the worker stays ready: people must repair it. */
+async function recordRemoval(
+    context: RotationContext,
+    id: string,
+    removed: readonly string[],
+    result: CommandResult,
+): Promise<void> {
+    const previous = context.workers.get(id);
+    if (previous === undefined) return;
+    const { removalFailure: _failure, ...worker } = previous;
+    const keys = "report" in result ? result.report.keys : (worker.keys ?? []);
+    if ("report" in result && !removed.some((key) => keys.includes(key))) {
+        await saveWorker(context, { ...worker, keys });
+        context.deps.log({ event: "keys-removed", worker: id, keys: removed.map(computeSshFingerprint) });
+        return;
+    }
+    const reason = "reason" in result ? result.reason : "A file in its AuthorizedKeysFile cannot be written.";
+    await saveWorker(context, { ...worker, keys, removalFailure: reason });
+    context.deps.log({ event: "keys-not-removed", worker: id, reason });
 }

@@ -89,13 +89,13 @@ fi
 keys=$(edit_file) || exit 1
 
 # If AuthorizedKeysFile has changed, its other files may still have managed keys, which must be retired too. A failure
-# here does not hold up the rotation: the next run reports the key again.
+# here does not hold up the rotation: the report still lists the key.
 add=
 # With root_squash, only the user sees into their home.
 has_file() { [ -f "$file" ] || { [ ! -x "$folder" ] && (as_user test -f "$file") 2>/dev/null; }; }
 for other in $patterns; do
     locate_file "$other"
-    [ "$other" = "$chosen" ] || ! has_file || keys=$({ echo "$keys" && edit_file; } | awk '!seen[$0]++')
+    [ "$other" = "$chosen" ] || ! has_file || keys=$({ echo "$keys" && { edit_file || (remove= && edit_file); }; } | awk '!seen[$0]++')
 done
 
 report "$keys"

@@ -23,6 +23,8 @@ export interface WorkerRecord {
     readonly seen: Readonly<Record<string, string>>;
     /** The managed keys in the worker's last report, each as `<type> <base64>`. */
     readonly keys?: readonly string[];
+    /** Why an ended key could not be removed. Absent once the worker has none. It does not affect `status`. */
+    readonly removalFailure?: string;
     /** The SSM document whose script sent the last report. Each login user and worker tag has its own document. */
     readonly document?: string;
 }

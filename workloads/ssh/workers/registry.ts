@@ -50,6 +50,7 @@ const workerSchema = z.object({
     /** The managed public keys that the worker last reported, through the SSM document named in `document`. */
     keys: z.array(z.string()).optional(),
     document: z.string().optional(),
+    removalFailure: z.string().optional(),
 });
 
 const keySchema = z.object({

@@ -75,6 +75,13 @@ export function findStaleKeys(keys: readonly string[] | undefined, keysInUse: re
     return [...(keys ?? [])].filter((key) => !keysInUse.includes(key)).sort();
 }
 
+/** Returns when a key ends or has ended. A key without a record ended long ago. Undefined if it was not replaced. */
+export function findKeyEnd(publicKey: string, keyRecords: readonly KeyRecord[]): Date | undefined {
+    const record = keyRecords.find((key) => key.publicKey === publicKey);
+    if (record === undefined) return new Date(0);
+    return record.opensUntil === undefined ? undefined : new Date(record.opensUntil);
+}
+
 /** Checks whether the worker now reports a different user than in its recorded logins, with the same SSM document. */
 function isDifferentUser(previous: WorkerRecord | undefined, user: string, document: string): boolean {
     const hasLogins = previous?.document === document && Object.keys(previous.seen).length > 0;
@@ -106,6 +113,8 @@ export function buildWorkerRecord(
     const seen: Record<string, string> = Object.fromEntries(validLogins);
     if (result.reason === undefined) seen[key.id] = timestamp;
     const details = reported === undefined ? previous : { ...reported, document };
+    const hasEndedKey = details?.keys?.some((each) => (findKeyEnd(each, keyRecords) ?? Infinity) <= now);
+    const removalFailure = hasEndedKey === true ? previous?.removalFailure : undefined;
     return {
         id,
         status,
@@ -114,6 +123,7 @@ export function buildWorkerRecord(
         ...(details?.login !== undefined && { login: details.login }),
         seen,
         ...(details?.keys !== undefined && { keys: details.keys }),
+        ...(removalFailure !== undefined && { removalFailure }),
         ...(details?.document !== undefined && { document: details.document }),
     };
 }

@@ -182,5 +182,14 @@ export function describeConfigurations(system: System): void {
             assert.deepEqual(await keysAfter(worker(), { remove: [CA.publicKey] }), []);
             assert.equal(readFileSync(file("home/.ssh/authorized_keys"), "utf8"), "");
         });
+
+        it("go on reporting a key that cannot be removed from such a file", async () => {
+            await keysAfter(worker(), { add: [CA.publicKey] });
+            await configure(prepend("AuthorizedKeysFile first .ssh/authorized_keys"), false);
+            chmodSync(file("home/.ssh"), 0o500);
+            const { stdout, stderr } = await changeKeys(worker(), { remove: [CA.publicKey] });
+            assert.match(stderr, /cannot be written/);
+            assert.deepEqual(parseWorkerReport(stdout)?.keys, [CA.publicKey]);
+        });
     });
 }
