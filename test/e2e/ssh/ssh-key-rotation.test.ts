@@ -18,6 +18,8 @@ import { OPENING, skipWherePlain } from "../../support/shared/deployment";
 import { EventBus } from "../../support/aws/event-bus";
 import { Lambda } from "../../support/aws/lambda";
 import { startLiveAws } from "../../support/aws/live-aws";
+import { RotatedKey } from "../../support/ended-access/ssh-key";
+import { assertAccessEnds, formatDetails } from "../../support/ended-access/suite";
 import { runPortcullis } from "../../support/shared/portcullis";
 import { assertHidden, failureOf, filesBelow } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -36,6 +38,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
     let cluster: SshCluster;
     let secrets: RunningSecretsManager;
     let lambda: Lambda;
+    let environment: Record<string, string>;
     let bus: EventBus;
     let client: SshClient;
     /** The owner's own key. */
@@ -104,10 +107,8 @@ describe("the example of rotated SSH keys on the real engine", function () {
 
         secrets = await startSecretsManager({ invoke: (arn, event) => lambda.invoke(arn, event) });
         ends.push(() => secrets.stop());
-        lambda = new Lambda(directory, {
-            ...cluster.environment,
-            AWS_ENDPOINT_URL_SECRETS_MANAGER: secrets.endpoint,
-        });
+        environment = { ...cluster.environment, AWS_ENDPOINT_URL_SECRETS_MANAGER: secrets.endpoint };
+        lambda = new Lambda(directory, environment);
         bus = new EventBus(cluster.moto.url, lambda);
         const live = await startLiveAws(
             {
@@ -196,7 +197,6 @@ describe("the example of rotated SSH keys on the real engine", function () {
     });
 
     it("serves a new worker as soon as its agent registers, and a command waits for it", async () => {
-        const environment = { ...cluster.environment, AWS_ENDPOINT_URL_SECRETS_MANAGER: secrets.endpoint };
         const exec = (...flags: string[]) =>
             runPortcullis(["ssh", "exec", ...flags, secretArn, "--", "echo in"], { directory, environment });
         const added = await cluster.launch();
@@ -234,6 +234,42 @@ describe("the example of rotated SSH keys on the real engine", function () {
                 ...filesBelow(join(directory, "stack")),
             ],
         );
+    });
+
+    it("ends a leaked key for good, although a worker is stopped and `overlap` is restored", async () => {
+        const key = new RotatedKey({ directory, cluster, client, secrets, lambda, environment, secretArn });
+        const stopped = cluster.workers[0] ?? assert.fail("no worker");
+        const shorten = (text: string) => insertLine(text, { line: 'overlap: "5m",', below: "readers:" });
+        const holder = await key.keep();
+        await assertAccessEnds({
+            covers: "The SSH key",
+            holder,
+            steps: [
+                () => stack.up({ program: () => Promise.resolve(runPulumiProgram(EXAMPLE, shorten)) }),
+                async () => {
+                    const rotation = { SecretId: secretArn, ClientRequestToken: randomUUID() };
+                    await secrets.manager.call("RotateSecret", rotation);
+                    await secrets.manager.settled();
+                },
+            ],
+            wait: () => key.reconcileAfter(20),
+            // This update restores `overlap`. An hour later, the job sends every worker its keys again.
+            carryOn: async () => {
+                await stack.up();
+                await key.reconcileAfter(61);
+            },
+            readStatus: async () => formatDetails(await stack.command(["stack", "export"])),
+            outage: {
+                begin: () => cluster.powerOff(stopped),
+                end: async () => {
+                    await key.assertStatus(2, new RegExp(`${stopped.id} still has a retired key`));
+                    await cluster.powerOn(stopped);
+                },
+                isTolerated: true,
+            },
+        });
+        await key.assertStatus(0, /All is well/);
+        assert.deepEqual(await logins(await readKey()), ALL);
     });
 
     it("moves to another user, who has the key before the old one loses it", async () => {

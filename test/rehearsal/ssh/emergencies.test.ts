@@ -1,15 +1,18 @@
 /** Follows the emergency pages for the example of a rotated key, with the real engine, AWS CLI and sshd. */
 import assert from "node:assert/strict";
+import { chmodSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
 import { startSecretsManager, type RunningSecretsManager } from "../../../tools/services/aws/secrets-manager";
-import { parseRotatedKey } from "../../../workloads/ssh/login/rotated-key";
+import { findSimulator } from "../../oracles/aws/iam-simulate";
 import { putAwsCli } from "../../support/aws/aws-cli";
 import { Lambda } from "../../support/aws/lambda";
 import { startLiveAws } from "../../support/aws/live-aws";
+import { RotatedKey } from "../../support/ended-access/ssh-key";
+import { startRoles, type Roles } from "../../support/ended-access/ssh-roles";
+import { assertAccessEnds, formatDetails, type Removal } from "../../support/ended-access/suite";
 import { OPENING } from "../../support/shared/deployment";
 import { commandsIn, shellBlocks } from "../../support/shared/pages";
 import { assertFails, useExampleProject } from "../../support/shared/sdk/example-project";
@@ -26,12 +29,38 @@ describe("a rotated SSH key on a bad day", function () {
     let client: SshClient;
     let secrets: RunningSecretsManager;
     let lambda: Lambda;
+    let roles: Roles;
     let workstation: Workstation;
+    let secretArn: string;
+    let key: RotatedKey;
+    const [rotate = "", check = ""] = shellBlocks("docs/emergency/leaked.md", "The SSH key");
 
     async function runAndRotate(commands: string): Promise<void> {
         await workstation.run(commands);
         await secrets.manager.settled();
     }
+
+    /** "The SSH key" of leaked.md. The update in `carryOn` restores `overlap`. */
+    const replaceKey: Omit<Removal, "covers" | "holder"> = {
+        steps: [
+            async () => {
+                workstation.edit("index.ts", "schedule:", 'overlap: "5m", schedule:');
+                await runAndRotate(rotate);
+                workstation.edit("index.ts", 'overlap: "5m", ', "");
+                assert.doesNotMatch(await workstation.run(check), /\| 1$/m);
+            },
+        ],
+        wait: async () => {
+            await key.reconcileAfter(20);
+            assert.equal((await workstation.run(check)).match(/\| 1$/gm)?.length, 2);
+            await key.assertStatus(0, /All is well/);
+        },
+        carryOn: async () => {
+            await workstation.run("pulumi up --skip-preview");
+            await key.reconcileAfter(61);
+        },
+        readStatus: async () => formatDetails(await workstation.run("pulumi stack export")),
+    };
 
     before(async function () {
         const parts = foundOrSkip(this, await findSshCluster());
@@ -52,50 +81,78 @@ describe("a rotated SSH key on a bad day", function () {
             lambda,
         );
         ends.push(() => live.close());
+        roles = await startRoles(foundOrSkip(this, await findSimulator()), live.address);
+        ends.push(() => roles.close());
         workstation = await open(
             await choosePlugins(["aws"], { cli: await findPulumi(), workDir: process.cwd() }),
         );
-        workstation.setVariables({ ...environment, PORTCULLIS_AWS_HOOK: live.address });
+        workstation.setVariables({ ...environment, PORTCULLIS_AWS_HOOK: roles.address });
         const settings = shellBlocks("examples/ssh/README.md")
             .flatMap(commandsIn)
             .filter((command) => command.startsWith("pulumi config set"));
         await runAndRotate(
             [...settings, "pulumi up --skip-preview", "KEY=$(pulumi stack output secretArn)"].join("\n"),
         );
+        secretArn = await workstation.run('printf %s "$KEY"');
+        key = new RotatedKey({ directory, cluster, client, secrets, lambda, environment, secretArn });
     });
     after(async () => {
         for (const end of ends.reverse()) await end();
     });
 
     it("opens workers that have lost their keys", async () => {
-        const [repair = "", check = ""] = shellBlocks(
+        const [repair = "", logIn = ""] = shellBlocks(
             "docs/emergency/locked-out.md",
             "The workers refuse SSH",
         );
         await workstation.run('portcullis ssh exec "$KEY" -n -- rm .ssh/authorized_keys');
-        await assertFails(workstation, check, /rejected|refused/);
+        await assertFails(workstation, logIn, /rejected|refused/);
         await runAndRotate(repair);
-        await workstation.run(check);
+        await workstation.run(logIn);
     });
 
-    it("removes a leaked key with the first pass after five minutes", async () => {
-        const [rotate = "", check = ""] = shellBlocks("docs/emergency/leaked.md", "The SSH key");
-        const SecretId = await workstation.run('printf %s "$KEY"');
-        const { SecretString } = await secrets.manager.call("GetSecretValue", { SecretId });
-        const { publicKey, privateKey } = parseRotatedKey(String(SecretString));
-        const leaked = client.keepKey(publicKey, privateKey);
-        const tryLeaked = () => Promise.all(cluster.workers.map(({ ssh }) => client.canLogIn(ssh, leaked)));
+    it("ends a leaked key within twenty minutes", async () => {
+        await assertAccessEnds({ covers: "The SSH key", holder: await key.keep(), ...replaceKey });
+    });
 
-        workstation.edit("index.ts", "schedule:", 'overlap: "5m", schedule:');
+    for (const hasOutage of [false, true])
+        it(`ends a leaver's access${hasOutage ? ", although IAM is unreachable at first" : ""}`, async () => {
+            workstation.edit("index.ts", "readers: {", 'readers: { ada: "ada",');
+            await workstation.run("pulumi up --skip-preview");
+            const kept = await key.keep();
+            workstation.edit("index.ts", ' ada: "ada",', "");
+            const outage = {
+                begin: () => Promise.resolve((roles.isReachable = false)),
+                end: () => Promise.resolve((roles.isReachable = true)),
+            };
+            await assertAccessEnds({
+                ...replaceKey,
+                covers: "SSH",
+                holder: {
+                    signsIn: () => roles.allows("ada", "secretsmanager:GetSecretValue", secretArn),
+                    keepsAccess: () => kept.signsIn(),
+                    listed: /\bada\b/,
+                },
+                steps: [() => workstation.run("pulumi up --skip-preview"), ...replaceKey.steps],
+                ...(hasOutage && { outage }),
+            });
+        });
+
+    it("reports a key that cannot be removed, on a worker that stays reachable, until that is repaired", async () => {
+        const { id, ssh } = cluster.workers[0] ?? assert.fail("no worker");
+        const kept = await key.keep();
         await runAndRotate(rotate);
-        assert.deepEqual(await tryLeaked(), [true, true]);
-        assert.doesNotMatch(await workstation.run(check), /\| 1$/m);
+        chmodSync(join(ssh.home, ".ssh"), 0o500);
+        await key.reconcileAfter(25 * 60);
+        assert.equal(await kept.signsIn(), true);
+        await key.assertStatus(2, new RegExp(`${id} still has a retired key .* cannot be written`));
+        assert.match(lambda.log.at(-1) ?? "", /"WorkersReady":2,"WorkersQuarantined":1/);
 
-        await sleep(5 * 60_000);
-        const { RotationLambdaARN } = await secrets.manager.call("DescribeSecret", { SecretId });
-        await lambda.invoke(String(RotationLambdaARN), { action: "reconcile" });
-        assert.deepEqual(await tryLeaked(), [false, false]);
-        assert.equal((await workstation.run(check)).match(/\| 1$/gm)?.length, 2);
+        await workstation.run(`portcullis ssh exec "$KEY" -n --worker ${id} -- chmod 700 .ssh`);
+        await key.reconcileAfter(15);
+        assert.equal(await kept.signsIn(), false);
+        await key.assertStatus(0, /All is well/);
+        assert.match(lambda.log.at(-1) ?? "", /"WorkersReady":2,"WorkersQuarantined":0/);
     });
 
     it("is deployed anew after a lost state, while the former key still works", async () => {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";
 import { parseVaultSigner } from "../../../workloads/ssh/certificates/vault-signer";
 import { SshCertificates } from "../../../sdk/aws";
@@ -11,11 +12,13 @@ import { openVaultSigner } from "../../../cli/ssh/access/vault-signer";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack } from "../../../tools/pulumi/engine";
 import { choosePlugins, describeSubstitutes } from "../../../tools/pulumi/plugins";
+import { pollUntil } from "../../../tools/services/shared/poll";
 import { findOpenBao } from "../../../tools/services/vault/programs";
 import { startSingleNode } from "../../../tools/services/vault/single-node";
-import { callVaultApi, initialiseVault } from "../../../tools/services/vault/vault-calls";
+import { callVaultApi, getHealthStatus, initialiseVault } from "../../../tools/services/vault/vault-calls";
 import { createClusterTls } from "../../../tools/services/vault/vault-tls";
 import { takeEnvironment } from "../../support/aws/credentials";
+import { assertAccessEnds, formatDetails, type Outage } from "../../support/ended-access/suite";
 import { OPENING, skipWherePlain } from "../../support/shared/deployment";
 import { requireProviders } from "../../support/shared/providers";
 import { Lambda } from "../../support/aws/lambda";
@@ -47,6 +50,7 @@ describe("SSH certificates by OpenBao on the real engine", function () {
     let api: (method: string, path: string, body?: object) => Promise<unknown>;
     /** Where Vault is, for whoever calls it. */
     let vault: Readonly<Record<string, string>>;
+    let outage: Outage;
     let signer = "";
     /** Of somebody who may have certificates, and nothing else. */
     let token = "";
@@ -85,12 +89,20 @@ describe("SSH certificates by OpenBao on the real engine", function () {
         const parts = foundOrSkip(this, await findSshCluster());
         const tls = createClusterTls(join(directory, "tls"), "localhost");
         const { certificate, privateKey, authorities: VAULT_CACERT } = tls.paths;
-        const server = await startSingleNode({
-            program,
-            directory: join(directory, "bao"),
-            tls: { certificate, privateKey },
-        });
+        const node = { program, directory: join(directory, "bao"), tls: { certificate, privateKey } };
+        let server = await startSingleNode(node);
         ends.push(() => server.end());
+        outage = {
+            begin: () => server.end(),
+            end: async () => {
+                server = await startSingleNode(node);
+                await pollUntil(
+                    "OpenBao is active",
+                    60_000,
+                    async () => (await getHealthStatus(server.url)) === 200,
+                );
+            },
+        };
         const { token: root } = await initialiseVault(server.url);
         api = (method, path, body) =>
             callVaultApi(server.url, method, path, { token: root, ...(body && { body }) });
@@ -203,6 +215,40 @@ describe("SSH certificates by OpenBao on the real engine", function () {
         await stack.up({ refresh: true });
         assert.deepEqual(await logins(), ["in", "in", "in"]);
     });
+
+    for (const hasOutage of [false, true])
+        it(`ends a leaver's access with their last certificate${hasOutage ? ", although OpenBao is down at first" : ""}`, async () => {
+            const { auth } = (await api("POST", "auth/token/create", { policies: ["ssh"] })) as {
+                readonly auth: { readonly client_token: string };
+            };
+            const signIn = () => clientOf(auth.client_token).read();
+            const { privateKey, certificates = [] } = await signIn();
+            const validUntil = Date.now() + VALIDITY;
+            const tryKept = () =>
+                Promise.all(cluster.workers.map(({ ssh }) => tryLogin(ssh, privateKey, certificates)));
+            const isAdmitted = (error: unknown): boolean => {
+                assert.match(String(error), /HTTP 403/);
+                return false;
+            };
+            await assertAccessEnds({
+                covers: "SSH",
+                holder: {
+                    signsIn: () => signIn().then(() => true, isAdmitted),
+                    keepsAccess: async () => (await tryKept()).some((result) => result !== "keyRefused"),
+                    listed: /to whom Vault's policies give certificates/,
+                },
+                steps: [() => api("POST", "auth/token/revoke", { token: auth.client_token })],
+                wait: () => sleep(Math.max(0, validUntil + 1_000 - Date.now())),
+                carryOn: async () => {
+                    await stack.up();
+                    const trust = readdirSync(directory).find((each) => each.startsWith("cluster-trust"));
+                    await lambda.invoke(trust ?? "", { action: "reconcile" });
+                },
+                readStatus: async () => formatDetails(await stack.command(["stack", "export"])),
+                ...(hasOutage && { outage }),
+            });
+            assert.deepEqual(await logins(), ["in", "in", "in"]);
+        });
 
     it("lets sessions run one command only, and any other again", async () => {
         command = 'echo "not $SSH_ORIGINAL_COMMAND"';

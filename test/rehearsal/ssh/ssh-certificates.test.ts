@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { json } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
 import { listen } from "../../../emulators/shared/listening";
@@ -14,6 +15,9 @@ import { SshCertificates, type SshCertificatesArgs } from "../../../sdk/aws";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack } from "../../../tools/pulumi/engine";
 import { choosePlugins, describeSubstitutes } from "../../../tools/pulumi/plugins";
+import { findSimulator } from "../../oracles/aws/iam-simulate";
+import { startRoles, type Roles } from "../../support/ended-access/ssh-roles";
+import { assertAccessEnds, formatDetails } from "../../support/ended-access/suite";
 import { OPENING, skipWherePlain } from "../../support/shared/deployment";
 import { EventBus } from "../../support/aws/event-bus";
 import { Lambda } from "../../support/aws/lambda";
@@ -40,6 +44,7 @@ describe("SSH certificates on the real engine", function () {
     let cluster: SshCluster;
     let lambda: Lambda;
     let bus: EventBus;
+    let roles: Roles;
     let open: (...authorities: string[]) => Promise<EngineStack>;
     let stack: EngineStack;
     let signer = "";
@@ -74,6 +79,8 @@ describe("SSH certificates on the real engine", function () {
         bus = new EventBus(url, lambda);
         const live = await startLiveAws({ dynamodb: url, secretsManager: url, kms: url, ssm }, lambda, bus);
         ends.push(() => live.close());
+        roles = await startRoles(foundOrSkip(this, await findSimulator()), live.address);
+        ends.push(() => roles.close());
         const cli = await findPulumi();
         const plugins = await choosePlugins(["aws"], { cli, workDir: ROOT });
         console.log(`    ${describeSubstitutes(plugins) ?? ""}`);
@@ -97,7 +104,7 @@ describe("SSH certificates on the real engine", function () {
                 },
                 directory: join(directory, "stack"),
                 config: { "aws:region": "eu-west-3" },
-                environment: { PORTCULLIS_AWS_HOOK: live.address },
+                environment: { PORTCULLIS_AWS_HOOK: roles.address },
             });
     });
     after(async () => {
@@ -161,6 +168,43 @@ describe("SSH certificates on the real engine", function () {
             await close();
         }
     });
+
+    // sshd reads the real clock, so only the first case waits for the default validity.
+    for (const [minutes, hasOutage] of [
+        [5, false],
+        [1, true],
+    ] as const)
+        it(`ends a leaver's access after ${minutes} min${hasOutage ? ", although IAM is unreachable at first" : ""}`, async () => {
+            const validity = minutes === 5 ? {} : { validity: `${minutes}m` };
+            await deploy({ ...validity, callers: { master: "master", ada: "ada" } });
+            const { publicKey, privateKey } = await generateKeyPair("ed25519");
+            const kept = await certificates(publicKey);
+            const validUntil = Date.now() + minutes * 60_000;
+            const tryKept = () =>
+                Promise.all(cluster.workers.map(({ ssh }) => tryLogin(ssh, privateKey, kept)));
+            const outage = {
+                begin: () => Promise.resolve((roles.isReachable = false)),
+                end: () => Promise.resolve((roles.isReachable = true)),
+            };
+            await assertAccessEnds({
+                covers: "SSH",
+                holder: {
+                    signsIn: () => roles.allows("ada", "lambda:InvokeFunction", signer),
+                    keepsAccess: async () => (await tryKept()).some((result) => result !== "keyRefused"),
+                    listed: /\bada\b/,
+                },
+                steps: [() => deploy(validity)],
+                wait: () => sleep(Math.max(0, validUntil + 1_000 - Date.now())),
+                carryOn: async () => {
+                    await deploy({});
+                    const trust = readdirSync(directory).find((each) => each.startsWith("cluster-trust"));
+                    await lambda.invoke(trust ?? "", { action: "reconcile" });
+                },
+                readStatus: async () => formatDetails(await stack.command(["stack", "export"])),
+                ...(hasOutage && { outage }),
+            });
+            assert.deepEqual(await logins(), ["in", "in", "in"]);
+        }).timeout(600_000);
 
     it("drops no authority whose successor the workers do not trust, and nobody is refused meanwhile", async () => {
         const [one, two] = cluster.workers;
