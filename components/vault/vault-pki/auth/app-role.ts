@@ -61,6 +61,16 @@ export function buildAppRoleFields({
     };
 }
 
+/** Returns the secret id's fields that come from arguments. Changing one replaces the secret id. */
+export function buildSecretIdFields({ wrappingTtl, secretIdTtl, secretIdGeneration }: AppRoleSettings) {
+    return {
+        wrappingTtl: `${wrappingTtl}s`,
+        // Without `ttl`, the provider sees a diff and creates a new secret id in every update.
+        ...(secretIdTtl > 0 && { ttl: secretIdTtl }),
+        metadata: JSON.stringify({ generation: String(secretIdGeneration) }),
+    };
+}
+
 /**
  * Creates the policy, role and secret id. `chain` orders the writes to Vault, and `takeover` imports objects that already
  * exist.
@@ -97,13 +107,10 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
                 {
                     backend,
                     roleName: withoutDependencies(role.roleName),
-                    wrappingTtl: `${settings.wrappingTtl}s`,
                     // Track the secret id's accessor. By default, the provider treats an unwrapped secret id as
                     // deleted.
                     withWrappedAccessor: true,
-                    // Without `ttl`, the provider sees a diff and creates a new secret id in every update.
-                    ...(settings.secretIdTtl > 0 && { ttl: settings.secretIdTtl }),
-                    metadata: JSON.stringify({ generation: String(settings.secretIdGeneration) }),
+                    ...buildSecretIdFields(settings),
                 },
                 opts,
             ),

@@ -7,6 +7,7 @@ import type { VaultPkiSettings } from "../settings";
 import { createAppRole, type AppRoleAccess } from "./app-role";
 import { declareAuthMount, releaseAuthMount } from "./auth-mount";
 import { DRILL_CIDRS } from "./cidrs";
+import { warnOfFormerSecretIds } from "./former-secret-ids";
 import { withSecretIdExpiry } from "./secret-id-expiry";
 import { createCanaryMount, createSnapshotRole, type SnapshotAccess } from "./snapshot-role";
 import { createWorkloadRoles, type PkiWorkloadRoles } from "./workload-roles";
@@ -68,7 +69,11 @@ export function createClients(
         property: "certManager" | "snapshot" | "drill",
     ): Access => {
         const role = settings[property];
-        return role ? withSecretIdExpiry(name, access, { property, settings: role }, chain, parent) : access;
+        if (role === undefined) return access;
+        const options = { property, settings: role, movesMount: managesAuthMount };
+        // It only rejects if the run has failed already.
+        warnOfFormerSecretIds(access, options, context).catch(() => undefined);
+        return withSecretIdExpiry(name, access, options, chain, parent);
     };
     return {
         approles: {

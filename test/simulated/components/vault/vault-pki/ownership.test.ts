@@ -123,6 +123,9 @@ describe("after a lost state", () => {
             serve({ ...deployedBy(OWN), ...withAppRole({}), ...policy }),
         );
         expect(readTables()).not.toContain("Who gets in");
+        expect(jest.spyOn(console, "warn").mock.calls.join()).toContain(
+            "its earlier secret ids still sign in",
+        );
     });
 
     test.each<[string, Contents]>([
