@@ -21,6 +21,6 @@ path "identity/group"            { capabilities = ["create", "update"] }
 path "identity/group/id/*"       { capabilities = ["read", "update", "delete"] }
 path "identity/group/name/*"     { capabilities = ["read", "list"] }
 path "identity/group-alias"      { capabilities = ["create", "update"] }
-path "identity/group-alias/id/*" { capabilities = ["read", "update", "delete"] }
+path "identity/group-alias/id/*" { capabilities = ["read", "update", "delete", "list"] }
 path "identity/lookup/group"     { capabilities = ["update"] }
 path "sys/policies/acl"          { capabilities = ["list"] }

@@ -7,6 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
 import * as vault from "@pulumi/vault";
 import { checkSignIn } from "../../../cli/status/live/vault/sign-in";
+import { Survey } from "../../../cli/status/live/vault/survey";
 import { makeTlsIdentity } from "../../../emulators/shared/tls";
 import { toExportedState } from "../../../provider/engine/exported-state";
 import { VaultAccess, type VaultAccessArgs } from "../../../sdk/vault";
@@ -51,10 +52,13 @@ export async function exportResources(stack: EngineStack) {
 
 /** Returns what `portcullis status --live` says about the stack's sign-in. */
 export async function readDrift(stack: EngineStack, api: VaultApi): Promise<string> {
-    const { text } = await checkSignIn(await exportResources(stack), async (path) => {
+    const resources = await exportResources(stack);
+    const read = async (path: string) => {
         const { status, data } = await api.call("GET", path);
         return status === 404 ? undefined : data;
-    });
+    };
+    const children = resources.filter(({ parent }) => parent?.includes(":VaultAccess::"));
+    const { text } = await checkSignIn(children, new Survey(read, resources));
     return text;
 }
 

@@ -9,21 +9,15 @@ import {
     isClusterUnavailable,
 } from "../../../../provider/vault/client/condition";
 import { readSealStatus, type SealStatus } from "../../../../provider/vault/client/node-status";
-import type { Session } from "../../../../provider/vault/client/session";
 import {
     buildAdministratorRole,
     getRoleName,
 } from "../../../../provider/vault/initialization/administrators";
-import {
-    buildNodeRole,
-    hasProperties,
-    NODE_ROLE,
-    readRole,
-} from "../../../../provider/vault/initialization/configure";
+import { buildNodeRole, hasProperties, NODE_ROLE } from "../../../../provider/vault/initialization/configure";
 import { ADMINISTRATOR_POLICY, POLICIES } from "../../../../provider/vault/initialization/policies";
 import { untestedVersionWarning } from "../../../../provider/vault/nodes/tested-versions";
 import { filterByType, listComponents, parseOutputs } from "../deployed";
-import { otherTargetError, REFRESH_REMEDY, toDriftVerdict } from "../probe";
+import { otherTargetError, REFRESH_REMEDY } from "../probe";
 import type { LiveTopic, Probe, Verdict } from "../probe";
 import {
     administratorsSchema,
@@ -34,6 +28,7 @@ import {
     withServer,
     withSession,
 } from "./api";
+import { Survey } from "./survey";
 
 const clusterSchema = targetSchema.extend({
     clusterId: z.string(),
@@ -46,6 +41,8 @@ const rolesSchema = z.object({
     administrators: administratorsSchema,
     node: z.object({ authorityPem: z.string(), dnsNames: z.array(z.string()) }).optional(),
 });
+
+const policiesSchema = z.object({ token_policies: z.array(z.string()) });
 
 const autopilotSchema = z.object({
     failure_tolerance: z.number().default(0),
@@ -88,7 +85,9 @@ export function listClusterProbes(resources: readonly ExportedResource[]): reado
             createProbe("health", "the cluster's health", checkHealth),
             createProbe("version", "the nodes' versions", checkVersions),
             createProbe("drift", "the administrators in Vault", (server) =>
-                withSession(server, resource, (session) => checkAdministrators(session, resource)),
+                withSession(server, resource, (session) =>
+                    checkAdministrators(resource, new Survey((path) => readData(session, path), resources)),
+                ),
             ),
         ];
     });
@@ -148,7 +147,7 @@ async function checkVersions(server: VaultServer, status: SealStatus, cluster: C
     const nodes =
         cluster.nodes === 1 ? [status] : Object.values((await readAutopilotState(server, cluster)).servers);
     const versions = [...new Set(nodes.map(({ version = "" }) => version))].sort();
-    if (versions.includes(""))
+    if (versions.length === 0 || versions.includes(""))
         return { state: "unknown", text: `One node runs ${status.version}, but not all report a version.` };
     const name = cluster.product === "vault" ? "Vault" : "OpenBao";
     if (versions.length > 1) {
@@ -168,24 +167,17 @@ function readAutopilotState(
     );
 }
 
-async function checkAdministrators(session: Session, resource: ExportedResource): Promise<Verdict> {
+async function checkAdministrators(resource: ExportedResource, survey: Survey): Promise<Verdict> {
+    const { read, differences } = survey;
     const { administrators, node } = parseOutputs(resource, rolesSchema);
     const declared = new Map(
         administrators.map((admin) => [getRoleName(admin), buildAdministratorRole(admin)]),
     );
     if (node !== undefined) declared.set(NODE_ROLE, buildNodeRole(node));
-    const listSchema = z.object({ keys: z.array(z.string()).default([]) });
-    const { keys: liveNames } = listSchema.parse(
-        (await readData(session, "auth/cert/certs?list=true")) ?? {},
-    );
-    const differences: string[] = [];
-    for (const name of new Set([...declared.keys(), ...liveNames])) {
-        const [expected, live] = [declared.get(name), await readRole(session, encodeURIComponent(name))];
-        if (expected === undefined) {
-            // Other roles of the auth method matter only if they make an administrator.
-            if (Array.isArray(live?.token_policies) && live.token_policies.includes(ADMINISTRATOR_POLICY))
-                differences.push(`The role ${name} grants administrator access, but is not in the program.`);
-        } else if (live === undefined) differences.push(`The role ${name} was deleted.`);
+    const readRole = (name: string) => read(`auth/cert/certs/${encodeURIComponent(name)}`);
+    for (const [name, expected] of declared) {
+        const live = await readRole(name);
+        if (live === undefined) differences.push(`The role ${name} was deleted.`);
         else {
             const changed = [...new Set([...Object.keys(expected), ...LIMITS])].filter(
                 (key) => !hasProperties(live, { [key]: expected[key] }),
@@ -193,12 +185,21 @@ async function checkAdministrators(session: Session, resource: ExportedResource)
             if (changed.length > 0) differences.push(`The role ${name} differs in ${joinNames(changed)}.`);
         }
     }
+    for (const name of await survey.list("auth/cert/certs", [...declared.keys()])) {
+        if (declared.has(name)) continue;
+        const { token_policies: policies } = policiesSchema.parse(await readRole(name));
+        if (policies.includes(ADMINISTRATOR_POLICY))
+            differences.push(`The role ${name} grants administrator access, but is not in the program.`);
+        else if (!survey.isDeclared(`auth/cert/certs/${name}`))
+            survey.additions.push(
+                `The role auth/cert/certs/${name} has the policies [${policies.join(", ")}].`,
+            );
+    }
     for (const [name, policy] of Object.entries(POLICIES)) {
-        if (!hasProperties(await readData(session, `sys/policies/acl/${name}`), { policy }))
+        if (!hasProperties(await read(`sys/policies/acl/${name}`), { policy }))
             differences.push(`The policy ${name} was changed.`);
     }
-    return toDriftVerdict(
-        differences,
+    return survey.toVerdict(
         "The administrators are as deployed.",
         `${REFRESH_REMEDY} If Pulumi leaves an added role or limit, remove it in Vault, under auth/cert/certs.`,
     );

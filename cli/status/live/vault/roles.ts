@@ -8,7 +8,7 @@ import { prefixNamespace } from "../../../../provider/vault/snapshot/login";
 import { readVaultToken } from "../../../ssh/access/vault-signer";
 import { readVaultTarget, readVaultNamespace } from "../../../vault/snapshot/settings";
 import { filterByType, listComponents, parseAll, parseOutputs } from "../deployed";
-import { describeSetChange, otherTargetError, toDriftVerdict } from "../probe";
+import { describeSetChange, otherTargetError } from "../probe";
 import type { Probe, ProbeContext, Verdict } from "../probe";
 import {
     hasClientCertificate,
@@ -20,8 +20,11 @@ import {
     type Read,
 } from "./api";
 import { checkSignIn, JWT_ROLE_TYPE } from "./sign-in";
+import { AUTH_MOUNT_TYPE, mountsSchema, Survey } from "./survey";
 
 const APP_ROLE_TYPE = "vault:appRole/authBackendRole:AuthBackendRole";
+const SECRET_ID_TYPE = "vault:appRole/authBackendRoleSecretId:AuthBackendRoleSecretId";
+const PKI_ROLE_TYPE = "vault:pkiSecret/secretBackendRole:SecretBackendRole";
 const POLICY_TYPE = "vault:index/policy:Policy";
 const SSH_ROLE_TYPE = "vault:ssh/secretBackendRole:SecretBackendRole";
 
@@ -38,7 +41,11 @@ const appRoleSchema = z.object({
     tokenBoundCidrs: listSchema,
     tokenPolicies: listSchema,
 });
-const sshRoleSchema = z.object({ backend: z.string(), name: z.string(), allowedUsers: z.string() });
+const secretIdSchema = appRoleSchema
+    .pick({ backend: true, roleName: true })
+    .extend({ wrappingAccessor: z.string() });
+const pkiRoleSchema = z.object({ backend: z.string(), name: z.string() });
+const sshRoleSchema = pkiRoleSchema.extend({ allowedUsers: z.string() });
 const policySchema = z.object({ name: z.string(), policy: z.string() });
 const mountSchema = z.object({ path: z.string(), accessor: z.string() });
 
@@ -55,7 +62,8 @@ export function listRoleProbes(resources: readonly ExportedResource[]): readonly
         const compare = isSignIn ? checkSignIn : checkRoles;
         const check = (session: Session): Promise<Verdict> => {
             const namespace = findNamespace(role, resources);
-            return compare(children, (path) => readData(session, prefixNamespace(namespace, path)));
+            const read: Read = (path) => readData(session, prefixNamespace(namespace, path));
+            return compare(children, new Survey(read, resources));
         };
         return {
             component: name,
@@ -99,9 +107,25 @@ function findNamespace(role: ExportedResource, stack: readonly ExportedResource[
 
 const namespaceSchema = z.object({ namespace: z.string().nullish() });
 
-async function checkRoles(children: readonly ExportedResource[], read: Read): Promise<Verdict> {
-    await assertSameCluster(children, read);
-    const differences: string[] = [];
+async function checkRoles(children: readonly ExportedResource[], survey: Survey): Promise<Verdict> {
+    const { read, differences } = survey;
+    await compareMounts(children, survey);
+    for (const { backend, name } of parseAll(children, PKI_ROLE_TYPE, pkiRoleSchema)) {
+        await survey.ifAllowed("Auth methods that the program lacks", async () => {
+            survey.compareAuthMounts(children, mountsSchema.parse(await read("sys/auth")));
+        });
+        await survey.ifAllowed("AppRoles that the program lacks", () =>
+            findAppRoles(children, backend, survey),
+        );
+        await survey.ifAllowed("PKI roles that the program lacks", async () => {
+            for (const other of await survey.listUndeclared(`${backend}/roles`, [name]))
+                survey.additions.push(`The role ${backend}/roles/${other} issues certificates too.`);
+        });
+    }
+    for (const secretId of parseAll(children, SECRET_ID_TYPE, secretIdSchema))
+        await survey.ifAllowed(`The secret ids of ${secretId.roleName}`, () =>
+            compareSecretIds(secretId, survey),
+        );
     for (const role of parseAll(children, APP_ROLE_TYPE, appRoleSchema))
         differences.push(...(await compareAppRole(role, read)));
     for (const { name, policy } of parseAll(children, POLICY_TYPE, policySchema)) {
@@ -117,18 +141,66 @@ async function checkRoles(children: readonly ExportedResource[], read: Read): Pr
                 ? describeSetChange(allowedUsers.split(","), live.split(","))
                 : "was deleted";
         if (change !== undefined) differences.push(`The role ${path} ${change}.`);
+        await survey.ifAllowed("Signing roles that the program lacks", async () => {
+            for (const other of await survey.listUndeclared(`${backend}/roles`, [name]))
+                differences.push(`The role ${backend}/roles/${other} is not in the program.`);
+        });
     }
-    return toDriftVerdict(differences, "The roles in Vault are as deployed.");
+    return survey.toVerdict("The roles in Vault are as deployed.");
+}
+
+/** Others may share the auth method. A restored AppRole is still recognised, because its policy comes back with it. */
+async function findAppRoles(
+    children: readonly ExportedResource[],
+    pkiMount: string,
+    survey: Survey,
+): Promise<void> {
+    const roles = parseAll(children, APP_ROLE_TYPE, appRoleSchema);
+    const [mount] = filterByType(children, AUTH_MOUNT_TYPE);
+    const backend = roles[0]?.backend ?? (mount && parseOutputs(mount, mountSchema).path);
+    if (backend === undefined) return;
+    const others = await survey.listUndeclared(
+        `auth/${backend}/role`,
+        roles.map(({ roleName }) => roleName),
+    );
+    // A mount is retained if the last update found others' roles in it, or no longer manages it.
+    const isShared = mount === undefined || mount.isRetained;
+    const prefix = `${pkiMount.replaceAll("/", "-").toLowerCase()}-`;
+    const policies = isShared && others.length > 0 ? await survey.list("sys/policies/acl", ["default"]) : [];
+    for (const name of others) {
+        const text = `The AppRole auth/${backend}/role/${name} is not in the program.`;
+        if (!isShared || policies.includes(prefix + name)) survey.differences.push(text);
+        else if (mount !== undefined) survey.additions.push(text);
+    }
+}
+
+async function compareSecretIds(
+    { backend, roleName, wrappingAccessor: newest }: z.output<typeof secretIdSchema>,
+    survey: Survey,
+): Promise<void> {
+    const path = `auth/${backend}/role/${roleName}`;
+    const accessors = await survey.list(`${path}/secret-id`);
+    if (!accessors.includes(newest))
+        survey.differences.push(
+            `The newest secret id of the AppRole ${roleName} is gone, so its clients need a new one.`,
+        );
+    const others = accessors.filter((accessor) => accessor !== newest).sort();
+    if (others.length > 0)
+        survey.additions.push(
+            `The AppRole ${roleName} admits ${others.length} other secret id${others.length === 1 ? "" : "s"} than its newest. Accessors: ${others.join(", ")}. To end one, run \`bao write ${path}/secret-id-accessor/destroy secret_id_accessor=<accessor>\`.`,
+        );
 }
 
 /** Recognises the cluster by the accessor of one of the component's mounts, which Vault chose at random. */
-async function assertSameCluster(children: readonly ExportedResource[], read: Read): Promise<void> {
+async function compareMounts(
+    children: readonly ExportedResource[],
+    { read, differences }: Survey,
+): Promise<void> {
     const mounts = parseAll(children, "vault:index/mount:Mount", mountSchema);
-    const liveMounts = (await read("sys/mounts")) ?? {};
-    const accessors = Object.values(liveMounts).map(
-        (mount) => mountSchema.pick({ accessor: true }).safeParse(mount).data?.accessor,
-    );
-    if (mounts.some(({ accessor }) => accessors.includes(accessor))) return;
+    const live = Object.values(mountsSchema.parse((await read("sys/mounts")) ?? {}));
+    const missing = mounts.filter((mount) => !live.some(({ accessor }) => accessor === mount.accessor));
+    differences.push(...missing.map(({ path }) => `The mount ${path} was deleted.`));
+    if (missing.length < mounts.length) return;
     throw otherTargetError(
         `This Vault does not have the mounts that the stack created (${joinNames(mounts.map(({ path }) => path))}), so it may be another cluster.`,
         "Set VAULT_ADDR and VAULT_NAMESPACE to those of the stack. If they are right, the mounts were deleted.",

@@ -4,9 +4,10 @@ import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { accessSchema, readCondition, type Entry } from "../../../../provider/shared/access/gate";
 import { joinNames } from "../../../../provider/shared/text/join-names";
-import { parseAll } from "../deployed";
-import { describeSetChange, otherTargetError, toDriftVerdict, type Verdict } from "../probe";
+import { filterByType, parseAll } from "../deployed";
+import { describeSetChange, otherTargetError, type Verdict } from "../probe";
 import type { Read } from "./api";
+import { AUTH_MOUNT_TYPE, mountsSchema, type Survey } from "./survey";
 
 export const JWT_ROLE_TYPE = "vault:jwt/authBackendRole:AuthBackendRole";
 
@@ -43,53 +44,79 @@ const groupSchema = z.object({
 const liveGroupSchema = z.object({
     policies: valuesSchema,
     alias: z.object({ name: valuesSchema }).nullish(),
+    parent_group_ids: valuesSchema,
 });
+const aliasSchema = z.object({ name: z.string(), mount_accessor: z.string(), canonical_id: z.string() });
+const aliasesSchema = z.object({ key_info: z.record(z.string(), aliasSchema) }).optional();
 
-export async function checkSignIn(children: readonly ExportedResource[], read: Read): Promise<Verdict> {
-    const mounts = parseAll(children, "vault:index/authBackend:AuthBackend", mountSchema);
-    await assertSameCluster(mounts, read);
+export async function checkSignIn(children: readonly ExportedResource[], survey: Survey): Promise<Verdict> {
+    const { read, differences } = survey;
+    const mounts = parseAll(children, AUTH_MOUNT_TYPE, mountSchema);
+    const liveMounts = mountsSchema.parse((await read("sys/auth")) ?? {});
+    // Vault chose the accessors at random, so one of them identifies the cluster.
+    if (!mounts.some(({ path, accessor }) => liveMounts[`${path}/`]?.accessor === accessor))
+        throw otherTargetError(
+            `This Vault does not have the auth methods that the stack created (${joinNames(mounts.map(({ path }) => path))}), so it may be another cluster.`,
+            "Set VAULT_ADDR and VAULT_NAMESPACE to those of the stack. If they are right, the auth methods were deleted.",
+        );
+    survey.compareAuthMounts(children, liveMounts);
     const roles = parseAll(children, JWT_ROLE_TYPE, roleSchema);
     // The configurations are encrypted in the state, but the record has what they admit.
     const entries = parseAll(children, "shared:AccessRecord", z.object({ access: accessSchema })).flatMap(
         ({ access }) => access.gates.flatMap((gate) => gate.entries),
     );
-    const differences: string[] = [];
     for (const { path } of mounts) {
-        differences.push(...compareConfig(path, entries, await read(`auth/${path}/config`)));
-        const names = valuesSchema.parse((await read(`auth/${path}/role?list=true`))?.keys);
-        for (const name of names)
-            if (!roles.some(({ backend, roleName }) => backend === path && roleName === name))
-                differences.push(`The role auth/${path}/role/${name} is not in the program.`);
+        differences.push(...(await compareConfig(path, entries, survey)));
+        const declared = roles.filter(({ backend }) => backend === path).map(({ roleName }) => roleName);
+        for (const name of await survey.listUndeclared(`auth/${path}/role`, declared))
+            differences.push(`The role auth/${path}/role/${name} is not in the program.`);
     }
+    const accessors = mounts.map(({ path }) => liveMounts[`${path}/`]?.accessor);
+    await survey.ifAllowed("Groups that the program lacks", () =>
+        compareAliases(children, accessors, survey),
+    );
     for (const role of roles) differences.push(...(await compareRole(role, read)));
     for (const group of parseAll(children, "vault:identity/group:Group", groupSchema))
-        differences.push(...(await compareGroup(group, read)));
-    return toDriftVerdict(
-        differences,
-        "The sign-in of people and workloads is as deployed.",
-        "To undo a change, run `pulumi up --refresh`. Delete a role that is not in the program with `bao delete` and its path.",
-    );
+        differences.push(...(await compareGroup(group, survey)));
+    return survey.toVerdict("The sign-in of people and workloads is as deployed.");
 }
 
-/** Recognises the cluster by the accessor of one of the component's auth methods, which Vault chose at random. */
-async function assertSameCluster(mounts: readonly z.output<typeof mountSchema>[], read: Read): Promise<void> {
-    const live = (await read("sys/auth")) ?? {};
-    const readAccessor = (path: string) =>
-        mountSchema.pick({ accessor: true }).safeParse(live[`${path}/`]).data?.accessor;
-    if (mounts.some(({ path, accessor }) => readAccessor(path) === accessor)) return;
-    throw otherTargetError(
-        `This Vault does not have the auth methods that the stack created (${joinNames(mounts.map(({ path }) => path))}), so it may be another cluster.`,
-        "Set VAULT_ADDR and VAULT_NAMESPACE to those of the stack. If they are right, the auth methods were deleted.",
+/** Names the group and not its alias: without the alias, members who are signed in would keep the group's policies. */
+async function compareAliases(
+    children: readonly ExportedResource[],
+    accessors: readonly (string | undefined)[],
+    survey: Survey,
+): Promise<void> {
+    const declared = filterByType(children, "vault:identity/groupAlias:GroupAlias").flatMap(
+        ({ id }) => id ?? [],
     );
+    // Only the people's role has a claim with groups.
+    if (declared.length === 0) return;
+    const folder = "identity/group-alias/id";
+    const aliases = aliasesSchema.parse(await survey.read(`${folder}?list=true`))?.key_info ?? {};
+    survey.expectListed(folder, Object.keys(aliases), declared);
+    for (const [id, { name, mount_accessor: accessor, canonical_id: groupId }] of Object.entries(aliases)) {
+        if (!accessors.includes(accessor) || survey.isDeclared(id)) continue;
+        const subject = survey.isDeclared(groupId)
+            ? `alias ${folder}/${id}`
+            : `group identity/group/id/${groupId}`;
+        survey.differences.push(`The ${subject}, for members of "${name}", is not in the program.`);
+    }
 }
 
-function compareConfig(path: string, entries: readonly Entry[], live: Awaited<ReturnType<Read>>): string[] {
+async function compareConfig(path: string, entries: readonly Entry[], survey: Survey): Promise<string[]> {
+    const live = await survey.read(`auth/${path}/config`);
     if (live === undefined) return [`The auth method ${path} was deleted.`];
     const readValue = ({ conditions }: Entry, attribute: string): string[] =>
         [readCondition(conditions[attribute]) ?? []].flat();
     const own = entries.filter((entry) => readValue(entry, "authMount").includes(path));
     // The record leaves out entries that depend on a secret argument.
-    if (own.length === 0) return [];
+    if (own.length === 0) {
+        survey.unchecked.push(
+            `The issuer and keys of auth/${path}: the state has no readable record of them.`,
+        );
+        return [];
+    }
     const listDeployed = (attribute: string): string[] => own.flatMap((entry) => readValue(entry, attribute));
     const issuers = [live.bound_issuer, live.oidc_discovery_url, live.jwks_url];
     return describeChanges(`The auth method ${path}`, {
@@ -124,10 +151,12 @@ async function compareRole(role: z.output<typeof roleSchema>, read: Read): Promi
 
 async function compareGroup(
     { name, policies, metadata }: z.output<typeof groupSchema>,
-    read: Read,
+    { read, additions }: Survey,
 ): Promise<string[]> {
     const live = liveGroupSchema.optional().parse(await read(`identity/group/name/${name}`));
     if (live === undefined) return [`The group ${name} was deleted.`];
+    for (const id of live.parent_group_ids)
+        additions.push(`The group ${name} also has the policies of its parent, identity/group/id/${id}.`);
     return describeChanges(`The group ${name}`, {
         policies: [policies, live.policies],
         "its alias": [[metadata.group], live.alias?.name ?? []],

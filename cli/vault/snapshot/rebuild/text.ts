@@ -72,6 +72,7 @@ export function formatResult(
                   `The old nodes' volumes are saved as the EBS snapshots ${volumes}. They contain the nodes' TLS key: delete them once you have checked the data.`,
               ]),
         `Next, run \`pulumi up --refresh\`. In a second stack, set \`adopt\` first: see "Vault's region" in ${locatePage("docs/emergency/lost.md")}.`,
+        "Then run `portcullis status --live`, which finds the groups and roles that have come back.",
         "",
     ].join("\n");
 }

@@ -124,7 +124,8 @@ function formatSummary(name: string, address: string, outcome: RestoreOutcome, s
     return (
         `${verb} ${name} to ${address}. ${OUTCOME_MESSAGES[outcome]}\n` +
         `${data} is from ${savedAt}, including tokens, secret IDs, policies and recovery keys. Anything revoked or rotated ` +
-        "since then is valid again: revoke and rotate it again.\n"
+        "since then is valid again: revoke and rotate it again.\n" +
+        "If a stack manages this server, run `pulumi up --refresh`, and then `portcullis status --live`, which finds the groups and roles that have come back.\n"
     );
 }
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 import { INITIALIZATION_TOKEN } from "../../../../cli/status/live/vault/api";
 import { checkSignIn } from "../../../../cli/status/live/vault/sign-in";
+import { Survey } from "../../../../cli/status/live/vault/survey";
 import { startOutscaleEmulator } from "../../../../emulators/outscale";
 import { toExportedState } from "../../../../provider/engine/exported-state";
 import { assertFinding, runChecks } from "../../../support/status/findings";
@@ -41,7 +42,7 @@ test("the rules of another OUTSCALE account are unknown, not deleted", async () 
 test("an auth method of the same name in another Vault is not compared", async () => {
     const mount = exportResource("vault:index/authBackend:AuthBackend", { path: "oidc", accessor: "ours" });
     const read = () => Promise.resolve({ "oidc/": { accessor: "theirs" } });
-    await expect(checkSignIn([mount], read)).rejects.toThrow("may be another cluster");
+    await expect(checkSignIn([mount], new Survey(read, []))).rejects.toThrow("may be another cluster");
 });
 
 test("a Vault without TLS is asked only after the opt-in", async () => {

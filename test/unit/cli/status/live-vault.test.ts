@@ -1,0 +1,333 @@
+/** Tests that `status --live` finds what a restore or a person has added to Vault, and trusts no incomplete answer. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "@jest/globals";
+import { createNodeCertificate } from "../../../../cli/vault/snapshot/drill/certificate";
+import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import { buildAdministratorRole } from "../../../../provider/vault/initialization/administrators";
+import { ADMINISTRATOR_POLICY, POLICIES } from "../../../../provider/vault/initialization/policies";
+import { runChecks } from "../../../support/status/findings";
+import { useTemporaryFolders } from "../../cleanup";
+import { refuse, useScriptedServer, type Script } from "../../provider/vault/scripted-server";
+
+const vault = useScriptedServer();
+const createFolder = useTemporaryFolders();
+
+const toUrn = (type: string) => `urn:pulumi:prod::platform::${type}::it`;
+const declare = (type: string, id: string, outputs = {}, more = {}): ExportedResource => ({
+    urn: toUrn(type),
+    type,
+    name: "it",
+    id,
+    outputs,
+    isPendingDelete: false,
+    ...more,
+});
+const listing = (...keys: string[]) => ({ data: { keys } });
+
+const AUTH_MOUNT = "vault:index/authBackend:AuthBackend";
+const ALIAS = "vault:identity/groupAlias:GroupAlias";
+
+async function check(type: string, children: ExportedResource[], script: Script, beside: ExportedResource[]) {
+    vault.answer(script);
+    const parent = toUrn(`portcullis:index:${type}`);
+    const resources = [...children.map((child) => ({ ...child, parent })), ...beside];
+    const findings = await runChecks(resources, { VAULT_ADDR: vault.plainAddress, VAULT_TOKEN: "token" });
+    const { state, text, additions = [], unchecked = [] } = findings.get("it drift") ?? {};
+    return [
+        state,
+        text,
+        ...additions.map((line) => `+ ${line}`),
+        ...unchecked.map((line) => `? ${line}`),
+    ].join("\n");
+}
+
+const AS_DEPLOYED = /^ok\n.*as deployed\.$/;
+const listAuthMounts = (path: string, ownerType: string, more = "") => ({
+    data: {
+        [`${path}/`]: {
+            accessor: "ours",
+            description: `managed by ${toUrn(`portcullis:index:${ownerType}`)}`,
+        },
+        "old/": { accessor: "old", description: more && `managed by ${toUrn(`portcullis:index:${more}`)}` },
+    },
+});
+
+describe("VaultAccess", () => {
+    const conditions = { authMount: { equals: "oidc" } };
+    const gate = {
+        id: "people",
+        title: "",
+        fix: "",
+        recovery: "",
+        entries: [{ who: "", how: "", conditions }],
+    };
+    const children = [
+        declare(AUTH_MOUNT, "oidc", { path: "oidc", accessor: "ours" }),
+        declare("vault:jwt/authBackendRole:AuthBackendRole", "", { backend: "oidc", roleName: "people" }),
+        declare("vault:identity/group:Group", "staff-id", { name: "staff", metadata: { group: "/staff" } }),
+        declare(ALIAS, "own"),
+        declare("portcullis:shared:AccessRecord", "", { access: { gates: [gate], expiries: [] } }),
+    ];
+    const listAliases = (mount?: string, group = "old-id") => ({
+        "GET identity/group-alias/id": {
+            data: {
+                key_info: {
+                    own: { name: "/staff", mount_accessor: "ours", canonical_id: "staff-id" },
+                    ...(mount && { extra: { name: "/left", mount_accessor: mount, canonical_id: group } }),
+                },
+            },
+        },
+    });
+    const script: Script = {
+        "GET sys/auth": listAuthMounts("oidc", "VaultAccess"),
+        "GET auth/oidc/config": { data: {} },
+        "GET auth/oidc/role": listing("people"),
+        "GET auth/oidc/role/people": { data: {} },
+        "GET identity/group/name/staff": { data: { alias: { name: "/staff" } } },
+        ...listAliases(),
+    };
+
+    test.each<[string, Script, RegExp, ExportedResource[]]>([
+        ["no change", {}, AS_DEPLOYED, []],
+        [
+            "a group",
+            listAliases("ours"),
+            /^attention\nThe group identity\/group\/id\/old-id, for members of "\/left"/,
+            [],
+        ],
+        [
+            "an alias of a declared group",
+            listAliases("ours", "staff-id"),
+            /^attention\nThe alias .*\/id\/extra,/,
+            [],
+        ],
+        ["a group of another auth method", listAliases("old"), AS_DEPLOYED, []],
+        ["a group that the stack declares", listAliases("ours"), AS_DEPLOYED, [declare(ALIAS, "extra")]],
+        [
+            "a group that the stack only reads",
+            listAliases("ours"),
+            /^attention/,
+            [declare(ALIAS, "extra", {}, { isExternal: true })],
+        ],
+        ["a role", { "GET auth/oidc/role": listing("people", "x") }, /^attention\n.*role\/x is not/, []],
+        [
+            "a role that the stack declares",
+            { "GET auth/oidc/role": listing("people", "x") },
+            AS_DEPLOYED,
+            [declare("vault:jwt/authBackendRole:AuthBackendRole", "auth/oidc/role/X")],
+        ],
+        [
+            "a removed cluster",
+            { "GET sys/auth": listAuthMounts("oidc", "VaultAccess", "VaultAccess") },
+            /^attention\nThe auth method sys\/auth\/old,/,
+            [],
+        ],
+        [
+            "another's auth method",
+            { "GET sys/auth": listAuthMounts("oidc", "VaultAccess", "VaultPki") },
+            AS_DEPLOYED,
+            [],
+        ],
+        [
+            "a parent group",
+            {
+                "GET identity/group/name/staff": {
+                    data: { alias: { name: "/staff" }, parent_group_ids: ["up"] },
+                },
+            },
+            /^ok\n.*\n\+ .*identity\/group\/id\/up\.$/,
+            [],
+        ],
+        [
+            "denied aliases",
+            { "GET identity/group-alias/id": refuse(403) },
+            /^ok\n.*\n\? .*"list" on identity\/group-alias\/id\.$/,
+            [],
+        ],
+        ["aliases that fail", { "GET identity/group-alias/id": refuse(400) }, /^unknown/, []],
+        ["aliases that are not found", { "GET identity/group-alias/id": refuse(404) }, /^unknown/, []],
+        ["malformed aliases", { "GET identity/group-alias/id": { data: {} } }, /^unknown/, []],
+        ["roles that are not found", { "GET auth/oidc/role": refuse(404) }, /^unknown/, []],
+        ["denied roles", { "GET auth/oidc/role": refuse(403) }, /^unknown/, []],
+    ])("%s", async (_title, change, expected, beside) => {
+        expect(await check("VaultAccess", children, { ...script, ...change }, beside)).toMatch(expected);
+    });
+
+    test("an issuer that the record lacks is not checked", async () => {
+        expect(await check("VaultAccess", children.slice(0, -1), script, [])).toMatch(/^\? The issuer/m);
+    });
+});
+
+describe("VaultPki", () => {
+    const role = { backend: "approle", roleName: "Signer" };
+    const children = [
+        declare("vault:index/mount:Mount", "", { path: "pki", accessor: "pki" }),
+        declare("vault:index/mount:Mount", "", { path: "canary", accessor: "canary" }),
+        declare("vault:pkiSecret/secretBackendRole:SecretBackendRole", "", {
+            backend: "pki",
+            name: "server",
+        }),
+        declare("vault:appRole/authBackendRole:AuthBackendRole", "", {
+            ...role,
+            roleId: "id",
+            bindSecretId: true,
+        }),
+        declare("vault:appRole/authBackendRoleSecretId:AuthBackendRoleSecretId", "", {
+            ...role,
+            wrappingAccessor: "new",
+        }),
+    ];
+    const mounts = {
+        own: [declare(AUTH_MOUNT, "", { path: "approle", accessor: "ours" })],
+        retained: [declare(AUTH_MOUNT, "", { path: "approle", accessor: "ours" }, { isRetained: true })],
+        shared: [],
+    };
+    const SECRET_IDS = "GET auth/approle/role/Signer/secret-id";
+    const script: Script = {
+        "GET sys/mounts": { data: { "pki/": { accessor: "pki" }, "canary/": { accessor: "canary" } } },
+        "GET sys/auth": listAuthMounts("approle", "VaultPki"),
+        "GET sys/policies/acl": listing("default"),
+        "GET pki/roles": listing("server"),
+        "GET auth/approle/role": listing("signer"),
+        "GET auth/approle/role/Signer": { data: { bind_secret_id: true } },
+        "GET auth/approle/role/Signer/role-id": { data: { role_id: "id" } },
+        [SECRET_IDS]: listing("new"),
+    };
+    const added = { "GET auth/approle/role": listing("signer", "drill") };
+    const restored = { ...added, "GET sys/policies/acl": listing("default", "pki-drill") };
+    const IS_FAULT = /^attention\nThe AppRole auth\/approle\/role\/drill is not in the program\.$/;
+
+    test.each<[string, keyof typeof mounts, Script, RegExp]>([
+        ["no change", "own", {}, AS_DEPLOYED],
+        ["no change", "shared", {}, AS_DEPLOYED],
+        ["an added AppRole", "own", added, IS_FAULT],
+        ["an added AppRole", "retained", added, /^ok\n.*\n\+ The AppRole .*drill/],
+        ["an added AppRole", "shared", added, AS_DEPLOYED],
+        ["a restored AppRole", "retained", restored, IS_FAULT],
+        ["a restored AppRole", "shared", restored, IS_FAULT],
+        [
+            "policies that are not found",
+            "shared",
+            { ...added, "GET sys/policies/acl": refuse(404) },
+            /^unknown/,
+        ],
+        [
+            "a restored auth method",
+            "own",
+            { "GET sys/auth": listAuthMounts("approle", "VaultPki", "VaultPki") },
+            /^attention\n.*sys\/auth\/old,/,
+        ],
+        ["auth methods that are not found", "own", { "GET sys/auth": refuse(404) }, /^unknown/],
+        [
+            "an added PKI role",
+            "own",
+            { "GET pki/roles": listing("server", "Server") },
+            /^ok\n.*\n\+ .*pki\/roles\/Server/,
+        ],
+        [
+            "a deleted mount",
+            "own",
+            { "GET sys/mounts": { data: { "canary/": { accessor: "canary" } } } },
+            /^attention\nThe mount pki was deleted/,
+        ],
+        [
+            "former secret ids",
+            "own",
+            { [SECRET_IDS]: listing("b", "new", "a") },
+            /^ok\n.*\n\+ .*2 other secret ids than its newest\. Accessors: a, b\./,
+        ],
+        ["a lost secret id", "own", { [SECRET_IDS]: refuse(404) }, /^attention\nThe newest secret id/],
+        ["denied secret ids", "own", { [SECRET_IDS]: refuse(403) }, /^ok\n.*\n\? The secret ids of Signer/],
+        ["malformed secret ids", "own", { [SECRET_IDS]: { data: {} } }, /^unknown/],
+    ])("%s, if the auth method is %s", async (_title, mount, change, expected) => {
+        const declared = [...children, ...mounts[mount]];
+        expect(await check("VaultPki", declared, { ...script, ...change }, [])).toMatch(expected);
+    });
+});
+
+test.each([
+    [listing("user", "root"), /^attention\nThe role ssh\/roles\/root is not in the program/],
+    [refuse(404), /^unknown\n.*list of ssh\/roles lacks/],
+])("SshCertificates with the signing roles %j", async (roles, expected) => {
+    const children = [
+        declare("vault:index/mount:Mount", "", { path: "ssh", accessor: "ssh" }),
+        declare("vault:ssh/secretBackendRole:SecretBackendRole", "", {
+            backend: "ssh",
+            name: "user",
+            allowedUsers: "a",
+        }),
+    ];
+    const script = {
+        "GET sys/mounts": { data: { "ssh/": { accessor: "ssh" } } },
+        "GET ssh/roles": roles,
+        "GET ssh/roles/user": { data: { allowed_users: "a" } },
+    };
+    expect(await check("SshCertificates", children, script, [])).toMatch(expected);
+});
+
+describe("a cluster", () => {
+    const { certificatePem, privateKeyPem } = createNodeCertificate(new Date());
+    const alice = { name: "alice", certificatePem };
+    const [ROLES, OTHER] = ["GET auth/cert/certs", "GET auth/cert/certs/other"];
+    const withOther = (data?: object): Script => ({
+        [ROLES]: listing("administrator-alice", "other"),
+        [OTHER]: data && { data },
+    });
+
+    test.each<[string, string, Script, object]>([
+        ["no change", "drift", {}, { state: "ok" }],
+        [
+            "an administrator",
+            "drift",
+            withOther({ token_policies: [ADMINISTRATOR_POLICY] }),
+            { state: "attention" },
+        ],
+        [
+            "another role",
+            "drift",
+            withOther({ token_policies: ["all"] }),
+            { state: "ok", additions: [expect.stringContaining("[all]")] },
+        ],
+        ["a listed role that is not found", "drift", withOther(), { state: "unknown" }],
+        ["a malformed role", "drift", withOther({}), { state: "unknown" }],
+        ["roles that are not found", "drift", { [ROLES]: refuse(404) }, { state: "unknown" }],
+        [
+            "no nodes",
+            "version",
+            { "GET sys/storage/raft/autopilot/state": { data: { servers: {} } } },
+            { state: "unknown" },
+        ],
+    ])("%s", async (_title, topic, change, expected) => {
+        const policies = Object.entries(POLICIES).map(
+            ([name, policy]) => [`GET sys/policies/acl/${name}`, { data: { policy } }] as const,
+        );
+        vault.answer({
+            "GET sys/seal-status": { initialized: true, sealed: false, version: "2.6.2", cluster_id: "ours" },
+            "POST auth/cert/login": { auth: { client_token: "token" } },
+            [ROLES]: listing("administrator-alice"),
+            [`${ROLES}/administrator-alice`]: { data: buildAdministratorRole(alice) },
+            ...Object.fromEntries(policies),
+            ...change,
+        });
+        const folder = createFolder();
+        const files = {
+            VAULT_CLIENT_CERT: join(folder, "alice.pem"),
+            VAULT_CLIENT_KEY: join(folder, "alice.key"),
+        };
+        writeFileSync(files.VAULT_CLIENT_CERT, certificatePem);
+        writeFileSync(files.VAULT_CLIENT_KEY, privateKeyPem, { mode: 0o600 });
+        const outputs = {
+            ...vault.target,
+            clusterId: "ours",
+            product: "openbao",
+            nodes: 3,
+            administrators: [alice],
+        };
+        const findings = await runChecks(
+            [declare("portcullis:vault:VaultInitialization", "", outputs)],
+            files,
+        );
+        expect(findings.get(`it ${topic}`)).toMatchObject(expected);
+    });
+});
