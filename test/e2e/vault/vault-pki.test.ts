@@ -6,6 +6,14 @@ import type { EngineStack, ProgramRunOptions, UpResult } from "../../../tools/pu
 import { CANARY_MOUNT } from "../../../provider/vault/snapshot/canary-path";
 import { findOpenBao } from "../../../tools/services/vault/programs";
 import type { VaultPkiArgs } from "../../../sdk/vault";
+import { assertAccessEnds } from "../../support/ended-access/suite";
+import {
+    holdSecretId,
+    listDestroyCommands,
+    readDetails,
+    readLiveStatus,
+    runBao,
+} from "../../support/ended-access/vault";
 import { OPENING } from "../../support/shared/deployment";
 import { requireProviders } from "../../support/shared/providers";
 import { offlineTiers, otherRequest, type OfflineTiers } from "../../support/pki/openssl-tiers";
@@ -69,6 +77,7 @@ describe("VaultPki on the real engine", function () {
     const issuers = async () =>
         Object.keys((await api.call("LIST", "pki_private_issuer/issuers")).data.key_info ?? {});
     let issuer: string;
+    let firstSecretId: Awaited<ReturnType<typeof holdSecretId>>;
     /** Another secret id, and one that ends. */
     const again = { boundCidrs: ["127.0.0.1"], secretIdGeneration: 2, secretIdTtl: "90d" };
 
@@ -143,9 +152,16 @@ describe("VaultPki on the real engine", function () {
 
     it("keeps a delivered secret id, also after it was opened, and makes another one when asked", async () => {
         const before = outputOf(up.outputs, "certManagerAccessor");
-        await api.as(outputOf(up.outputs, "certManagerToken")).ok("POST", "sys/wrapping/unwrap");
+        firstSecretId = await holdSecretId(
+            api,
+            outputOf(up.outputs, "certManagerRoleId"),
+            outputOf(up.outputs, "certManagerToken"),
+        );
         assert.deepEqual((await stack.preview({ ...signed(issuer), refresh: true })).changes, { same: 29 });
+        const warned = listDestroyCommands(await stack.preview(signed(issuer, { certManager: again })));
         up = await stack.up(signed(issuer, { certManager: again }));
+        assert.equal(warned.length, 1);
+        assert.deepEqual(listDestroyCommands(up), warned);
         assert.deepEqual(up.changes, { create: 1, replace: 1, update: 3, same: 25 });
         const ids = await api.ok("LIST", "auth/approle/role/cert-manager/secret-id");
         assert.deepEqual(
@@ -163,6 +179,32 @@ describe("VaultPki on the real engine", function () {
         assert.equal(outputOf(up.outputs, "certManagerEnd"), kept.expiration_time);
         const unchanged = { ...signed(issuer, { certManager: again }), refresh: true };
         assert.deepEqual((await stack.preview(unchanged)).changes, { same: 30 });
+    });
+
+    it("ends the replaced secret id with the command that the update has printed, and only that one", async () => {
+        const environment = { VAULT_ADDR: vault.server.url, VAULT_TOKEN: deployer.token };
+        const { code, text } = await readLiveStatus(stack, environment);
+        assert.equal(code, 0, text);
+        assert.match(text, /The AppRole cert-manager admits 1 other secret id/);
+        assert.doesNotMatch(text, /Not checked:/);
+        // A batch token cannot be revoked. The rehearsal waits until one has expired.
+        const { ttl } = await api.ok("POST", "auth/token/lookup", { token: await firstSecretId.signIn() });
+        assert.ok(Number(ttl) <= 600);
+        await assertAccessEnds({
+            covers: "An AppRole's secret id",
+            holder: firstSecretId,
+            steps: [() => runBao(listDestroyCommands(up).join(), environment)],
+            async carryOn() {
+                const unchanged = await stack.up({
+                    ...signed(issuer, { certManager: again }),
+                    outputs: false,
+                });
+                assert.deepEqual(listDestroyCommands(unchanged), []);
+            },
+            readStatus: () => readDetails(stack),
+        });
+        const { keys } = await api.ok("LIST", "auth/approle/role/cert-manager/secret-id");
+        assert.deepEqual(keys, [outputOf(up.outputs, "certManagerAccessor")]);
     });
 
     it("rotates: the former issuer works until the new one is signed, and its list stays after that", async () => {
