@@ -14,6 +14,7 @@ import { findKeycloak, startKeycloak, type Keycloak } from "../../../tools/servi
 import { findOpenBao, findVault, type VaultProgram } from "../../../tools/services/vault/programs";
 import { startBrowser, visit } from "../../support/aws/sign-in/browser";
 import { codeNow } from "../../support/aws/sign-in/keycloak-realm";
+import { addEndedAccessCases } from "../../support/ended-access/vault-people";
 import { requireProviders } from "../../support/shared/providers";
 import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -160,6 +161,15 @@ describe("people's sign-in through VaultAccess", function () {
                 await stack.up({ refresh: true, expectNoChanges: true, outputs: false });
                 assert.ok(!JSON.stringify(await stack.exportState()).includes(CLIENT.clientSecret));
             });
+
+            if (product === "OpenBao")
+                addEndedAccessCases(() => ({
+                    ...{ keycloak, vault, stack, signIn, deployerToken: deployer.token },
+                    deploy({ withoutPlatform, refresh = false } = {}) {
+                        const groups = withoutPlatform ? { developers: GROUPS.developers } : GROUPS;
+                        return stack.up({ ...declare({}, { groups }), refresh, outputs: false });
+                    },
+                }));
 
             it("requires a second factor, once that is confirmed", async () => {
                 const allowLockout = await readLockoutToken(stack.up(declare(MFA)));

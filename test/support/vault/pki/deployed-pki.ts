@@ -67,6 +67,9 @@ export function deployPki() {
         get api() {
             return new VaultApi(vault.server.url, vault.token);
         },
+        get token() {
+            return vault.token;
+        },
         get proxy() {
             return proxy;
         },

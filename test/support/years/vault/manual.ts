@@ -50,7 +50,7 @@ export function giveVaultTheLists(platform: Platform): Promise<void> {
 const LEAK_HEADINGS = { server: "The server's key", issuer: "The issuer", intermediate: "The intermediate" };
 
 /** For the intermediate, the page gives the steps of the planned rotation in another order. */
-function readLeakCommands(tier: keyof typeof LEAK_HEADINGS): string {
+export function readLeakCommands(tier: keyof typeof LEAK_HEADINGS): string {
     if (tier !== "intermediate") return readCommands(LEAKS, LEAK_HEADINGS[tier]);
     const step = (index: number) => readCommands("docs/operate/pki.md", "Rotate the intermediate CA", index);
     return `${step(0)}${step(1)}${step(3)}rm former.crl\n${step(2)}`;

@@ -43,6 +43,8 @@ export class Platform {
     isInTrouble = false;
     /** Runs after each update that may not fail. */
     afterUp: (() => void) | undefined;
+    /** Writes to resources of this type fail. */
+    unreachableType: RegExp | undefined;
     lastUp: UpResult = { printed: [] };
 
     constructor(readonly calendar: Calendar) {}
@@ -147,6 +149,7 @@ export class Platform {
     #createMocks(): OwnMocks {
         return {
             newResource: ({ type, name, inputs }) => {
+                if (this.unreachableType?.test(type) === true) throw new Error(`Cannot reach ${name}.`);
                 const plain = revealSecrets(asProperties(inputs));
                 if (name === "cluster-tls-version") this.cluster.storeSecret(String(plain.secretString));
                 if (!type.startsWith("vault:")) return undefined;
