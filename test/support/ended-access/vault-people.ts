@@ -73,7 +73,7 @@ async function removeRestoredGroup(
     const restore = await saveSnapshot({ ...environment, VAULT_ADDR: vault.server.url }, vault.directory);
     await deploy({ withoutPlatform: true });
     assert.equal(await isAdministrator((await signIn("ada")).token), false);
-    assert.match(await restore(), /`pulumi up --refresh`, and then `portcullis status --live`/);
+    await restore();
     const { token } = await signIn("ada");
 
     assert.deepEqual(shellBlocks("docs/emergency/lost.md", "Finish the restore"), [

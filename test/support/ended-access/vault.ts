@@ -39,17 +39,16 @@ export async function readLiveStatus(stack: EngineStack, environment: VaultEnvir
     return { code, text: (out + err).replaceAll(/\s+/g, " ") };
 }
 
-/** Saves a snapshot. Returns a function that restores it with the built command, and returns what that printed. */
+/** Saves a snapshot. Returns a function that restores it with the built command. */
 export async function saveSnapshot(environment: VaultEnvironment, directory: string) {
     const file = join(directory, "vault.snap");
     await runBao(`bao operator raft snapshot save ${file}`, environment);
     const { text } = await sendVaultRequest(`${environment.VAULT_ADDR}/v1/sys/health`, "GET");
     const { cluster_name: cluster } = z.object({ cluster_name: z.string() }).parse(JSON.parse(text));
-    return async (): Promise<string> => {
+    return async (): Promise<void> => {
         const args = ["snapshot", "restore", "--file", file, "--confirm", cluster];
-        const { code, out, err } = await runPortcullis(args, { directory, environment });
+        const { code, err } = await runPortcullis(args, { directory, environment });
         assert.equal(code, 0, err);
-        return out;
     };
 }
 

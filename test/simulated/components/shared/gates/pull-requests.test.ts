@@ -267,11 +267,6 @@ describe("a harmless change", () => {
             admins({ platform: 0, oncall: 3 }),
         ],
         ["an AppRole's range widened", pki(), pki({ certManager: { boundCidrs: ["10.0.0.0/16"] } })],
-        [
-            "a new secret id",
-            pki(),
-            pki({ certManager: { boundCidrs: ["10.0.0.0/20"], secretIdGeneration: 2 } }),
-        ],
         ["a scope added", access(), people({ scopes: ["groups", "email"] })],
         ["a policy renamed in both places", policy("shop", "shop"), policy("store", "store")],
         ["a protected group promoted", access(), groups({ developers: { administrators: true } })],

@@ -4,6 +4,8 @@ import { join } from "node:path";
 import timers from "node:timers/promises";
 import { afterEach, expect, jest, test } from "@jest/globals";
 import { rebuild, type RebuildFlags } from "../../../../../../cli/vault/snapshot/rebuild/action";
+import type { RebuildResult } from "../../../../../../cli/vault/snapshot/rebuild/rebuild";
+import { formatResult } from "../../../../../../cli/vault/snapshot/rebuild/text";
 import { openVault } from "../../../../../../cli/vault/snapshot/rebuild/vault";
 import { formatNodeConfig } from "../../../../../../cli/vault/snapshot/drill/node-config";
 import { SETTINGS_FILE } from "../../../../../../provider/vault/nodes/deployed-settings";
@@ -91,6 +93,12 @@ test.each<[string, Partial<RebuildFlags>, Script]>([
 ])("nothing is changed: %s", async (reason, flags, script) => {
     await expect(run(flags, script)).rejects.toThrow(reason);
     expect(listChanges()).toEqual([]);
+});
+
+test("the result ends with the live status", () => {
+    // The cast is safe: the text reads no other part of the situation.
+    const result = { hasChanged: true, situation: { volumeSnapshots: [] } } as unknown as RebuildResult;
+    expect(formatResult("vault", "vault.snap", result)).toMatch(/`portcullis status --live`.*\n$/);
 });
 
 test("no step is taken until AWS returns the progress that was written", async () => {

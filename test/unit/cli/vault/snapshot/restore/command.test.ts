@@ -96,6 +96,14 @@ describe.each([
         expect(vault.calls.find(({ line }) => line === RESTORE)?.bytes).toEqual(archive);
     });
 
+    test("a terminal is told the last steps", async () => {
+        Reflect.deleteProperty(flags, "json");
+        const { isTTY } = process.stdout;
+        process.stdout.isTTY = true;
+        const printed = await run().finally(() => (process.stdout.isTTY = isTTY));
+        expect(printed).toMatch(/`pulumi up --refresh`, and then `portcullis status --live`.*\n$/);
+    });
+
     test.each([
         ["vault", [RESTORE]],
         ["yes", []],
