@@ -9,7 +9,7 @@ import { valueIfKnown } from "./arguments/plain-values";
 import { isObject } from "./arguments/type-guards";
 import { createAwsLoader } from "./aws";
 import type { Context } from "./component";
-import { listLostStatements } from "./iam-statements";
+import { listLostStatements } from "../../provider/shared/iam-statements";
 import { warn } from "./warn";
 
 const aws = createAwsLoader("This component");

@@ -4,7 +4,7 @@ import { matchesAny } from "../../../provider/shared/access/patterns";
 import type { Removal } from "../../../provider/shared/access/removals";
 import { parseDuration } from "../../../provider/shared/duration";
 import { isObject } from "../../shared/arguments/type-guards";
-import { listLostStatements } from "../../shared/iam-statements";
+import { listLostStatements } from "../../../provider/shared/iam-statements";
 import { listCredentials, requirePresence, type TrustedProvider, type TrustingRole } from "./access";
 import type { DeclaredRole } from "./declared";
 import { readProvider, readRole, type Properties } from "./deployed-access";

@@ -6,7 +6,7 @@ import { findRetained, ignoreNotFound } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { createAwsLoader } from "../../../shared/aws";
 import { policyDocument } from "../../../shared/iam-policies";
-import { listLostStatements } from "../../../shared/iam-statements";
+import { listLostStatements } from "../../../../provider/shared/iam-statements";
 import type { DeployedContext } from "../../../shared/labels";
 import { warn } from "../../../shared/warn";
 import type { RevocationArgs } from "../args";

@@ -1,6 +1,6 @@
 /** Which statements of an IAM policy another one lacks. */
 import { expect, test } from "@jest/globals";
-import { listLostStatements } from "../../../../components/shared/iam-statements";
+import { listLostStatements } from "../../../../provider/shared/iam-statements";
 
 const read = { Effect: "Allow", Action: "s3:GetObject", Resource: "a" };
 const list = { ...read, Action: "s3:ListBucket" };

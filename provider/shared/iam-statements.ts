@@ -1,8 +1,8 @@
 /** Compares the statements of IAM policies, however they are spelt. Nothing here evaluates a policy. */
 import { z } from "zod";
-import { parseStatements } from "../../provider/shared/iam-policy";
-import { matchesAny } from "../../provider/shared/access/patterns";
-import { canonicalJson } from "../../provider/shared/canonical-json";
+import { parseStatements } from "./iam-policy";
+import { matchesAny } from "./access/patterns";
+import { canonicalJson } from "./canonical-json";
 
 export interface PolicyCondition {
     readonly operator: string;
