@@ -10,6 +10,7 @@ import { readFleet } from "../../sdk/fleet/read";
 import { selectAccounts } from "../../sdk/fleet/select";
 import { createPulumiRunner } from "../../sdk/fleet/stack-config";
 import { resolveValue } from "../../sdk/fleet/values";
+import { sortBy } from "../status/group-by";
 import { assessStack, createReport, type Period } from "../status/assess";
 import { WHOLE_STACK } from "../status/findings";
 import { formatFleetReport } from "../status/fleet-text";
@@ -27,7 +28,7 @@ const EXPORT_TIMEOUT_MINUTES = 5;
 export async function runFleetStatus(file: string, flags: FleetStatusFlags): Promise<void> {
     const period = choosePeriod(flags);
     const fleet = readFleet(file);
-    const accounts = selectAccounts(fleet.accounts, flags.only);
+    const accounts = sortBy(selectAccounts(fleet.accounts, flags.only), ({ name }) => [name]);
     // Check the project, but do not load its program.
     if (fleet.source.workDir !== undefined) await openProject({ workDir: fleet.source.workDir });
     const reports: StackReport[] = [];
@@ -77,6 +78,11 @@ async function assessAccount(fleet: Fleet, account: FleetAccount, period: Period
             text: `The state cannot be read: ${reason.replace(/\.$/, "") || `no answer in ${EXPORT_TIMEOUT_MINUTES} minutes`}.`,
             remedy: "Check the backend and its credentials. If the account is new, run `portcullis fleet up`.",
         } as const;
-        return createReport(account.name, period, { expiries: [], gates: [], findings: [finding] });
+        return createReport(account.name, period, {
+            expiries: [],
+            gates: [],
+            otherAccess: [],
+            findings: [finding],
+        });
     }
 }

@@ -1,62 +1,65 @@
 /** Builds the report of `portcullis status` from a stack's state. */
-import type { StateDetails } from "../../provider/engine/exported-state";
-import { isFullyKnown, listValidEntries, type Gate } from "../../provider/shared/access/gate";
-import { toRow } from "../../provider/shared/access/text";
+import type { ExportedState, StateDetails } from "../../provider/engine/exported-state";
 import { closeExpiredServers } from "./expired-servers";
 import { listExpiries } from "./expiries";
 import { listFindings } from "./findings";
+import { reportGate } from "./gates";
+import { groupBy, sortBy } from "./group-by";
+import { listOtherAccess } from "./other-access";
 import { readPrintableAccess } from "./printable-access";
-import { findWorstState, type Finding, type GateReport, type Period, type StackReport } from "./report";
+import { findWorstState, type Finding, type Period, type StackReport } from "./report";
 import { addUnsettled, findUnsettledGates, reportUnsettled } from "./unsettled";
 
 export type { Period };
 
 /** @param liveFindings what `--live` found out */
 export function assessStack(
-    details: StateDetails,
+    unsorted: StateDetails,
     period: Period,
     liveFindings: readonly Finding[] = [],
 ): StackReport {
-    // The order in a state depends on which resource was deployed first.
-    const components = readPrintableAccess(details, period.now).toSorted(
-        (a, b) => Number(a.name > b.name) - Number(a.name < b.name),
-    );
+    const details = sortDetails(unsorted);
+    const components = sortBy(readPrintableAccess(details, period.now), ({ name, id }) => [name, id]);
     const unsettled = findUnsettledGates(details);
+    const byParent = groupBy(details.state.resources, ({ parent }) => parent);
+    const listChildren = (urn: string) => byParent.get(urn) ?? [];
     return createReport(details.state.stack ?? "(empty)", period, {
         expiries: listExpiries(components, period),
-        gates: addUnsettled(closeExpiredServers(components, period.now), unsettled).flatMap(
-            ({ name, gates }) => gates.map((gate) => toGateReport(name, gate, period)),
+        gates: addUnsettled(closeExpiredServers(components, period.now), unsettled).flatMap((owner) =>
+            owner.gates.map((gate) => reportGate(owner, gate, listChildren, period.now)),
         ),
+        otherAccess: listOtherAccess(details, components, listChildren),
         findings: [
             ...reportUnsettled(unsettled),
             ...listFindings(details, components, period.now),
-            ...liveFindings,
+            ...sortBy(liveFindings, ({ component, topic, text }) => [component, topic, text]),
         ],
     });
+}
+
+/** The order in a state depends on which resource was deployed first. */
+function sortDetails(details: StateDetails): StateDetails {
+    const sortState = (state: ExportedState): ExportedState => ({
+        ...state,
+        // With the tilde, AccountMfa's last audit, `-keys`, stays behind its first, `-keys-found`.
+        resources: sortBy(state.resources, ({ urn, id }) => [`${urn}~`, id]),
+        interrupted: state.interrupted.toSorted(),
+    });
+    return {
+        ...details,
+        state: sortState(details.state),
+        ...(details.revealed && { revealed: sortState(details.revealed) }),
+        components: details.components.toSorted(),
+        uninitialized: details.uninitialized.toSorted(),
+        attempts: sortBy(details.attempts, ({ parent }) => [parent]),
+    };
 }
 
 export function createReport(
     stack: string,
     { now, until }: Period,
-    parts: Pick<StackReport, "expiries" | "gates" | "findings">,
+    parts: Pick<StackReport, "expiries" | "gates" | "otherAccess" | "findings">,
 ): StackReport {
     const state = findWorstState([...parts.expiries, ...parts.findings]);
     return { stack, state, at: now.toISOString(), until: until.toISOString(), ...parts };
-}
-
-function toGateReport(component: string, gate: Gate, { now }: Period): GateReport {
-    const { id, title, unchecked = [], recovery, briefRecovery = recovery } = gate;
-    // A caller can have several entries that read the same, such as one for each address.
-    const rows = listValidEntries(gate, now).map(toRow);
-    const entries = [...new Map(rows.map((row) => [`${row.who}\n${row.how}`, row])).values()];
-    return {
-        component,
-        id,
-        title,
-        entries,
-        isComplete: isFullyKnown(gate),
-        unchecked,
-        recovery,
-        briefRecovery,
-    };
 }

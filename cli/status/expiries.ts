@@ -3,7 +3,7 @@ import type { ComponentAccess } from "../../provider/read-access";
 import type { Expiry } from "../../provider/shared/access/gate";
 import { joinNames } from "../../provider/shared/text/join-names";
 import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
-import { groupBy } from "./group-by";
+import { groupBy, sortBy } from "./group-by";
 import type { ExpiryReport, Period } from "./report";
 
 interface OwnedExpiry extends Expiry {
@@ -39,8 +39,7 @@ export function listExpiries(
     const copies = groupBy(expiries, (expiry) =>
         expiry.fingerprint === undefined ? expiry : `${expiry.kind ?? ""} ${expiry.fingerprint}`,
     );
-    return [...copies.values()]
-        .flatMap(mergeCopies)
+    return sortBy([...copies.values()].flatMap(mergeCopies), ({ owner, what }) => [owner.name, what])
         .sort((a, b) => a.time - b.time)
         .map((expiry) => ({
             component: expiry.owner.name,

@@ -1,5 +1,5 @@
 /** Formats the reports of a fleet's accounts for people: all that needs attention, and a summary of the rest. */
-import { groupBy } from "./group-by";
+import { groupBy, sortBy } from "./group-by";
 import { listDeadlines, type ExpiryReport, type StackReport, type State } from "./report";
 import {
     EARLIER_HEADINGS,
@@ -63,7 +63,7 @@ function sortByUrgency(reports: readonly StackReport[]): readonly StackReport[] 
         report.findings.some(({ state }) => state === "attention")
             ? ""
             : (listDeadlines(report)[0]?.at ?? "");
-    return reports.toSorted((a, b) => getKey(a).localeCompare(getKey(b)));
+    return sortBy(reports, (report) => [getKey(report)]);
 }
 
 function formatAccounts(

@@ -26,15 +26,12 @@ const REPLACEMENT_STEPS: Readonly<Record<ImageAge["replacement"], string>> = {
 
 type Assessment = Omit<Finding, "component" | "topic">;
 
-export function checkImageAges(
-    { state, components, imageAges }: StateDetails,
-    now: Date,
-): readonly Finding[] {
+export function checkImageAges({ state, components, outputs }: StateDetails, now: Date): readonly Finding[] {
     const releases = filterByToken(state.resources, "vault:NodeRelease");
     return components.flatMap((urn): Finding[] => {
         const component = parseComponentUrn(urn);
         if (component?.type !== "VaultCluster") return [];
-        const age = imageAgeSchema.safeParse(imageAges.get(urn)).data;
+        const age = imageAgeSchema.safeParse(outputs.get(urn)?.imageAge).data;
         const assessment = age
             ? assessRecord(age, now)
             : assessName(releases.find(({ parent }) => parent === urn)?.outputs.image, now);

@@ -51,7 +51,14 @@ function maskAccess(complete: Access, nonSecret: Access): Access {
 
 function maskGate(complete: Gate, nonSecret: Gate | undefined): Gate {
     const toKey = ({ who, how }: Entry): string => JSON.stringify([who, how]);
-    const printable = new Set(nonSecret?.entries.map(toKey));
+    const printable = new Map(nonSecret?.entries.map((entry) => [toKey(entry), entry]));
+    // A caller who is no secret can still have secret rights, so only the dates come from the complete entry.
+    const mask = (entry: Entry): Entry => {
+        const plain = printable.get(toKey(entry));
+        return plain
+            ? { ...plain, notBefore: entry.notBefore, notAfter: entry.notAfter }
+            : { ...entry, isSecret: true };
+    };
     return {
         ...(nonSecret ?? {
             id: complete.id,
@@ -59,7 +66,7 @@ function maskGate(complete: Gate, nonSecret: Gate | undefined): Gate {
             fix: SECRET,
             recovery: SECRET,
         }),
-        entries: complete.entries.map((entry) => ({ ...entry, isSecret: !printable.has(toKey(entry)) })),
+        entries: complete.entries.map(mask),
         unknown: complete.unknown,
     };
 }

@@ -21,16 +21,43 @@ export interface ExpiryReport {
     readonly state: Exclude<State, "unknown">;
 }
 
-export interface GateReport {
+export interface EntryReport {
+    readonly who: string;
+    readonly how: string;
+    /** The group's name at the identity provider, if `who` is its label. */
+    readonly group?: string | undefined;
+    /** Empty if it has none. Absent if getting in is all that the gate grants. */
+    readonly rights?: readonly string[] | undefined;
+    /** Rights that the program did not give. */
+    readonly otherRights?: readonly string[] | undefined;
+    readonly limits?: readonly string[] | undefined;
+    /** When it can no longer sign in: ISO 8601, "never" or "unknown". */
+    readonly expires: string;
+    /** How long that lasts which a sign-in gives. */
+    readonly lifetime?: string | undefined;
+}
+
+export interface AccessReport {
     readonly component: string;
     readonly id: string;
     readonly title: string;
     /** Who gets in at the time of the report, and how. */
-    readonly entries: readonly { readonly who: string; readonly how: string }[];
-    /** False if others may get in too. A finding then says why they are not known. */
-    readonly isComplete: boolean;
+    readonly entries: readonly EntryReport[];
     /** What no reader of a state can know. It does not affect the state of the stack. */
     readonly unchecked: readonly string[];
+}
+
+/** An `AccessReport` before it is sorted. Its ways in have no end date. */
+export interface Section extends Pick<AccessReport, "id" | "title" | "unchecked"> {
+    readonly rows?: readonly Row[];
+}
+export type Row = Omit<EntryReport, "expires">;
+
+export interface GateReport extends AccessReport {
+    /** False if others may get in too. A finding then says why they are not known. */
+    readonly isComplete: boolean;
+    /** The part of `unchecked` that the screen shows without `--details`. */
+    readonly briefUnchecked: readonly string[];
     readonly recovery: string;
     /** The same in about one line. */
     readonly briefRecovery: string;
@@ -64,6 +91,8 @@ export interface StackReport {
     /** The earliest first. */
     readonly expiries: readonly ExpiryReport[];
     readonly gates: readonly GateReport[];
+    /** The ways in beside the gates, such as recovery shares. They affect neither `state` nor the metrics. */
+    readonly otherAccess: readonly AccessReport[];
     readonly findings: readonly Finding[];
 }
 

@@ -3,9 +3,9 @@ import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { sanitizeLine } from "../../provider/shared/text/one-line";
 import { wrapText } from "../../provider/shared/text/wrap";
 import { locatePage } from "../../provider/shared/manual";
-import { groupBy } from "./group-by";
+import { groupBy, sortBy } from "./group-by";
 import { IMAGE_TOPIC } from "./image-age";
-import type { ExpiryReport, GateReport, StackReport, State } from "./report";
+import type { AccessReport, EntryReport, ExpiryReport, GateReport, StackReport, State } from "./report";
 
 const LINE_WIDTH = 80;
 const SCREEN_LINES = 40;
@@ -25,13 +25,8 @@ const SUMMARY = {
 type Limits = typeof SUMMARY;
 const BRIEF: Limits = { ...SUMMARY, later: { ...SUMMARY.later, hasSteps: false }, names: 3, isBrief: true };
 const UNFOLDED = { maxGroups: Infinity, maxInGroup: Infinity, hasSteps: true };
-const DETAILS: Limits = {
-    later: UNFOLDED,
-    earlier: UNFOLDED,
-    rows: Infinity,
-    names: Infinity,
-    isBrief: false,
-};
+const DETAILS: Limits = { ...SUMMARY, later: UNFOLDED, earlier: UNFOLDED };
+const ENDS: Readonly<Record<string, string>> = { never: "no expiry", unknown: "expiry unknown" };
 
 const VERDICTS: Readonly<Record<State, string>> = {
     ok: "nothing needs attention",
@@ -114,7 +109,9 @@ function formatQuietSections(report: StackReport, limits: Limits): readonly Line
         ...(limits.isBrief
             ? [report.gates.flatMap((gate) => formatBriefGate(gate, limits)), formatBriefEnding(report)]
             : [
-                  ...report.gates.map((gate) => formatGate(gate, limits)),
+                  ...(limits === DETAILS
+                      ? [...report.gates, ...report.otherAccess].map(formatDetails)
+                      : report.gates.map((gate) => formatGate(gate, limits))),
                   withHeading("OK:", formatFindings(report, "ok")),
               ]),
     ];
@@ -188,7 +185,10 @@ function formatDuration(milliseconds: number): string {
     return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }
 
-function formatGate({ title, entries, isComplete, unchecked, recovery }: GateReport, limits: Limits): Lines {
+function formatGate(
+    { title, entries, isComplete, briefUnchecked, recovery }: GateReport,
+    limits: Limits,
+): Lines {
     const groups = [...groupBy(entries, ({ how }) => how).values()];
     const rows = groups.slice(0, limits.rows).map((group) => {
         const names = joinNamesTruncated(
@@ -207,7 +207,43 @@ function formatGate({ title, entries, isComplete, unchecked, recovery }: GateRep
             formatItem(index === 0 ? "allowed" : "", row),
         ),
         ...formatItem("on lock-out", recovery),
-        ...formatItem("not checked", unchecked.join("; ")),
+        ...formatItem("not checked", briefUnchecked.join("; ")),
+    ];
+}
+
+/** Gives each caller and each fact its own item, for `diff`. Callers who share their facts stand together above them. */
+function formatDetails(access: AccessReport & Partial<GateReport>): Lines {
+    const { title, entries, isComplete, unchecked, recovery = "" } = access;
+    const formatAll = (label: string, items: readonly string[] = []) =>
+        items.flatMap((item) => formatItem(label, item));
+    const formatFacts = ({ rights, otherRights, limits, lifetime = "" }: EntryReport): Lines => [
+        ...formatAll("  right", rights?.length === 0 ? ["none"] : rights),
+        ...formatAll("  also has", otherRights),
+        ...formatAll("  limit", limits),
+        ...formatItem("  lifetime", lifetime),
+    ];
+    const formatCaller = ({ who, how, group, expires }: EntryReport): string =>
+        `${who}${how && `: ${how}`}${group === undefined ? "" : `, as members of "${group}"`}; ${ENDS[expires] ?? `expires ${expires.slice(0, 10)}`}`;
+    // Callers without facts come last, so that those of others do not seem to be theirs.
+    const groups = sortBy([...groupBy(entries, (entry) => formatFacts(entry).join("\n"))], ([facts]) => [
+        facts || "~",
+    ]);
+    return [
+        ...formatSentence(`Access to ${title}:`),
+        ...groups.flatMap(([facts, group]) => [
+            ...formatAll("allowed", group.map(formatCaller)),
+            ...(facts ? [facts] : []),
+        ]),
+        ...formatItem(
+            "allowed",
+            isComplete === false
+                ? "perhaps others, who are unknown"
+                : isComplete && entries.length === 0
+                  ? "nobody"
+                  : "",
+        ),
+        ...formatItem("on lock-out", recovery),
+        ...formatAll("not checked", unchecked),
     ];
 }
 

@@ -9,9 +9,12 @@ import {
     findUnsettled,
     mergeGates,
 } from "../../provider/shared/access/attempt";
-import { mapEntries, type Gate } from "../../provider/shared/access/gate";
+import { mapEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
+import { canonicalJson } from "../../provider/shared/canonical-json";
 import { groupBy } from "./group-by";
 import type { Finding } from "./report";
+
+const PERHAPS = " (perhaps: unfinished update)";
 
 /** The gates with those who may get in, by the component's URN. */
 export type Unsettled = ReadonlyMap<string, readonly Gate[]>;
@@ -40,22 +43,28 @@ export function findUnsettledGates({ state, attempts }: StateDetails): Unsettled
 export function addUnsettled(
     components: readonly ComponentAccess[],
     unsettled: Unsettled,
-): readonly { name: string; gates: readonly Gate[] }[] {
-    const byId = new Map(components.map(({ id, name, access }) => [id, { name, gates: access.gates }]));
+): readonly { id: string; name: string; gates: readonly Gate[] }[] {
+    const byId = new Map(components.map(({ id, name, access }) => [id, { id, name, gates: access.gates }]));
+    const identify = ({ conditions, notAfter }: Entry, { id }: Gate) =>
+        canonicalJson([id, conditions, notAfter]);
+    const mark = (items?: readonly string[], certain: readonly string[] = []) =>
+        items?.map((item) => (certain.includes(item) ? item : item + PERHAPS));
     for (const [urn, uncertain] of unsettled) {
         const { name = parseResourceName(urn), gates = [] } = byId.get(urn) ?? {};
-        const marked = mapEntries(uncertain, (entry) => ({
-            ...entry,
-            how: `${entry.how} (perhaps: unfinished update)`,
-        }));
-        byId.set(urn, { name, gates: mergeGates(withoutRights(gates), withoutRights(marked)) });
+        const settled = new Map(
+            gates.flatMap((gate) => gate.entries.map((entry) => [identify(entry, gate), entry])),
+        );
+        // A caller who gets in either way is listed once, and only their new rights are in doubt.
+        const marked = mapEntries(uncertain, (entry, gate) => {
+            const same = settled.get(identify(entry, gate));
+            if (same === undefined) return { ...entry, how: entry.how + PERHAPS };
+            const { rights, limits } =
+                entry.isSecret === true ? { rights: ["[secret]"], limits: undefined } : entry;
+            return { ...same, rights: mark(rights, same.rights), limits: mark(limits, same.limits) };
+        });
+        byId.set(urn, { id: urn, name, gates: mergeGates(gates, marked) });
     }
     return [...byId.values()];
-}
-
-/** The report has no rights, so entries that differ only in those are listed once. */
-function withoutRights(gates: readonly Gate[]): readonly Gate[] {
-    return mapEntries(gates, ({ rights: _rights, limits: _limits, ...entry }) => entry);
 }
 
 export function reportUnsettled(unsettled: Unsettled): readonly Finding[] {

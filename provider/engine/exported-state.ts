@@ -55,8 +55,8 @@ export interface StateDetails {
     readonly uninitialized: readonly string[];
     /** The outputs of each AccessAttempt, with `ENCRYPTED_VALUE` for a secret that is not readable. */
     readonly attempts: readonly Pick<ExportedResource, "parent" | "outputs">[];
-    /** The output `imageAge` of each VaultCluster that has it, by URN. */
-    readonly imageAges: ReadonlyMap<string, unknown>;
+    /** Each component's outputs by its URN, with `ENCRYPTED_VALUE` for every secret. */
+    readonly outputs: ReadonlyMap<string, ExportedResource["outputs"]>;
 }
 
 const resourceSchema = z.object({
@@ -111,7 +111,7 @@ export function toExportedState(json: unknown, file: string): ExportedState {
 
 /**
  * Parses a state like `parseExportedState`, and keeps its secrets apart from the rest.
- * @param withChildren also reads the resources of other packages that this package's components have declared
+ * @param withChildren reads all resources of other packages that this package's components have declared
  */
 export function parseStateDetails(text: string, file: string, withChildren = false): StateDetails {
     const deployment = parseDeployment(parseStateJson(text, `The state in ${file}`, withChildren), file);
@@ -141,10 +141,10 @@ export function parseStateDetails(text: string, file: string, withChildren = fal
                     secretGates: unwrapSecrets(secretGates, revealSecret),
                 },
             })),
-        imageAges: new Map(
+        outputs: new Map(
             current
-                .filter(({ outputs }) => "imageAge" in outputs)
-                .map(({ urn, outputs }) => [urn, outputs.imageAge]),
+                .filter(({ custom }) => !custom)
+                .map(({ urn, outputs }) => [urn, unwrapProperties(outputs, () => ENCRYPTED_VALUE)]),
         ),
         uninitialized: current
             .filter(({ initErrors }) => (initErrors ?? []).length > 0)

@@ -21,12 +21,15 @@ const USED_KEYS = new Set([
     "initErrors",
 ]);
 const PORTCULLIS_TYPES = new Set(Object.keys(RESOURCE_TYPES).map(toDynamicType));
+/** The children of other packages whose outputs say who gets in, or for how long. */
+const ACCESS_TYPE =
+    /^"(aws|vault):.*:(Role|RolePolicyAttachment|Key|ReplicaKey|Function|SecretRotation|SecurityGroupIngressRule|AuthBackendRole|SecretBackendRole)"$/;
 
 /**
  * Returns the state with only this package's resources and their children, the first resource, whose URN names the
  * stack, and the resources that failed to initialize.
  * @param subject what error messages call the text
- * @param withChildren also keeps the outputs of the components' children that are resources of other packages, and the inputs of the gates' records
+ * @param withChildren also keeps what only `status --live` reads: all children's outputs, and the records' inputs
  * @throws InputRefused if the text is not JSON, or exceeds a limit
  */
 export function parseStateJson(text: string, subject: string, withChildren = false): unknown {
@@ -62,10 +65,12 @@ export function parseStateJson(text: string, subject: string, withChildren = fal
         }
         // A URN lists the types of all the resource's ancestors.
         const isChild = resourceFields.get("urn")?.includes(`${PACKAGE}:index:`) === true;
-        const isPortcullis = (isChild && withChildren) || isPortcullisType(resourceFields.get("type"));
+        const type = resourceFields.get("type");
+        const isPortcullis =
+            (isChild && (withChildren || ACCESS_TYPE.test(type ?? ""))) || isPortcullisType(type);
         if (index === 0) append(text.slice(copiedUntil, start));
         if (isPortcullis === false) resourceFields.delete("outputs");
-        if (resourceFields.get("type")?.endsWith(':AccessRecord"') !== true) resourceFields.delete("inputs");
+        if (type?.endsWith(':AccessRecord"') !== true) resourceFields.delete("inputs");
         if (index === 0 || isChild || isPortcullis !== false || resourceFields.has("initErrors")) {
             append(index === 0 ? "{" : ",{");
             for (const [position, [name, value]] of [...resourceFields].entries()) {

@@ -7,7 +7,7 @@ import { pemSchema } from "../../pki/fields";
 import { parseCertificate, type ParsedCertificate, PURPOSE } from "../../pki/x509/parsed-certificate";
 import { joinNames } from "../../shared/text/join-names";
 import { locatePage } from "../../shared/manual";
-import { ADMINISTRATOR_POLICY } from "./policies";
+import { ADMINISTRATOR_POLICY, TOKEN_SECONDS } from "./policies";
 import { isSameCertificate } from "../../pki/x509/issuance";
 import { validatePath, validateChain, describeFault } from "../../pki/chains/validate";
 import { VAULT_ROLE, VAULT_SIGN_IN } from "../../pki/chains/profiles";
@@ -92,8 +92,8 @@ export function buildAdministratorRole(administrator: Administrator): Readonly<R
         allowed_common_names: [...(administrator.commonNames ?? [])],
         display_name: administrator.name,
         token_policies: [ADMINISTRATOR_POLICY],
-        token_ttl: 3_600,
-        token_max_ttl: 8 * 3_600,
+        token_ttl: TOKEN_SECONDS.administrator,
+        token_max_ttl: TOKEN_SECONDS.administratorMax,
         token_type: "service",
     };
 }

@@ -8,7 +8,7 @@ import { buildAdministratorRole, ROLE_PREFIX, getRoleName, type Administrator } 
 import { resolveAutopilot, type AutopilotConfiguration } from "./autopilot";
 import { anySchema } from "../client/client";
 import type { VaultInitializationInputs } from "./inputs";
-import { ADMINISTRATOR_POLICY, NODE_POLICY, POLICIES } from "./policies";
+import { ADMINISTRATOR_POLICY, NODE_POLICY, POLICIES, TOKEN_SECONDS } from "./policies";
 import { isPathInUseError, readRecord } from "./record";
 import type { Session } from "../client/session";
 import { revokeRoleTokens } from "./role-tokens";
@@ -125,7 +125,7 @@ export function buildNodeRole(node: {
         token_no_default_policy: true,
         // Batch tokens store no lease, which matters because a node signs in repeatedly for its whole life.
         token_type: "batch",
-        token_ttl: 300,
+        token_ttl: TOKEN_SECONDS.node,
     };
 }
 

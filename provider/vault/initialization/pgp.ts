@@ -12,6 +12,7 @@ export interface PgpPublicKey {
 
 const MAX_TEXT_LENGTH = 512 * 1024;
 const PUBLIC_KEY_TAG = 6;
+const USER_ID_TAG = 13;
 const SECRET_KEY_TAGS = [5, 7];
 const KEY_FORMAT_REMEDY =
     "Give one public key, as `gpg --export --armor <address>` prints it, or its binary form in base64.";
@@ -35,6 +36,11 @@ export const parsePgpKey: (text: string) => PgpPublicKey = memoize((text) => {
         throw invalidInput(undefined, `Expected one PGP key, found ${keys.length}.`, KEY_FORMAT_REMEDY);
     return { base64: bytes.toString("base64"), fingerprint: computeFingerprint(firstPacket.body) };
 });
+
+/** Returns the first user id of a key that `parsePgpKey` accepts, such as "Ada <ada@example.org>". */
+export function readPgpName(text: string): string | undefined {
+    return [...parsePackets(decodeKey(text))].find(({ tag }) => tag === USER_ID_TAG)?.body.toString();
+}
 
 /** Converts a key to base64-encoded binary, so that different encodings of one key compare equal. */
 export function normalisePgpKey(text: string): string {

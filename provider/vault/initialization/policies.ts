@@ -3,6 +3,9 @@
 export const ADMINISTRATOR_POLICY = "portcullis-administrator";
 export const NODE_POLICY = "portcullis-node";
 
+/** How long tokens last. Renewals extend an administrator's up to the maximum. */
+export const TOKEN_SECONDS = { administrator: 3_600, administratorMax: 8 * 3_600, node: 300 } as const;
+
 /** The mount of the KV secrets engine in which this package records who initialised the cluster. */
 export const RECORD_MOUNT = "portcullis";
 
