@@ -28,11 +28,18 @@ export function assessStack(
         gates: addUnsettled(closeExpiredServers(components, period.now), unsettled).flatMap((owner) =>
             owner.gates.map((gate) => reportGate(owner, gate, listChildren, period.now)),
         ),
-        otherAccess: listOtherAccess(details, components, listChildren),
+        otherAccess: listOtherAccess(details, components),
         findings: [
             ...reportUnsettled(unsettled),
             ...listFindings(details, components, period.now),
-            ...sortBy(liveFindings, ({ component, topic, text }) => [component, topic, text]),
+            ...sortBy(liveFindings, ({ component, topic, text }) => [component, topic, text]).map(
+                (finding) => ({
+                    ...finding,
+                    differences: finding.differences?.toSorted(),
+                    additions: finding.additions?.toSorted(),
+                    unchecked: finding.unchecked?.toSorted(),
+                }),
+            ),
         ],
     });
 }

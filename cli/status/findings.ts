@@ -6,9 +6,8 @@ import { isFullyKnown, listValidEntries, type Entry, type Gate } from "../../pro
 import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { locatePage } from "../../provider/shared/manual";
 import { checkImageAges } from "./image-age";
-import { findUnsettledShares } from "./recovery-shares";
 import type { Finding } from "./report";
-import { findUnfinishedComponents } from "./unfinished";
+import { findUnfinishedComponents, findUnsettledShares } from "./unfinished";
 import { COMPONENTS } from "../../provider/catalogue";
 
 const LOCKOUT_PAGE = locatePage("docs/emergency/locked-out.md");

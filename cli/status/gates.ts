@@ -19,146 +19,35 @@ import { groupBy, sortBy, sortDistinct } from "./group-by";
 import type { EntryReport, GateReport } from "./report";
 
 export type ListChildren = (urn: string) => readonly ExportedResource[];
-/** Returns the component's child of a class that has these outputs, with its own children. */
-type FindChild = (type: string, outputs?: Readonly<Record<string, unknown>>) => Child;
-type Child = Partial<Pick<ExportedResource, "outputs">> & { readonly children: readonly ExportedResource[] };
-
-interface GateKind {
-    readonly unchecked: readonly string[];
-    /** @param is the values of the entry's conditions */
-    readonly describe?: (
-        is: Readonly<Record<string, string | undefined>>,
-        find: FindChild,
-        entry: Entry,
-    ) => Partial<EntryReport>;
-}
+type Outputs = ExportedResource["outputs"];
 
 export const NOT_KNOWN = "secret or missing in the state";
+
 const IN_VAULT = [
     "tokens that were already issued, and orphan tokens, which outlive their creator's access",
     "what the policies allow, and the auth methods, roles, groups and policies that were added by hand",
 ];
 const ON_WORKERS = [
-    "open connections, other keys and CAs on the machines, and who can run commands through Systems Manager",
+    "which machines still accept an earlier key or CA, or one that was added by hand",
+    "open connections, and who can run commands through Systems Manager",
 ];
-const IAM_ROLES = { unchecked: ["sessions of these roles that have already begun"] };
+const SESSIONS = "sessions that have already begun";
 
-/** By the gate's id. Where two components use the same id, it follows the class's name. */
-const KINDS: Readonly<Record<string, GateKind>> = {
-    api: {
-        unchecked: [
-            "who has a copy of a certificate's key or of an access key",
-            "the account's passwords, and its users' policies",
-        ],
-        describe: ({ certificate }, _find, { notAfter }) =>
-            certificate && !notAfter ? { expires: "unknown" } : {},
-    },
-    "sign-in": {
-        unchecked: [
-            "sessions that have already begun",
-            "policies attached by hand, and the account's other roles, users and keys",
-        ],
-        describe: ({ role }, find, entry) => describeRole(find("Role", { name: role }), entry),
-    },
-    administrators: {
-        unchecked: ["who has a copy of an administrator's key", ...IN_VAULT],
-        describe: () => ({
-            rights: [ADMINISTRATOR_POLICY],
-            lifetime: describeTokens({
-                tokenTtl: TOKEN_SECONDS.administrator,
-                tokenMaxTtl: TOKEN_SECONDS.administratorMax,
-            }),
-        }),
-    },
-    nodes: {
-        unchecked: ["who has a key of the server or of a CA above it, and which CRLs Vault has"],
-        describe: () => ({
-            rights: [NODE_POLICY],
-            lifetime: `a token lasts ${formatSeconds(TOKEN_SECONDS.node)}`,
-        }),
-    },
-    people: {
-        unchecked: IN_VAULT,
-        describe: ({ authMount: backend, group, policy = "" }, find) => ({
-            group,
-            rights: [policy],
-            lifetime: describeTokens(find("AuthBackendRole", { backend }).outputs),
-        }),
-    },
-    workloads: {
-        unchecked: IN_VAULT,
-        describe: ({ authMount: backend, role: roleName, policy = "" }, find) => ({
-            rights: [policy],
-            lifetime: describeTokens(find("AuthBackendRole", { backend, roleName }).outputs),
-        }),
-    },
-    approles: {
-        unchecked: ["earlier secret ids, which work until they expire or are destroyed", ...IN_VAULT],
-        describe({ authMount: backend, appRole: roleName }, find, { notAfter }) {
-            const { outputs = {} } = find("AuthBackendRole", { backend, roleName });
-            const { secretIdTtl: ttl, tokenPolicies } = outputs;
-            return {
-                rights: listTexts(tokenPolicies) ?? [NOT_KNOWN],
-                expires: notAfter ?? (ttl === 0 ? "never" : "unknown"),
-                lifetime: `a secret id ${ttl === 0 ? "never expires" : `lasts ${formatSeconds(ttl)}`}; ${describeTokens(outputs)}`,
-            };
-        },
-    },
-    readers: IAM_ROLES,
-    callers: IAM_ROLES,
-    "SshKeyRotation logins": {
-        unchecked: [
-            "copies of the key that readers, also former ones, have kept",
-            "which machines still accept an earlier key",
-            ...ON_WORKERS,
-        ],
-        describe(_is, find) {
-            const schedule = readAt(find("SecretRotation").outputs, "rotationRules", "scheduleExpression");
-            const overlap = readAt(
-                find("Function").outputs,
-                "environment",
-                "variables",
-                "PORTCULLIS_ROTATION",
-                "overlapSeconds",
-            );
-            return {
-                lifetime: `a key works until it is rotated (${typeof schedule === "string" ? schedule : NOT_KNOWN}), and then for ${formatSeconds(overlap)}`,
-            };
-        },
-    },
-    "SshCertificates logins": {
-        unchecked: [
-            "certificates that were already issued",
-            "who else can sign with a CA's key",
-            "which machines still trust an earlier CA",
-            ...ON_WORKERS,
-        ],
-        describe({ authority = "" }, find) {
-            const validity =
-                find(`-authority-${authority}-role`).outputs?.maxTtl ??
-                readAt(
-                    find("-signer-function").outputs,
-                    "environment",
-                    "variables",
-                    "PORTCULLIS_CERTIFICATES",
-                    "validitySeconds",
-                );
-            return { lifetime: `a certificate lasts ${formatSeconds(validity)}` };
-        },
-    },
-    "VaultCluster clients": { unchecked: ["rules that were added by hand"] },
-    "HsmCluster clients": {
-        unchecked: [
-            "rules that were added by hand",
-            "who has the password of a user of the HSMs, such as kmsuser",
-        ],
-    },
-    approvers: {
-        unchecked: [
-            "who has a copy of an approver's key",
-            "users of the HSMs who were created outside this stack",
-        ],
-    },
+/** What no state can know, beside what a gate's record names. An id that several classes use follows the class. */
+const UNCHECKED: Readonly<Record<string, readonly string[]>> = {
+    api: ["who has copies of these credentials", "the account's passwords, and its users' policies"],
+    "sign-in": [SESSIONS, "policies attached by hand, and the account's other roles, users and keys"],
+    administrators: ["who has a copy of an administrator's key", ...IN_VAULT],
+    nodes: ["who has a key of the server or of a CA above it, and which CRLs Vault has"],
+    people: IN_VAULT,
+    workloads: IN_VAULT,
+    approles: ["earlier secret ids, which work until they expire or are destroyed", ...IN_VAULT],
+    readers: [SESSIONS],
+    callers: [SESSIONS],
+    "SshKeyRotation logins": ["copies of the key that readers, also former ones, have kept", ...ON_WORKERS],
+    "SshCertificates logins": ["certificates that were already issued, and who else can sign", ...ON_WORKERS],
+    clients: ["rules that were added by hand"],
+    approvers: ["who has a copy of an approver's key", "users of the HSMs who were created elsewhere"],
 };
 
 export function reportGate(
@@ -168,124 +57,157 @@ export function reportGate(
     now: Date,
 ): GateReport {
     const { id, title, recovery, briefRecovery = recovery } = gate;
-    const { unchecked = [], describe } =
-        KINDS[id] ?? KINDS[`${parseComponentUrn(owner.id)?.type ?? ""} ${id}`] ?? {};
-    const find: FindChild = (wanted, values = {}) => {
-        const child = listChildren(owner.id).find(
-            ({ type, name, outputs, isPendingDelete, isExternal }) =>
-                (type.endsWith(`:${wanted}`) || name === owner.name + wanted) &&
-                !(isPendingDelete || isExternal) &&
-                Object.entries(values).every(([key, value]) => outputs[key] === value),
-        );
-        return { ...child, children: child ? listChildren(child.urn) : [] };
-    };
+    const kind = Object.hasOwn(UNCHECKED, id) ? id : `${parseComponentUrn(owner.id)?.type ?? ""} ${id}`;
+    const children = listChildren(owner.id)
+        .filter((child) => !child.isPendingDelete && !child.isExternal)
+        .map((child) => ({ ...child, name: child.name.slice(owner.name.length) }));
     const toReport = (entry: Entry): EntryReport => {
-        const { rights, otherRights, limits, notAfter, isSecret, conditions } = entry;
+        const { rights, otherRights, limits, notAfter, isSecret } = entry;
         if (isSecret === true)
             return { ...toRow(entry), rights: ["[secret]"], expires: notAfter ?? "unknown" };
-        const is = Object.fromEntries(
-            Object.entries(conditions).map(([key, value]) => [key, readCondition(value)]),
-        );
-        return {
-            ...toRow(entry),
-            rights,
-            otherRights,
-            limits,
-            expires: notAfter ?? "never",
-            ...describe?.(is, find, entry),
-        };
+        const added = describeEntry(kind, entry, children, listChildren);
+        return { ...toRow(entry), rights, otherRights, limits, expires: notAfter ?? "never", ...added };
     };
+    const entries = mergeEntries(listValidEntries(gate, now).map(toReport));
     const briefUnchecked = sortDistinct(gate.unchecked ?? []);
-    return {
-        component: owner.name,
-        id,
-        title,
-        entries: mergeEntries(listValidEntries(gate, now).map(toReport)),
+    const limits = {
         isComplete: isFullyKnown(gate),
-        unchecked: [...briefUnchecked, ...unchecked],
-        briefUnchecked,
-        recovery,
-        briefRecovery,
+        unchecked: [...briefUnchecked, ...(UNCHECKED[kind] ?? [])],
     };
+    return { component: owner.name, id, title, entries, ...limits, briefUnchecked, recovery, briefRecovery };
+}
+
+/** @param children each named by what follows the component's name */
+function describeEntry(
+    kind: string,
+    entry: Entry,
+    children: readonly ExportedResource[],
+    listChildren: ListChildren,
+): Partial<EntryReport> {
+    const read = (attribute: string) => readCondition(entry.conditions[attribute]);
+    const find = (suffix: string): Outputs => children.find(({ name }) => name === suffix)?.outputs ?? {};
+    const readSetting = (child: string, ...path: string[]) =>
+        readAt(find(child), "environment", "variables", ...path);
+    const findRole = (role = "people"): Outputs =>
+        children.find(
+            ({ outputs }) =>
+                outputs.backend === read("authMount") && outputs.roleName === role && "tokenTtl" in outputs,
+        )?.outputs ?? {};
+    switch (kind) {
+        case "api":
+            return read("certificate") === undefined ? {} : { expires: entry.notAfter ?? "unknown" };
+        case "sign-in": {
+            const role = children.find(
+                ({ type, outputs }) => type.endsWith(":Role") && outputs.name === read("role"),
+            );
+            return describeRole(entry, role?.outputs ?? {}, role && listChildren(role.urn));
+        }
+        case "administrators": {
+            const { administrator: tokenTtl, administratorMax: tokenMaxTtl } = TOKEN_SECONDS;
+            return { rights: [ADMINISTRATOR_POLICY], lifetime: describeTokens({ tokenTtl, tokenMaxTtl }) };
+        }
+        case "nodes":
+            return { rights: [NODE_POLICY], lifetime: `a token lasts ${formatSeconds(TOKEN_SECONDS.node)}` };
+        case "people":
+        case "workloads": {
+            const lifetime = describeTokens(findRole(read("role")));
+            return { group: read("group"), rights: [read("policy") ?? NOT_KNOWN], lifetime };
+        }
+        case "approles": {
+            const { secretIdTtl: ttl, tokenPolicies, ...role } = findRole(read("appRole"));
+            const lifetime = `a secret id lasts ${ttl === 0 ? "for ever" : formatSeconds(ttl)}; ${describeTokens(role)}`;
+            const expires = entry.notAfter ?? (ttl === 0 ? "never" : "unknown");
+            return { rights: listTexts(tokenPolicies) ?? [NOT_KNOWN], expires, lifetime };
+        }
+        case "SshKeyRotation logins": {
+            const schedule = toText(readAt(find("-rotation"), "rotationRules", "scheduleExpression"));
+            const overlap = formatSeconds(readSetting("-function", "PORTCULLIS_ROTATION", "overlapSeconds"));
+            return { lifetime: `a key lasts until its rotation (${schedule}), and then for ${overlap}` };
+        }
+        case "SshCertificates logins": {
+            const validity =
+                find(`-authority-${read("authority") ?? ""}-role`).maxTtl ??
+                readSetting("-signer-function", "PORTCULLIS_CERTIFICATES", "validitySeconds");
+            return { lifetime: `a certificate lasts ${formatSeconds(validity)}` };
+        }
+        default:
+            return {};
+    }
 }
 
 /** Sorts entries, and joins those that read the same, such as one for each address. They last as long as the last. */
 export function mergeEntries(entries: readonly EntryReport[]): EntryReport[] {
     const sorted = sortBy(entries, ({ who, how, expires, lifetime }) => [who, how, expires, lifetime]);
-    return [...groupBy(sorted, ({ who, how }) => `${who}\0${how}`).values()].flatMap((group) => {
+    return [...groupBy(sorted, ({ who, how }) => `${who}\0${how}`).values()].flatMap((same) => {
         const join = (key: "rights" | "otherRights" | "limits") =>
-            group.some((entry) => entry[key]) && {
-                [key]: sortDistinct(group.flatMap((entry) => entry[key] ?? [])),
+            same.some((entry) => entry[key]) && {
+                [key]: sortDistinct(same.flatMap((entry) => entry[key] ?? [])),
             };
-        return group
-            .slice(-1)
-            .map((last) => ({ ...last, ...join("rights"), ...join("otherRights"), ...join("limits") }));
+        const lists = { ...join("rights"), ...join("otherRights"), ...join("limits") };
+        return same.slice(-1).map((last) => ({ ...last, ...lists }));
     });
 }
 
 /** Records of 0.3.0 and earlier have no rights, and none has those that a refresh or an import found on the role. */
-function describeRole({ outputs = {}, children }: Child, entry: Entry): Partial<EntryReport> {
-    const attached = children
-        .filter(({ type }) => type.endsWith("Attachment"))
-        .map((child) => child.outputs.policyArn);
-    const inline = children.filter(({ type }) => type.endsWith(":RolePolicy")).map(({ name }) => name);
-    const declared =
-        outputs.name === undefined
-            ? undefined
-            : listTexts([...attached, ...inline.map((name) => `the inline policy ${name}`)]);
+function describeRole(
+    entry: Entry,
+    role: Outputs,
+    policies?: readonly ExportedResource[],
+): Partial<EntryReport> {
+    const listOwn = (end: string) => policies?.filter(({ type }) => type.endsWith(end)) ?? [];
+    const arns = listOwn(":RolePolicyAttachment").map(({ outputs }) => outputs.policyArn);
+    const inline = listOwn(":RolePolicy").map(({ name }) => `the inline policy ${name}`);
     const found = [
         // The role's own list would reveal a policy that is secret.
-        ...(hasEncrypted(attached) ? [] : (listTexts(outputs.managedPolicyArns ?? []) ?? [NOT_KNOWN])).filter(
-            (arn) => !attached.includes(arn),
-        ),
-        ...(
-            listTexts([outputs.inlinePolicies ?? []].flat().map((policy) => readAt(policy, "name") ?? "")) ??
-            []
-        )
+        ...(hasEncrypted(arns)
+            ? []
+            : [role.managedPolicyArns ?? []].flat().filter((arn) => !arns.includes(arn))),
+        ...(listTexts([role.inlinePolicies ?? []].flat().map((policy) => readAt(policy, "name") ?? "")) ?? [])
             .filter((name) => name !== "" && !inline.some((own) => own.endsWith(`-${name}-policy`)))
             .map((name) => `the inline policy ${name}`),
-    ];
-    const explain = (items?: readonly string[]) =>
-        items?.map((item) => item.replace("(an output)", `(${NOT_KNOWN})`));
-    const boundary = listTexts([outputs.permissionsBoundary ?? ""])?.flatMap((arn) =>
-        arn ? `the boundary ${arn}` : [],
-    );
+    ].map((right) => `${toText(right)} (when the role was last read)`);
+    const explain = (items?: readonly string[]) => items?.map((item) => item.replace("an output", NOT_KNOWN));
+    const boundary = role.permissionsBoundary
+        ? [`the boundary ${toText(role.permissionsBoundary)}`]
+        : undefined;
     return {
-        rights: explain(entry.rights) ?? declared ?? [NOT_KNOWN],
-        ...(found.length > 0 && {
-            otherRights: found.map((right) => `${right} (when the role was last read)`),
-        }),
-        limits: explain(entry.limits) ?? (boundary?.length ? boundary : undefined),
-        lifetime: `a session lasts up to ${formatSeconds(outputs.maxSessionDuration)}`,
+        rights: explain(entry.rights) ?? (policies ? [...arns.map(toText), ...inline] : [NOT_KNOWN]),
+        otherRights: found.length > 0 ? found : entry.otherRights,
+        limits: explain(entry.limits) ?? boundary,
+        lifetime: describeSessions(role),
     };
 }
 
-function describeTokens({ tokenTtl, tokenMaxTtl, tokenPeriod }: ExportedResource["outputs"] = {}): string {
-    const limit = tokenPeriod ? "without end" : `up to ${formatSeconds(tokenMaxTtl)}`;
-    return `a token lasts ${formatSeconds(tokenTtl)}${tokenMaxTtl === tokenTtl && !tokenPeriod ? "" : `, and can be renewed ${limit}`}`;
+export function describeSessions({ maxSessionDuration }: Outputs): string {
+    return `a session lasts up to ${formatSeconds(maxSessionDuration)}`;
+}
+
+function describeTokens({ tokenTtl, tokenMaxTtl, tokenPeriod }: Outputs): string {
+    const renewal = tokenMaxTtl === tokenTtl ? "" : `, and with renewals ${formatSeconds(tokenMaxTtl)}`;
+    return `a token lasts ${tokenPeriod ? "as long as it is renewed" : formatSeconds(tokenTtl) + renewal}`;
 }
 
 /** Never rounds. In Vault, zero stands for the default of the mount or the server. */
 export function formatSeconds(value: unknown): string {
-    const seconds = typeof value === "string" || typeof value === "number" ? Number(value) : NaN;
-    if (seconds === 0) return "a time that Vault's defaults set";
+    const seconds = typeof value === "number" ? value : Number(toText(value));
+    if (seconds === 0) return "Vault's default time";
     const unit = Object.entries({ d: 86_400, h: 3_600, m: 60, s: 1 }).find(
-        ([, length]) => seconds % length === 0,
+        ([, size]) => seconds % size === 0,
     );
     return unit ? `${seconds / unit[1]}${unit[0]}` : `an unknown time (${NOT_KNOWN})`;
 }
 
-/** Returns undefined unless the value is a list, in which an item that is no text stands as not known. */
+export function toText(value: unknown): string {
+    return typeof value === "string" ? value : NOT_KNOWN;
+}
+
 export function listTexts(value: unknown): string[] | undefined {
-    return Array.isArray(value)
-        ? value.map((item) => (typeof item === "string" ? item : NOT_KNOWN))
-        : undefined;
+    return Array.isArray(value) ? value.map(toText) : undefined;
 }
 
 /** Follows a path through objects, and through JSON in texts. */
 export function readAt(value: unknown, ...path: readonly string[]): unknown {
-    return path.reduce<unknown>(
-        (outer, key) => Reflect.get(Object(typeof outer === "string" ? tryParseJson(outer) : outer), key),
-        value,
-    );
+    const open = (outer: unknown): object =>
+        Object(typeof outer === "string" ? tryParseJson(outer) : outer) as object;
+    return path.reduce<unknown>((outer, key) => Reflect.get(open(outer), key), value);
 }

@@ -5,257 +5,268 @@ import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, readCondition, type Gate } from "../../provider/shared/access/gate";
 import { matchesAny } from "../../provider/shared/access/patterns";
 import { formatCondition, listClauses } from "../../provider/shared/iam-statements";
+import { initializationSchema } from "../../provider/vault/initialization/inputs";
+import { parsePgpKey, readPgpName } from "../../provider/vault/initialization/pgp";
 import { WHOLE_STACK } from "./findings";
-import { formatSeconds, listTexts, mergeEntries, NOT_KNOWN, readAt, type ListChildren } from "./gates";
+import { describeSessions, formatSeconds, listTexts, mergeEntries, NOT_KNOWN, readAt, toText } from "./gates";
 import { sortBy } from "./group-by";
-import { describeShares } from "./recovery-shares";
-import type { AccessReport, Row, Section } from "./report";
+import type { AccessReport, EntryReport } from "./report";
 
-interface Component {
-    readonly name: string;
-    readonly outputs: ExportedResource["outputs"];
+/** None of these ways in has an end date. */
+type Row = Omit<EntryReport, "expires">;
+type Section = Omit<AccessReport, "component" | "entries"> & { readonly rows?: readonly Row[] };
+
+interface Component extends Pick<ExportedResource, "name" | "outputs"> {
     readonly gate: Gate | undefined;
-    /** Lists its children of these classes. */
-    readonly list: (...types: readonly string[]) => readonly ExportedResource[];
+    /** Lists its children whose type ends like this. */
+    readonly list: (end: string) => readonly ExportedResource[];
 }
 
-const SECTIONS: Readonly<Record<string, (component: Component) => readonly Section[]>> = {
-    FederatedCredentials: (component) => [...describeTrust(component), ...describeGuard(component)],
-    VaultCluster: (component) => [describeSealKey(component), ...describeMetrics(component)],
-    VaultBackup: ({ name, list }) => [
-        {
-            id: "snapshots",
-            title: `the snapshots of VaultBackup "${name}"`,
-            rows: list("Role").flatMap((role) =>
-                listAllowed(role.outputs.assumeRolePolicy).map((allowed) => ({
-                    ...toRoleRow(role, allowed),
-                    rights: listTexts([role.outputs.description]),
-                })),
-            ),
-            unchecked: [
-                ...listUnread(list("Role"), "assumeRolePolicy"),
-                "who may use the service accounts",
-                "who else can read the bucket, or has a copy of a snapshot",
-            ],
-        },
-    ],
-    VaultPki: ({ name, list }) => [
-        {
-            id: "leaves",
-            title: `the issuer of VaultPki "${name}"`,
-            unchecked: [
-                `who has the leaves that Vault has issued, which last up to ${formatSeconds(list("SecretBackendRole")[0]?.outputs.maxTtl)}`,
-                "who else has a policy that can issue them",
-            ],
-        },
-    ],
-    CertIssuers: ({ name }) => [
-        {
-            id: "issuers",
-            title: `CertIssuers "${name}"`,
-            unchecked: ["who can request certificates or read Secrets in Kubernetes"],
-        },
-    ],
+const SECTIONS: Readonly<Record<string, readonly ((component: Component) => Section | [])[]>> = {
+    FederatedCredentials: [describeTrust, describeGuard],
+    VaultCluster: [describeSealKey, describeMetrics],
+    VaultBackup: [describeSnapshots],
+    VaultPki: [describeLeaves],
 };
 
-const STATE: Section = {
-    id: "state",
-    title: "the state and the key files",
-    unchecked: [
-        "who can deploy the stack, or read the secrets in its state",
-        "who has a copy of the state, of a CA's key or of a server's key",
-    ],
-};
+const STATE_UNCHECKED = [
+    "who can deploy the stack, or read the secrets in its state or in Kubernetes",
+    "who has a copy of the state, of a CA's key, of a server's key, or of a password of an HSM",
+];
 
 /** Reads no secret, even if the export has them. */
 export function listOtherAccess(
     { state, components, outputs }: StateDetails,
     accesses: readonly ComponentAccess[],
-    listChildren: ListChildren,
 ): readonly AccessReport[] {
     const report = (component: string, sections: readonly Section[]): AccessReport[] =>
-        sections.map(({ id, title, rows = [], unchecked }) => ({
-            component,
-            id,
-            title,
-            entries: mergeEntries(rows.map((row) => ({ ...row, expires: "never" }))),
-            unchecked,
-        }));
+        sections.map(({ id, title, rows = [], unchecked }) => {
+            const entries = mergeEntries(rows.map((row) => ({ ...row, expires: "never" })));
+            return { component, id, title, entries, unchecked };
+        });
     const current = state.resources.filter(({ isPendingDelete }) => !isPendingDelete);
-    const reports = [
-        ...components.flatMap((urn) => {
-            const { type = "", name = "" } = parseComponentUrn(urn) ?? {};
-            const list = (...types: readonly string[]) =>
-                listChildren(urn).filter(
-                    (child) => !child.isExternal && types.some((end) => child.type.endsWith(`:${end}`)),
-                );
-            const gate = accesses.find(({ id }) => id === urn)?.access.gates[0];
-            return report(
-                name,
-                SECTIONS[type]?.({ name, outputs: outputs.get(urn) ?? {}, gate, list }) ?? [],
+    const reportEach = (
+        token: string,
+        describe: (each: ExportedResource, all: typeof current) => Section | [],
+    ) =>
+        filterByToken(current, token).flatMap((each) =>
+            report(findOwner(each).name, [describe(each, current)].flat()),
+        );
+    const ofComponents = components.flatMap((urn) => {
+        const { type = "", name = "" } = parseComponentUrn(urn) ?? {};
+        const list = (end: string) =>
+            state.resources.filter(
+                (each) => each.parent === urn && !each.isExternal && each.type.endsWith(end),
             );
-        }),
-        ...filterByToken(current, "vault:VaultInitialization").flatMap((each) =>
-            report(findOwner(each).name, describeShares(each)),
-        ),
-        ...filterByToken(current, "cloudhsm:QuorumPolicy").flatMap((each) =>
-            report(findOwner(each).name, [describeHsmUsers(each, current)]),
-        ),
+        const gate = accesses.find(({ id }) => id === urn)?.access.gates[0];
+        const component = { name, outputs: outputs.get(urn) ?? {}, gate, list };
+        return report(name, SECTIONS[type]?.flatMap((describe) => describe(component)) ?? []);
+    });
+    return [
+        ...reportEach("vault:VaultInitialization", describeShares),
+        ...reportEach("cloudhsm:QuorumPolicy", describeHsmUsers),
+        ...ofComponents,
+        ...report(WHOLE_STACK, [
+            { id: "state", title: "the state and the keys", unchecked: STATE_UNCHECKED },
+        ]),
     ];
-    return [...sortBy(reports, ({ component, id }) => [component, id]), ...report(WHOLE_STACK, [STATE])];
 }
 
 /** Lists whom a policy allows something: the subjects or roles in its conditions, or else its principals. */
 function listAllowed(policy: unknown) {
-    return listClauses(policy)
-        .filter(({ effect }) => effect === "Allow")
-        .flatMap(({ principal, action, conditions }) => {
-            const names = conditions.find(
-                ({ operator, key }) =>
-                    /:(sub|principalarn)$/.test(key) && /^(String|Arn)(Equals|Like)$/.test(operator),
-            );
-            const others = conditions.filter((each) => each !== names).map(formatCondition);
-            const proviso = others.length === 0 ? "" : `, if ${others.sort().join(" and ")}`;
-            return (names?.values ?? [undefined]).map((name) => ({ name, principal, action, proviso }));
-        });
+    return listClauses(policy).flatMap(({ effect, principal, action, conditions }) => {
+        const names = conditions.find(({ operator, key }) =>
+            /(String|Arn)(Equals|Like)\S* .*:(sub|principalarn)$/.test(`${operator} ${key}`),
+        );
+        const others = conditions.filter((each) => each !== names).map(formatCondition);
+        const proviso = others.length === 0 ? "" : `, if ${others.sort().join(" and ")}`;
+        const allowed = effect === "Allow" ? (names?.values ?? [undefined]) : [];
+        return allowed.map((name) => ({ name, principal, action, proviso }));
+    });
 }
 
-function listUnread(resources: readonly ExportedResource[], output: string): string[] {
+function listUnread(resources: readonly ExportedResource[], output = "assumeRolePolicy"): string[] {
     return resources
         .filter(({ outputs }) => listClauses(outputs[output]).length === 0)
         .map(({ name }) => `whom the policy of ${name} admits: it is ${NOT_KNOWN}`);
 }
 
+/** @param isListed whether a gate has this caller already */
+function listTrusted(
+    { outputs }: ExportedResource,
+    isListed?: (principal: string, subject?: string) => boolean,
+): Row[] {
+    return listAllowed(outputs.assumeRolePolicy)
+        .filter(({ name, principal }) => !isListed?.(principal, name))
+        .map(({ name, principal, proviso }) => ({
+            who: name ?? principal,
+            how: `as role ${toText(outputs.name)}${name === undefined ? "" : `, from ${principal}`}${proviso}`,
+            lifetime: describeSessions(outputs),
+        }));
+}
+
 /** A trust policy can admit more than the record has: that of a role with `adopt`, or one that a refresh has read. */
-function describeTrust({ name, gate, list }: Component): readonly Section[] {
+function describeTrust({ name, gate, list }: Component): Section | [] {
+    const section = { id: "trust", title: `the roles of "${name}", by their stored trust policies` };
     // An imported policy is stored in plain text, even if it repeats a secret argument.
-    const hasSecrets = !isFullyKnown(gate) || gate?.entries.some(({ isSecret }) => isSecret) === true;
-    const identify = (role: unknown, provider = "", subject = "*") =>
-        JSON.stringify([role, provider, subject.replace(/^\?\*$/, "*")]);
+    if (!isFullyKnown(gate) || gate?.entries.some(({ isSecret }) => isSecret))
+        return { ...section, unchecked: ["whom else they admit: some callers are secret"] };
+    const identify = (role: unknown, provider = "", subject = "*"): string =>
+        JSON.stringify([
+            role,
+            provider.replace(/^https:..|^.*?-provider./, ""),
+            subject.replace(/^\?\*$/, "*"),
+        ]);
     const listed = new Set(
         gate?.entries.map(({ conditions: { role, principal, providerName, issuer, subject } }) =>
             identify(
                 readCondition(role),
-                readCondition(principal ?? providerName ?? issuer)?.replace("https://", ""),
+                readCondition(principal ?? providerName ?? issuer),
                 readCondition(subject),
             ),
         ),
     );
-    const rows = (hasSecrets ? [] : list("Role")).flatMap((role) =>
-        listAllowed(role.outputs.assumeRolePolicy)
-            .filter(({ name: subject, principal }) =>
-                [principal, principal.replace(/^.*?-provider\//, "")].every(
-                    (provider) => !listed.has(identify(role.outputs.name, provider, subject)),
-                ),
-            )
-            .map((allowed) => toRoleRow(role, allowed)),
+    const rows = list(":Role").flatMap((role) =>
+        listTrusted(role, (...caller) => listed.has(identify(role.outputs.name, ...caller))),
     );
-    const unchecked = hasSecrets
-        ? ["whom else they admit: some callers are secret"]
-        : listUnread(list("Role"), "assumeRolePolicy");
-    const title = `the roles of "${name}", by their stored trust policies`;
-    return rows.length + unchecked.length === 0 ? [] : [{ id: "trust", title, rows, unchecked }];
+    const unchecked = listUnread(list(":Role"));
+    return rows.length + unchecked.length === 0 ? [] : { ...section, rows, unchecked };
 }
 
-function toRoleRow(
-    { name: label, outputs }: ExportedResource,
-    { name, principal, proviso }: ReturnType<typeof listAllowed>[number],
-): Row {
-    return {
-        who: name ?? principal,
-        how: `as role ${typeof outputs.name === "string" ? outputs.name : label}${name === undefined ? "" : `, from ${principal}`}${proviso}`,
-        lifetime: `a session lasts up to ${formatSeconds(outputs.maxSessionDuration)}`,
-    };
+function describeGuard({ name, outputs: { guardPolicy } }: Component): Section | [] {
+    if (!guardPolicy) return [];
+    const arns = listClauses(guardPolicy)[0]?.conditions[0]?.values ?? [NOT_KNOWN];
+    const rows = arns.map((who) => ({ who, how: "as a break-glass identity" }));
+    const unchecked = ["who can sign in as these", "earlier keys, and accounts that the guard leaves out"];
+    return { id: "break-glass", title: `long-lived AWS keys, under the guard of "${name}"`, rows, unchecked };
 }
 
-function describeGuard({ name, outputs: { guardPolicy } }: Component): readonly Section[] {
-    if ((guardPolicy ?? "") === "") return [];
-    const arns = listClauses(guardPolicy)[0]?.conditions[0]?.values;
-    return [
-        {
-            id: "break-glass",
-            title: `long-lived AWS keys, under the guard of "${name}"`,
-            rows: (arns ?? []).map((who) => ({ who, how: "as a break-glass identity" })),
-            unchecked: [
-                arns
-                    ? "who can sign in as these identities"
-                    : `the break-glass identities: they are ${NOT_KNOWN}`,
-                "keys from before the guard, and accounts to which it does not apply",
-            ],
-        },
-    ];
-}
+/** Whoever can change a key's policy, or create a grant, can give themselves the rest. */
+const KEY_RIGHTS = ["kms:Decrypt", "kms:PutKeyPolicy", "kms:CreateGrant"];
 
 function describeSealKey({ name, list }: Component): Section {
-    const keys = list("Key", "ReplicaKey");
+    const keys = list("Key");
     const rows = keys.flatMap((key) =>
         listAllowed(key.outputs.policy).flatMap(({ name: role, principal, action, proviso }) => {
-            // Whoever can change the policy, or create a grant, can give themselves the rest.
-            const rights = ["kms:Decrypt", "kms:PutKeyPolicy", "kms:CreateGrant"].filter((right) =>
+            const rights = KEY_RIGHTS.filter((right) =>
                 matchesAny([action.toLowerCase()], right.toLowerCase()),
             );
-            return rights.length === 0
-                ? []
-                : { who: role ?? principal, how: `by the policy of ${key.name}${proviso}`, rights };
+            const how = `by the policy of ${key.name}${proviso}`;
+            return rights.length === 0 ? [] : { who: role ?? principal, how, rights };
         }),
     );
     const unchecked = [
         ...(keys.length === 0
-            ? ["who can use the key: its policy is not in this stack"]
+            ? ["who can use the key: the stack lacks its policy"]
             : listUnread(keys, "policy")),
-        "the key's grants, who can assume its users' roles, and whom their accounts allow to use it",
+        "the key's grants, who can assume its users' roles, and to whom an account passes its rights on",
         "who can log in to a node, or read its disks or its TLS secret",
     ];
     return { id: "seal", title: `the seal key of Vault "${name}"`, rows, unchecked };
 }
 
-function describeMetrics({ name, list }: Component): readonly Section[] {
-    const sources = list("SecurityGroupIngressRule")
-        .filter((rule) => rule.name.startsWith(`${name}-node-metrics-from-`))
-        .map(({ outputs }) => outputs.cidrIpv4 || outputs.referencedSecurityGroupId);
-    const rows = listTexts(sources)?.map((who) => ({ who, how: "without a token" })) ?? [];
+function describeMetrics({ name, list }: Component): Section | [] {
+    const rules = list("IngressRule").filter((rule) => rule.name.startsWith(`${name}-node-metrics-from-`));
+    const sources = rules.map(({ outputs }) => toText(outputs.cidrIpv4 || outputs.referencedSecurityGroupId));
+    const rows = sources.map((who) => ({ who, how: "without a token" }));
     const unchecked = ["who is in these networks"];
     return rows.length === 0
         ? []
-        : [{ id: "metrics", title: `the metrics of Vault "${name}"`, rows, unchecked }];
+        : { id: "metrics", title: `the metrics of Vault "${name}"`, rows, unchecked };
 }
 
-/** The policy's `pending` names the administrators whose signatures the HSMs accept, although it lacks them. */
-function describeHsmUsers(
-    { name, outputs }: ExportedResource,
-    resources: readonly ExportedResource[],
-): Section {
-    const { pending, approvers, cluster } = outputs;
-    const section = {
-        id: "hsm-users",
-        title: `the HSMs of the CloudHSM quorum "${name}", beside its approvers`,
+function describeSnapshots({ name, list }: Component): Section {
+    const rows = list(":Role").flatMap((role) =>
+        listTrusted(role).map((row) => ({ ...row, rights: [toText(role.outputs.description)] })),
+    );
+    const others = "who may use the service accounts, who else can read the bucket, and who has a copy";
+    const unchecked = [...listUnread(list(":Role")), others];
+    return { id: "snapshots", title: `the snapshots of VaultBackup "${name}"`, rows, unchecked };
+}
+
+function describeLeaves({ name, list }: Component): Section {
+    const lifetime = formatSeconds(list(":SecretBackendRole")[0]?.outputs.maxTtl);
+    const unchecked = [
+        `who has the leaves that Vault has issued; a new one lasts up to ${lifetime}`,
+        "who else has a policy that can issue them, or can request one in Kubernetes",
+    ];
+    return { id: "leaves", title: `the issuer of VaultPki "${name}"`, unchecked };
+}
+
+function describeShares({ name, outputs }: ExportedResource): Section | [] {
+    if (outputs.development !== undefined) return [];
+    const { liveShares, pgpKeys, pgpFingerprints, shareSecrets, shareStep, recoveryThreshold } = outputs;
+    const keys = initializationSchema.shape.pgpKeys.safeParse(pgpKeys).data ?? [];
+    const names = new Map(keys.map((key) => [parsePgpKey(key).fingerprint, readPgpName(key)]));
+    const secrets = listTexts(shareSecrets) ?? [];
+    const describe = (holders: readonly string[], threshold: unknown, when: string): Row[] =>
+        holders.map((holder) => ({
+            who: secrets.includes(holder) ? holder : (names.get(holder) ?? "a holder whose name is unknown"),
+            how:
+                (secrets.includes(holder) ? "a secret in Secrets Manager" : `with the PGP key ${holder}`) +
+                when,
+            rights: [
+                `a root token, with ${typeof threshold === "number" ? threshold : "some"} of the ${holders.length} shares`,
+            ],
+        }));
+    const live = [...(listTexts(readAt(liveShares, "holders") ?? pgpFingerprints) ?? []), ...secrets];
+    const threshold = readAt(liveShares, "threshold") ?? recoveryThreshold;
+    const isSecret = hasEncrypted([
+        liveShares,
+        pgpKeys,
+        pgpFingerprints,
+        shareSecrets,
+        outputs.secretsManager,
+    ]);
+    const rows = [
+        ...describe(live, threshold, shareStep ? ", until the new shares are verified" : ""),
+        ...describe(
+            shareStep ? [...names.keys()] : [],
+            recoveryThreshold,
+            ", once the new shares are verified",
+        ),
+    ];
+    const unchecked = [
+        ...(isSecret || live.length === 0 ? [`who holds the shares: that is ${NOT_KNOWN}`] : []),
+        `who ${secrets.length > 0 ? "can read these secrets, or " : ""}has a copy of a share, or a root token made with them`,
+        "shares made by hand since the last refresh, and earlier ones, which a restored snapshot brings back",
+    ];
+    return {
+        id: "shares",
+        title: `the recovery shares of Vault "${name}"`,
+        rows: isSecret ? [] : rows,
+        unchecked,
     };
-    const operations = filterByToken(resources, "cloudhsm:ApprovedOperation").filter(
-        (each) => each.outputs.cluster === cluster,
-    );
-    const unlisted = listTexts(pending)?.flatMap(
-        (step) =>
-            /^(.+) ha(?:s|ve) a (?:registered key|key registered), .* not among the policy's approvers/
-                .exec(step)?.[1]
-                ?.split(/, | and /) ?? [],
-    );
+}
+
+/** The step in a policy's `pending` about administrators whose signatures count although it lacks them, in any release. */
+const UNLISTED_STEP =
+    /^(.+) ha(?:s|ve) a (?:registered key|key registered), .* not among the policy's approvers/;
+
+function describeHsmUsers({ name, outputs }: ExportedResource, all: readonly ExportedResource[]): Section {
+    const { pending, approvers, cluster } = outputs;
+    const section = { id: "hsm-users", title: `the HSMs of "${name}", beside its policy` };
+    const done = filterByToken(all, "cloudhsm:ApprovedOperation").map((each) => each.outputs);
+    const steps = listTexts(pending);
     if (
-        unlisted === undefined ||
-        hasEncrypted([pending, approvers, cluster, operations.map((each) => each.outputs.operation)])
+        steps === undefined ||
+        hasEncrypted([pending, approvers, cluster, done.map((each) => [each.cluster, each.operation])])
     )
         return { ...section, unchecked: [`former approvers and other users: they are ${NOT_KNOWN}`] };
     const created = new Map<string, Row>();
-    for (const { outputs: done } of sortBy(operations, (each) => listTexts([each.outputs.doneAt]) ?? [])) {
-        const [action, who = "", role = ""] =
-            listTexts(["action", "username", "role"].map((key) => readAt(done.operation, key))) ?? [];
+    for (const { operation } of sortBy(
+        done.filter((each) => each.cluster === cluster),
+        ({ doneAt }) => [toText(doneAt)],
+    )) {
+        const [action, who = "", role = ""] = ["action", "username", "role"].map((key) =>
+            toText(readAt(operation, key)),
+        );
         if (action === "createUser")
-            created.set(`${role} ${who.toLowerCase()}`, { who, how: `as ${role}, with a password` });
-        if (action === "deleteUser") created.delete(`${role} ${who.toLowerCase()}`);
+            created.set(who.toLowerCase(), { who, how: `as ${role}, with a password` });
+        if (action === "deleteUser") created.delete(who.toLowerCase());
     }
     const how = "not in the policy, but could still approve at its last update or refresh";
-    return {
-        ...section,
-        rows: [...unlisted.map((who) => ({ who, how })), ...created.values()],
-        unchecked: ["changes of users since then"],
-    };
+    const unlisted = steps.flatMap((step) => UNLISTED_STEP.exec(step)?.[1]?.split(/, | and /) ?? []);
+    const rows = [...unlisted.map((who) => ({ who, how })), ...created.values()];
+    return { ...section, rows, unchecked: ["changes of users since the policy's last update or refresh"] };
 }

@@ -47,12 +47,6 @@ export interface AccessReport {
     readonly unchecked: readonly string[];
 }
 
-/** An `AccessReport` before it is sorted. Its ways in have no end date. */
-export interface Section extends Pick<AccessReport, "id" | "title" | "unchecked"> {
-    readonly rows?: readonly Row[];
-}
-export type Row = Omit<EntryReport, "expires">;
-
 export interface GateReport extends AccessReport {
     /** False if others may get in too. A finding then says why they are not known. */
     readonly isComplete: boolean;

@@ -26,7 +26,6 @@ type Limits = typeof SUMMARY;
 const BRIEF: Limits = { ...SUMMARY, later: { ...SUMMARY.later, hasSteps: false }, names: 3, isBrief: true };
 const UNFOLDED = { maxGroups: Infinity, maxInGroup: Infinity, hasSteps: true };
 const DETAILS: Limits = { ...SUMMARY, later: UNFOLDED, earlier: UNFOLDED };
-const ENDS: Readonly<Record<string, string>> = { never: "no expiry", unknown: "expiry unknown" };
 
 const VERDICTS: Readonly<Record<State, string>> = {
     ok: "nothing needs attention",
@@ -214,37 +213,24 @@ function formatGate(
 /** Gives each caller and each fact its own item, for `diff`. Callers who share their facts stand together above them. */
 function formatDetails(access: AccessReport & Partial<GateReport>): Lines {
     const { title, entries, isComplete, unchecked, recovery = "" } = access;
-    const formatAll = (label: string, items: readonly string[] = []) =>
-        items.flatMap((item) => formatItem(label, item));
-    const formatFacts = ({ rights, otherRights, limits, lifetime = "" }: EntryReport): Lines => [
-        ...formatAll("  right", rights?.length === 0 ? ["none"] : rights),
-        ...formatAll("  also has", otherRights),
-        ...formatAll("  limit", limits),
-        ...formatItem("  lifetime", lifetime),
+    const formatAll = (label: string, items: Lines = []) => items.flatMap((item) => formatItem(label, item));
+    const formatFacts = ({ group, rights, otherRights, limits, expires, lifetime = "" }: EntryReport) => [
+        ...formatItem("group", group ?? ""),
+        ...formatAll("right", rights?.length === 0 ? ["none"] : rights),
+        ...formatAll("other right", otherRights),
+        ...formatAll("limit", limits),
+        ...formatItem("expires", expires.slice(0, 10)),
+        ...formatItem("lifetime", lifetime),
     ];
-    const formatCaller = ({ who, how, group, expires }: EntryReport): string =>
-        `${who}${how && `: ${how}`}${group === undefined ? "" : `, as members of "${group}"`}; ${ENDS[expires] ?? `expires ${expires.slice(0, 10)}`}`;
-    // Callers without facts come last, so that those of others do not seem to be theirs.
-    const groups = sortBy([...groupBy(entries, (entry) => formatFacts(entry).join("\n"))], ([facts]) => [
-        facts || "~",
+    const byFacts = groupBy(entries, (entry) => formatFacts(entry).join("\n"));
+    const rows = sortBy([...byFacts], ([facts]) => [facts]).flatMap(([facts, group]) => [
+        ...group.flatMap(({ who, how }) => formatItem("allowed", how === "" ? who : `${who}: ${how}`)),
+        facts,
     ]);
-    return [
-        ...formatSentence(`Access to ${title}:`),
-        ...groups.flatMap(([facts, group]) => [
-            ...formatAll("allowed", group.map(formatCaller)),
-            ...(facts ? [facts] : []),
-        ]),
-        ...formatItem(
-            "allowed",
-            isComplete === false
-                ? "perhaps others, who are unknown"
-                : isComplete && entries.length === 0
-                  ? "nobody"
-                  : "",
-        ),
-        ...formatItem("on lock-out", recovery),
-        ...formatAll("not checked", unchecked),
-    ];
+    if (isComplete === false) rows.push(...formatItem("allowed", "perhaps others, who are unknown"));
+    if (isComplete && rows.length === 0) rows.push(...formatItem("allowed", "nobody"));
+    const ending = [...formatItem("on lock-out", recovery), ...formatAll("not checked", unchecked)];
+    return [...formatSentence(`Access to ${title}:`), ...rows, ...ending];
 }
 
 function formatBriefGate({ title, entries, isComplete, briefRecovery }: GateReport, limits: Limits): Lines {

@@ -1,7 +1,8 @@
-/** Finds the components that never finished deploying, among those that have no AccessRecord to tell by. */
+/** Finds the unfinished deployments and changes that no AccessRecord tells of. */
 import type { StateDetails } from "../../provider/engine/exported-state";
 import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
+import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
 import type { Finding } from "./report";
 import { COMPONENTS, GATE_TYPES } from "../../provider/catalogue";
 
@@ -44,4 +45,22 @@ export function findUnfinishedComponents(
         const text = "The state has no access rule of this AccountMfa.";
         return [{ ...base, topic: "gate", state: "unknown", text }];
     });
+}
+
+/** Finds the Vault clusters whose recovery shares are being replaced, or are not the stack's. */
+export function findUnsettledShares({ state }: StateDetails): readonly Finding[] {
+    return filterByToken(state.resources, "vault:VaultInitialization").flatMap(
+        ({ name, outputs, parent = "" }): Finding[] => {
+            const base = { component: name, topic: "deployment", state: "attention" } as const;
+            if (outputs.shareStep !== undefined) {
+                const text =
+                    "A change of the recovery shares is unfinished: Vault may no longer accept the shares in the stack's outputs.";
+                return [{ ...base, text, remedy: "Run `pulumi up`, which names the next step." }];
+            }
+            if (outputs.liveShares === undefined || outputs.adopt === true) return [];
+            const text = "The recovery shares that Vault accepts are not those that the program declares.";
+            const remedy = "List today's holders in `pgpKeys`, raise `shareGeneration`, and run `pulumi up`.";
+            return [{ ...base, text, remedy: rewordForPart(remedy, findProductionPart(parent)) }];
+        },
+    );
 }

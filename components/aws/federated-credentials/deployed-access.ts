@@ -1,7 +1,12 @@
 /** Reads who can sign in from the properties of a provider and of roles, as IAM or the stack's state has them. */
 import { z } from "zod";
 import { matchesAny } from "../../../provider/shared/access/patterns";
-import { formatClause, formatCondition, listClauses, type Clause } from "../../../provider/shared/iam-statements";
+import {
+    formatClause,
+    formatCondition,
+    listClauses,
+    type Clause,
+} from "../../../provider/shared/iam-statements";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { TrustedProvider, TrustingRole } from "./access";
 

@@ -191,8 +191,8 @@ describe("what cannot be read", () => {
         addComponent(state, "GatewayTls", "gateway");
         const report = assess(state);
         expect(report.findings.map(({ component, remedy }) => [component, remedy])).toEqual([
-            ["vault", expect.stringContaining("Run `pulumi up`")],
             ["gateway", expect.stringContaining("--allow-unknown gateway")],
+            ["vault", expect.stringContaining("Run `pulumi up`")],
             ["vault", expect.stringContaining("records the image's date")],
         ]);
         expect(chooseExitCode([report], ["gateway"])).toBe(21);

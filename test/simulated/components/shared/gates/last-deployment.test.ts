@@ -225,7 +225,7 @@ describe("after a failed update", () => {
         };
     }
     const withContractor = sso({ roles: { ...ROLES, contractor: { ...READER, subjects: ["eve"] } } });
-    const usual = [MAIN, ...ROLES.plan.subjects];
+    const usual = [...ROLES.plan.subjects, MAIN];
     const denyDeletions = async (state: State, program: Program): Promise<State> =>
         new Map([...state, ...(await deploy(program, state))]);
     const failBeforeRecord = async (state: State, program: Program): Promise<State> =>
@@ -255,7 +255,7 @@ describe("after a failed update", () => {
         ],
     ])("%s is counted until an update finishes", async (_title, fail) => {
         const failed = await fail();
-        expect(assess(failed)).toEqual({ state: "attention", callers: [...usual, "eve"] });
+        expect(assess(failed)).toEqual({ state: "attention", callers: ["eve", ...usual] });
         const { printed, state } = await run(failed, sso());
         expect(printed).toMatch(/1 loses access.*\n- eve: [^]*did not finish/);
         expect(assess(state)).toEqual({ state: "ok", callers: usual });
