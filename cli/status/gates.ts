@@ -36,6 +36,7 @@ const SESSIONS = "sessions that have already begun";
 /** What no state can know, beside what a gate's record names. An id that several classes use follows the class. */
 const UNCHECKED: Readonly<Record<string, readonly string[]>> = {
     api: ["who has copies of these credentials", "the account's passwords, and its users' policies"],
+    keys: ["who has copies of these keys"],
     "sign-in": [SESSIONS, "policies attached by hand, and the account's other roles, users and keys"],
     administrators: ["who has a copy of an administrator's key", ...IN_VAULT],
     nodes: ["who has a key of the server or of a CA above it, and which CRLs Vault has"],
@@ -94,8 +95,12 @@ function describeEntry(
                 outputs.backend === read("authMount") && outputs.roleName === role && "tokenTtl" in outputs,
         )?.outputs ?? {};
     switch (kind) {
-        case "api":
-            return read("certificate") === undefined ? {} : { expires: entry.notAfter ?? "unknown" };
+        case "api": {
+            if (read("certificate") === undefined) return {};
+            // `how` has only the first few addresses.
+            const address = read("address");
+            return { expires: entry.notAfter ?? "unknown", ...(address && { limits: [`from ${address}`] }) };
+        }
         case "sign-in": {
             const role = children.find(
                 ({ type, outputs }) => type.endsWith(":Role") && outputs.name === read("role"),

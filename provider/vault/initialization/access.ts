@@ -189,7 +189,9 @@ function describeAdministratorExpiry(
     const partner = getPartnerName(name);
     const place = all.some((other) => other.name === partner) ? ", in place of the earlier one" : "";
     const certify =
-        commonNames === undefined ? "" : `, and give ${joinNames(commonNames)} certificates from it`;
+        commonNames === undefined
+            ? ""
+            : `, and give ${joinNames(commonNames.toSorted())} certificates from it`;
     return {
         ...shared,
         renewal: `Add the new ${kind} to \`administrators\` as "${partner}"${place}, and run \`pulumi up\` while the old one works. Keep the old one until the new one has signed in.`,
