@@ -116,8 +116,21 @@ test.each(STACKS)(
     },
 );
 
+test("the findings, and the names in them, do not follow the state's order", () => {
+    const { resources } = change("aws").deployment;
+    const failed = resources
+        .filter(({ type }) => !type.includes("Record"))
+        .map((entry) => ({ ...entry, initErrors: ["failed"] }));
+    const print = (list: typeof resources) => {
+        const operations = list.map((resource) => ({ type: "creating", resource }));
+        return review({ deployment: { resources: list, pending_operations: operations } }).printed;
+    };
+    expect(print(failed.toReversed())).toBe(print(failed));
+});
+
 test("the end of Pulumi's own key is that of the last audit, wherever it is in the state", () => {
     const state = change("session", { "account-keys": { ownEnd: "2027-06-01T00:00:00.000Z" } });
+    state.deployment.resources.reverse();
     const own = review(state).report.expiries.filter(({ what }) => what.includes("that Pulumi uses"));
     expect(own.map(({ at }) => at)).toEqual(["2027-06-01T00:00:00.000Z"]);
 });
