@@ -1,6 +1,6 @@
 /** The access review of `portcullis status`, for the arguments that no released state has. */
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
-import { FederatedCredentials } from "../../../../sdk/aws";
+import { FederatedCredentials, SshCertificates } from "../../../../sdk/aws";
 import { VaultAccess, VaultCluster } from "../../../../sdk/vault";
 import { exportMockedStack } from "../../../support/status/mocked-export";
 import { review } from "../../../support/status/review";
@@ -86,6 +86,17 @@ test(
             String(rights).includes("reads them"),
         );
         expect(readers?.map(({ who }) => who)).toEqual(["system:serviceaccount:vault:vault-backup-restore"]);
+    },
+    LIMIT,
+);
+
+test(
+    "has the validity of the SSH certificates that Vault signs",
+    async () => {
+        const vpc = { subnetIds: ["subnet-0a1b2c3d"], securityGroupIds: ["sg-0a1b2c3d"] };
+        const args = { authorities: ["2026"], principals: ["ada"], validity: "10m", vault: {}, vpc };
+        const { find } = await reviewProgram(() => new SshCertificates("ssh", args));
+        expect(find("logins")?.entries.map(({ lifetime }) => lifetime)).toEqual(["a certificate lasts 10m"]);
     },
     LIMIT,
 );
