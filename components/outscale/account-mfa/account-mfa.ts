@@ -106,7 +106,7 @@ export class AccountMfa extends Component {
         warnAboutOperator(setup, savedOutputs);
         // The secret outputs are not registered: the children's states already contain them.
         const { authorityPems, ruleIds, otherRules, validCertificates } = this;
-        const activeKeys = trackActiveKeys(settings, savedOutputs, this);
+        const activeKeys = trackActiveKeys(settings, context.readChildren, this);
         const exposedAuthorities = trackExposedAuthorities(setup, savedOutputs);
         const outputs = {
             activeKeys,

@@ -1,7 +1,7 @@
 /**
  * Implements the AccessKey resource: an OUTSCALE access key that is rotated before it expires. The previous key keeps
- * working for the `overlap` period. An existing key can be adopted with `adoptId`; a destroy then restores the key's
- * original settings. `state.since` is when the current key was created or adopted.
+ * working for the `overlap` period. An existing key can be adopted with `adoptId`; deleting the resource then
+ * leaves the key. `state.since` is when the current key was created or adopted.
  */
 import { findChangedProperties } from "../../engine/changes";
 import { isSameDuration } from "../../shared/duration";
@@ -9,7 +9,7 @@ import { parseValidItems } from "../../engine/declarations";
 import { PortcullisError } from "../../shared/errors";
 import { hasUnknown, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type PlannedInputs, type ResourceType } from "../../engine/resource";
-import { refuseRevivalOnAdoption, refuseUnpreviewedRevival } from "./adoption";
+import { refuseRevivalOnAdoption, refuseUnpreviewedRevival, releaseKey } from "./adoption";
 import { checkAccessKey, accessKeySchema, type AccessKeyInputs } from "./inputs";
 import {
     canRemovePreviousKey,
@@ -41,13 +41,11 @@ import {
     type KeySettings,
     type OwnedKey,
 } from "./account-keys";
-import { readPolicy } from "../policy/account-record";
 import { AnswerLost, type OutscaleApi } from "../api/client";
 import { formatApiDate, optionalExpiration, isSameInstant } from "../dates";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
 import { READ_CACHE_MS } from "../read-cache";
-import { isExpirationAllowed } from "../policy/trusted-session";
 
 export type { AccessKeyInputs, AccessKeyState };
 
@@ -157,12 +155,8 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         // A key that seems deleted may be a key of the root user, which other users cannot see.
         if (liveKey === undefined) return refuseIfRootKeysHidden(api, userName);
         if (originalSettings === undefined) return removeKey(api, accessKeyId, userName, now);
-        await updateKey(
-            api,
-            liveKey,
-            await chooseSettingsToRestore(api, originalSettings, liveKey, now),
-            now,
-        );
+        const outcome = await releaseKey(api, liveKey, originalSettings, now);
+        context.log?.(`warning: ${outcome}`);
     },
 };
 
@@ -274,20 +268,6 @@ async function removePreviousIfDue(
     }
     await removeKey(api, previous.accessKeyId, userName, now);
     return undefined;
-}
-
-/** Returns an adopted key's original settings. If the original date is no longer allowed, the live date stays. */
-async function chooseSettingsToRestore(
-    api: OutscaleApi,
-    originalSettings: KeySettings,
-    liveKey: OwnedKey,
-    now: Date,
-): Promise<KeySettings> {
-    const { maxAccessKeyExpirationSeconds } = await readPolicy(api);
-    if (isExpirationAllowed(originalSettings.expirationDate, maxAccessKeyExpirationSeconds, now))
-        return originalSettings;
-    const { expirationDate: _originalDate, ...rest } = originalSettings;
-    return { ...rest, ...optionalExpiration(liveKey.expirationDate) };
 }
 
 type RotationInputs = KeyExpiry & KeyRotation & Pick<AccessKeyInputs, "state">;

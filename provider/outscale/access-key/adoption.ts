@@ -1,12 +1,22 @@
 /**
- * Refuses accidental "revivals" of an adopted (imported) access key. A revival is a change that extends the key's
+ * Prevents accidental "revivals" of an adopted (imported) access key. A revival is a change that extends the key's
  * lifetime or reactivates the key.
  */
 import { isKnown } from "../../engine/inputs";
 import { PortcullisError } from "../../shared/errors";
+import { locatePage } from "../../shared/manual";
 import { formatApiDate, optionalExpiration, parseApiDate } from "../dates";
 import type { Takeover } from "../takeover";
-import { listKeysIfUserExists, type KeySettings } from "./account-keys";
+import type { OutscaleApi } from "../api/client";
+import { readPolicy } from "../policy/account-record";
+import { isExpirationAllowed } from "../policy/trusted-session";
+import {
+    hasKeyExpired,
+    listKeysIfUserExists,
+    updateKey,
+    type KeySettings,
+    type OwnedKey,
+} from "./account-keys";
 import type { AccessKeyInputs } from "./inputs";
 import { computeExpirationDate } from "./timing";
 
@@ -95,7 +105,46 @@ export function refuseUnpreviewedRevival(
     });
 }
 
-function describeSettings({ state, expirationDate }: KeySettings): string {
+export const HOW_TO_DELETE_KEY = `Deactivate and delete it in OUTSCALE, or put its id in \`remove\` of a \`KeyAudit\`: see "Delete an access key" in ${locatePage("docs/operate/outscale.md")}.`;
+export const HOW_TO_CHANGE_DATE =
+    "To change or clear a date, use OUTSCALE's `UpdateAccessKey` before the key expires.";
+
+/**
+ * Gives an adopted key those of its original settings back that do not revive it, and says what has become of it. A
+ * destroy is no exception: a provider cannot tell it from an update that removes the program's last resource.
+ */
+export async function releaseKey(
+    api: OutscaleApi,
+    live: OwnedKey,
+    original: KeySettings,
+    now: Date,
+): Promise<string> {
+    const { maxAccessKeyExpirationSeconds: maxSeconds } = await readPolicy(api);
+    const revivals = findRevivals(live, original);
+    const keepsDate =
+        revivals.includes("expirationDate") || !isExpirationAllowed(original.expirationDate, maxSeconds, now);
+    const { state } = revivals.includes("state") ? live : original;
+    const restored = {
+        ...live,
+        state,
+        tag: original.tag,
+        expirationDate: (keepsDate ? live : original).expirationDate,
+    };
+    // An update must repeat the date, and the API rejects one that has passed.
+    if (!hasKeyExpired(live, now)) await updateKey(api, live, restored, now);
+    const remedy = live.accessKeyId === api.accessKeyId ? HOW_TO_CHANGE_DATE : HOW_TO_DELETE_KEY;
+    return `An adopted key is not deleted with its resource. ${describeLeftKey(api, restored, now)} ${remedy}`;
+}
+
+/** Says how long a key works that no resource manages any more. */
+export function describeLeftKey(api: OutscaleApi, key: OwnedKey, now: Date): string {
+    const subject = `The access key ${key.accessKeyId}${key.accessKeyId === api.accessKeyId ? ", which Pulumi itself uses," : ""}`;
+    if (hasKeyExpired(key, now)) return `${subject} has expired.`;
+    if (key.state === "INACTIVE") return `${subject} is inactive.`;
+    return `${subject} still works, and ${key.expirationDate === undefined ? "never expires" : `expires on ${key.expirationDate}`}.`;
+}
+
+export function describeSettings({ state, expirationDate }: KeySettings): string {
     return `${state}, ${expirationDate === undefined ? "never expires" : `until ${expirationDate}`}`;
 }
 

@@ -18,6 +18,7 @@ import {
     setExpiration,
     type OwnedKey,
 } from "./account-keys";
+import { describeLeftKey, findRevivals, HOW_TO_CHANGE_DATE } from "./adoption";
 import { readPolicy, type AccountRecord } from "../policy/account-record";
 import { readAccess } from "../lockout/account-access";
 import { apiAccessPolicy } from "../policy/api-access-policy";
@@ -39,11 +40,13 @@ import {
 export interface KeyAuditState extends KeyAuditInputs {
     /** The account's keys (without secrets) and policy, as they were before this resource changed anything. */
     readonly found: AccountRecord;
+    /** The keys in `found` and `blocking` that still existed at the last audit. Older releases did not store them. */
+    readonly keys?: readonly OwnedKey[] | undefined;
     /** The keys that prevent the account from enabling a trusted session or the maximum key lifetime. */
     readonly blocking: readonly BlockingKey[];
     /** The rules that prevent a trusted session, each with its id and criteria. */
     readonly blockingRules: readonly string[];
-    /** The expiration dates that this resource set, ISO 8601, by key id. Destroy restores the original dates. */
+    /** The expiration dates that this resource set, ISO 8601, by key id. */
     readonly dates: Readonly<Record<string, string>>;
     /** When the access key that the provider itself uses expires, ISO 8601. Absent if that key never expires. */
     readonly ownEnd?: string | undefined;
@@ -76,7 +79,7 @@ export const keyAudit: ResourceType<KeyAuditInputs, KeyAuditState, OutscaleApi> 
         const api = getResourceApi(context, inputs);
         const keys = await listAllKeys(api);
         const originalRecord = inputs.record ?? { keys, policy: await readPolicy(api) };
-        const initialState = { found: originalRecord, dates: {}, expire: {} };
+        const initialState = { found: originalRecord, dates: {}, expire: {}, triggers: [] };
         return { id: RESOURCE_ID, state: await applyKeyChanges(api, keys, inputs, initialState, context) };
     },
 
@@ -109,17 +112,31 @@ export const keyAudit: ResourceType<KeyAuditInputs, KeyAuditState, OutscaleApi> 
             const date = originalKey.expirationDate;
             if (isSameInstant(date, appliedDate) || wouldExpireProviderKeySoon(api, key, date, now))
                 return [];
-            if (isExpirationAllowed(date, maxAccessKeyExpirationSeconds, now)) return [{ key, date }];
+            if (isExpirationAllowed(date, maxAccessKeyExpirationSeconds, now))
+                return findRevivals(key, { ...key, expirationDate: date }).length > 0 ? [] : [{ key, date }];
             // A maximum of 0 means no limit, so this call only checks that the original date is not in the past.
             const isBlockedOnlyByPolicy = isExpirationAllowed(date, 0, now);
             if (isBlockedOnlyByPolicy && isPolicyOrphaned(policy, state, context))
-                throw orphanedPolicyError(key);
+                throw orphanedPolicyError();
             return [];
         });
         const toRestore = restorable.filter(
             ({ key, date }) => !isRestoredByOtherAudit(otherAudits, key.accessKeyId, date),
         );
         for (const { key, date } of toRestore) await setExpiration(api, key, date, now);
+        const left = keys
+            .filter(
+                ({ accessKeyId: id }) => id in state.dates && !otherAudits.some(({ expire }) => id in expire),
+            )
+            .map((key) => ({
+                ...key,
+                expirationDate: toRestore.find((each) => each.key === key)?.date ?? key.expirationDate,
+            }))
+            .map((key) => describeLeftKey(api, key, now));
+        if (left.length > 0)
+            context.log?.(
+                `warning: The keys in \`expire\` are no longer extended, and their dates are not lifted. ${left.join(" ")} ${HOW_TO_CHANGE_DATE}`,
+            );
     },
 };
 
@@ -137,12 +154,12 @@ function isPolicyOrphaned(
     return !isSamePolicy(policy, found.policy) && declared.list(apiAccessPolicy.token).length === 0;
 }
 
-function orphanedPolicyError({ accessKeyId }: OwnedKey): PortcullisError {
+function orphanedPolicyError(): PortcullisError {
     return new PortcullisError({
         code: "AmbiguousMatch",
         problem:
-            `The expiration date of the access key ${accessKeyId} was not restored: the API access policy now requires ` +
-            "an expiration date. The original policy did not, and this program does not declare the new policy.",
+            "Refused to delete the audit, which has the record of the original API access policy: the policy has " +
+            "changed since, and this program does not declare the new one.",
         remedy:
             "If a deployment that sets the policy was interrupted, run that program again until it completes, then this " +
             "program. Otherwise declare the policy, or reset it. This change was not made.",
@@ -184,7 +201,7 @@ async function applyKeyChanges(
     api: OutscaleApi,
     keys: readonly OwnedKey[],
     inputs: KeyAuditInputs,
-    lastState: Pick<KeyAuditState, "found" | "dates" | "expire">,
+    lastState: Pick<KeyAuditState, "found" | "dates" | "expire" | "triggers">,
     context: Context<OutscaleApi>,
 ): Promise<KeyAuditState> {
     const now = context.now();
@@ -223,10 +240,22 @@ async function applyKeyChanges(
         const isReportOnly = plannedDates.length + inputs.remove.length === 0 && inputs.record === undefined;
         const expiryProblem = isReportOnly ? undefined : findProviderKeyExpiryProblem(api, currentKeys, now);
         if (expiryProblem !== undefined) throw providerKeyExpiringError(expiryProblem);
-        return { ...inputs, found, dates, ...(await auditAccount(api, currentKeys, inputs, now)) };
+        const findings = await auditAccount(api, currentKeys, { ...inputs, found }, now);
+        // A key that leaves `triggers` is about to be deleted, after this audit. Until then, its own resource lists it.
+        const leaving = lastState.triggers.filter((id) => !inputs.triggers.includes(id));
+        const staying = findings.keys.filter(({ accessKeyId }) => !leaving.includes(accessKeyId));
+        return { ...inputs, found, dates, ...findings, keys: staying };
     } catch (error) {
-        // Save the dates set so far in state, so that destroy restores the originals.
-        const partialState = { ...inputs, expire, found, dates, blocking: [], blockingRules: [] };
+        // Save the dates set so far in state, so that deleting the resource names those keys.
+        const partialState = {
+            ...inputs,
+            expire,
+            found,
+            keys: filterRecorded(keys, found.keys),
+            dates,
+            blocking: [],
+            blockingRules: [],
+        };
         throw new PartialFailure(RESOURCE_ID, partialState, error);
     }
 }
@@ -278,13 +307,28 @@ function providerKeyExpiringError(expiryProblem: string): PortcullisError {
 async function auditAccount(
     api: OutscaleApi,
     keys: readonly OwnedKey[],
-    { maxAccessKeyExpiration }: Pick<KeyAuditInputs, "maxAccessKeyExpiration">,
+    { maxAccessKeyExpiration, found }: Pick<KeyAuditState, "maxAccessKeyExpiration" | "found">,
     now: Date,
-): Promise<Pick<KeyAuditState, "blocking" | "blockingRules" | "ownEnd">> {
+): Promise<Pick<KeyAuditState, "blocking" | "blockingRules" | "ownEnd"> & { keys: readonly OwnedKey[] }> {
     const { rules } = await readAccess(api, []);
     const blocking = findBlockingKeys(keys, toMaxExpirationSeconds(maxAccessKeyExpiration), now);
     const ownEnd = keys.find(({ accessKeyId }) => accessKeyId === api.accessKeyId)?.expirationDate;
-    return { blocking, blockingRules: findBlockingRules(rules), ...(ownEnd === undefined ? {} : { ownEnd }) };
+    const recorded = filterRecorded(keys, [...found.keys, ...blocking]);
+    return {
+        keys: recorded,
+        blocking,
+        blockingRules: findBlockingRules(rules),
+        ...(ownEnd === undefined ? {} : { ownEnd }),
+    };
+}
+
+/** Leaves out tags, and keys that the state does not name yet: they could reveal another resource's secret argument. */
+function filterRecorded(
+    keys: readonly OwnedKey[],
+    recorded: readonly Pick<OwnedKey, "accessKeyId">[],
+): OwnedKey[] {
+    const ids = new Set(recorded.map(({ accessKeyId }) => accessKeyId));
+    return keys.filter(({ accessKeyId }) => ids.has(accessKeyId)).map(({ tag: _tag, ...key }) => key);
 }
 
 function resolveExpirationDate(requested: string, now: Date): string {

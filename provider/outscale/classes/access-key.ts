@@ -43,12 +43,13 @@ export interface AccessKeyArgs {
     state?: pulumi.Input<"ACTIVE" | "INACTIVE">;
     /**
      * The key's tag. Default: `<project>/<stack> <name>`. While a key is being created, its tag begins with
-     * "portcullis-pending". The tag of an adopted key is replaced, and restored by destroy.
+     * "portcullis-pending". The tag of an adopted key is replaced, and restored when the resource is deleted.
      */
     tag?: pulumi.Input<string>;
     /**
      * The id of an existing key to adopt instead of creating one. Only used at creation. The key's secret stays
-     * unknown, and the key is never rotated. Destroy restores its original settings instead of deleting it. Creation
+     * unknown, and the key is never rotated. Removing or destroying the resource does not delete the key. It
+     * restores the original settings, but never reactivates the key, and never postpones or clears its date. Creation
      * fails (`AmbiguousMatch`) if the user has no such key, or if adoption would reactivate the key or remove its
      * expiration date: declare the key as it is, and change it in a later deployment. If the key is deactivated or its
      * expiration is brought forward outside Pulumi, an update that would undo that change fails until you run a

@@ -15,7 +15,8 @@ export interface KeyAuditArgs {
      * Expiration dates to set, by access key id. A value is a fixed date ("2027-01-31") or a duration from now ("90d").
      * Once less than a third of a duration remains, the next `pulumi up` renews it. A key's state and tag are not
      * changed. Fails (`AmbiguousMatch`) if the key does not exist, or has already expired: expired keys are never
-     * extended. A key that you remove from this map keeps its date. Destroy restores the original dates.
+     * extended. A key that you remove from this map keeps its date. So it does when the resource is removed or
+     * destroyed, unless its original date was earlier. Nothing extends it then, and a warning names it.
      */
     expire?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**

@@ -1,10 +1,10 @@
-/** Defines the record of an OUTSCALE account's original access keys and policy, so that destroy can restore them. */
+/** Defines the record of an OUTSCALE account's original access keys and policy, as they were before any change. */
 import { z } from "zod";
 import type { OwnedKey } from "../access-key/account-keys";
 import type { CallOptions, OutscaleApi } from "../api/client";
 import type { Policy } from "./trusted-session";
 
-const keySchema = z.object({
+export const ownedKeySchema = z.object({
     accessKeyId: z.string(),
     userName: z.string().optional(),
     state: z.enum(["ACTIVE", "INACTIVE"]),
@@ -18,7 +18,7 @@ const policySchema = z.object({
     requireTrustedEnv: z.boolean(),
 });
 
-export const accountRecordSchema = z.object({ keys: z.array(keySchema), policy: policySchema });
+export const accountRecordSchema = z.object({ keys: z.array(ownedKeySchema), policy: policySchema });
 
 /** An account's access keys, without their secrets, and its API access policy. */
 export interface AccountRecord {

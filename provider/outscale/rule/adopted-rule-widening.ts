@@ -90,5 +90,5 @@ export function reviewAdoption(
         ...widened.map((each) => `widens \`${each}\``),
     ];
     if (changes.length === 0) return undefined;
-    return `Adopting the access rule ${live.ApiAccessRuleId} ${changes.join(", and ")}. Removing the resource restores the rule.`;
+    return `Adopting the access rule ${live.ApiAccessRuleId} ${changes.join(", and ")}. \`pulumi destroy\` restores the rule.`;
 }

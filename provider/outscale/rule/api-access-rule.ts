@@ -23,6 +23,7 @@ import {
     toCriteria,
     isSameApiRule,
     findNarrowedCriteria,
+    findWidenedCriteria,
     hasSameCriteria,
     type DescribedCriteria,
     type RuleCriteria,
@@ -170,9 +171,18 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
         const apiContext = { ...context, client: api };
         const protectedCallers = await getProtectedForDeletion(id, state, apiAccessRule.token, apiContext);
         if (state.found !== undefined) {
-            if ((await readRule(api, id)) === undefined) return;
+            const live = await readRule(api, id);
+            if (live === undefined) return;
+            const widens = findWidenedCriteria(toCriteria(live), state.found).length > 0;
+            const isRestored = !widens || !context.declared.hasProgram;
             const protection = { previous: protectedCallers, current: protectedCallers, isUndeclared: true };
-            return updateRuleSafely(id, protection, state.found, apiContext);
+            if (isRestored) await updateRuleSafely(id, protection, state.found, apiContext);
+            const outcome = isRestored
+                ? `has its original criteria again${widens ? ", which admit more callers" : ""}`
+                : "keeps its present criteria, because the original ones would admit more callers";
+            return context.log?.(
+                `warning: The adopted access rule ${id} is not deleted, and ${outcome}. Change or delete it in OUTSCALE.`,
+            );
         }
         await deleteRuleSafely(id, { current: protectedCallers }, apiContext);
     },

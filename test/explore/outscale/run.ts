@@ -112,9 +112,10 @@ export async function explore(prepared: Prepared, options: RunOptions): Promise<
     const { account, engine } = await deploy(prepared, options);
     const strays = strayKeys(account, prepared, engine.state);
     assert.ok(strays.length <= options.crashes.length, `keys that nobody knows of: ${strays.join(", ")}`);
-    assert.deepEqual(shapeOf(account, strays), prepared.expected);
-    assertFinished(account, engine.state);
     const { target } = prepared.scenario;
+    const compared = target === undefined ? withoutDates : (shape: Shape) => shape;
+    assert.deepEqual(compared(shapeOf(account, strays)), compared(prepared.expected));
+    assertFinished(account, engine.state);
     assert.deepEqual(target === undefined ? engine.state : await engine.preview(target), []);
     if (prepared.scenario.destroyed === true) await destroyAfter(prepared, options, account, engine.state);
 }
@@ -140,8 +141,12 @@ async function destroyAfter(
     await engine.destroy();
     if (fallen.length > 0) throw fallen[0];
     assert.deepEqual(engine.state, []);
-    assert.deepEqual(shapeOf(account, strays), prepared.found);
+    assert.deepEqual(withoutDates(shapeOf(account, strays)), withoutDates(prepared.found));
 }
+
+/** A destroy leaves the dates that keys were given. */
+const withoutDates = (shape: Shape): Shape =>
+    shape.map((item) => item.replace(/,"ExpirationDate":\w+/, "")).sort();
 
 /**
  * Keys that no state knows: what a creation had just finished when the process was stopped, before the state file had

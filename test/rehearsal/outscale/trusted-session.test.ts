@@ -11,6 +11,7 @@ import { SOURCE_HEADER, type AccountState } from "../../../emulators/outscale";
 import { AccountMfa, outscale, pki, type AccountMfaArgs } from "../../../sdk";
 import type { UpResult } from "../../../tools/pulumi/engine";
 import { callApi, outcomeOf } from "../../oracles/outscale/https-client";
+import { callByHand } from "../../support/ended-access/outscale";
 import { foundOrSkip } from "../../support/shared/skip";
 import { runOscCli } from "../../oracles/outscale/osc_cli";
 import { runOscSdkPython } from "../../oracles/outscale/osc_sdk_python";
@@ -338,9 +339,19 @@ describe("the guide to a multi-factor account, on the real engine", function () 
         );
     });
 
-    it("gives the account back on destroy as it was found, and the machine too", async () => {
+    it("gives the account back on destroy, but for the keys' dates, and the machine too", async () => {
         const destroyed = await deployment.stack.destroy();
         assertHidden([KEY, PASSWORD, ...HAND_MADE_SECRETS], [["the destroy", toldBy(destroyed)]]);
+        assert.match(toldBy(destroyed), /which Pulumi itself uses, still works, and expires on/);
+        for (const { AccessKeyId, UserName, ExpirationDate } of deployment.account.snapshot().keys) {
+            assert.notEqual(ExpirationDate, null);
+            const request = {
+                AccessKeyId,
+                ...(UserName !== null && { UserName }),
+                ClearExpirationDate: true,
+            };
+            callByHand(deployment.emulator, "UpdateAccessKey", request);
+        }
         assert.deepEqual(comparable(deployment.account.snapshot()), comparable(found));
         assert.deepEqual([...filesBelow(machine).keys()], []);
     });

@@ -119,7 +119,7 @@ describe("the preview of an adoption", () => {
 
     test.each([
         [{ ipRanges }, []],
-        [{ ipRanges: ["192.0.2.7/32"] }, [/narrows `ipRanges` from 192\.0\.2\.0\/24\. Removing/]],
+        [{ ipRanges: ["192.0.2.7/32"] }, [/narrows `ipRanges` from 192\.0\.2\.0\/24\. `pulumi destroy`/]],
         [{ ipRanges: ["192.0.2.0/23"], widen: true }, [/widens `ipRanges`\./]],
     ])("of a rule with %j names what changes", async (args, warnings) => {
         expect((await previewRule(args)).warnings).toEqual(

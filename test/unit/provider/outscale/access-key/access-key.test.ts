@@ -186,10 +186,9 @@ describe("changing a key", () => {
 });
 
 describe("a key that is there already", () => {
-    test("is adopted with its settings as wanted, and given back as it was", async () => {
+    test("is adopted with its settings as wanted, and gets its tag back", async () => {
         const { account } = accountWithClock();
         const hand = putKey(account, { UserName: "ci", Tag: "by hand" });
-        const before = keysOf(account);
         const wanted = inputs({ userName: "ci", adoptId: hand, lifetime: "90d" });
         const { id, state } = await accessKey.create(wanted, startProcess(account).context);
         expect(id).toBe(hand);
@@ -204,7 +203,7 @@ describe("a key that is there already", () => {
             "overlap",
         ]);
         await accessKey.delete(id, state, startProcess(account).context);
-        expect(keysOf(account)).toEqual(before);
+        expect(keysOf(account)).toMatchObject([{ state: "ACTIVE", tag: "by hand", end: dateAfter(90) }]);
     });
 
     test("has to be there", async () => {

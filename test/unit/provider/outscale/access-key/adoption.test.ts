@@ -2,7 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import type { OutscaleAccount } from "../../../../../emulators/outscale";
-import { accessKey } from "../../../../../provider/outscale/access-key/access-key";
+import { accessKey, type AccessKeyState } from "../../../../../provider/outscale/access-key/access-key";
 import { findRevivals, type Revival } from "../../../../../provider/outscale/access-key/adoption";
 import type { KeySettings } from "../../../../../provider/outscale/access-key/account-keys";
 import { OUTSIDE, rejection, startProcess } from "../../../../support/outscale/outscale";
@@ -182,5 +182,94 @@ describe("an adoption", () => {
         expect(refreshed.state).toMatchObject(given);
         await accessKey.update(hand, refreshed.state, retagged, startProcess(account).context);
         expect(keysOf(account)).toMatchObject([{ state: "ACTIVE", end: null, tag: "other" }]);
+    });
+});
+
+describe("the removal of an adopted key", () => {
+    const [soon, late] = [{ expirationDate: dateAfter(10) }, { expirationDate: dateAfter(50) }];
+    const off = { state: "INACTIVE" };
+
+    async function remove(account: OutscaleAccount, state: AccessKeyState, day = 0): Promise<string> {
+        const printed: string[] = [];
+        const { context } = startProcess(account, { now: () => after(day) });
+        await accessKey.delete("", state, { ...context, log: (text) => printed.push(text) });
+        return printed.join();
+    }
+
+    test.each([
+        [
+            "keeps the date that it was given",
+            {},
+            soon,
+            {},
+            0,
+            ["ACTIVE", dateAfter(10)],
+            /still works, and expires on/,
+        ],
+        [
+            "keeps an earlier date",
+            { ExpirationDate: dateAfter(50) },
+            soon,
+            {},
+            0,
+            ["ACTIVE", dateAfter(10)],
+            /expires on/,
+        ],
+        [
+            "takes back a later date",
+            { ExpirationDate: dateAfter(10) },
+            late,
+            {},
+            0,
+            ["ACTIVE", dateAfter(10)],
+            /expires on/,
+        ],
+        ["leaves it inactive", {}, off, {}, 0, ["INACTIVE", null], /is inactive/],
+        ["leaves it expired", {}, soon, {}, 11, ["ACTIVE", dateAfter(10)], /has expired/],
+        [
+            "undoes no deactivation by hand",
+            {},
+            {},
+            { State: "INACTIVE" },
+            0,
+            ["INACTIVE", null],
+            /is inactive/,
+        ],
+        [
+            "lifts no date that was set by hand",
+            {},
+            {},
+            { ExpirationDate: dateAfter(10) },
+            0,
+            ["ACTIVE", dateAfter(10)],
+            /expires on/,
+        ],
+        ["says that it never expires", {}, {}, {}, 0, ["ACTIVE", null], /still works, and never expires/],
+    ])("%s", async (_title, found, declared, change, day, [state, end], told) => {
+        const { account, at } = accountWithClock();
+        const adoptId = putKey(account, { UserName: "ci", ...found });
+        const adopted = await accessKey.create(
+            inputs({ userName: "ci", adoptId, ...declared }),
+            startProcess(account).context,
+        );
+        if (Object.keys(change).length > 0)
+            byHand(account, { UserName: "ci", AccessKeyId: adoptId, ...change });
+        at(day);
+        const printed = await remove(account, adopted.state, day);
+        // An expired key is not touched at all, so it keeps the program's tag.
+        expect(keysOf(account)).toMatchObject([{ state, end, tag: day > 0 ? "p/s key" : null }]);
+        expect(printed).toMatch(told);
+        expect(printed).toMatch(/^warning: An adopted key is not deleted.*"Delete an access key"/);
+    });
+
+    test("announces the end of Pulumi's own key", async () => {
+        const { account } = accountWithClock();
+        const { state } = await accessKey.create(
+            inputs({ adoptId: account.accessKey, ...late }),
+            startProcess(account).context,
+        );
+        expect(await remove(account, state)).toMatch(
+            /which Pulumi itself uses, still works, and expires on .*`UpdateAccessKey`/,
+        );
     });
 });

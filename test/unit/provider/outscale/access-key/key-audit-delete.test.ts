@@ -22,16 +22,37 @@ describe("what it gives back", () => {
 
     test("is what the record says, where a deployment was interrupted after it had set a date", async () => {
         const { account } = accountWithClock();
-        const key = putKey(account);
+        const key = putKey(account, { ExpirationDate: dateAfter(10) });
         const record = (await create(account)).state.found;
         await create(account, { expire: { [key]: "30d" }, record });
         const again = await create(account, { expire: { [key]: "30d" }, record });
         await keyAudit.delete(again.id, again.state, startProcess(account).context);
-        expect(endOf(account, key)).toBeNull();
+        expect(endOf(account, key)).toBe(after(10).getTime());
     });
 });
 
 describe("what it leaves as it is", () => {
+    test("is every date that it has brought forward, and it names those keys", async () => {
+        const { account } = accountWithClock();
+        const [own, key] = [account.accessKey, putKey(account, { ExpirationDate: dateAfter(400) })];
+        const { id, state } = await create(account, { expire: { [own]: "80d", [key]: "30d" } });
+        const printed: string[] = [];
+        await keyAudit.delete(id, state, {
+            ...startProcess(account).context,
+            log: (text) => printed.push(text),
+        });
+        expect([endOf(account, own), endOf(account, key)]).toEqual([
+            after(80).getTime(),
+            after(30).getTime(),
+        ]);
+        expect(printed).toEqual([
+            "warning: The keys in `expire` are no longer extended, and their dates are not lifted. " +
+                `The access key ${own}, which Pulumi itself uses, still works, and expires on ${dateAfter(80)}. ` +
+                `The access key ${key} still works, and expires on ${dateAfter(30)}. ` +
+                "To change or clear a date, use OUTSCALE's `UpdateAccessKey` before the key expires.",
+        ]);
+    });
+
     test("is a date that a maximum in force asks for", async () => {
         const { account } = accountWithClock();
         const key = putKey(account);
@@ -61,7 +82,7 @@ describe("what it leaves as it is", () => {
 
     test("is a key that another audit of the program mends and knows; one that does not know it is refused", async () => {
         const { account } = accountWithClock();
-        const key = putKey(account);
+        const key = putKey(account, { ExpirationDate: dateAfter(10) });
         const { id, state } = await create(account, { expire: { [key]: "30d" } });
         const { context } = startProcess(account);
         const again = inputs({ expire: { [key]: "30d" } });

@@ -116,7 +116,7 @@ describe("what it finds", () => {
 });
 
 describe("what it mends", () => {
-    test("are the keys that are named, with nothing else of them changed; destroy gives their dates back", async () => {
+    test("are the keys that are named, with nothing else of them changed; destroy lifts no date", async () => {
         const { account } = accountWithClock();
         const [first, second, other] = [
             putKey(account, { UserName: "ci", Tag: "by hand", ExpirationDate: dateAfter(400) }),
@@ -128,7 +128,6 @@ describe("what it mends", () => {
             { AccessKeyId: second, State: "INACTIVE" },
             { sourceAddress: OUTSIDE },
         );
-        const before = account.snapshot().keys.map(({ LastModificationDate: _date, ...key }) => key);
         const wanted = { expire: { [first]: "30d", [second]: "2026-12-31", [account.accessKey]: "60d" } };
         const { id, state } = await create(account, wanted);
         expect(account.snapshot().keys).toMatchObject([
@@ -138,8 +137,9 @@ describe("what it mends", () => {
             { AccessKeyId: other, ExpirationDate: null },
         ]);
         expect(state.blocking.map(({ accessKeyId }) => accessKeyId)).toEqual([other]);
+        const before = account.snapshot().keys;
         await keyAudit.delete(id, state, startProcess(account).context);
-        expect(account.snapshot().keys.map(({ LastModificationDate: _date, ...key }) => key)).toEqual(before);
+        expect(account.snapshot().keys).toEqual(before);
     });
 
     test("a duration is moved on in its last third, a date is not", async () => {
@@ -190,14 +190,12 @@ describe("what it mends", () => {
             const next = await keyAudit.update(id, partial, wanted, startProcess(account).context);
             expect(endOf(account, key)).toBe(after(60).getTime());
             expect(keyAudit.diff(next, wanted, NOW).changed).toEqual([]);
-            await keyAudit.delete(id, next, startProcess(account).context);
-            expect(endOf(account, key)).toBeNull();
         },
     );
 
     test("a first date whose answer is lost is given back all the same", async () => {
         const { account } = accountWithClock();
-        const key = putKey(account);
+        const key = putKey(account, { ExpirationDate: dateAfter(10) });
         const mishap = (call: string) => (call === "UpdateAccessKey" ? "lost" : undefined);
         const wanted = inputs({ expire: { [key]: "30d" } });
         const failure: unknown = await rejection(
@@ -207,12 +205,12 @@ describe("what it mends", () => {
         expect(endOf(account, key)).toBe(after(30).getTime());
         // What the creation itself threw holds its own state.
         await keyAudit.delete(failure.id, failure.state as KeyAuditState, startProcess(account).context);
-        expect(endOf(account, key)).toBeNull();
+        expect(endOf(account, key)).toBe(after(10).getTime());
     });
 
     test("what was reached before a refusal is in state, and given back", async () => {
         const { account } = accountWithClock();
-        const [first, second] = [putKey(account), putKey(account)];
+        const [first, second] = [putKey(account, { ExpirationDate: dateAfter(10) }), putKey(account)];
         const process = startProcess(account, {
             mishap: (call, nth) => (call === "UpdateAccessKey" && nth === 2 ? "refused" : undefined),
         });
@@ -223,7 +221,7 @@ describe("what it mends", () => {
         const state = failure.state as KeyAuditState;
         expect([endOf(account, first), endOf(account, second)]).toEqual([after(30).getTime(), null]);
         await keyAudit.delete(failure.id, state, startProcess(account).context);
-        expect(endOf(account, first)).toBeNull();
+        expect(endOf(account, first)).toBe(after(10).getTime());
     });
 
     test("a key that was deleted by hand since is no obstacle", async () => {

@@ -241,6 +241,22 @@ describe("delete", () => {
         expect(live(id)).toEqual(onAccount(id, before));
     });
 
+    test.each([
+        ["an update", true, ["alice"], /not deleted, and keeps its present criteria/],
+        ["a destroy", false, ["alice", "leaver"], /original criteria again, which admit more callers/],
+    ])("in %s, whom an adopted rule no longer admits", async (_run, hasProgram, cns, told) => {
+        const id = put({ cns: ["alice", "leaver"] });
+        const created = await apiAccessRule.create(
+            { ...inputs, cns: ["alice"], adoptId: id },
+            start().context,
+        );
+        const [{ context }, printed] = [start(), Array<string>()];
+        context.declared.hasProgram = hasProgram;
+        await apiAccessRule.delete(id, created.state, { ...context, log: (text) => printed.push(text) });
+        expect(live(id)).toMatchObject({ Cns: cns });
+        expect(printed).toEqual([expect.stringMatching(told)]);
+    });
+
     test("owes back what it adopted though that was its twin already, the account's last rule included", async () => {
         const byAddress = { ...inputs, caIds: [], cns: [] };
         const [only = ""] = setRules(account, [byAddress]);

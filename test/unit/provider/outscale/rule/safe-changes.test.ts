@@ -62,7 +62,8 @@ it("deletes the rule once a deployment has emptied its `protect`", async () => {
 
 it("does not give an adopted rule its original criteria back if those lock somebody out", async () => {
     const stack = await openStack();
-    const found = { caIds: [], cns: [], ipRanges: ["192.0.2.9"], description: "by hand" };
+    const caIds = stack.account.cas().map(({ CaId }) => CaId);
+    const found = { caIds, cns: [], ipRanges: ["192.0.2.9"], description: "by hand" };
     stack.resources = stack.resources.map((resource) =>
         resource.name === "gate" && resource.type.endsWith(":ApiAccessRule")
             ? { ...resource, outputs: { ...resource.outputs, found } }
