@@ -7,7 +7,7 @@ import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { locatePage } from "../../provider/shared/manual";
 import { checkImageAges } from "./image-age";
 import type { Finding } from "./report";
-import { findUnfinishedComponents, findUnsettledShares } from "./unfinished";
+import { findUnfinishedComponents, findUnfinishedKeys, findUnsettledShares } from "./unfinished";
 import { COMPONENTS } from "../../provider/catalogue";
 
 const LOCKOUT_PAGE = locatePage("docs/emergency/locked-out.md");
@@ -30,6 +30,7 @@ export function listFindings(
     return [
         ...checkDeployment(details),
         ...findUnfinishedComponents(details, components),
+        ...findUnfinishedKeys(details),
         ...findUnsettledShares(details),
         ...checkComponentTypes(details),
         ...checkImageAges(details, now),

@@ -1,7 +1,8 @@
 /** Finds the unfinished deployments and changes that no AccessRecord tells of. */
-import type { StateDetails } from "../../provider/engine/exported-state";
+import { parseResourceName, type StateDetails } from "../../provider/engine/exported-state";
 import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
+import { joinNames } from "../../provider/shared/text/join-names";
 import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
 import type { Finding } from "./report";
 import { COMPONENTS, GATE_TYPES } from "../../provider/catalogue";
@@ -41,7 +42,8 @@ export function findUnfinishedComponents(
                 "No deployment of this AccountMfa has finished: an access key alone may still work from anywhere.";
             return [{ ...base, text }];
         }
-        if (accesses.some(({ id, access }) => id === urn && access.gates.length > 0)) return [];
+        if (accesses.some(({ id, access }) => id === urn && access.gates.some((gate) => gate.id === "api")))
+            return [];
         const text = "The state has no access rule of this AccountMfa.";
         return [{ ...base, topic: "gate", state: "unknown", text }];
     });
@@ -63,4 +65,38 @@ export function findUnsettledShares({ state }: StateDetails): readonly Finding[]
             return [{ ...base, text, remedy: rewordForPart(remedy, findProductionPart(parent)) }];
         },
     );
+}
+
+/** Pulumi deletes last, so an update that fails leaves the OUTSCALE access keys that it should have deleted. */
+export function findUnfinishedKeys({ state, components, outputs }: StateDetails): readonly Finding[] {
+    const activeKeys = new Map(
+        components.flatMap((urn) => {
+            const labels = outputs.get(urn)?.activeKeys;
+            return Array.isArray(labels) ? [[urn, labels.map(String)] as const] : [];
+        }),
+    );
+    const keys = filterByToken(state.resources, "outscale:AccessKey");
+    const report = (component: string, names: readonly string[]): Finding[] => {
+        const text = `The change of these access keys is unfinished, or a refresh found it undone: ${joinNames(names)}. A key that the program has removed may still work.`;
+        const remedy = "Run `pulumi up` without `--target` or `--exclude`, until it succeeds.";
+        return names.length === 0 ? [] : [{ component, topic: "keys", state: "attention", text, remedy }];
+    };
+    const replaced = keys.filter((key) => key.isPendingDelete && !activeKeys.has(key.parent ?? ""));
+    return [
+        ...replaced.flatMap(({ name }) => report(name, [name])),
+        ...[...activeKeys].flatMap(([urn, labels]) => {
+            const component = parseResourceName(urn);
+            const prefix = `${component}-key-`;
+            const own = keys.filter(({ parent, name }) => parent === urn && name.startsWith(prefix));
+            const left = own
+                .map((key) => ({ ...key, label: key.name.slice(prefix.length) }))
+                .filter(
+                    (key) =>
+                        key.isPendingDelete ||
+                        (!labels.includes(key.label) && key.outputs.state === "ACTIVE"),
+                );
+            const missing = labels.filter((label) => !own.some(({ name }) => name === prefix + label));
+            return report(component, [...left.map(({ label }) => label), ...missing]);
+        }),
+    ];
 }

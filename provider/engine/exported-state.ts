@@ -23,7 +23,7 @@ export interface ExportedResource {
     readonly providerId?: string;
     readonly id?: string;
     readonly outputs: Readonly<Record<string, unknown>>;
-    /** Of an AccessRecord, the inputs that its outputs lack. */
+    /** Without `withChildren`, `parseStateDetails` reads none. With it, only those of records and OUTSCALE's resources. */
     readonly inputs?: Readonly<Record<string, unknown>>;
     /** Whether the resource was replaced and is waiting for the next deployment to delete it. */
     readonly isPendingDelete: boolean;
@@ -67,9 +67,7 @@ const resourceSchema = z.object({
     provider: z.string().optional(),
     custom: z.boolean().default(false),
     outputs: z.record(z.string(), z.unknown()).default({}),
-    inputs: z
-        .object({ grantValues: z.unknown().optional(), secretGrantValues: z.unknown().optional() })
-        .catch({}),
+    inputs: z.record(z.string(), z.unknown()).nullish(),
     delete: z.boolean().default(false),
     external: z.boolean().default(false),
     retainOnDelete: z.boolean().default(false),
@@ -190,9 +188,7 @@ function buildState({ resources, operations }: Deployment, readSecret: ReadSecre
                 }),
                 ...(entry.id !== undefined && { id: entry.id }),
                 outputs: unwrapProperties(entry.outputs, readSecret),
-                ...(entry.inputs.grantValues !== undefined && {
-                    inputs: unwrapProperties(entry.inputs, readSecret),
-                }),
+                ...(entry.inputs && { inputs: unwrapProperties(entry.inputs, readSecret) }),
                 isPendingDelete: entry.delete,
                 ...(entry.external && { isExternal: true as const }),
                 ...(entry.retainOnDelete && { isRetained: true as const }),

@@ -29,7 +29,7 @@ const ACCESS_TYPE =
  * Returns the state with only this package's resources and their children, the first resource, whose URN names the
  * stack, and the resources that failed to initialize.
  * @param subject what error messages call the text
- * @param withChildren also keeps what only `status --live` reads: all children's outputs, and the records' inputs
+ * @param withChildren also keeps what only `status --live` reads: all children's outputs, and some inputs
  * @throws InputRefused if the text is not JSON, or exceeds a limit
  */
 export function parseStateJson(text: string, subject: string, withChildren = false): unknown {
@@ -70,7 +70,7 @@ export function parseStateJson(text: string, subject: string, withChildren = fal
             (isChild && (withChildren || ACCESS_TYPE.test(type ?? ""))) || isPortcullisType(type);
         if (index === 0) append(text.slice(copiedUntil, start));
         if (isPortcullis === false) resourceFields.delete("outputs");
-        if (type?.endsWith(':AccessRecord"') !== true) resourceFields.delete("inputs");
+        if (!/outscale:|:AccessRecord"$/.test(type ?? "")) resourceFields.delete("inputs");
         if (index === 0 || isChild || isPortcullis !== false || resourceFields.has("initErrors")) {
             append(index === 0 ? "{" : ",{");
             for (const [position, [name, value]] of [...resourceFields].entries()) {

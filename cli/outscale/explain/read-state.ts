@@ -19,8 +19,9 @@ import type { ProtectedIdentity } from "../../../provider/outscale/lockout/prote
 import { retiredApiAccessRule } from "../../../provider/outscale/rule/retired-api-access-rule";
 import { identitySchema } from "../../../provider/outscale/schemas";
 import { storedCertificates } from "../../../provider/outscale/stored-certificates";
+import { listStoredKeys } from "../../../provider/outscale/stored-access/key-gate";
 import type { AccountSnapshot, AccessQuery } from "./explain";
-import { extractKeys, extractPolicy } from "./state-keys";
+import { extractPolicy } from "./state-policy";
 
 /** The account as the state describes it, with the identities and CA certificates that the state contains. */
 export interface StateAccess extends AccessQuery {
@@ -53,7 +54,8 @@ export function readState(state: ExportedState, file: string): StateAccess {
             source: { kind: "state", file, stack: state.stack ?? null },
             rules,
             cas: [...authorities.map(({ record: apiCa }) => apiCa), ...buildUnmanagedCas(rules, authorities)],
-            keys: extractKeys(resources),
+            // A key that cannot be read is skipped: keys do not affect whom a rule admits.
+            keys: listStoredKeys(resources)?.keys.map(({ key }) => key),
             policy: extractPolicy(resources),
             notes: [
                 "A stack's state only contains what its program created, recorded and audited. It does not show other rules " +

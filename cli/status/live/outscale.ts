@@ -1,4 +1,4 @@
-/** Compares the access rules, CAs and access policy of a live OUTSCALE account with a stack's state. */
+/** Compares the access rules, CAs, policy and keys of a live OUTSCALE account with what a program has declared. */
 import { z } from "zod";
 import { parseResourceName, type ExportedResource } from "../../../provider/engine/exported-state";
 import { createOutscaleApi, type OutscaleApi } from "../../../provider/outscale/api/client";
@@ -6,42 +6,110 @@ import { isPermissionDenied } from "../../../provider/outscale/api/errors";
 import { extractAccountEvidence } from "../../../provider/outscale/binding/evidence";
 import { isRealAccountId } from "../../../provider/outscale/binding/verify-account";
 import type { ApiRule } from "../../../provider/outscale/lockout/account-access";
+import { toMaxExpirationSeconds } from "../../../provider/outscale/policy/inputs";
 import { hasSameRanges } from "../../../provider/outscale/rule/rule-equality";
 import { resolveAccountSettings } from "../../outscale/access/account-settings";
 import { readState } from "../../outscale/explain/read-state";
 import { groupBy } from "../group-by";
 import { filterByType, parseAll } from "./deployed";
+import { compareKeys, listDeclaredKeys } from "./outscale-keys";
 import { describeSetChange, otherTargetError, REFRESH_REMEDY, toDriftVerdict } from "./probe";
 import type { Probe, ProbeContext, Verdict } from "./probe";
 
 const knownRulesSchema = z.object({ knownRules: z.array(z.string()).default([]) });
+const proofSchema = z.object({
+    rules: z.array(
+        z.object({ name: z.string(), ruleId: z.string().optional(), isKept: z.boolean().optional() }),
+    ),
+});
+const policySchema = z.object({
+    maxAccessKeyExpiration: z.string().optional(),
+    requireTrustedEnv: z.boolean().default(false),
+    onlyRelax: z.boolean().default(false),
+});
 
-/** Returns a probe for each account in which the stack has rules. Each provider resource leads to one account. */
+/** The outputs that a refresh overwrites with the account's values, by type, with the defaults of their inputs. */
+const REFRESHED_OUTPUTS: Readonly<Record<string, object>> = {
+    ApiAccessRule: { caIds: [], cns: [], ipRanges: [] },
+    ApiAccessPolicy: { requireTrustedEnv: false, maxAccessKeyExpiration: undefined },
+    AccessKey: { state: "ACTIVE", expirationDate: undefined },
+};
+
+/** Returns the probes of each account. Each provider resource leads to one account. */
 export function listOutscaleProbes(resources: readonly ExportedResource[]): readonly Probe[] {
-    const outscaleResources = resources.filter(({ type }) => /[:/]outscale:/.test(type));
+    const outscaleResources = resources.filter(({ type }) => /[:/]outscale:/.test(type)).map(undoRefresh);
     return [...groupBy(outscaleResources, ({ provider = "" }) => provider).values()].flatMap((group) => {
-        const [rule] = filterByType(group, "outscale:ApiAccessRule");
-        if (rule === undefined) return [];
-        const { parent = "", name } = rule;
-        return {
-            component: parent.includes("portcullis:") ? parseResourceName(parent) : name,
+        const find = (...types: string[]) =>
+            types.flatMap((type) => filterByType(group, `outscale:${type}`))[0];
+        // A refresh drops a rule that was deleted, but the proof still names it.
+        const rule = find("ApiAccessRule", "ApiAccessProof");
+        const access = rule ?? find("ApiAccessPolicy", "Ca");
+        // Only a KeyAudit has `dates`.
+        const key =
+            find("AccessKey") ?? group.find(({ outputs }) => Object.keys(outputs.dates ?? {}).length > 0);
+        const { parent = "", name = "" } = access ?? key ?? {};
+        const component = parent.includes("portcullis:") ? parseResourceName(parent) : name;
+        const toProbe = (subject: string, check: typeof checkAccount, mayBeDenied: boolean): Probe => ({
+            component,
             topic: "drift",
-            subject: "the access rules at OUTSCALE",
-            run: (context) => checkAccount(group, context),
-        };
+            subject,
+            run: (context) =>
+                check(group, context).catch((error: unknown) => {
+                    if (!mayBeDenied || !isPermissionDenied(error)) throw error;
+                    return {
+                        state: "ok",
+                        text: `Not compared: ${subject}.`,
+                        unchecked: [`${subject}: ${error.call} is denied`],
+                    };
+                }),
+        });
+        return [
+            ...(access === undefined
+                ? []
+                : [toProbe("the access rules at OUTSCALE", checkAccount, rule === undefined)]),
+            ...(key === undefined ? [] : [toProbe("the access keys at OUTSCALE", checkKeys, true)]),
+        ];
     });
 }
 
-async function checkAccount(
+function undoRefresh(resource: ExportedResource): ExportedResource {
+    const { type, inputs = {}, outputs } = resource;
+    if (Object.keys(inputs).length === 0) return resource;
+    const defaults = Object.entries(REFRESHED_OUTPUTS[type.replace(/.*:/, "")] ?? {});
+    const declared = defaults.map(
+        ([name, value]: [string, unknown]) => [name, inputs[name] ?? value] as const,
+    );
+    return { ...resource, outputs: { ...outputs, ...Object.fromEntries(declared) } };
+}
+
+async function connect(
     resources: readonly ExportedResource[],
     { outscale, timeoutMs }: ProbeContext,
-): Promise<Verdict> {
-    const { rules, cas, policy } = readState({ resources, interrupted: [] }, "the state").snapshot;
-    const settings = await resolveAccountSettings(
-        outscale,
-        resources.map(({ outputs }) => outputs),
+): Promise<OutscaleApi> {
+    const states = resources.map(({ outputs }) => outputs);
+    return createOutscaleApi(await resolveAccountSettings(outscale, states), {
+        timeoutMs,
+        retry: { retries: 1 },
+    });
+}
+
+async function checkKeys(resources: readonly ExportedResource[], context: ProbeContext): Promise<Verdict> {
+    const declared = listDeclaredKeys(resources);
+    const api = await connect(resources, context);
+    return compareKeys(api, declared, async () => {
+        await assertStackAccount(api, resources, (await api.call("ReadApiAccessRules", {})).ApiAccessRules);
+    });
+}
+
+async function checkAccount(resources: readonly ExportedResource[], context: ProbeContext): Promise<Verdict> {
+    const { rules, cas } = readState({ resources, interrupted: [] }, "the state").snapshot;
+    const policy = parseAll(resources, "outscale:ApiAccessPolicy", policySchema).find(
+        ({ onlyRelax }) => !onlyRelax,
     );
-    const api = createOutscaleApi(settings, { timeoutMs, retry: { retries: 1 } });
+    const proven = filterByType(resources, "outscale:ApiAccessProof")
+        .filter(({ outputs }) => outputs.protectPrevious !== false)
+        .map(({ outputs }) => proofSchema.safeParse(outputs).data?.rules);
+    const api = await connect(resources, context);
     const { ApiAccessRules: liveRules } = await api.call("ReadApiAccessRules", {});
     await assertStackAccount(api, resources, liveRules);
     const liveCas = cas.length === 0 ? [] : (await api.call("ReadCas", {})).Cas;
@@ -56,6 +124,11 @@ async function checkAccount(
         parseAll(resources, "outscale:ApiAccessPlan", z.object({})).length > 0 ? otherRules : [];
     const differences = [
         ...rules.flatMap((rule) => compareRule(rule, liveRules)),
+        ...proven
+            .flatMap((list) => list ?? [])
+            .filter(({ ruleId, isKept }) => ruleId !== undefined && isKept !== true && !knownIds.has(ruleId))
+            .filter(({ ruleId }) => !liveRules.some(({ ApiAccessRuleId }) => ApiAccessRuleId === ruleId))
+            .map(({ name, ruleId = "" }) => `The rule ${ruleId} ("${name}") was deleted.`),
         ...undeclared.map(
             (rule) =>
                 `The rule ${rule.ApiAccessRuleId} (${listCriteria(rule).join(", ")}) is not in the program.`,
@@ -63,16 +136,25 @@ async function checkAccount(
         ...cas
             .filter(({ CaId }) => !liveCas.some((live) => live.CaId === CaId))
             .map(({ CaId }) => `The CA ${CaId} was deleted.`),
-        ...(policy?.RequireTrustedEnv === livePolicy?.RequireTrustedEnv
+        ...(policy?.requireTrustedEnv === livePolicy?.RequireTrustedEnv
             ? []
             : [`The trusted session was turned ${livePolicy?.RequireTrustedEnv === true ? "on" : "off"}.`]),
+        ...(livePolicy === undefined ||
+        livePolicy.MaxAccessKeyExpirationSeconds === toMaxExpirationSeconds(policy?.maxAccessKeyExpiration)
+            ? []
+            : ["The maximum lifetime of access keys was changed."]),
     ];
     const remedies = [
         ...(differences.length > undeclared.length ? [REFRESH_REMEDY] : []),
         ...(undeclared.length > 0 ? ["Delete a rule that you do not want, or add it to `knownRules`."] : []),
     ];
     const note = otherRules.length === 0 ? "" : ` The account has ${otherRules.length} more.`;
-    return toDriftVerdict(differences, `The access rules are as deployed.${note}`, remedies.join(" "));
+    return {
+        ...toDriftVerdict(differences, `The access rules are as deployed.${note}`, remedies.join(" ")),
+        ...(proven.includes(undefined) && {
+            unchecked: ["rules that a refresh found deleted: their list is encrypted"],
+        }),
+    };
 }
 
 /** Recognises the account by its id, or else by a rule or CA of the stack: old states and some keys lack the id. */

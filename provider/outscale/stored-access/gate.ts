@@ -54,7 +54,7 @@ export function readGate(
         protectBy: ["address"],
         unknown: unread.flatMap((part) => part.unread ?? []).map(({ name }) => name),
         unchecked: [
-            "rules and access keys that were made elsewhere",
+            "rules and access keys that were made elsewhere, even if the program once adopted them",
             ...otherRules.map((rule) => `who has access through the unmanaged rule ${rule}`),
         ],
         fix: FIX,
@@ -63,7 +63,7 @@ export function readGate(
     return [{ owner, gates: [gate] }, ...unread];
 }
 
-function formatTitle(resources: readonly StoredResource[], { type, name }: Owner): string {
+export function formatTitle(resources: readonly StoredResource[], { type, name }: Owner): string {
     const title = type === "AccountMfa" ? `the OUTSCALE account "${name}"` : "the OUTSCALE account";
     const known = Object.values(readAccountName(resources)).filter((value) => value !== null);
     return known.length === 0 ? title : `${title} (${known.join(", ")})`;

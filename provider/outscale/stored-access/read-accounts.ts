@@ -3,6 +3,7 @@ import { toEngineTypes } from "../../engine/engine-names";
 import { findOwner, type AccessPart, type Owner, type StoredResource } from "../../engine/stored-resources";
 import { readCertificates, type AccountCertificates } from "./certificates";
 import { readGate, readRules } from "./gate";
+import { readKeyGate } from "./key-gate";
 import { readKeyExpiries } from "./keys";
 import { listIssuedExpiries } from "./issued";
 import { readIssuedCertificates, type IssuedCertificates } from "../../pki/clients/stored-clients";
@@ -17,7 +18,12 @@ export function readOutscaleAccounts(resources: readonly StoredResource[], now: 
     const issued = readIssuedCertificates(resources);
     const accounts = readAccounts(resources, issued, now);
     const accountParts = accounts.flatMap(({ owner, resources: own, certificates }) => {
-        const parts = [...readGate(own, certificates, owner), ...certificates.parts, ...readKeyExpiries(own)];
+        const parts = [
+            ...readGate(own, certificates, owner),
+            ...readKeyGate(own, owner, now),
+            ...certificates.parts,
+            ...readKeyExpiries(own),
+        ];
         return parts.map((part) => ({ ...part, owner }));
     });
     const byOwner = new Map(accounts.map(({ owner, certificates }) => [owner.id, certificates]));

@@ -78,6 +78,7 @@ describe("the status of a deployed stack", function () {
         assert.equal(findEnd("access key"), `${inDays(5)}T00:00:00.000Z`);
         assert.deepEqual(gates.map(({ component, isComplete }) => [component, isComplete]).sort(), [
             ["account", false],
+            ["account", true],
             ["partner", false],
             ["sso", true],
         ]);
@@ -100,9 +101,10 @@ describe("the status of a deployed stack", function () {
         assert.equal(due.code, 20);
         assert.match(due.out, /Set a later `expirationDate`, and run `pulumi up`\./);
         await deployment.stack.up({ program: createProgram(inDays(50)), outputs: false });
-        const renewed = await deployment.stack.command(["stack", "export"]);
-        assert.equal((await runStatus(renewed)).code, 21);
-        assert.equal((await runStatus(renewed, "--allow-unknown", "account", "partner")).code, 0);
+        encrypted = await deployment.stack.command(["stack", "export"]);
+        revealed = await deployment.stack.command(["stack", "export", "--show-secrets"]);
+        assert.equal((await runStatus(encrypted)).code, 21);
+        assert.equal((await runStatus(encrypted, "--allow-unknown", "account", "partner")).code, 0);
     });
 
     it("finds with --live that a secret rule was changed, and does not say how", async () => {

@@ -58,7 +58,7 @@ export function assertListed({ stack, issued, newest }: Scene, details: string):
     const admitted = listAdmitted(stack, issued.values());
     const list = listSchema.parse(stack.outputs.validCertificates);
     const [text, replaced] = [unwrap(details), readSection(details, "Replaced, but still valid:")];
-    const callers = / allowed (.*) on lock-out /.exec(text)?.[1]?.split(/\W+/) ?? [];
+    const callers = / allowed (.*?) on lock-out /.exec(text)?.[1]?.split(/\W+/) ?? [];
     for (const [id] of replaced.matchAll(/\b(?:[\dA-F]{8}|[\dA-Z]{20})\b/g))
         assert.ok(
             admitted.some((item) => item.id === id),

@@ -25,7 +25,7 @@ function assess(state: StackExport, at = AFTER_RELEASES, days = 30): StackReport
 }
 
 const listWho = ({ gates }: StackReport): string[] =>
-    gates.flatMap(({ entries }) => entries.map(({ who }) => who)).sort();
+    gates.flatMap(({ id, entries }) => (id === "keys" ? [] : entries.map(({ who }) => who))).sort();
 const listWhat = ({ expiries }: StackReport): string[] =>
     expiries.map(({ what }) => what.replace(/ \(\w+\)$/, "")).sort();
 
@@ -108,6 +108,10 @@ describe("an OUTSCALE account", () => {
             'the certificate of the client "pipeline"',
         ]);
         expect(listWho(report)).toEqual(["operator", "own", "pipeline"]);
+        expect(report.gates[1]?.entries.map(({ who }) => who)).toEqual([
+            "OWNKEY00000000000000",
+            expect.stringMatching(/^pipeline \(\w{20}\)$/),
+        ]);
         expect(report.gates[0]?.recovery).toContain("There is no backup address");
         expect([report.state, report.findings]).toEqual(["ok", []]);
     });

@@ -1,0 +1,101 @@
+/** Compares the access keys of a live OUTSCALE account with the states and dates that a program has given them. */
+import { z } from "zod";
+import type { ExportedResource } from "../../../provider/engine/exported-state";
+import {
+    listKeysIfUserExists,
+    listVisibleKeys,
+    type OwnedKey,
+} from "../../../provider/outscale/access-key/account-keys";
+import { describeSettings, findRevivals } from "../../../provider/outscale/access-key/adoption";
+import { computeExpirationDate } from "../../../provider/outscale/access-key/timing";
+import type { OutscaleApi } from "../../../provider/outscale/api/client";
+import { isPermissionDenied } from "../../../provider/outscale/api/errors";
+import { isSameInstant } from "../../../provider/outscale/dates";
+import { accountRecordSchema, ownedKeySchema } from "../../../provider/outscale/policy/account-record";
+import { groupBy } from "../group-by";
+import { parseAll } from "./deployed";
+import { REFRESH_REMEDY, toDriftVerdict, type Verdict } from "./probe";
+
+const keySchema = ownedKeySchema.omit({ tag: true }).extend({
+    since: z.string(),
+    lifetime: z.string().optional(),
+    previous: z.object({ accessKeyId: z.string(), expirationDate: z.string().optional() }).optional(),
+});
+const auditSchema = z.object({ found: accountRecordSchema, dates: z.record(z.string(), z.string()) });
+
+interface DeclaredKey extends OwnedKey {
+    /** Whether the program only says by when the key ends, as for a previous key and those in `expire`. */
+    readonly mayEndSooner?: true;
+}
+
+export function listDeclaredKeys(resources: readonly ExportedResource[]): readonly DeclaredKey[] {
+    const limited = { state: "ACTIVE", mayEndSooner: true } as const;
+    return [
+        ...parseAll(resources, "outscale:AccessKey", keySchema).flatMap(({ previous, ...key }) => [
+            { ...key, expirationDate: computeExpirationDate(key, key.since) },
+            ...(previous === undefined ? [] : [{ ...previous, userName: key.userName, ...limited }]),
+        ]),
+        ...parseAll(resources, "outscale:KeyAudit", auditSchema).flatMap(({ found, dates }) =>
+            found.keys
+                .filter(({ accessKeyId }) => accessKeyId in dates)
+                .map((key) => ({ ...key, expirationDate: dates[key.accessKeyId], ...limited })),
+        ),
+    ];
+}
+
+/** @param assertAccount throws if the client belongs to another account, where every key would seem deleted */
+export async function compareKeys(
+    api: OutscaleApi,
+    declared: readonly DeclaredKey[],
+    assertAccount: () => Promise<void>,
+): Promise<Verdict> {
+    const pairs: (readonly [DeclaredKey, OwnedKey | undefined])[] = [];
+    const unchecked: string[] = [];
+    for (const group of groupBy(declared, ({ userName = "" }) => userName).values()) {
+        const { keys, gap } = await readKeys(api, group);
+        for (const key of group) {
+            const live = keys.find(({ accessKeyId }) => accessKeyId === key.accessKeyId);
+            if (live === undefined && gap !== undefined)
+                unchecked.push(`the access key ${key.accessKeyId}: ${gap}`);
+            else pairs.push([key, live]);
+        }
+    }
+    if (pairs.length > 0 && pairs.every(([, live]) => live === undefined)) await assertAccount();
+    const differences = pairs.flatMap(([key, live]) => compareKey(key, live));
+    const seen =
+        unchecked.length === 0
+            ? "The declared access keys are as deployed."
+            : `Of ${declared.length} access keys, ${unchecked.length} could not be compared.`;
+    const remedy = `${REFRESH_REMEDY} For an earlier key, or one in \`expire\`, set its date again in OUTSCALE.`;
+    return { ...toDriftVerdict(differences, seen, remedy), ...(unchecked.length > 0 && { unchecked }) };
+}
+
+/** Reads the keys of one user. `gap` says why some may be missing. */
+async function readKeys(
+    api: OutscaleApi,
+    wanted: readonly OwnedKey[],
+): Promise<{ readonly keys: readonly OwnedKey[]; readonly gap?: string }> {
+    const userName = wanted[0]?.userName;
+    let keys: readonly OwnedKey[] = [];
+    try {
+        keys = await listKeysIfUserExists(api, userName);
+        const hasAll = wanted.every(({ accessKeyId }) => keys.some((key) => key.accessKeyId === accessKeyId));
+        if (userName !== undefined || hasAll) return { keys };
+        // Without a name, the API lists the caller's keys, and the caller may not be who deployed.
+        const { keys: all, caller } = await listVisibleKeys(api);
+        return { keys: all, ...(caller !== undefined && { gap: "only the root user can see its own keys" }) };
+    } catch (error) {
+        // A named user is only looked up after another error.
+        if (!isPermissionDenied(error) || (userName !== undefined && error.call === "ReadUsers")) throw error;
+        return { keys, gap: `${error.call} is denied` };
+    }
+}
+
+function compareKey(key: DeclaredKey, live: OwnedKey | undefined): readonly string[] {
+    const subject = `The access key ${key.accessKeyId}`;
+    if (live === undefined) return key.mayEndSooner ? [] : [`${subject} was deleted.`];
+    const isInOrder = key.mayEndSooner
+        ? findRevivals(key, live).length === 0
+        : key.state === live.state && isSameInstant(key.expirationDate, live.expirationDate);
+    return isInOrder ? [] : [`${subject} is ${describeSettings(live)}; declared: ${describeSettings(key)}.`];
+}

@@ -1,0 +1,125 @@
+/** Lists the OUTSCALE access keys that a stack's state knows, and describes those that work as a gate. */
+import { z } from "zod";
+import {
+    parseResources,
+    type AccessPart,
+    type Owner,
+    type StoredResource,
+} from "../../engine/stored-resources";
+import type { Entry } from "../../shared/access/gate";
+import { locatePage } from "../../shared/manual";
+import { hasKeyExpired, type OwnedKey } from "../access-key/account-keys";
+import { optionalExpiration } from "../dates";
+import { accountRecordSchema, ownedKeySchema } from "../policy/account-record";
+import { describeOwner } from "../policy/trusted-session";
+import { formatTitle } from "./gate";
+
+const keySchema = ownedKeySchema.extend({
+    userName: z.string().optional().catch("[secret]"),
+    state: ownedKeySchema.shape.state.catch("ACTIVE"),
+    tag: z.string().optional().catch(undefined),
+    gone: z.boolean().optional(),
+    previous: z.object({ accessKeyId: z.string(), expirationDate: z.string().optional() }).optional(),
+});
+const auditSchema = z.object({
+    found: accountRecordSchema,
+    keys: z.array(ownedKeySchema).optional(),
+    record: z.unknown().optional(),
+    dates: z.record(z.string(), z.string()).default({}),
+    remove: z.array(z.string()).catch([]),
+});
+
+interface StoredKey {
+    readonly key: OwnedKey;
+    /** The name of its AccessKey resource. Absent if only a KeyAudit has seen the key. */
+    readonly name?: string;
+    readonly isPrevious?: true;
+}
+
+/** Returns undefined if the state has no resource that knows keys. */
+export function listStoredKeys(
+    resources: readonly StoredResource[],
+): { readonly keys: readonly StoredKey[]; readonly unread: readonly AccessPart[] } | undefined {
+    const managed = parseResources(resources, "outscale:AccessKey", keySchema);
+    const audits = parseResources(resources, "outscale:KeyAudit", auditSchema);
+    const unread = [...managed.unread, ...audits.unread];
+    if (managed.parsed.length + audits.parsed.length + unread.length === 0) return undefined;
+    // An audit with `record` continues an earlier one, whose list is out of date.
+    const later = audits.parsed.filter(({ state }) => state.record !== undefined);
+    // An audit that has failed to remove a key still lists it.
+    const removedIds = audits.parsed.flatMap(({ state: { remove, keys = [] } }) =>
+        remove.filter((id) => !keys.some(({ accessKeyId }) => accessKeyId === id)),
+    );
+    const audited = (later.length > 0 ? later : audits.parsed)
+        .flatMap(
+            ({ state: { keys, found, dates } }) =>
+                keys ?? found.keys.map((key) => ({ ...key, ...optionalExpiration(dates[key.accessKeyId]) })),
+        )
+        .filter(({ accessKeyId }) => !removedIds.includes(accessKeyId));
+    const own = managed.parsed.flatMap(
+        ({ resource: { name }, state: { previous, gone, ...key } }): StoredKey[] => [
+            ...(gone === true ? [] : [{ key, name }]),
+            ...(previous === undefined
+                ? []
+                : [
+                      {
+                          key: { ...key, state: "ACTIVE", expirationDate: undefined, ...previous },
+                          name,
+                          isPrevious: true,
+                      } as const,
+                  ]),
+        ],
+    );
+    const all: StoredKey[] = [...audited.map((key) => ({ key })), ...own];
+    // A key can be both audited and managed. The managed one comes last, so it wins.
+    return { keys: [...new Map(all.map((each) => [each.key.accessKeyId, each])).values()], unread };
+}
+
+/** The keys have a gate of their own: a key reaches the API only through a rule, so it makes up for no missing rule. */
+export function readKeyGate(
+    resources: readonly StoredResource[],
+    owner: Owner,
+    now: Date,
+): readonly AccessPart[] {
+    const { keys = [], unread = [] } = listStoredKeys(resources) ?? {};
+    const entries = keys
+        .filter(({ key }) => key.state === "ACTIVE" && !hasKeyExpired(key, now))
+        .map((key) => toEntry(key, `${owner.name}-key-`))
+        .sort((a, b) => Number(a.who > b.who) - Number(a.who < b.who));
+    if (entries.length + unread.length === 0) return [];
+    const gate = {
+        id: "keys",
+        title: `${formatTitle(resources, owner)}, by access key`,
+        entries,
+        unknown: unread.flatMap((part) => part.unread ?? []).map(({ name }) => name),
+        unchecked: [
+            "what each key's user may do",
+            "keys that the program does not declare, unless an audit has found them",
+        ],
+        fix: "Declare the new key first, hand it out, and only then remove the old one.",
+        recovery: `See "An OUTSCALE access key" in ${locatePage("docs/emergency/expired.md")}.`,
+        briefRecovery: "Declare another key, and run `pulumi up`.",
+    };
+    return [{ owner, gates: [gate] }, ...unread];
+}
+
+function toEntry({ key, name, isPrevious }: StoredKey, prefix: string): Entry {
+    const { accessKeyId, userName, expirationDate } = key;
+    // Only an audit is known to run as the root user.
+    const user =
+        name !== undefined && userName === undefined
+            ? "the user that Pulumi deploys as"
+            : describeOwner(userName);
+    const label = name?.startsWith(prefix) === true ? name.slice(prefix.length) : name;
+    return {
+        who: label === undefined ? accessKeyId : `${label} (${accessKeyId})`,
+        how: [
+            `with ${isPrevious ? "an earlier" : "a"} key of ${user}`,
+            ...(expirationDate === undefined ? ["which never expires"] : []),
+            ...(name === undefined ? ["as last audited"] : []),
+        ].join(", "),
+        conditions: { accessKey: { equals: accessKeyId } },
+        ...(expirationDate !== undefined && { notAfter: expirationDate }),
+        isAuxiliary: true,
+    };
+}
