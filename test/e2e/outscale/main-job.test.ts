@@ -7,11 +7,13 @@ import {
     type ClientCertificate,
     type OutscaleApi,
 } from "../../../provider/outscale/api/client";
+import { addUserByHand, callByHand, getsIn, type Key } from "../../support/ended-access/outscale";
+import { assertAccessEnds, formatDetails } from "../../support/ended-access/suite";
 import { accountProgram, certificatesOf, OFFICE } from "../../support/outscale/account-program";
 import { changesOf, openDeployment, OPENING, type Deployment } from "../../support/shared/deployment";
 import { assertAdmitted, assertOpen } from "../../support/outscale/gate";
 import { strike, type Point } from "../../support/outscale/kills";
-import { failureOf } from "../../support/shared/secrets";
+import { failureOf, toldBy } from "../../support/shared/secrets";
 import { shapeOf, type AccountShape } from "../../support/outscale/staged-account";
 
 /** Right after the rule went that let the whole world in: nothing is recorded of it yet. */
@@ -25,6 +27,7 @@ describe("an account that only opens to client certificates", function () {
     /** As somebody who has the access key and its secret, and nothing else. */
     let keyAlone: OutscaleApi;
     let operator: ClientCertificate;
+    let leaver: Key;
 
     before(async function () {
         this.timeout(OPENING);
@@ -52,10 +55,14 @@ describe("an account that only opens to client certificates", function () {
     });
 
     it("is finished by the next `pulumi up`, after which a preview has nothing to change", async () => {
-        const { operator: issued } = certificatesOf(await deployment.stack.up());
+        leaver = addUserByHand(deployment.emulator, "leaver");
+        const program = accountProgram({
+            accessKeys: { leaver: { userName: "leaver", adoptId: leaver.accessKey, lifetime: "90d" } },
+        });
+        const { operator: issued } = certificatesOf(await deployment.stack.up({ program }));
         assert.ok(issued?.privateKeyPem);
         operator = { certificatePem: issued.certificatePem, privateKeyPem: issued.privateKeyPem };
-        assert.deepEqual(changesOf(await deployment.stack.preview()), {});
+        assert.deepEqual(changesOf(await deployment.stack.preview({ program })), {});
     });
 
     it("refuses the key alone", async () => {
@@ -64,6 +71,35 @@ describe("an account that only opens to client certificates", function () {
 
     it("accepts the key with the certificate", async () => {
         await keyAlone.withOnlyCertificate(operator).call("ReadApiAccessRules", {});
+    });
+
+    it("refuses a leaver's adopted key once the manual's steps are done, and never extends it", async () => {
+        const { stack, emulator, account } = deployment;
+        const key = { AccessKeyId: leaver.accessKey, UserName: "leaver" };
+        const readEnd = () =>
+            account.snapshot().keys.find(({ UserName }) => UserName === "leaver")?.ExpirationDate;
+        const readStatus = async () => formatDetails(await stack.command(["stack", "export"]));
+        const end = readEnd();
+        assert.ok(typeof end === "number" && (await readStatus()).includes(leaver.accessKey));
+        await assertAccessEnds({
+            covers: "OUTSCALE",
+            holder: { signsIn: () => getsIn(emulator, operator, leaver), listed: /once adopted/ },
+            steps: [
+                async () => {
+                    const told = toldBy(await stack.up());
+                    assert.match(told, /is not deleted with its resource.*still works, and expires on/);
+                    assert.doesNotMatch(told, /stops working/);
+                    assert.equal(readEnd(), end);
+                },
+                () => {
+                    callByHand(emulator, "UpdateAccessKey", { ...key, State: "INACTIVE" });
+                    callByHand(emulator, "DeleteAccessKey", key);
+                    return Promise.resolve();
+                },
+            ],
+            carryOn: () => stack.up(),
+            readStatus,
+        });
     });
 
     it("refuses at preview what would lock the operator out", async () => {

@@ -1,17 +1,21 @@
 /** Follows the emergency pages for the CloudHSM example, with the real engine and the emulated CLI. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { createPrivateKey } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { before, describe, it } from "mocha";
+import { z } from "zod";
 import { startAwsMock } from "../../../tools/services/aws/mock";
 import { createCloudHsm } from "../../../tools/services/aws/mock/cloudhsm";
 import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { findMoto } from "../../../tools/services/aws/moto";
 import { putAwsCli } from "../../support/aws/aws-cli";
-import { hsmGround } from "../../support/cloudhsm/hsm-cluster";
+import { hsmGround, signedFile } from "../../support/cloudhsm/hsm-cluster";
+import { sessionWithin } from "../../support/cloudhsm/hsm-session";
+import { assertAccessEnds, type Holder } from "../../support/ended-access/suite";
 import { OPENING } from "../../support/shared/deployment";
 import { shellBlocks } from "../../support/shared/pages";
 import { useExampleProject } from "../../support/shared/sdk/example-project";
@@ -27,40 +31,112 @@ describe("a CloudHSM cluster on a bad day", function () {
         foundOrSkip(this, hsmGround);
         workstation = await project.open();
         const [createCluster = ""] = shellBlocks("docs/start/cloudhsm.md", "Approve a new user");
-        await workstation.run(createCluster.replace("dave", "dave,erin"));
+        await workstation.run(createCluster.replace("dave", "dave,erin,frank,grace"));
         await workstation.run(
             'cp hsm/*.key .\nPATH="$PWD/hsm:$PATH"\npulumi config set cluster cluster-likphkxygsn',
         );
+        workstation.edit("index.ts", /\/\/ 2\. An operation[^]*/, "");
+        await workstation.run("pulumi up");
     });
 
-    it("deletes the approver whose key has leaked", async () => {
-        const [propose = "", approve = "", deploy = "", check = ""] = shellBlocks(
-            "docs/emergency/leaked.md",
-            "A CloudHSM approver's key",
-        );
-        assert.match(await workstation.run(check), /"dave"/);
-        workstation.edit(
-            "index.ts",
-            /operation: .*/,
-            'operation: { action: "deleteUser", username: "dave", role: "admin" },',
-        );
-        workstation.edit("index.ts", "payments.json", "dave.json");
-        await workstation.run(propose);
+    let probeCount = 0;
 
-        // The flags stand for each approver's own machine, and for their answers.
-        const approvers = ["alice", "bob"].map((name) => {
-            const [sign, watch] = approve
-                .replaceAll("alice", name)
-                .replace("/mnt/quorum", "hsm/rendezvous")
-                .split("\n");
-            return `${sign} --record ${name}.json --yes\n${watch} --record ${name}.json --unattended --for 5m &\n`;
+    /** An approver who has kept their password and their key, and has carol's help. */
+    function keepCredentials(name: string): Holder {
+        const { password } = z
+            .object({ password: z.string() })
+            .parse(JSON.parse(workstation.read("hsm/settings.json")));
+        const logIn = (username: string) =>
+            sessionWithin(join(workstation.project, "hsm"), { username, role: "admin", password });
+        const readKey = (username: string) => ({
+            privateKey: createPrivateKey(workstation.read(`${username}.key`)),
+            publicKey: "",
+            keyFile: "",
         });
-        await workstation.run(`${approvers.join("")}${deploy}kill $(jobs -p)`);
-        await workstation.run(
-            `jq 'del(.approvers[] | select(.username == "dave"))' hsm/quorum.json > quorum.json\n${deploy}`,
-        );
-        assert.deepEqual((await workstation.run(check)).match(/"(dave|erin)"/g), ['"erin"']);
-    });
+        const refusedFor = (reason: RegExp) => (error: unknown) => {
+            assert.match(String(error), reason);
+            return false;
+        };
+        return {
+            listed: new RegExp(`allowed .*${name}`),
+            signsIn: () =>
+                logIn(name).then((session) => session.close().then(() => true), refusedFor(/log in/)),
+            async keepsAccess() {
+                const session = await logIn("carol");
+                const approval = signedFile(await session.generateToken("user"), {
+                    [name]: readKey(name),
+                    carol: readKey("carol"),
+                });
+                const operation = {
+                    action: "createUser",
+                    username: `probe${++probeCount}`,
+                    role: "crypto-user",
+                } as const;
+                return session
+                    .run(operation, { approval, password })
+                    .then(() => true, refusedFor(/Invalid username-signature pair/))
+                    .finally(session.close);
+            },
+        };
+    }
+
+    for (const { name, covers, hasOutage } of [
+        { name: "dave", covers: "A CloudHSM approver's key", hasOutage: false },
+        { name: "erin", covers: "A CloudHSM approver's key", hasOutage: true },
+        { name: "frank", covers: "CloudHSM", hasOutage: false },
+        { name: "grace", covers: "CloudHSM", hasOutage: true },
+    ])
+        it(`deletes an approver, for "${covers}"${hasOutage ? ", with an outage" : ""}`, async () => {
+            const [propose = "", approve = "", deploy = "", check = ""] = shellBlocks(
+                "docs/emergency/leaked.md",
+                "A CloudHSM approver's key",
+            ).map((block) => block.replaceAll("dave", name));
+            const operation = `new ApprovedOperation("${name}", { cluster, requester: "admin", policy: quorum.policy, ledger: "cloudhsm-ledger.jsonl",
+                operation: { action: "deleteUser", username: "${name}", role: "admin" }, manifest: "operations/${name}.json" });\n`;
+            // The flags stand for each approver's own machine, and for their answers.
+            const approveAsEach = (line: number, flags: string): string =>
+                ["alice", "bob"]
+                    .map((approver) => {
+                        const command = approve
+                            .replaceAll("alice", approver)
+                            .replace("/mnt/quorum", "hsm/rendezvous")
+                            .split("\n")[line];
+                        return `${command} --record ${approver}-${name}.json ${flags}\n`;
+                    })
+                    .join("");
+            const outage = {
+                begin: () => workstation.run("mv hsm/cloudhsm-cli hsm/unreachable"),
+                end: () => workstation.run("mv hsm/unreachable hsm/cloudhsm-cli"),
+            };
+            assert.ok((await workstation.run(check)).includes(`"${name}"`));
+            workstation.edit("index.ts", /$/, operation);
+            await assertAccessEnds({
+                covers,
+                holder: keepCredentials(name),
+                steps: [
+                    () => workstation.run(propose + approveAsEach(0, "--yes")),
+                    () =>
+                        workstation.run(
+                            `${approveAsEach(1, "--unattended --for 5m &")}code=0\n${deploy.trim()} || code=$?\nkill $(jobs -p)\nexit $code`,
+                        ),
+                    () =>
+                        workstation.run(
+                            `jq 'del(.approvers[] | select(.username == "${name}"))' quorum.json > next.json\nmv next.json quorum.json\n${deploy}`,
+                        ),
+                ],
+                carryOn: () => workstation.run(deploy),
+                readStatus: async () =>
+                    (
+                        await workstation.attempt(
+                            "pulumi stack export | npx portcullis status --state - --details",
+                        )
+                    ).stdout,
+                ...(hasOutage && { outage }),
+            });
+            assert.deepEqual((await workstation.run(check)).match(new RegExp(`"(${name}|carol)"`, "g")), [
+                '"carol"',
+            ]);
+        });
 
     it("is deployed again after a lost state, and repeats no operation", async () => {
         const ledger = workstation.read("cloudhsm-ledger.jsonl");

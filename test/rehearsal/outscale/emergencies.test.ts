@@ -1,10 +1,14 @@
 /** Follows the emergency pages for README's account and its state, in a shell with the real engine. */
 import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
 import { resolve } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
 import { startOutscaleEmulator, type RunningEmulator } from "../../../emulators/outscale";
 import { OutscaleAccount } from "../../../emulators/outscale/account";
+import { dropChanges, getsIn, type Key } from "../../support/ended-access/outscale";
+import { assertAccessEnds, type Removal } from "../../support/ended-access/suite";
+import { currentAuthority, type Pair } from "../../support/pki/certificates";
 import { OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { shellBlocks } from "../../support/shared/pages";
 import { assertFails, useExampleProject } from "../../support/shared/sdk/example-project";
@@ -58,6 +62,7 @@ describe("an OUTSCALE account on a bad day", function () {
         const key = z.object({ accessKeyId: z.string(), secretKey: z.string() }).parse(JSON.parse(printed));
         return {
             id: key.accessKeyId,
+            pair: { accessKey: key.accessKeyId, secretKey: key.secretKey } satisfies Key,
             call: `OSC_ACCESS_KEY=${key.accessKeyId} OSC_SECRET_KEY=${key.secretKey} ${CALL}`,
         };
     }
@@ -108,17 +113,6 @@ describe("an OUTSCALE account on a bad day", function () {
         await workstation.run(CALL);
     });
 
-    it("deletes a leaked access key", async () => {
-        const [deploy = "", check = ""] = shellBlocks(LEAKED, "An OUTSCALE access key");
-        const leaked = await readKey();
-        assert.ok((await workstation.run(check)).includes(leaked.id));
-        workstation.edit("index.ts", "{ ci:", "{ ci2:");
-        await workstation.run(deploy);
-        const keys = await workstation.run(check);
-        assert.deepEqual([keys.includes(leaked.id), keys.includes((await readKey()).id)], [false, true]);
-        await assertFails(workstation, leaked.call, /4120/);
-    });
-
     it("is deployed again after its state was lost, from a copy or from nothing", async () => {
         const check = shellBlocks(LOST, "Compare the new state").join("");
         const lose = "pulumi stack rm --force --preserve-config\n";
@@ -135,42 +129,185 @@ describe("an OUTSCALE account on a bad day", function () {
         await workstation.run(`${CALL}pulumi up --skip-preview\n${check}`);
     });
 
-    it("shuts out a leaked client's key", async () => {
-        const [deploy = "", check = ""] = shellBlocks(LEAKED, "An OUTSCALE client's key");
-        const [asHolder = "", asThief = ""] = check.split("\n");
-        workstation.edit("index.ts", "pipeline:", "pipeline2:");
-        await workstation.run(deploy + asHolder);
-        await assertFails(workstation, asThief, NO_RULE);
-    });
+    const getEmulator = (): RunningEmulator => servers.at(-1) ?? assert.fail();
+    const pairSchema = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
+    const readClients = async (): Promise<Record<string, Pair>> =>
+        z
+            .record(z.string(), pairSchema)
+            .parse(
+                JSON.parse(await workstation.run("pulumi stack output certificates --show-secrets --json")),
+            );
+    const readOperator = async (): Promise<Pair> => (await readClients())[names.operator] ?? assert.fail();
 
-    it("gets a new passphrase, CA and clients after its state has leaked", async () => {
-        const [changePassphrase = "", decrypt = ""] = shellBlocks(LEAKED, "The state");
-        const [deploy = "", check = ""] = shellBlocks(LEAKED, "OUTSCALE's CA");
-        const readKeys = async () =>
-            (
-                await workstation.run(
-                    "pulumi stack output certificates --show-secrets --json | jq '.[].privateKeyPem'",
-                )
-            )
-                .trim()
-                .split("\n");
-        const leakedKeys = await readKeys();
-        await workstation.run(HAND_OUT.replace(".pipeline ", ".operator ") + check + decrypt);
-        const leakedCas = account.rules().flatMap(({ CaIds }) => CaIds);
+    /** The current names of the program's entries. */
+    const names = { operator: "operator", pipeline: "pipeline", ci: "ci" };
+    let [renames, generation, passphrases] = [1, 1, 0];
+    function rename(entry: keyof typeof names): void {
+        const name = `${entry}${++renames}`;
+        workstation.edit("index.ts", `${names[entry]}:`, `${name}:`);
+        names[entry] = name;
+    }
+    const handOut = (): string => HAND_OUT.replace(".pipeline ", `.${names.pipeline} `);
 
-        await workstation.run(changePassphrase, "another passphrase\n");
-        await assertFails(workstation, decrypt, /incorrect passphrase/);
-        workstation.setVariables({ PULUMI_CONFIG_PASSPHRASE: "another passphrase" });
-        workstation.edit("index.ts", "operator:", "operator2:");
-        workstation.edit("index.ts", "pipeline2:", "pipeline3:");
-        workstation.edit("index.ts", "authority: {", "authority: { generation: 2,");
-        await workstation.run(deploy);
-        workstation.edit("index.ts", "authority: {", "authority: { keepPrevious: false,");
-        await workstation.run(deploy);
+    /** A step whose edit is made once, even if its commands are repeated. */
+    function editAndRun(edit: () => void, commands: () => string): Removal["steps"][number] {
+        let isEdited = false;
+        return () => {
+            if (!isEdited) edit();
+            isEdited = true;
+            return workstation.run(commands());
+        };
+    }
 
-        await assertFails(workstation, check, NO_RULE);
-        await workstation.run(HAND_OUT.replace(".pipeline ", ".pipeline3 ") + check);
-        assert.ok(!account.cas().some(({ CaId }) => leakedCas.includes(CaId)));
-        assert.ok(!(await readKeys()).some((key) => leakedKeys.includes(key)));
-    });
+    function listAuthoritySteps(): Removal["steps"] {
+        const [deploy = ""] = shellBlocks(LEAKED, "OUTSCALE's CA");
+        const setAuthority = (text: string): void => {
+            workstation.edit(
+                "index.ts",
+                /authority: \{[^}]*\}/,
+                `authority: { keyAlgorithm: "EC-P256", ${text} }`,
+            );
+        };
+        const begin = (): void => {
+            rename("operator");
+            rename("pipeline");
+            setAuthority(`generation: ${++generation}`);
+        };
+        const finish = (): void => {
+            setAuthority(`generation: ${generation}, keepPrevious: false`);
+        };
+        return [editAndRun(begin, () => deploy), editAndRun(finish, () => deploy)];
+    }
+
+    /** Takes the CA's key from the state. Returns whether the account accepts what it signs for the current operator. */
+    async function stealAuthority(): Promise<() => Promise<boolean>> {
+        const filter = `.deployment.resources[] | select(.urn | endswith("-authority-${generation}")) | .outputs | {certificatePem, privateKeyPem: (.privateKeyPem.plaintext | fromjson)}`;
+        const printed = await workstation.run(`pulumi stack export --show-secrets | jq '${filter}'`);
+        const { certificatePem, privateKeyPem } = pairSchema.parse(JSON.parse(printed));
+        const stolen = await currentAuthority(
+            new X509Certificate(certificatePem).subject.replace("CN=", ""),
+            {},
+            privateKeyPem,
+        );
+        const notAfter = new Date(Date.now() + offset + 86_400_000);
+        return async () => getsIn(getEmulator(), await stolen.issue(names.operator, { notAfter }));
+    }
+
+    for (const outage of [undefined, dropChanges(getEmulator)]) {
+        const title = outage === undefined ? "" : ", with an outage";
+        const common = {
+            carryOn: () => workstation.run("pulumi up --skip-preview"),
+            readStatus: async () =>
+                (await workstation.attempt("pulumi stack export | npx portcullis status --state - --details"))
+                    .stdout,
+            ...(outage && { outage }),
+        };
+
+        it(`deletes a leaked access key${title}`, async () => {
+            const [deploy = "", check = ""] = shellBlocks(LEAKED, "An OUTSCALE access key");
+            const [leaked, operator] = [await readKey(), await readOperator()];
+            assert.ok((await workstation.run(handOut() + check)).includes(leaked.id));
+            await assertAccessEnds({
+                ...common,
+                covers: "An OUTSCALE access key",
+                holder: {
+                    signsIn: () => getsIn(getEmulator(), operator, leaked.pair),
+                    listed: new RegExp(leaked.id),
+                },
+                steps: [
+                    editAndRun(
+                        () => {
+                            rename("ci");
+                        },
+                        () => deploy,
+                    ),
+                ],
+            });
+            const keys = await workstation.run(check);
+            assert.deepEqual([keys.includes(leaked.id), keys.includes((await readKey()).id)], [false, true]);
+        });
+
+        it(`shuts out a leaked client's key${title}`, async () => {
+            const [deploy = "", check = ""] = shellBlocks(LEAKED, "An OUTSCALE client's key");
+            const [asHolder = "", asThief = ""] = check.split("\n");
+            const leaked = (await readClients())[names.pipeline] ?? assert.fail();
+            await workstation.run(handOut());
+            await assertAccessEnds({
+                ...common,
+                covers: "An OUTSCALE client's key",
+                holder: {
+                    signsIn: () => getsIn(getEmulator(), leaked),
+                    listed: new RegExp(`allowed .*\\b${names.pipeline}\\b`),
+                },
+                steps: [
+                    editAndRun(
+                        () => {
+                            rename("pipeline");
+                        },
+                        () => deploy.replace(".pipeline2 ", `.${names.pipeline} `),
+                    ),
+                    editAndRun(
+                        () => {
+                            rename("ci");
+                        },
+                        () => "pulumi up --skip-preview",
+                    ),
+                ],
+            });
+            await workstation.run(asHolder);
+            await assertFails(workstation, asThief, NO_RULE);
+        });
+
+        it(`replaces a leaked CA${title}`, async () => {
+            const [, check = ""] = shellBlocks(LEAKED, "OUTSCALE's CA");
+            await workstation.run(handOut() + check);
+            await assertAccessEnds({
+                ...common,
+                covers: "OUTSCALE's CA",
+                holder: { signsIn: await stealAuthority(), listed: /allowed .*operator/ },
+                steps: listAuthoritySteps(),
+            });
+            await assertFails(workstation, check, NO_RULE);
+            await workstation.run(handOut() + check);
+        });
+
+        it(`gets a new passphrase, key, CA and clients after its state has leaked${title}`, async () => {
+            const [changePassphrase = "", decrypt = ""] = shellBlocks(LEAKED, "The state");
+            const [key, clients, forges] = [
+                await readKey(),
+                Object.values(await readClients()),
+                await stealAuthority(),
+            ];
+            const attempts = async (): Promise<boolean[]> => [
+                await forges(),
+                await getsIn(getEmulator(), await readOperator(), key.pair),
+                ...(await Promise.all(clients.map((client) => getsIn(getEmulator(), client)))),
+            ];
+            const passphrase = `passphrase ${++passphrases}`;
+            await assertAccessEnds({
+                ...common,
+                covers: "The state",
+                holder: {
+                    signsIn: async () => (await attempts()).includes(true),
+                    listed: /allowed .*operator/,
+                },
+                steps: [
+                    async () => {
+                        await workstation.run(changePassphrase, `${passphrase}\n`);
+                        await assertFails(workstation, decrypt, /incorrect passphrase/);
+                        workstation.setVariables({ PULUMI_CONFIG_PASSPHRASE: passphrase });
+                    },
+                    editAndRun(
+                        () => {
+                            rename("ci");
+                        },
+                        () => "pulumi up --skip-preview",
+                    ),
+                    ...listAuthoritySteps(),
+                ],
+            });
+            const keys = Object.values(await readClients()).map(({ privateKeyPem }) => privateKeyPem);
+            assert.ok(!clients.some(({ privateKeyPem }) => keys.includes(privateKeyPem)));
+        });
+    }
 });

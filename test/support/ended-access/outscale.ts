@@ -21,8 +21,9 @@ export async function getsIn(
 ): Promise<boolean> {
     const { endpoint, region, caPem } = emulator;
     const { accessKey, secretKey } = key;
+    const now = (): Date => new Date(emulator.account.now());
     try {
-        await createOutscaleApi({ endpoint, region, caPem, accessKey, secretKey, certificate }).call(
+        await createOutscaleApi({ endpoint, region, caPem, accessKey, secretKey, certificate }, { now }).call(
             "ReadAccessKeys",
             {},
         );
