@@ -120,7 +120,7 @@ function listCertificateEntries(
     authority: StoredAuthority | undefined,
     list: CertificateList,
 ): readonly Entry[] {
-    const from = `from ${ipRanges.length === 0 ? "anywhere" : joinNamesTruncated(ipRanges, MAX_ADDRESSES)}`;
+    const from = `from ${ipRanges.length === 0 ? "anywhere" : joinNamesTruncated(ipRanges.toSorted(), MAX_ADDRESSES)}`;
     const rule = { issuers: [authority?.id], cns, ipRanges };
     // A certificate whose common name is not known cannot be an entry. Its resource is reported as unread.
     const admitted = list.filter(
@@ -159,7 +159,8 @@ function describeRecovery(rules: readonly NamedRule[], areAllRulesKnown: boolean
         ipRanges: addressRules.flatMap((rule) => rule.ipRanges),
     };
     const deploy = "Deploy the last good program with `pulumi up --refresh --run-program`";
-    if (ipRanges.length > 0) return `${deploy}, from ${joinNamesTruncated(ipRanges, MAX_ADDRESSES)}.`;
+    if (ipRanges.length > 0)
+        return `${deploy}, from ${joinNamesTruncated(ipRanges.toSorted(), MAX_ADDRESSES)}.`;
     return areAllRulesKnown
         ? `${deploy} and a certificate that is still admitted. There is no backup address, so without such a certificate only OUTSCALE Support can help.`
         : `${deploy}, from a backup address or with a certificate that is still admitted.`;
