@@ -1,6 +1,8 @@
 /** Lists the workers (the machines that get the SSH key) from their DynamoDB table, and checks the list against EC2. */
+import type { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Instance } from "@aws-sdk/client-ec2";
+import { PortcullisError } from "../../../provider/shared/errors";
 import { describeAwsError, explainAwsFailure } from "../../../provider/shared/https/aws-client";
 import { buildAwsClientOptions } from "../../../workloads/ssh/lambda/client-options";
 import {
@@ -8,10 +10,10 @@ import {
     createInstanceLister,
     type InstanceLister,
 } from "../../../workloads/ssh/workers/instances";
-import type { KeyRecord, WorkerRecord } from "../../../workloads/ssh/workers/records";
+import type { FleetRecord, KeyRecord, WorkerRecord } from "../../../workloads/ssh/workers/records";
 import type { Records } from "../../../workloads/ssh/workers/registry";
 import { hasLoginSince } from "../../../workloads/ssh/workers/worker-state";
-import { findLiveWorkers } from "./live-workers";
+import { findLiveWorkers, type LiveWorkers } from "./live-workers";
 import { readWorkerRecords } from "./worker-records";
 
 export interface Roster {
@@ -36,14 +38,14 @@ const MAX_LISTED_IDS = 5;
 export async function openRoster(tableName: string, region: string | undefined): Promise<Roster> {
     const readTable = shareInFlight(() => readWorkerRecords(tableName, region));
     const records = await readTable();
-    // The EC2 check is optional, so retry only once.
-    const ec2 = createInstanceLister({ ...buildAwsClientOptions(region), maxAttempts: 2 });
-    const instances = await listInstances(ec2, records);
-    const live = instances && findLiveWorkers(records.workers, instances, new Date());
+    const { fleet } = records;
+    // The table may predate `fleet`, which holds the workers' tag.
+    const live = fleet && (await listLiveWorkers({ ...records, fleet }, region).catch(reportFailure));
     reportExcluded("terminated", live?.terminated);
     reportExcluded("stopped by Auto Scaling", live?.stoppedByAutoScaling);
     const workers = (live?.workers ?? records.workers).toSorted((a, b) => (a.id < b.id ? -1 : 1));
     const ids = workers.map(({ id }) => id);
+    const ec2 = connectToEc2(region);
     const listTerminatedIds = shareInFlight(async () =>
         (await ec2.listByIds(ids).catch(() => [])).filter(isTerminated).map(({ InstanceId }) => InstanceId),
     );
@@ -65,29 +67,43 @@ export async function openRoster(tableName: string, region: string | undefined):
     };
 }
 
-/** Returns undefined if EC2 cannot be queried, or if the table predates `fleet`, which holds the workers' tag. */
-async function listInstances(
-    ec2: InstanceLister,
-    { fleet, workers }: Records,
-): Promise<readonly Instance[] | undefined> {
-    if (fleet === undefined) return undefined;
+/** Checks the table's workers against EC2. @throws PortcullisError if EC2 cannot be asked */
+export async function listLiveWorkers(
+    { fleet, workers }: Records & { readonly fleet: FleetRecord },
+    region: string | undefined,
+): Promise<LiveWorkers> {
+    const ec2 = connectToEc2(region);
     try {
         const tagged = await ec2.listByTag(fleet.tag);
         const taggedIds = new Set(tagged.map(({ InstanceId }) => InstanceId));
         const otherIds = workers
             .map(({ id }) => id)
             .filter((id) => id.startsWith("i-") && !taggedIds.has(id));
-        return [...tagged, ...(await ec2.listByIds(otherIds))];
+        return findLiveWorkers(workers, [...tagged, ...(await ec2.listByIds(otherIds))], new Date());
     } catch (error) {
         const { why, remedy } = explainAwsFailure(error) ?? {
             why: describeAwsError(error),
             remedy: "Grant this role ec2:DescribeInstances, as `readPolicy` and `callPolicy` do, and check that this machine can reach EC2.",
         };
-        process.stderr.write(
-            `Cannot ask EC2 which workers are running (${why}), so recently started or terminated instances may be missed. ${remedy}\n`,
-        );
-        return undefined;
+        const problem = `Cannot ask EC2 which workers are running (${why}), so recently started or terminated instances may be missed.`;
+        throw new PortcullisError({ code: "ServiceError", problem, remedy });
     }
+}
+
+/** Retries only once, because `portcullis ssh` can do without EC2. */
+function connectToEc2(region: string | undefined): InstanceLister {
+    // The SDK would read an empty answer, or a proxy's page, as a list without instances.
+    const streamCollector = async (stream: Readable): Promise<Buffer> => {
+        const body = await buffer(stream);
+        if (/<\/(DescribeInstances)?Response>/.test(body.toString())) return body;
+        throw Object.assign(new Error("The answer is not EC2's."), { name: "UnexpectedAnswer" });
+    };
+    return createInstanceLister({ ...buildAwsClientOptions(region), maxAttempts: 2, streamCollector });
+}
+
+function reportFailure(error: unknown): undefined {
+    if (!(error instanceof PortcullisError)) throw error;
+    process.stderr.write(`${error.message}\n`);
 }
 
 function reportExcluded(why: string, ids: readonly string[] = []): void {

@@ -17,19 +17,18 @@ import { enforcePolicies, findMoto, startMoto, type RunningMoto } from "../../..
 import { CREDENTIALS } from "../../../tools/services/aws/moto-calls";
 import { generateKeyPair } from "../../../workloads/ssh/login/key-pair";
 import { marshallItem } from "../../../workloads/ssh/workers/dynamodb-attributes";
-import { callAws } from "../../oracles/aws/boto";
 import { metadataOf } from "../../support/aws/sign-in/saml-metadata";
 import { currentAuthority } from "../../support/pki/certificates";
 import { foundOrSkip } from "../../support/shared/skip";
 import { assertFinding, runChecks, type Findings } from "../../support/status/findings";
-import { deployToMoto, toPermission, type CallAws } from "../../support/status/moto-stack";
+import { connectToMoto, deployToMoto, toPermission, type CallAws } from "../../support/status/moto-stack";
 import { clusterArgs, tlsFiles } from "../../support/vault/cluster/cluster-arguments";
 import { backup, DRILL } from "../../support/vault/snapshot/backup-arguments";
 
 const DAY_MS = 86_400_000;
 const GATES = ["saml", "oidc", "vault", "hsm", "keys", "certificates"];
 const BUCKET = "example-vault-backup";
-/** The rights that docs/reference/commands/status.md lists. */
+/** The rights that were enough in release 0.5.0. */
 const RIGHTS = [
     ...["iam:GetSAMLProvider", "iam:GetOpenIDConnectProvider", "iam:GetRole", "iam:GetRolePolicy"],
     ...["ec2:DescribeSecurityGroupRules", "ec2:DescribeInstances", "kms:GetKeyPolicy", "lambda:GetPolicy"],
@@ -92,27 +91,17 @@ describe("the live status of components on AWS", function () {
         this.timeout(600_000);
         const found = foundOrSkip(this, await findMoto());
         const { url } = (moto = await startMoto(found));
-        call = async (service, operation, parameters) => {
-            const request = { service, operation, parameters: { ...parameters } };
-            const [result] = await callAws(
-                found.python,
-                url,
-                { accessKeyId: "test", secretAccessKey: "test" },
-                [request],
-            );
-            assert.equal(result?.code, "ok", operation);
-            return result.answer;
-        };
+        call = connectToMoto(found, url);
         const [tls, signer] = [await tlsFiles(), await currentAuthority("Identity provider")];
         resources = await deployToMoto(() => {
-            const managedPolicies = { readOnly: "arn:aws:iam::aws:policy/ReadOnlyAccess" };
+            const attach = (name: string) => ({ [name]: `arn:aws:iam::123456789012:policy/${name}` });
             new FederatedCredentials("saml", {
                 saml: { metadata: metadataOf([signer]) },
-                roles: { staff: { managedPolicies } },
+                roles: { staff: { managedPolicies: attach("staff") } },
             });
             new FederatedCredentials("oidc", {
                 oidc: { issuer: "https://login.example.org/realms/main", clientIds: ["aws"] },
-                roles: { reader: { managedPolicies, subjects: ["alice", "bob"] } },
+                roles: { reader: { managedPolicies: attach("reader"), subjects: ["alice", "bob"] } },
             });
             new VaultCluster("vault", clusterArgs(tls));
             new HsmCluster("hsm", {
@@ -140,6 +129,10 @@ describe("the live status of components on AWS", function () {
     it("finds no drift after a deployment, and does not call an empty backup healthy", async () => {
         const findings = await check();
         for (const gate of GATES) assertFinding(findings, `${gate} drift`, "ok");
+        assert.deepEqual(
+            [...findings.values()].flatMap(({ additions = [] }) => additions),
+            [],
+        );
         assertFinding(findings, "vault health", "unknown", /no VaultInitialization/);
         assertFinding(findings, "backup snapshot", "attention", /no snapshot/);
         assertFinding(findings, "backup restore", "unknown", /No drill .* is recorded/);
@@ -224,6 +217,11 @@ describe("the live status of components on AWS", function () {
         for (const [component, publicKey] of Object.entries(current)) {
             const id = computeSshFingerprint(publicKey);
             await putRecord(component, { id, publicKey, versionId: VersionId, since, currentSince: since });
+            await putRecord(component, {
+                id: "fleet",
+                tag: { key: "worker", value: "yes" },
+                document: "keys",
+            });
             await putRecord(component, { id: "mi-1", status: "ready", since, seen: { [id]: since } });
         }
         await putRecord("keys", { id: "mi-2", status: "ready", since, seen: {} });
@@ -301,7 +299,29 @@ describe("the live status of components on AWS", function () {
             PolicyName: output("certificates-caller-master", "name"),
         });
 
+        const PolicyArn = "arn:aws:iam::123456789012:policy/staff";
+        await call("iam", "attach_role_policy", { RoleName: "reader", PolicyArn });
+        const PolicyDocument = toPolicy({ Action: "*", Resource: "*" });
+        await call("iam", "put_role_policy", { RoleName: "reader", PolicyName: "more", PolicyDocument });
+        await call("iam", "update_role", { RoleName: "staff", MaxSessionDuration: 43_200 });
+        await call("lambda", "delete_function", {
+            FunctionName: output("certificates-signer-function", "arn"),
+        });
+        await call("kms", "schedule_key_deletion", { KeyId: KeyId.split("/")[1], PendingWindowInDays: 7 });
+
         const findings = await check();
+        assert.deepEqual(findings.get("oidc drift")?.additions, [
+            "The role reader has the inline policy more.",
+            `The role reader has the managed policy ${PolicyArn}.`,
+        ]);
+        assertFinding(findings, "saml drift", "attention", /staff can last 43200 seconds instead of 3600/);
+        assertFinding(
+            findings,
+            "certificates drift",
+            "attention",
+            /function \S+ was deleted/,
+            /state PendingDeletion/,
+        );
         assertFinding(
             findings,
             "oidc drift",
@@ -354,6 +374,7 @@ describe("the live status of components on AWS", function () {
         const toStates = (findings: Findings) => [...findings].map(([key, { state }]) => `${key} ${state}`);
         const restricted = await check(complete);
         assert.deepEqual(toStates(restricted), toStates(unrestricted), JSON.stringify([...restricted]));
+        assert.match(String(restricted.get("oidc drift")?.unchecked), /Grant this role iam:ListRolePolicies/);
         assertFinding(
             await check(partial, /^oidc-/),
             "oidc drift",

@@ -2,11 +2,24 @@
 import assert from "node:assert/strict";
 import { z } from "zod";
 import { toExportedState, type ExportedResource } from "../../../provider/engine/exported-state";
+import type { Moto } from "../../../tools/services/aws/moto";
 import { REGION } from "../../../tools/services/aws/moto-calls";
+import { callAws } from "../../oracles/aws/boto";
 import { simulate } from "../shared/ordinary/simulate";
 
 /** Calls the AWS SDK for Python, and returns the answer. */
 export type CallAws = (service: string, operation: string, parameters: object) => Promise<unknown>;
+
+export function connectToMoto({ python }: Moto, url: string): CallAws {
+    return async (service, operation, parameters) => {
+        const credentials = { accessKeyId: "test", secretAccessKey: "test" };
+        const [result] = await callAws(python, url, credentials, [
+            { service, operation, parameters: { ...parameters } },
+        ]);
+        assert.equal(result?.code, "ok", operation);
+        return result.answer;
+    };
+}
 
 type Outputs = Readonly<Record<string, unknown>>;
 /** Creates a resource. Returns the ids and ARNs that moto chose, by the output that they replace. */
@@ -68,8 +81,32 @@ const CREATORS: Readonly<Record<string, Create>> = {
             ClientIDList: clientIdLists,
             ThumbprintList: [],
         }),
-    Role: ({ name, assumeRolePolicy }, call) =>
-        call("iam", "create_role", { RoleName: name, AssumeRolePolicyDocument: assumeRolePolicy }),
+    Role: ({ name, assumeRolePolicy, maxSessionDuration }, call) =>
+        call("iam", "create_role", {
+            RoleName: name,
+            AssumeRolePolicyDocument: assumeRolePolicy,
+            MaxSessionDuration: maxSessionDuration,
+        }),
+    // AWS's own policies take moto seconds to load, so a program attaches each of its policies once.
+    RolePolicyAttachment: async ({ role, policyArn }, call) => {
+        if (!String(policyArn).includes(":123456789012:")) return {};
+        const Statement = [{ Effect: "Allow", Action: "s3:ListBucket", Resource: "*" }];
+        const PolicyDocument = JSON.stringify({ Version: "2012-10-17", Statement });
+        await call("iam", "create_policy", { PolicyName: String(policyArn).split("/")[1], PolicyDocument });
+        return call("iam", "attach_role_policy", { RoleName: role, PolicyArn: policyArn });
+    },
+    Function: async ({ arn, role }, call) => ({
+        arn: pick(
+            await call("lambda", "create_function", {
+                FunctionName: String(arn).split(":").at(-1),
+                Role: role,
+                Runtime: "nodejs22.x",
+                Handler: "index.handler",
+                Code: { ZipFile: "" },
+            }),
+            "FunctionArn",
+        ),
+    }),
     RolePolicy: ({ role, name, policy }, call) =>
         call("iam", "put_role_policy", { RoleName: role, PolicyName: name, PolicyDocument: policy }),
     Table: ({ name }, call) =>
@@ -92,10 +129,7 @@ export async function deployToMoto(program: () => void, call: CallAws): Promise<
     assert.deepEqual([refusal, errors], [undefined, []]);
     const stored = [...state.values()];
     const findParent = (urn: string, name: string) =>
-        stored.find(
-            (other) =>
-                urn.includes(`${other.type}$`) && other.isComponent && name.startsWith(`${other.name}-`),
-        );
+        stored.findLast((other) => urn.includes(`${other.type}$`) && name.startsWith(`${other.name}-`));
     let json = JSON.stringify(
         stored.map(({ urn, type, name, id, outputs, isComponent }) => {
             return {

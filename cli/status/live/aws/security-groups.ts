@@ -62,7 +62,8 @@ async function checkGroups(
                     .filter(({ isEgress, peer }) => !isHsmGroup || !(isEgress || peer === groupId))
                     .map(formatRule);
             const live = await readLiveRules(aws, groupId);
-            const change = describeSetChange(describe(listDeployedRules(stack, groupId)), describe(live));
+            const deployed = describe(listDeployedRules(stack, groupId));
+            const change = live === undefined ? "was deleted" : describeSetChange(deployed, describe(live));
             return change === undefined ? [] : [`The security group ${groupId} ${change}.`];
         }),
     );
@@ -90,13 +91,13 @@ function listDeployedRules(stack: readonly ExportedResource[], groupId: string):
     );
 }
 
-async function readLiveRules(aws: AwsApi, groupId: string, nextToken = ""): Promise<readonly Rule[]> {
+async function readLiveRules(aws: AwsApi, groupId: string, nextToken = ""): Promise<Rule[] | undefined> {
     const xml = await aws.query("ec2", "DescribeSecurityGroupRules", {
         "Filter.1.Name": "group-id",
         "Filter.1.Value.1": groupId,
         ...(nextToken !== "" && { NextToken: nextToken }),
     });
-    if (xml === undefined) return [];
+    if (xml === undefined) return undefined;
     // Tags are items too.
     const items = listElements(xml, "item").filter((item) => listTexts(item, "ipProtocol").length > 0);
     const rules = items.map((item): Rule => {
@@ -110,7 +111,7 @@ async function readLiveRules(aws: AwsApi, groupId: string, nextToken = ""): Prom
         };
     });
     const token = readText(xml, "nextToken");
-    return token === "" ? rules : [...rules, ...(await readLiveRules(aws, groupId, token))];
+    return token === "" ? rules : (await readLiveRules(aws, groupId, token))?.concat(rules);
 }
 
 /** Formats a rule, such as "tcp 8200 from 10.0.0.0/16". */

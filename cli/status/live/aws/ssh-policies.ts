@@ -1,15 +1,19 @@
 /** Compares the AWS policies that decide who gets an SSH key or certificate with those in the stack's state. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { listComponents, parseAll } from "../deployed";
-import { REFRESH_REMEDY, toDriftVerdict, type Probe, type ProbeContext, type Verdict } from "../probe";
-import { connectToAws, type AwsApi } from "./api";
+import { AwsRefusal } from "../../../../provider/aws/api/calls";
+import { buildAwsClientOptions } from "../../../../workloads/ssh/lambda/client-options";
+import { filterByType, listComponents, parseAll } from "../deployed";
+import { joinParts, REFRESH_REMEDY, type Part, type Probe, type ProbeContext, type Verdict } from "../probe";
+import { connectToAws, parseAnswer, skipIfDenied, type AwsApi } from "./api";
 import { comparePolicies } from "./policy-drift";
-import { readPolicyText } from "../../../../provider/aws/api/xml";
+import { compareGrants, compareRole, compareRolePolicy, parseRoles, ROLE_POLICY_TYPE } from "./roles";
 
-export const rolePolicySchema = z.object({ role: z.string(), name: z.string(), policy: z.string() });
 const resourceSchema = z.object({ arn: z.string(), policy: z.string().nullish() });
-const responseSchema = z.object({ Policy: z.string().optional(), ResourcePolicy: z.string().nullish() });
+const policyAnswerSchema = z.object({ Policy: z.string() });
+const secretAnswerSchema = z.object({ ARN: z.string(), ResourcePolicy: z.string().nullish() });
+const keyAnswerSchema = z.object({ KeyMetadata: z.object({ KeyState: z.string() }) });
+const functionAnswerSchema = z.object({ Configuration: z.object({ FunctionArn: z.string() }) });
 
 type Resource = z.output<typeof resourceSchema>;
 
@@ -30,39 +34,44 @@ async function checkPolicies(
     stack: readonly ExportedResource[],
     context: ProbeContext,
 ): Promise<Verdict> {
-    const rolePolicies = parseAll(children, "aws:iam/rolePolicy:RolePolicy", rolePolicySchema);
+    const roles = parseRoles(children);
     const keys = parseAll(children, "aws:kms/key:Key", resourceSchema);
     const secrets = parseAll(children, "aws:secretsmanager/secret:Secret", resourceSchema);
     const signerFunctions = children.filter(({ name }) => name.endsWith("-signer-function"));
     const signers = parseAll(signerFunctions, "aws:lambda/function:Function", resourceSchema);
     const aws = await connectToAws(children, context);
-    const differences = await Promise.all([
-        ...rolePolicies.map((policy) => compareRolePolicy(aws, policy)),
-        ...keys.map((key) => compareKeyPolicy(aws, key)),
-        ...secrets.map((secret) => compareSecretPolicy(aws, secret, stack)),
-        ...signers.map((signer) => compareSignerPolicy(aws, signer, stack)),
-    ]);
-    return toDriftVerdict(
-        differences.flat(),
+    return joinParts(
+        [
+            ...roles.flatMap((role) => [
+                skipIfDenied("The trust policy of the component's role", compareRole(aws, role)),
+                ...compareGrants(aws, role, children, stack),
+            ]),
+            ...filterByType(children, ROLE_POLICY_TYPE).map((policy) => compareRolePolicy(aws, policy)),
+            ...keys.map((key) => compareKeyPolicy(aws, key)),
+            ...keys.map((key) => skipIfDenied("Whether a key is enabled", checkKeyState(aws, key))),
+            ...secrets.map((secret) => compareSecretPolicy(aws, secret, stack)),
+            ...signers.map((signer) => compareSignerPolicy(aws, signer, stack)),
+        ],
         "The component's policies in AWS are as deployed.",
         `${REFRESH_REMEDY} Pulumi leaves a policy that was added to the secret or the signer: delete that in AWS.`,
     );
 }
 
-export async function compareRolePolicy(
-    aws: AwsApi,
-    { role, name, policy }: z.output<typeof rolePolicySchema>,
-): Promise<readonly string[]> {
-    const xml = await aws.query("iam", "GetRolePolicy", { RoleName: role, PolicyName: name });
-    const subject = `The policy ${name} of the role ${role}`;
-    if (xml === undefined) return [`${subject} was deleted.`];
-    return comparePolicies(subject, policy, readPolicyText(xml, "PolicyDocument"));
+async function compareKeyPolicy(aws: AwsApi, { arn, policy }: Resource): Promise<Part> {
+    const answer = await aws.callJson("kms", "GetKeyPolicy", { KeyId: arn, PolicyName: "default" });
+    const live = parseAnswer("kms:GetKeyPolicy", policyAnswerSchema, answer);
+    if (live === undefined) return { differences: [`The key ${arn} was deleted.`] };
+    return { differences: comparePolicies(`The policy of ${arn}`, policy ?? "", live.Policy) };
 }
 
-async function compareKeyPolicy(aws: AwsApi, { arn, policy }: Resource): Promise<readonly string[]> {
-    const response = await aws.callJson("kms", "GetKeyPolicy", { KeyId: arn, PolicyName: "default" });
-    if (response === undefined) return [`The key ${arn} was deleted.`];
-    return comparePolicies(`The policy of ${arn}`, policy ?? "", responseSchema.parse(response).Policy ?? "");
+/** A deleted key keeps its policy for the waiting period, but no longer works. */
+async function checkKeyState(aws: AwsApi, { arn }: Resource): Promise<Part> {
+    const answer = await aws.callJson("kms", "DescribeKey", { KeyId: arn });
+    const state = parseAnswer("kms:DescribeKey", keyAnswerSchema, answer)?.KeyMetadata.KeyState;
+    if (state === undefined) return { differences: [`The key ${arn} was deleted.`] };
+    return state === "Enabled"
+        ? {}
+        : { differences: [`The key ${arn} has the state ${state}: restore it in KMS.`] };
 }
 
 /** The component gives its secret no policy, but the program may. */
@@ -70,14 +79,15 @@ async function compareSecretPolicy(
     aws: AwsApi,
     { arn }: Resource,
     stack: readonly ExportedResource[],
-): Promise<readonly string[]> {
+): Promise<Part> {
     const ofSecret = stack.filter(({ outputs }) => outputs.secretArn === arn);
     const policySchema = z.object({ policy: z.string() });
     const [declared] = parseAll(ofSecret, "aws:secretsmanager/secretPolicy:SecretPolicy", policySchema);
-    const response = await aws.callJson("secretsmanager", "GetResourcePolicy", { SecretId: arn });
-    if (response === undefined) return [`The secret ${arn} was deleted.`];
-    const live = responseSchema.parse(response).ResourcePolicy ?? "";
-    return comparePolicies(`The policy of ${arn}`, declared?.policy ?? "", live);
+    const answer = await aws.callJson("secretsmanager", "GetResourcePolicy", { SecretId: arn });
+    const live = parseAnswer("secretsmanager:GetResourcePolicy", secretAnswerSchema, answer);
+    if (live === undefined) return { differences: [`The secret ${arn} was deleted.`] };
+    const subject = `The policy of ${arn}`;
+    return { differences: comparePolicies(subject, declared?.policy ?? "", live.ResourcePolicy ?? "") };
 }
 
 /** The component gives its signer no policy. The program may add statements, which are recognised by their ids. */
@@ -85,16 +95,33 @@ async function compareSignerPolicy(
     aws: AwsApi,
     { arn }: Resource,
     stack: readonly ExportedResource[],
-): Promise<readonly string[]> {
+): Promise<Part> {
     const name = arn.slice(arn.lastIndexOf(":") + 1);
     const declaredIds = stack
         .filter(({ outputs }) => outputs.function === arn || outputs.function === name)
         .map(({ outputs }) => outputs.statementId);
-    // Lambda answers "not found" for a function without a policy.
-    const { Policy = "{}" } = responseSchema.parse((await aws.getFunctionPolicy(name)) ?? {});
-    const policySchema = z.object({ Statement: z.array(z.looseObject({ Sid: z.string() })).default([]) });
+    const live = parseAnswer("lambda:GetPolicy", policyAnswerSchema, await aws.getFunctionPolicy(name));
+    // Lambda answers "not found" both for a function without a policy, and for one that is gone.
+    if (live === undefined) return skipIfDenied("Whether the signer exists", findFunction(aws, arn));
+    const policySchema = z.object({ Statement: z.array(z.looseObject({ Sid: z.string() })) });
     const added = policySchema
-        .parse(JSON.parse(Policy))
+        .parse(JSON.parse(live.Policy))
         .Statement.filter(({ Sid }) => !declaredIds.includes(Sid));
-    return comparePolicies(`The policy of ${arn}`, "", JSON.stringify({ Statement: added }));
+    return { differences: comparePolicies(`The policy of ${arn}`, "", JSON.stringify({ Statement: added })) };
+}
+
+async function findFunction({ region }: AwsApi, arn: string): Promise<Part> {
+    const sdk = await import("@aws-sdk/client-lambda");
+    const client = new sdk.LambdaClient({ ...buildAwsClientOptions(region), maxAttempts: 4 });
+    const answer = await client
+        .send(new sdk.GetFunctionCommand({ FunctionName: arn }))
+        .catch((error: unknown) => {
+            if (error instanceof sdk.ResourceNotFoundException) return undefined;
+            const isRefusal = error instanceof sdk.LambdaServiceException;
+            throw isRefusal
+                ? new AwsRefusal({ service: "lambda", action: "GetFunction" }, error.name)
+                : error;
+        });
+    const exists = parseAnswer("lambda:GetFunction", functionAnswerSchema, answer) !== undefined;
+    return exists ? {} : { differences: [`The function ${arn} was deleted.`] };
 }

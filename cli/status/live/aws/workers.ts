@@ -3,16 +3,19 @@ import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { tryParseJson } from "../../../../provider/shared/json";
+import type { Records } from "../../../../workloads/ssh/workers/registry";
 import { buildStatusReport, type StatusInputs } from "../../../ssh/status-report";
-import { openRoster, type Roster } from "../../../ssh/workers/roster";
+import { listLiveWorkers } from "../../../ssh/workers/roster";
+import { readWorkerRecords } from "../../../ssh/workers/worker-records";
 import { listComponents, parseAll } from "../deployed";
 import { joinSentences, type Probe, type ProbeContext, type Verdict } from "../probe";
-import { connectToAws, type AwsApi } from "./api";
+import { connectToAws, parseAnswer, type AwsApi } from "./api";
 
 const timeSchema = z.number().transform((seconds) => new Date(seconds * 1_000));
 const secretSchema = z.object({
     RotationEnabled: z.boolean().default(false),
     NextRotationDate: timeSchema.nullish(),
+    DeletedDate: timeSchema.nullish(),
     VersionIdsToStages: z.record(z.string(), z.array(z.string())).default({}),
 });
 /** The event that installs the authorities on the workers. The newest one comes last. */
@@ -47,14 +50,25 @@ async function checkWorkers(children: readonly ExportedResource[], context: Prob
         throw new PortcullisError({ code: "InvalidInput", problem, remedy: "Finish a `pulumi up`." });
     }
     const aws = await connectToAws(children, context);
-    const roster = await openRoster(table.name, aws.region);
-    const { publicKey, ...key } = await findCurrentKey(aws, children, roster);
+    const records = await readWorkerRecords(table.name, aws.region);
+    const current = await findCurrentKey(aws, children, records);
+    if (current === undefined) {
+        const remedy =
+            "Restore it with `aws secretsmanager restore-secret`, or else run `pulumi up --refresh`.";
+        return { state: "attention", text: "The secret with the SSH key was deleted.", remedy };
+    }
+    const { publicKey, ...key } = current;
     const noun = key.hasAuthorities === true ? "authority" : "key";
     const remedy =
         "Run `portcullis ssh status` for each worker's state, and read the log of the component's function.";
     if (publicKey === undefined)
         return { state: "attention", text: `No worker has received the current ${noun}.`, remedy };
-    const { workers, keys } = roster;
+    const { keys, fleet } = records;
+    if (fleet === undefined) {
+        const text = "The table does not have the workers' tag, so EC2 cannot be asked for them.";
+        return { state: "unknown", text, remedy: "Run `pulumi up`, and wait for the next reconciliation." };
+    }
+    const { workers } = await listLiveWorkers({ ...records, fleet }, aws.region);
     const { problems } = buildStatusReport({ secret: "", publicKey, workers, keys, ...key }, context.now);
     if (problems.length > 0) return { state: "attention", text: joinSentences(problems), remedy };
     const readyCount = workers.filter(({ status }) => status === "ready").length;
@@ -65,18 +79,21 @@ async function checkWorkers(children: readonly ExportedResource[], context: Prob
     };
 }
 
+/** Returns undefined if the secret was deleted, even if it can still be restored. */
 async function findCurrentKey(
     aws: AwsApi,
     children: readonly ExportedResource[],
-    { keys }: Roster,
-): Promise<CurrentKey> {
+    { keys }: Records,
+): Promise<CurrentKey | undefined> {
     const [secret] = parseAll(children, "aws:secretsmanager/secret:Secret", z.object({ arn: z.string() }));
     if (secret === undefined) {
         const [invocation] = parseAll(children, "aws:lambda/invocation:Invocation", invocationSchema);
         return { publicKey: invocation?.input.authorities.at(-1), rotation: undefined, hasAuthorities: true };
     }
     const response = await aws.callJson("secretsmanager", "DescribeSecret", { SecretId: secret.arn });
-    const { RotationEnabled, NextRotationDate, VersionIdsToStages } = secretSchema.parse(response ?? {});
+    const live = parseAnswer("secretsmanager:DescribeSecret", secretSchema, response);
+    if (live === undefined || live.DeletedDate) return undefined;
+    const { RotationEnabled, NextRotationDate, VersionIdsToStages } = live;
     const current = keys.find(({ versionId }) => VersionIdsToStages[versionId]?.includes("AWSCURRENT"));
     const rotation = { isEnabled: RotationEnabled, next: NextRotationDate ?? undefined, last: undefined };
     return { publicKey: current?.publicKey, rotation };

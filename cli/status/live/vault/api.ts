@@ -3,6 +3,7 @@ import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import type { VaultServer, VaultTarget } from "../../../../provider/vault/client/client";
 import { loadVaultAccess } from "../../../../provider/vault/client/connect";
+import { VaultRefusal, VaultUnusableAnswer } from "../../../../provider/vault/client/errors";
 import { matchAdministrator } from "../../../../provider/vault/initialization/administrators";
 import { listLoginRoles, signIn, signOut, type Session } from "../../../../provider/vault/client/session";
 import { PortcullisError } from "../../../../provider/shared/errors";
@@ -25,7 +26,10 @@ export const administratorsSchema = z.array(
     }),
 );
 
-const responseSchema = z.object({ data: z.record(z.string(), z.unknown()).nullish() });
+const responseSchema = z.object({
+    data: z.record(z.string(), z.unknown()).nullish(),
+    errors: z.array(z.string()).optional(),
+});
 
 /** Connects with the client certificate in VAULT_CLIENT_CERT, if that is set. */
 export async function withServer<T>(
@@ -73,13 +77,19 @@ export async function withSession<T>(
     }
 }
 
-/** Returns the data at a path, or undefined if there is none. */
+/** Returns the data at a path, or undefined if there is none. Only Vault's own 403 and 404 count as such. */
 export async function readData(
     { server, token }: Session,
     path: string,
 ): Promise<Readonly<Record<string, unknown>> | undefined> {
-    const { status, data } = await server.call("GET", path, responseSchema, { token, acceptStatuses: [404] });
-    return status === 404 ? undefined : (data.data ?? undefined);
+    const call = server.call("GET", path, responseSchema, { token, acceptStatuses: [404] });
+    const { status, data: body } = await call.catch((error: unknown) => {
+        const isForeign = error instanceof VaultRefusal && error.status === 403 && !error.serverMessages[0];
+        throw isForeign ? new VaultUnusableAnswer(error.call, 403) : error;
+    });
+    if (status === 404 && (body.errors ?? body.data)) return undefined;
+    if (body.data) return body.data;
+    throw new VaultUnusableAnswer(`GET ${path}`, status);
 }
 
 /** Reads a path in a component's namespace. */

@@ -34,8 +34,12 @@ describe("AWS sign-in", () => {
         change = {},
         reads: ReturnType<typeof exportResource>[] = [],
     ) {
-        aws.respond = (body) =>
-            body.includes("GetCallerIdentity") ? { body: `<Account>${account}</Account>` } : role;
+        aws.respond = (body) => {
+            const action = new URLSearchParams(body).get("Action") ?? "";
+            if (action === "GetCallerIdentity") return { body: `<Account>${account}</Account>` };
+            const reply = action.startsWith("List") ? { body: "" } : role;
+            return { ...reply, body: `<${action}Response>${reply.body}</${action}Response>` };
+        };
         const outputs = {
             name: "reader",
             arn: `arn:aws:iam::${ACCOUNT}:role/reader`,
@@ -57,41 +61,6 @@ describe("AWS sign-in", () => {
         ["unknown", "(HTTP 404)", { status: 404, body: "<html>A proxy's page</html>" }],
     ])("is %s: %s", async (state, phrase, role) => {
         expect(await check(ACCOUNT, role)).toMatchObject([{ state, text: expect.stringContaining(phrase) }]);
-    });
-
-    const ADMIN = "arn:aws:iam::aws:policy/AdministratorAccess";
-    const attached = (arn: string) => ({ body: `<member><PolicyArn>${arn}</PolicyArn></member>` });
-    const inline = (principal: string) => ({ body: `<PolicyDocument>${trust(principal)}</PolicyDocument>` });
-
-    test.each<[string, string, AwsReply, AwsReply]>([
-        ["ok", "roles' policies are as deployed", attached(ADMIN), inline("own")],
-        ["attention", `reader has lost the policy ${ADMIN}`, attached(`${ADMIN}-Amplify`), inline("own")],
-        ["attention", "work of the role reader has gained", attached(ADMIN), inline("*")],
-        ["attention", "reader has lost the policy", attached("other"), ACCESS_DENIED],
-        ["ok", "other policies were checked. AWS refused iam:ListAttached", ACCESS_DENIED, inline("own")],
-        ["unknown", "(HTTP 404)", { status: 404, body: "<html>A proxy's page</html>" }, inline("own")],
-    ])("is %s for a role's policies: %s", async (state, phrase, attachments, policy) => {
-        const replies = Object.entries({
-            GetCallerIdentity: { body: `<Account>${ACCOUNT}</Account>` },
-            ListAttachedRolePolicies: attachments,
-            GetRolePolicy: policy,
-        });
-        aws.respond = (body) => replies.find(([call]) => body.includes(call))?.[1] ?? describeRole("sso");
-        const arn = `arn:aws:iam::${ACCOUNT}:role/reader`;
-        const role = exportResource("aws:iam/role:Role", {
-            name: "reader",
-            arn,
-            assumeRolePolicy: trust("sso"),
-        });
-        const outputs = { role: "reader", policyArn: ADMIN, name: "work", policy: trust("own") };
-        const findings = await checkLive([
-            { ...role, parent: exportResource("portcullis:index:FederatedCredentials", {}).urn },
-            ...["rolePolicy:RolePolicy", "rolePolicyAttachment:RolePolicyAttachment"].map((type) => ({
-                ...exportResource(`aws:iam/${type}`, outputs),
-                parent: role.urn,
-            })),
-        ]);
-        expect(findings).toMatchObject([{ state, text: expect.stringContaining(phrase) }]);
     });
 
     test.each([
