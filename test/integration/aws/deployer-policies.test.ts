@@ -169,6 +169,21 @@ describe("the deployers' IAM policies", () => {
         return assertVerdicts(simulator, [{ label: "deployer", policy: VAULT, allows, denies }]);
     });
 
+    it("let `status --live` read the workers and the last drill, but no snapshot", () => {
+        const viaS3 = { "kms:ViaService": "s3.eu-west-3.amazonaws.com" };
+        const policy = readPolicy("status", { component: ["ssh"], bucket: ["backup"], "key-id": ["1"] });
+        const allows = [
+            request("dynamodb:Scan", "table/ssh-workers-1234567"),
+            request("s3:GetObject", "backup/vault/last-drill.json"),
+            request("kms:Decrypt", "key/1", viaS3),
+        ];
+        const denies = [
+            request("s3:GetObject", "backup/vault/1.snap"),
+            request("kms:Decrypt", "key/1", VIA_SECRETS),
+        ];
+        return assertVerdicts(simulator, [{ label: "status", policy, allows, denies }]);
+    });
+
     it("grant a role rights only within the boundary, with the manual's statement", () => {
         const { Statement } = parsePolicy(/```json\n(.*?)```/s.exec(PAGE)?.[1] ?? "");
         const deployer = readPolicy("federated-credentials", { role: ["ops"] });

@@ -11,7 +11,7 @@ export type Findings = ReadonlyMap<string, LiveFinding>;
 const BLANKED = Object.keys(process.env).filter((name) =>
     /^(AWS|VAULT|BAO|OSC|OUTSCALE|PORTCULLIS)_/.test(name),
 );
-const ISOLATED = {
+export const ISOLATED = {
     ...Object.fromEntries(BLANKED.map((name) => [name, ""])),
     HOME: "/nonexistent",
     AWS_EC2_METADATA_DISABLED: "true",

@@ -1,0 +1,212 @@
+/** `portcullis status --live` is never OK about what it did not see: fails each call of each probe, in every way. */
+import assert from "node:assert/strict";
+import { setMaxListeners } from "node:events";
+import { readFileSync } from "node:fs";
+import { after, before, describe, it } from "mocha";
+import type { LiveFinding, Probe } from "../../../cli/status/live/probe";
+import type { ExportedResource } from "../../../provider/engine/exported-state";
+import { findMoto } from "../../../tools/services/aws/moto";
+import { CREDENTIALS } from "../../../tools/services/aws/moto-calls";
+import { listActions, readPolicy } from "../../support/aws/deployer-policies";
+import { hsmGround } from "../../support/cloudhsm/hsm-cluster";
+import { OPENING } from "../../support/shared/deployment";
+import { withEnvironment } from "../../support/shared/environment";
+import { requireProviders } from "../../support/shared/providers";
+import { foundOrSkip } from "../../support/shared/skip";
+import { listFailures, type Call } from "../../support/status/failures";
+import { assertFinding, ISOLATED, runChecks } from "../../support/status/findings";
+import {
+    deployOnAws,
+    deployOnHsms,
+    deployOnOutscale,
+    deployOnVault,
+} from "../../support/status/healthy-stacks";
+import { startReplay, TIMEOUT_MS, type Replay } from "../../support/status/replay";
+import { VaultScene } from "../../support/vault/vault-scene";
+
+const SSH_RIGHTS =
+    /^(iam:GetRolePolicy|kms:GetKeyPolicy|secretsmanager:(GetResourcePolicy|DescribeSecret)|lambda:GetPolicy|dynamodb:Scan|ec2:DescribeInstances|GET sys\/mounts|GET ssh-\S+\/roles\/\w+)$/;
+
+/** The calls that release 0.5.0 had the right to make. If another one is denied, only its part may be left out. */
+const RELEASED: Readonly<Record<string, RegExp>> = {
+    AccountMfa: /^Read(ApiAccessRules|Cas|ApiAccessPolicy|Accounts)$/,
+    FederatedCredentials: /^iam:Get(SAMLProvider|OpenIDConnectProvider|Role)$/,
+    HsmCluster: /^ec2:DescribeSecurityGroupRules$/,
+    VaultCluster: /^ec2:DescribeSecurityGroupRules$/,
+    // An administrator has every right.
+    "vault:VaultInitialization": /./,
+    VaultAccess:
+        /^GET (sys\/auth|auth\/[\w-]+\/(config|role\?list=true|role\/[\w-]+)|identity\/group\/name\/[\w-]+)$/,
+    VaultPki: /^GET (sys\/mounts|auth\/approle\/role\/[\w-]+(\/role-id)?|sys\/policies\/acl\/[\w-]+)$/,
+    VaultBackup: /^s3:(ListBucket|GetObject)$/,
+    SshCertificates: SSH_RIGHTS,
+    SshKeyRotation: SSH_RIGHTS,
+    // The HSMs answer without a login.
+    "cloudhsm:QuorumPolicy": /./,
+};
+
+/** The failures after which a finding may be OK. */
+const HARMLESS: readonly (readonly [call: RegExp, failure: RegExp, reason: string])[] = [
+    [
+        /^lambda:GetPolicy$/,
+        /^not found$/,
+        "The signer has no policy. lambda:GetFunction shows that it exists.",
+    ],
+    [/auth\/token\/revoke-self$/, /./, "It reads nothing, and the token expires by itself."],
+];
+
+type ListProbes = (resources: readonly ExportedResource[]) => readonly Probe[];
+
+/** Reads the table itself, so that a new probe needs a stack here. */
+function readProbeSources(): [type: string, sources: ListProbes[]][] {
+    const source = readFileSync("cli/status/live/check-live.ts", "utf8");
+    const load = (name: string): ListProbes => {
+        const [, file = ""] = new RegExp(`\\b${name}\\b[^;]*? from "(.+?)"`).exec(source) ?? [];
+        // oxlint-disable-next-line typescript/no-require-imports -- mocha needs the tests before any promise settles
+        const exported = require(`../../../cli/status/live/${file}`) as Record<string, ListProbes>;
+        return exported[name] ?? assert.fail(`${file} has no ${name}.`);
+    };
+    const [, table = ""] = /const PROBE_SOURCES = \{([^}]*)\}/.exec(source) ?? [];
+    return [...table.matchAll(/([\w:]+)"?: \[([^\]]*)\]/g)].map(([, type = "", names = ""]) => [
+        type,
+        (names.match(/\w+/g) ?? []).map(load),
+    ]);
+}
+
+/** Says what is wrong with the finding of a probe whose call has failed, if anything is. */
+function judge(type: string, { name }: Call, failure: string, finding?: LiveFinding, healthy?: LiveFinding) {
+    const isNewRight = name !== "sts:GetCallerIdentity" && RELEASED[type]?.test(name) !== true;
+    if (isNewRight && finding?.state === "attention" && failure !== "not found") return "is not unknown";
+    if (!isNewRight || failure !== "denied") {
+        const isHarmless = HARMLESS.some(([call, kind]) => call.test(name) && kind.test(failure));
+        return finding?.state === "ok" && !isHarmless ? "is OK" : undefined;
+    }
+    if (finding?.state !== "ok")
+        return "changes the exit code, although release 0.5.0 did not need the right";
+    const right = name.replace(/^GET |\?list=true$/g, "");
+    if (finding.unchecked?.some((line) => line.includes(right)) !== true) return "does not name the right";
+    return finding.text === healthy?.text ? "still claims all that it does with the right" : undefined;
+}
+
+describe("the live status, if one call fails", function () {
+    this.timeout(OPENING);
+    const ends: (() => unknown)[] = [];
+    const defer = (end: () => unknown): void => void ends.unshift(end);
+    let replay: Replay;
+    let resources: readonly ExportedResource[];
+    let getEnvironment: (type: string) => Record<string, string>;
+
+    before(async function () {
+        foundOrSkip(this, hsmGround);
+        await requireProviders(this, "vault");
+        const moto = foundOrSkip(this, await findMoto());
+        const scene = foundOrSkip(this, await VaultScene.set(3));
+        defer(() => scene.close());
+        // One after the other, because Pulumi's SDK runs one program at a time.
+        const aws = await deployOnAws(moto, defer);
+        const vault = await deployOnVault(scene, defer);
+        const outscale = await deployOnOutscale(defer);
+        const cloudhsm = await deployOnHsms(defer);
+        const others = new Map(Object.entries({ vault, outscale, cloudhsm }));
+        replay = await startReplay(scene.server, (call, ...rest) =>
+            (others.get(call.service) ?? aws).upstream(call, ...rest),
+        );
+        defer(() => replay.close());
+        const { parent = "" } = aws.resources.find(({ name }) => name === "certificates-workers") ?? {};
+        const { initialization } = vault;
+        resources = [
+            ...[aws, outscale, cloudhsm].flatMap((service) => service.resources),
+            ...vault.resources.map((each) => (each.name.startsWith("ssh-") ? { ...each, parent } : each)),
+            { ...initialization, outputs: { ...initialization.outputs, address: replay.tlsUrl } },
+        ];
+        const environment = {
+            ...ISOLATED,
+            ...CREDENTIALS,
+            ...outscale.environment,
+            ...cloudhsm.relayTo(replay.url),
+            AWS_ENDPOINT_URL: replay.url,
+            PORTCULLIS_SNAPSHOT_S3_ENDPOINT: replay.url,
+            OSC_ENDPOINT_API: `${replay.tlsUrl}/api/v1`,
+            OSC_CA_FILE: scene.authority.certificate,
+            VAULT_ADDR: replay.tlsUrl,
+            VAULT_CACERT: scene.authority.certificate,
+        };
+        getEnvironment = (type) => ({
+            ...environment,
+            ...(type === "vault:VaultInitialization"
+                ? { VAULT_CLIENT_CERT: scene.alice.certificate, VAULT_CLIENT_KEY: scene.alice.privateKey }
+                : { VAULT_TOKEN: vault.tokens[toFileName(type)] ?? "" }),
+        });
+    });
+    after(async () => {
+        for (const end of ends) await end();
+    });
+
+    async function sweep(type: string, sources: readonly ListProbes[]): Promise<void> {
+        const own = resources.filter((each) =>
+            new RegExp(`\\b${type}\\b`).test(`${each.urn} ${each.type} ${each.parent ?? ""}`),
+        );
+        const faults: string[] = [];
+        const made = new Set<string>();
+        for (const listProbes of sources) {
+            const probes = listProbes(own);
+            assert.ok(probes.length > 0, `No stack reaches ${listProbes.name} for ${type}.`);
+            for (const probe of probes) {
+                const key = `${probe.component} ${probe.topic}`;
+                const check = () => runChecks(own, getEnvironment(type), { timeoutMs: TIMEOUT_MS });
+                const healthy = await check();
+                assertFinding(healthy, key, "ok");
+                assert.equal(healthy.get(key)?.unchecked, undefined, `${key} lacks a right.`);
+                await replay.waitUntilQuiet();
+                const { signal } = new AbortController();
+                setMaxListeners(0, signal);
+                const context = {
+                    now: new Date(),
+                    timeoutMs: TIMEOUT_MS,
+                    outscale: {},
+                    allowPlainHttp: false,
+                    signal,
+                };
+                const { calls } = await replay.record(() => probe.run(context));
+                assert.ok(calls.length > 0, `${key} makes no call.`);
+                for (const call of calls) {
+                    made.add(call.name);
+                    for (const [name, failure] of Object.entries(listFailures(call))) {
+                        const { result } = await replay.fail(call, failure, check);
+                        const finding = result.get(key) ?? assert.fail(`${key} is missing.`);
+                        const fault = judge(type, call, name, finding, healthy.get(key));
+                        if (fault !== undefined)
+                            faults.push(`${call.name}, ${name}: ${key} ${fault}: ${finding.text}`);
+                    }
+                }
+            }
+        }
+        assert.deepEqual(faults, []);
+        const actions = [...made].filter((name) => /^(?!sts)\w+:\w+$/.test(name));
+        const allowed =
+            actions.length === 0
+                ? []
+                : [`${toFileName(type)}-preview`, "status"].flatMap((file) => listActions(readPolicy(file)));
+        assert.deepEqual(
+            actions.filter((name) => !allowed.includes(name)),
+            [],
+            "examples/permissions lacks rights.",
+        );
+    }
+
+    const sources = readProbeSources();
+    it("knows the components that have probes", () => {
+        assert.deepEqual(sources.map(([type]) => type).sort(), Object.keys(RELEASED).sort());
+    });
+    for (const [type, own] of sources) {
+        // The variables stay until late retries are over, which would otherwise go to the real services.
+        it(`is not OK about ${type}`, () =>
+            withEnvironment(getEnvironment(type), () =>
+                sweep(type, own).finally(() => replay.waitUntilQuiet()),
+            ));
+    }
+});
+
+function toFileName(type: string): string {
+    return type.replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
+}
