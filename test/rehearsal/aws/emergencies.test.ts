@@ -17,9 +17,9 @@ import { OIDC_CLIENT } from "../../support/aws/sign-in/keycloak-realm";
 import { useKeycloak } from "../../support/aws/sign-in/keycloak-server";
 import { makeSamlProvider, type SamlIdentityProvider } from "../../support/aws/sign-in/saml-responses";
 import { signInScene, type SignInScene } from "../../support/aws/sign-in/sign-in-scene";
-import { AwsHolder, type Account } from "../../support/ended-access/aws";
+import { AwsHolder, createIamOutage, type Account } from "../../support/ended-access/aws";
 import { addRealms, ID_TOKEN_SECONDS, ISSUER } from "../../support/ended-access/aws-keycloak";
-import { assertAccessEnds, formatDetails, type Outage } from "../../support/ended-access/suite";
+import { assertAccessEnds, formatDetails } from "../../support/ended-access/suite";
 import { OPENING } from "../../support/shared/deployment";
 import { shellBlocks } from "../../support/shared/pages";
 import { requireProviders } from "../../support/shared/providers";
@@ -34,7 +34,6 @@ const SESSION_SECONDS = 3_600;
 /** How long AWS accepts a SAML assertion. */
 const ASSERTION_SECONDS = 300;
 const CHECK_LIVE = "pulumi stack export | portcullis status --state - --live";
-const IAM_REGION = "us-east-1";
 const SAML_IS_UNKNOWN = /whom the identity provider gives these roles/;
 
 describe("sign-in to AWS on a bad day", function () {
@@ -160,21 +159,11 @@ describe("sign-in to AWS on a bad day", function () {
         const up = () => workstation.run("pulumi up --skip-preview");
         const readStatus = async () => formatDetails(await workstation.run("pulumi stack export"));
         const common = { carryOn: up, readStatus };
-        let endOutage = (): void => undefined;
-        // The holders still read IAM, because they sign for another region.
-        const withoutIam: Outage = {
-            begin: () => Promise.resolve((endOutage = awsMock.switchOffRegion(IAM_REGION))),
-            end: () => Promise.resolve().then(endOutage),
-        };
         async function revokeSessions(role: string): Promise<void> {
             // The policy's time has whole seconds.
             await sleep(1_000);
             const started = Date.now() - 1_000;
-            const commands = (revoke + checkRevocation).replaceAll("deployer", role);
-            // With the mock's endpoint, the AWS CLI would sign for the default region.
-            const printed = await workstation.run(
-                `(export AWS_REGION=${IAM_REGION} AWS_DEFAULT_REGION=${IAM_REGION}\n${commands})`,
-            );
+            const printed = await workstation.run((revoke + checkRevocation).replaceAll("deployer", role));
             const [, time = ""] = /"Deny"[^]*"aws:TokenIssueTime": "(.+)"/.exec(printed) ?? [];
             assert.ok(Date.parse(time) >= started && Date.parse(time) <= Date.now(), printed);
         }
@@ -242,7 +231,7 @@ describe("sign-in to AWS on a bad day", function () {
                     holder,
                     steps: [remove, up],
                     wait: () => holder.pass(SESSION_SECONDS),
-                    ...(hasOutage && { outage: withoutIam }),
+                    ...(hasOutage && { outage: createIamOutage(awsMock) }),
                 });
             });
 
@@ -290,7 +279,7 @@ describe("sign-in to AWS on a bad day", function () {
                         await deleteRevocation("Deploy");
                     },
                     readStatus,
-                    ...(hasOutage && { outage: withoutIam }),
+                    ...(hasOutage && { outage: createIamOutage(awsMock) }),
                 });
             });
 
@@ -332,7 +321,7 @@ describe("sign-in to AWS on a bad day", function () {
                         listed,
                     },
                     steps: [switchKey, ...trustNewKey, ...roles.map((role) => () => revokeSessions(role))],
-                    ...(hasOutage && { outage: withoutIam }),
+                    ...(hasOutage && { outage: createIamOutage(awsMock) }),
                 });
                 for (const role of roles) await deleteRevocation(role);
             });

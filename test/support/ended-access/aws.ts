@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { GetCallerIdentityCommand, STSClient, STSServiceException } from "@aws-sdk/client-sts";
 import type { RunningSts } from "../../../emulators/aws/sts";
 import type { AwsMock } from "../../../tools/services/aws/mock";
+import { errorResponse } from "../../../tools/services/aws/mock/calls";
 import { simulate, type Simulator } from "../../oracles/aws/iam-simulate";
 import { IAM, readIam } from "../aws/existing-account/iam";
 import { callIam } from "../aws/lives/account";
 import { callSts, textIn, type StsAnswer } from "../aws/sts";
 import { readPolicyText, readText } from "../../../provider/aws/api/xml";
-import type { Holder } from "./suite";
+import type { Holder, Outage } from "./suite";
 
 process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
 
@@ -25,6 +26,25 @@ interface Session {
     readonly role: string;
     readonly answer: StsAnswer;
     readonly issuedAt: Date;
+}
+
+/** Whether a holder is reading IAM, in place of AWS's own STS. An outage does not stop that. */
+let isHolderReading = false;
+
+function readAsHolder<T>(read: () => Promise<T>): Promise<T> {
+    isHolderReading = true;
+    return read().finally(() => (isHolderReading = false));
+}
+
+/** Makes IAM unavailable to Pulumi and the AWS CLI. */
+export function createIamOutage(aws: AwsMock): Outage {
+    let end = (): void => undefined;
+    const begin = () =>
+        aws.use({
+            "iam:*": (call, next) =>
+                isHolderReading ? next() : errorResponse(call, "ServiceUnavailable", "No.", 503),
+        });
+    return { begin: () => Promise.resolve((end = begin())), end: () => Promise.resolve().then(end) };
 }
 
 export class AwsHolder implements Holder {
@@ -47,7 +67,7 @@ export class AwsHolder implements Holder {
     }
 
     async signsIn(): Promise<boolean> {
-        await this.#copyTrustToSts();
+        await readAsHolder(() => this.#copyTrustToSts());
         const [kept, fresh] = [this.#proofs.at(-1), await this.prove()];
         if (fresh !== undefined) this.#proofs.push(fresh);
         const count = this.#sessions.length;
@@ -68,7 +88,7 @@ export class AwsHolder implements Holder {
                 action: "s3:ListAllMyBuckets",
                 resource: "*",
                 context: { "aws:TokenIssueTime": session.issuedAt.toISOString() },
-                identityPolicy: await this.#readRights(session.role),
+                identityPolicy: await readAsHolder(() => this.#readRights(session.role)),
             });
         }
         const verdicts = await simulate(this.account.simulator, attempts);
