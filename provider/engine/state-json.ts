@@ -24,12 +24,15 @@ const PORTCULLIS_TYPES = new Set(Object.keys(RESOURCE_TYPES).map(toDynamicType))
 /** The children of other packages whose outputs say who gets in, or for how long. */
 const ACCESS_TYPE =
     /^"(aws|vault):.*:(Role|RolePolicyAttachment|Key|ReplicaKey|Function|SecretRotation|SecurityGroupIngressRule|AuthBackendRole|SecretBackendRole)"$/;
+/** What a stack may declare beside a component. `status --live` would otherwise take it for a change by hand. */
+const NEIGHBOUR_TYPE =
+    /^"(aws(-native)?:.*:(RolePolic\w+|(Managed|Secret)Policy|PolicyAttachment|Permission|SecurityGroup\w+Rule)|vault:.*(Role|Group|GroupAlias|AuthBackend)|pulumi:providers:vault)"$/;
 
 /**
  * Returns the state with only this package's resources and their children, the first resource, whose URN names the
  * stack, and the resources that failed to initialize.
  * @param subject what error messages call the text
- * @param withChildren also keeps what only `status --live` reads: all children's outputs, and some inputs
+ * @param withChildren also keeps what only `status --live` reads: all children's outputs, other grants, and some inputs
  * @throws InputRefused if the text is not JSON, or exceeds a limit
  */
 export function parseStateJson(text: string, subject: string, withChildren = false): unknown {
@@ -66,8 +69,10 @@ export function parseStateJson(text: string, subject: string, withChildren = fal
         // A URN lists the types of all the resource's ancestors.
         const isChild = resourceFields.get("urn")?.includes(`${PACKAGE}:index:`) === true;
         const type = resourceFields.get("type");
-        const isPortcullis =
-            (isChild && (withChildren || ACCESS_TYPE.test(type ?? ""))) || isPortcullisType(type);
+        const isUsed = withChildren
+            ? isChild || NEIGHBOUR_TYPE.test(type ?? "")
+            : isChild && ACCESS_TYPE.test(type ?? "");
+        const isPortcullis = isUsed || isPortcullisType(type);
         if (index === 0) append(text.slice(copiedUntil, start));
         if (isPortcullis === false) resourceFields.delete("outputs");
         if (!/outscale:|:AccessRecord"$/.test(type ?? "")) resourceFields.delete("inputs");

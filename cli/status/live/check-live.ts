@@ -117,8 +117,12 @@ function explainError(error: unknown): Pick<PortcullisError, "problem" | "remedy
 /** Joins two findings on one topic. The worse state wins, and a bad finding leaves out the text of a good one. */
 function mergeFindings(first: LiveFinding, second: LiveFinding): LiveFinding {
     const lists = (["differences", "additions", "unchecked"] as const).flatMap((key) => {
-        const items = [first, second].flatMap((finding) => finding[key] ?? []);
-        return items.length === 0 ? [] : [[key, items] as const];
+        if (first[key] === undefined && second[key] === undefined) return [];
+        // A finding with few differences has them all in its text.
+        const items = [first, second].flatMap(
+            (each) => each[key] ?? (key === "differences" && each.state === "attention" ? each.text : []),
+        );
+        return [[key, items] as const];
     });
     return { ...mergeVerdicts(first, second), ...Object.fromEntries(lists) };
 }

@@ -69,13 +69,19 @@ async function checkWorkers(children: readonly ExportedResource[], context: Prob
         return { state: "unknown", text, remedy: "Run `pulumi up`, and wait for the next reconciliation." };
     }
     const { workers } = await listLiveWorkers({ ...records, fleet }, aws.region);
-    const { problems } = buildStatusReport({ secret: "", publicKey, workers, keys, ...key }, context.now);
+    const inputs = { secret: "", publicKey, workers, keys, ...key };
+    const { problems, isRemovalPending } = buildStatusReport(inputs, context.now);
     if (problems.length > 0) return { state: "attention", text: joinSentences(problems), remedy };
     const readyCount = workers.filter(({ status }) => status === "ready").length;
     const note = readyCount < workers.length ? " The others are starting." : "";
     return {
         state: "ok",
         text: `Workers with the current ${noun}: ${readyCount} of ${workers.length}.${note}`,
+        ...(isRemovalPending && {
+            unchecked: [
+                `Which workers still accept a retired ${noun}: the next reconciliation removes it from those that are running.`,
+            ],
+        }),
     };
 }
 

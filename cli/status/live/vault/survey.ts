@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
-import { toDriftVerdict, type Verdict } from "../probe";
+import { PARTLY_UNCHANGED, toDriftVerdict, type Verdict } from "../probe";
 import type { Read } from "./api";
 
 export const AUTH_MOUNT_TYPE = "vault:index/authBackend:AuthBackend";
@@ -85,7 +85,7 @@ export class Survey {
         return {
             ...(differences.length === 0 && this.#incompleteList !== undefined
                 ? { state: "unknown", text, remedy: `Run again. ${remedy}` }
-                : toDriftVerdict(differences, unchanged, remedy)),
+                : toDriftVerdict(differences, unchecked.length === 0 ? unchanged : PARTLY_UNCHANGED, remedy)),
             ...(additions.length > 0 && { additions }),
             ...(unchecked.length > 0 && { unchecked }),
         };

@@ -11,6 +11,9 @@ test.each([
     "aws:lambda/permission:Permission",
     "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule",
     "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule",
+    "vault:identity/group:Group",
+    "vault:identity/groupAlias:GroupAlias",
+    "vault:appRole/authBackendRole:AuthBackendRole",
     "pulumi:providers:vault",
 ])("an export keeps the outputs of a %s outside the components", (own) => {
     const outputs = { role: "reader" };
