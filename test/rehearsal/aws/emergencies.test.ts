@@ -95,6 +95,14 @@ describe("sign-in to AWS on a bad day", function () {
         "docs/emergency/locked-out.md",
         "AWS refuses the sign-in",
     );
+    let hasFailed = false;
+    /** Repeats a failed update with `--refresh`, as the pages say. */
+    async function update(command: string): Promise<void> {
+        const refresh = hasFailed ? " --refresh" : "";
+        hasFailed = true;
+        await workstation.run(command.trim() + refresh);
+        hasFailed = false;
+    }
     async function switchKey(): Promise<void> {
         signer = await makeSamlProvider(signer.entityId);
         scene.posts.response = () => signer.respond(scene.claims);
@@ -113,7 +121,7 @@ describe("sign-in to AWS on a bad day", function () {
             workstation.edit("index.ts", "protect:", `${confirmation}, protect:`);
         },
         async () => {
-            await workstation.run(deploy);
+            await update(deploy);
             workstation.edit("index.ts", /allowLockout: ".+?",/, "");
         },
     ];
@@ -156,7 +164,7 @@ describe("sign-in to AWS on a bad day", function () {
         let realms: Awaited<ReturnType<typeof addRealms>>;
         let account: Account;
 
-        const up = () => workstation.run("pulumi up --skip-preview");
+        const up = () => update("pulumi up --skip-preview");
         const readStatus = async () => formatDetails(await workstation.run("pulumi stack export"));
         const common = { carryOn: up, readStatus };
         async function revokeSessions(role: string): Promise<void> {
