@@ -57,7 +57,7 @@ function checkDeployment({ state, components, uninitialized }: StateDetails): re
             ...base,
             state: "attention",
             text: `The last deployment left ${joinNamesTruncated(uninitialized.map(parseResourceName), MAX_NAMES)} unfinished.`,
-            remedy: "Run `pulumi up`, which tries again, and shows the error if it remains.",
+            remedy: "Run `pulumi refresh`, and then `pulumi up`, which tries again.",
         });
     const hasOwnResource = state.resources.some(({ type }) =>
         /^(portcullis:|pulumi-nodejs:dynamic\/)/.test(type),

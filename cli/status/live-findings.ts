@@ -8,6 +8,10 @@ const MASKED_VERDICTS: Readonly<Record<State, string>> = {
     attention: "found a problem",
     unknown: "could not be finished",
 };
+const MASKED_LISTS = [
+    ["additions", "Something, but the check read secrets, so it is not named."],
+    ["unchecked", "A part of a check that read secrets. Its rights are in the reference of `status`."],
+] as const;
 const MASKED_REMEDY = "Run `pulumi preview --refresh --run-program --diff` to see what has changed.";
 
 /** A check that needs the state's secrets is repeated with them, if they are readable. Only its verdict is reported. */
@@ -24,7 +28,9 @@ export async function listLiveFindings(
         if (result === undefined || !needsSecrets(finding)) return finding;
         const text = `The ${topic} check ${MASKED_VERDICTS[result.state]}. It read secrets, so its details are not shown.`;
         const { state, at } = result;
-        return { component, topic, state, text, at, remedy: state === "ok" ? undefined : MASKED_REMEDY };
+        const masked = MASKED_LISTS.flatMap(([key, line]) => (result[key] ? [[key, [line]] as const] : []));
+        const remedy = state === "ok" ? undefined : MASKED_REMEDY;
+        return { component, topic, state, text, at, remedy, ...Object.fromEntries(masked) };
     });
 }
 

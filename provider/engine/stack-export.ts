@@ -44,6 +44,7 @@ const nodeSchema = z.object({
     external: z.boolean().optional(),
     retainOnDelete: z.boolean().optional(),
     pendingReplacement: z.boolean().optional(),
+    initErrors: z.array(z.unknown()).nullish(),
     inputs: z.record(z.string(), z.unknown()).nullish(),
     outputs: z.record(z.string(), z.unknown()).nullish(),
 });
@@ -77,6 +78,8 @@ export interface Holding {
     readonly isRetained: boolean;
     /** Whether an interrupted replacement has already deleted the object. */
     readonly isDeleted: boolean;
+    /** Whether its last write failed, and no refresh or update has followed. */
+    readonly hasFailed: boolean;
     /** Its inputs as JSON, without secrets. */
     readonly inputs: string;
     /** Its place in the state, where its dependents come after it. */
@@ -98,7 +101,7 @@ export function findHoldings(
 ): Holdings {
     const entries = urns.flatMap((urn) => {
         const position = resources.findIndex((each) => each.urn === urn);
-        const { provider, inputs, outputs, external, retainOnDelete, pendingReplacement } =
+        const { provider, inputs, outputs, external, retainOnDelete, pendingReplacement, initErrors } =
             resources[position] ?? {};
         const peers = resources.filter((each) => each.provider === provider && each.external !== true);
         const arns = [outputs, ...peers.map((each) => each.outputs)].map((each) => String(each?.arn));
@@ -107,6 +110,7 @@ export function findHoldings(
             account: arns.map((arn) => arn.split(":")[4]).find((id = "") => /^\d+$/.test(id)),
             isRetained: retainOnDelete === true,
             isDeleted: pendingReplacement === true,
+            hasFailed: (initErrors ?? []).length > 0,
             inputs: JSON.stringify(inputs ?? {}, (_key, value: unknown) =>
                 SIGNATURE_KEY in Object(value) ? null : value,
             ),

@@ -7,6 +7,7 @@ import { Component, type ComponentKind, type Context } from "../component";
 import { isGrant } from "./attempt";
 import { checkAccess, type AccessCheck } from "./check-access";
 import type { AccessDeclaration } from "./facts";
+import { assertWillWrite } from "./failed-writes";
 import { decidesAccess, type Compared, type Grant } from "./grants";
 import type { Completion } from "./record";
 import { assertNotMoved, findExemption } from "./replacements";
@@ -140,8 +141,12 @@ function watchGrant(
         };
         gate.declared.push({ ...grant, isOwn });
         const exemption = findExemption(grant);
-        if (exemption === undefined) return undefined;
-        const checked = assertNotMoved(requireCheck(gate).context, grant, exemption);
+        // A constructor may declare a setting before it starts the check.
+        const checked = Promise.resolve().then(async () => {
+            const { context, failed } = requireCheck(gate);
+            if (exemption !== undefined) await assertNotMoved(context, grant, exemption);
+            await assertWillWrite(context, grant, await failed);
+        });
         const { props, opts } = child;
         return { props, opts: { ...opts, dependsOn: waitForCheck(checked, opts.dependsOn) } };
     });

@@ -40,10 +40,10 @@ export interface Grants {
     readonly keys: readonly Compared[];
 }
 
-export function findDeployed(
+export function findDeployed<Deployed extends DeployedChild>(
     { type, suffix }: Grant,
-    children: readonly DeployedChild[],
-): DeployedChild | undefined {
+    children: readonly Deployed[],
+): Deployed | undefined {
     return children.find((child) => child.suffix === suffix && child.type === type);
 }
 

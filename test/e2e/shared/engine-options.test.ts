@@ -162,6 +162,18 @@ describe("Pulumi's commands and options", function () {
         await assertLeaver(false);
     });
 
+    it("A failed write is not taken for a finished one", async () => {
+        await up({ leaver: true });
+        calls.reset({ name: "UpdateAssumeRolePolicy admin" });
+        await assertRefused(up(), /Denied by the test/);
+        calls.reset();
+        await assertRefused(up(), /stored assumeRolePolicy as if it had succeeded/);
+        await assertLeaver(true);
+        await stack.refresh();
+        await up();
+        await assertLeaver(false);
+    });
+
     it("A transform that rewrites a policy lets changes finish, and a saved plan apply", async () => {
         const narrow: pulumi.ResourceTransform = ({ type, props, opts }) =>
             type.endsWith(":RolePolicy")

@@ -59,6 +59,11 @@ class Operator {
             .then(() => "", String);
         await this.calls.settle();
         assert.deepEqual(this.calls.lockouts.splice(0), [], error);
+        if (error.includes("as if it had succeeded")) {
+            await repairState(this.gate.stack);
+            await this.gate.stack.refresh();
+            return this.tryUp(change, options);
+        }
         const printed = /allowLockout:\s+"(.+?)"/.exec(error)?.[1];
         if (printed === undefined || printed === allowLockout || this.calls.hasStruck) return error;
         await repairState(this.gate.stack);

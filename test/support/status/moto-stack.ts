@@ -131,12 +131,14 @@ export async function deployToMoto(program: () => void, call: CallAws): Promise<
     const findParent = (urn: string, name: string) =>
         stored.findLast((other) => urn.includes(`${other.type}$`) && name.startsWith(`${other.name}-`));
     let json = JSON.stringify(
-        stored.map(({ urn, type, name, id, outputs, isComponent }) => {
+        stored.map(({ urn, type, name, id, inputs, outputs, isComponent }) => {
             return {
                 urn,
                 type,
                 custom: !isComponent,
                 parent: findParent(urn, name)?.urn,
+                id,
+                inputs,
                 outputs: { id, ...outputs },
             };
         }),

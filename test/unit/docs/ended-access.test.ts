@@ -13,7 +13,7 @@ test("each row for leavers, and each leaked credential, has a case against the s
     const cases = readdirSync("test", { recursive: true, encoding: "utf8" })
         .filter((path) => /^(e2e|integration|rehearsal|support)\/.*\.ts$/.test(path))
         .map((path) => readFileSync(`test/${path}`, "utf8"))
-        .filter((text) => text.includes("ended-access/") || text.includes("covers"))
+        .filter((text) => text.includes("covers") || text.includes("assertAccessEnds"))
         .join("");
     const names = [...rows, ...headings.filter((heading) => !others.includes(heading))];
     expect(names.length).toBeGreaterThan(20);

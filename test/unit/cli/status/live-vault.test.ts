@@ -67,7 +67,10 @@ describe("VaultAccess", () => {
         declare("vault:jwt/authBackendRole:AuthBackendRole", "", { backend: "oidc", roleName: "people" }),
         declare("vault:identity/group:Group", "staff-id", { name: "staff", metadata: { group: "/staff" } }),
         declare(ALIAS, "own"),
-        declare("portcullis:shared:AccessRecord", "", { access: { gates: [gate], expiries: [] } }),
+        {
+            ...declare("portcullis:shared:AccessRecord", "", { access: { gates: [gate], expiries: [] } }),
+            inputs: { grantValues: "[]" },
+        },
     ];
     const listAliases = (mount?: string, group = "old-id") => ({
         "GET identity/group-alias/id": {
@@ -141,7 +144,7 @@ describe("VaultAccess", () => {
         ],
         [
             "denied aliases",
-            { "GET identity/group-alias/id": refuse(403) },
+            { "GET identity/group-alias/id": refuse(403, "permission denied") },
             /^ok\n.*\n\? .*"list" on identity\/group-alias\/id\.$/,
             [],
         ],
@@ -149,7 +152,7 @@ describe("VaultAccess", () => {
         ["aliases that are not found", { "GET identity/group-alias/id": refuse(404) }, /^unknown/, []],
         ["malformed aliases", { "GET identity/group-alias/id": { data: {} } }, /^unknown/, []],
         ["roles that are not found", { "GET auth/oidc/role": refuse(404) }, /^unknown/, []],
-        ["denied roles", { "GET auth/oidc/role": refuse(403) }, /^unknown/, []],
+        ["denied roles", { "GET auth/oidc/role": refuse(403, "permission denied") }, /^unknown/, []],
     ])("%s", async (_title, change, expected, beside) => {
         expect(await check("VaultAccess", children, { ...script, ...change }, beside)).toMatch(expected);
     });
@@ -238,7 +241,12 @@ describe("VaultPki", () => {
             /^ok\n.*\n\+ .*2 other secret ids than its newest\. Accessors: a, b\./,
         ],
         ["a lost secret id", "own", { [SECRET_IDS]: refuse(404) }, /^attention\nThe newest secret id/],
-        ["denied secret ids", "own", { [SECRET_IDS]: refuse(403) }, /^ok\n.*\n\? The secret ids of Signer/],
+        [
+            "denied secret ids",
+            "own",
+            { [SECRET_IDS]: refuse(403, "permission denied") },
+            /^ok\n.*\n\? The secret ids of Signer/,
+        ],
         ["malformed secret ids", "own", { [SECRET_IDS]: { data: {} } }, /^unknown/],
     ])("%s, if the auth method is %s", async (_title, mount, change, expected) => {
         const declared = [...children, ...mounts[mount]];
