@@ -25,7 +25,7 @@ export const NOT_KNOWN = "secret or missing in the state";
 
 const IN_VAULT = [
     "tokens that were already issued, and orphan tokens, which outlive their creator's access",
-    "what the policies allow, and the auth methods, roles, groups and policies that were added by hand",
+    "what the policies allow, and the auth methods, roles, groups and policies that were added by hand or outside the component",
 ];
 const ON_WORKERS = [
     "which machines still accept an earlier key or CA, or one that was added by hand",
@@ -37,7 +37,10 @@ const SESSIONS = "sessions that have already begun";
 const UNCHECKED: Readonly<Record<string, readonly string[]>> = {
     api: ["who has copies of these credentials", "the account's passwords, and its users' policies"],
     keys: ["who has copies of these keys"],
-    "sign-in": [SESSIONS, "policies attached by hand, and the account's other roles, users and keys"],
+    "sign-in": [
+        SESSIONS,
+        "policies attached by hand or outside the component, and the account's other roles, users and keys",
+    ],
     administrators: ["who has a copy of an administrator's key", ...IN_VAULT],
     nodes: ["who has a key of the server or of a CA above it, and which CRLs Vault has"],
     people: IN_VAULT,
@@ -47,7 +50,7 @@ const UNCHECKED: Readonly<Record<string, readonly string[]>> = {
     callers: [SESSIONS],
     "SshKeyRotation logins": ["copies of the key that readers, also former ones, have kept", ...ON_WORKERS],
     "SshCertificates logins": ["certificates that were already issued, and who else can sign", ...ON_WORKERS],
-    clients: ["rules that were added by hand"],
+    clients: ["rules that were added by hand or outside the component"],
     approvers: ["who has a copy of an approver's key", "users of the HSMs who were created elsewhere"],
 };
 

@@ -12,7 +12,10 @@ const MASKED_LISTS = [
     ["additions", "Something, but the check read secrets, so it is not named."],
     ["unchecked", "A part of a check that read secrets. Its rights are in the reference of `status`."],
 ] as const;
-const MASKED_REMEDY = "Run `pulumi preview --refresh --run-program --diff` to see what has changed.";
+const MASKED_REMEDY =
+    "Run `pulumi preview --refresh --run-program --diff` to see what has changed. Look for added roles and rules in the service itself.";
+/** Vault chooses these paths, so they reveal no secret. No preview shows a group that the program lacks. */
+const GROUP_PATH = /\bidentity\/group(-alias)?\/id\/[\da-f-]{36}\b/g;
 
 /** A check that needs the state's secrets is repeated with them, if they are readable. Only its verdict is reported. */
 export async function listLiveFindings(
@@ -26,7 +29,13 @@ export async function listLiveFindings(
         const { component, topic } = finding;
         const result = repeated.find((other) => other.component === component && other.topic === topic);
         if (result === undefined || !needsSecrets(finding)) return finding;
-        const text = `The ${topic} check ${MASKED_VERDICTS[result.state]}. It read secrets, so its details are not shown.`;
+        const groups = (result.differences?.join(" ") ?? result.text).match(GROUP_PATH) ?? [];
+        const text = [
+            `The ${topic} check ${MASKED_VERDICTS[result.state]}. It read secrets, so its details are not shown.`,
+            ...(result.state === "attention" ? groups : []).map(
+                (path) => `${path} is not in the program: delete it with \`bao delete\`.`,
+            ),
+        ].join(" ");
         const { state, at } = result;
         const masked = MASKED_LISTS.flatMap(([key, line]) => (result[key] ? [[key, [line]] as const] : []));
         const remedy = state === "ok" ? undefined : MASKED_REMEDY;

@@ -129,7 +129,8 @@ function mergeFindings(first: LiveFinding, second: LiveFinding): LiveFinding {
 
 function mergeVerdicts(first: LiveFinding, second: LiveFinding): LiveFinding {
     if ((first.state === "ok") !== (second.state === "ok")) return first.state === "ok" ? second : first;
-    const remedy = [...new Set([first.remedy ?? [], second.remedy ?? []].flat())].join(" ");
+    const sentences = [first, second].flatMap((each) => each.remedy?.split(/(?<=\.) /) ?? []);
+    const remedy = [...new Set(sentences)].join(" ");
     const worse = second.state === "attention" ? second : first;
     return { ...worse, text: `${first.text} ${second.text}`, ...(remedy !== "" && { remedy }) };
 }

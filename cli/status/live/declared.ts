@@ -45,9 +45,8 @@ export function restoreDeclared(resources: readonly ExportedResource[]): Declare
                 }
             const lost = grants
                 .filter(({ type, id }) => !byId.has(`${type} ${id}`))
-                .map(
-                    ({ name, id }) => `The last update declared ${name} (${id}), but the state has lost it.`,
-                );
+                // An id may repeat a secret argument.
+                .map(({ name }) => `The last update declared ${name}, but the state has lost it.`);
             return lost.length === 0 ? [] : [{ component, topic: "drift", ...toDriftVerdict(lost, "") }];
         },
     );

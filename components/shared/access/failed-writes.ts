@@ -6,6 +6,7 @@ import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import { ACCESS_PROPERTIES, digestValues } from "../../../provider/shared/access/grant-values";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { tryParseJson } from "../../../provider/shared/json";
+import type { Context } from "../component";
 import type { DeployedContext } from "../labels";
 import type { DeployedChild } from "../state/find-deployment";
 import type { AccessAttempt } from "./attempt";
@@ -19,7 +20,7 @@ export interface FailedChild extends DeployedChild {
 
 /** Only an export shows them, so it looks only after an unfinished change. */
 export async function listFailedChildren(
-    { name, parent, readChildren }: DeployedContext,
+    { name, parent, readChildren }: Omit<Context, "tags">,
     attempt: AccessAttempt | undefined,
 ): Promise<readonly FailedChild[]> {
     const [children, last] = await Promise.all([readChildren(true), attempt?.readLast()]);

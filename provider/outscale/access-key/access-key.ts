@@ -9,7 +9,7 @@ import { parseValidItems } from "../../engine/declarations";
 import { PortcullisError } from "../../shared/errors";
 import { hasUnknown, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type PlannedInputs, type ResourceType } from "../../engine/resource";
-import { refuseRevivalOnAdoption, refuseUnpreviewedRevival, releaseKey } from "./adoption";
+import { refuseRevivalOnAdoption, refuseUnpreviewedRevival, releaseKey, warnOfRevival } from "./adoption";
 import { checkAccessKey, accessKeySchema, type AccessKeyInputs } from "./inputs";
 import {
     canRemovePreviousKey,
@@ -83,8 +83,13 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
             changed.push("previous");
         if (hasConfirmationChanged(state, inputs)) changed.push("inUse");
         const replaces = changed.filter((property) => property === "userName");
-        if (!changed.includes("accessKeyId") || replaces.length > 0) return { changed, replaces };
-        return { changed, replaces, note: announceRotation(state, inputs, now) };
+        if (replaces.length > 0) return { changed, replaces };
+        if (changed.includes("accessKeyId"))
+            return { changed, replaces, note: announceRotation(state, inputs, now) };
+        if (!isKnown<RotationInputs>(planned)) return { changed, replaces };
+        const next = { state: planned.state, expirationDate: computeExpirationDate(planned, state.since) };
+        const note = warnOfRevival(state.accessKeyId, state, next, now);
+        return { changed, replaces, ...(note !== undefined && { note }) };
     },
 
     async create(inputs, context) {
@@ -193,6 +198,8 @@ async function advanceKey(
         return rotateKey(retainedPrevious);
     }
     const nextState = await reconcileKey(api, liveKey, state, inputs, now);
+    const warning = warnOfRevival(state.accessKeyId, liveKey, nextState, now);
+    if (warning !== undefined) context.log?.(warning);
     const previousKey = state.previous;
     if (isCreationUnfinished(state) && inputs.state === "ACTIVE") {
         if (previousKey === undefined) return nextState;

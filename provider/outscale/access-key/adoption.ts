@@ -105,6 +105,18 @@ export function refuseUnpreviewedRevival(
     });
 }
 
+/** Returns a warning if a key that no longer works would work again. Somebody may have ended it on purpose. */
+export function warnOfRevival(
+    accessKeyId: string,
+    before: KeySettings,
+    after: KeySettings,
+    now: Date,
+): string | undefined {
+    const works = (key: KeySettings): boolean => key.state === "ACTIVE" && getExpiryMs(key) > now.getTime();
+    if (works(before) || !works(after)) return undefined;
+    return `warning: This update makes the access key ${accessKeyId} work again. It was ${describeSettings(before)}. If it was ended on purpose, declare \`state: "INACTIVE"\`, or remove it from the program.`;
+}
+
 export const HOW_TO_DELETE_KEY = `Deactivate and delete it in OUTSCALE, or put its id in \`remove\` of a \`KeyAudit\`: see "Delete an access key" in ${locatePage("docs/operate/outscale.md")}.`;
 export const HOW_TO_CHANGE_DATE =
     "To change or clear a date, use OUTSCALE's `UpdateAccessKey` before the key expires.";

@@ -23,7 +23,10 @@ export const COMPARED_PROPERTIES =
     `clientIdLists samlMetadataDocument assumeRolePolicy permissionsBoundary maxSessionDuration policy
     ipProtocol fromPort toPort cidrIpv4 cidrIpv6 prefixListId referencedSecurityGroupId
     name policies metadata groupsClaim boundAudiences boundClaims boundSubject allowedRedirectUris
-    roleId bindSecretId tokenPolicies tokenBoundCidrs secretIdBoundCidrs allowedUsers`.split(/\s+/);
+    roleId bindSecretId tokenPolicies tokenBoundCidrs secretIdBoundCidrs allowedUsers
+    tokenTtl tokenMaxTtl tokenExplicitMaxTtl tokenPeriod secretIdTtl maxTtl allowAnyName allowSubdomains allowedDomains`.split(
+        /\s+/,
+    );
 
 export const declaredGrantSchema = z.object({
     type: z.string(),

@@ -32,7 +32,7 @@ const listSchema = z
     .array(z.string())
     .nullish()
     .transform((items) => items ?? []);
-const appRoleSchema = z.object({
+const appRoleSchema = z.looseObject({
     backend: z.string(),
     roleName: z.string(),
     roleId: z.string(),
@@ -44,7 +44,7 @@ const appRoleSchema = z.object({
 const secretIdSchema = appRoleSchema
     .pick({ backend: true, roleName: true })
     .extend({ wrappingAccessor: z.string() });
-const pkiRoleSchema = z.object({ backend: z.string(), name: z.string() });
+const pkiRoleSchema = z.looseObject({ backend: z.string(), name: z.string() });
 const sshRoleSchema = pkiRoleSchema.extend({ allowedUsers: z.string() });
 const policySchema = z.object({ name: z.string(), policy: z.string() });
 const mountSchema = z.object({ path: z.string(), accessor: z.string() });
@@ -110,7 +110,13 @@ const namespaceSchema = z.object({ namespace: z.string().nullish() });
 async function checkRoles(children: readonly ExportedResource[], survey: Survey): Promise<Verdict> {
     const { read, differences } = survey;
     await compareMounts(children, survey);
-    for (const { backend, name } of parseAll(children, PKI_ROLE_TYPE, pkiRoleSchema)) {
+    for (const { backend, name, ...limits } of parseAll(children, PKI_ROLE_TYPE, pkiRoleSchema)) {
+        await survey.ifAllowed("The PKI role", async () => {
+            const path = `${backend}/roles/${name}`;
+            const live = await read(path);
+            if (live === undefined) differences.push(`The role ${path} was deleted.`);
+            else survey.compareLimits(path, limits, live);
+        });
         await survey.ifAllowed("Auth methods that the program lacks", async () => {
             survey.compareAuthMounts(children, mountsSchema.parse(await read("sys/auth")));
         });
@@ -127,15 +133,21 @@ async function checkRoles(children: readonly ExportedResource[], survey: Survey)
             compareSecretIds(secretId, survey),
         );
     for (const role of parseAll(children, APP_ROLE_TYPE, appRoleSchema))
-        differences.push(...(await compareAppRole(role, read)));
+        differences.push(...(await compareAppRole(role, survey)));
     for (const { name, policy } of parseAll(children, POLICY_TYPE, policySchema)) {
         const live = (await read(`sys/policies/acl/${name}`))?.policy;
         if (typeof live !== "string") differences.push(`The policy ${name} was deleted.`);
         else if (live.trim() !== policy.trim()) differences.push(`The policy ${name} was changed.`);
     }
-    for (const { backend, name, allowedUsers } of parseAll(children, SSH_ROLE_TYPE, sshRoleSchema)) {
+    for (const { backend, name, allowedUsers, ...limits } of parseAll(
+        children,
+        SSH_ROLE_TYPE,
+        sshRoleSchema,
+    )) {
         const path = `${backend}/roles/${name}`;
-        const live = (await read(path))?.allowed_users;
+        const role = await read(path);
+        if (role !== undefined) survey.compareLimits(path, limits, role);
+        const live = role?.allowed_users;
         const change =
             typeof live === "string"
                 ? describeSetChange(allowedUsers.split(","), live.split(","))
@@ -207,10 +219,15 @@ async function compareMounts(
     );
 }
 
-async function compareAppRole(role: z.output<typeof appRoleSchema>, read: Read): Promise<readonly string[]> {
+async function compareAppRole(
+    role: z.output<typeof appRoleSchema>,
+    survey: Survey,
+): Promise<readonly string[]> {
+    const { read } = survey;
     const path = `auth/${role.backend}/role/${role.roleName}`;
     const live = await read(path);
     if (live === undefined) return [`The AppRole ${role.roleName} was deleted.`];
+    survey.compareLimits(path, role, live);
     const properties = {
         secret_id_bound_cidrs: role.secretIdBoundCidrs,
         token_bound_cidrs: role.tokenBoundCidrs,

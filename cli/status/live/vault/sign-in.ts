@@ -6,7 +6,6 @@ import { accessSchema, readCondition, type Entry } from "../../../../provider/sh
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { filterByType, parseAll } from "../deployed";
 import { describeSetChange, otherTargetError, type Verdict } from "../probe";
-import type { Read } from "./api";
 import { AUTH_MOUNT_TYPE, mountsSchema, type Survey } from "./survey";
 
 export const JWT_ROLE_TYPE = "vault:jwt/authBackendRole:AuthBackendRole";
@@ -25,7 +24,7 @@ const claimsSchema = z
         ),
     );
 const mountSchema = z.object({ path: z.string(), accessor: z.string() });
-const roleSchema = z.object({
+const roleSchema = z.looseObject({
     backend: z.string(),
     roleName: z.string(),
     boundSubject: valuesSchema,
@@ -75,7 +74,7 @@ export async function checkSignIn(children: readonly ExportedResource[], survey:
     await survey.ifAllowed("Groups that the program lacks", () =>
         compareAliases(children, accessors, survey),
     );
-    for (const role of roles) differences.push(...(await compareRole(role, read)));
+    for (const role of roles) differences.push(...(await compareRole(role, survey)));
     for (const group of parseAll(children, "vault:identity/group:Group", groupSchema))
         differences.push(...(await compareGroup(group, survey)));
     return survey.toVerdict("The sign-in of people and workloads is as deployed.");
@@ -134,10 +133,11 @@ function computeKeyId(pem: string): string {
     return createHash("sha256").update(der).digest("base64url");
 }
 
-async function compareRole(role: z.output<typeof roleSchema>, read: Read): Promise<string[]> {
+async function compareRole(role: z.output<typeof roleSchema>, survey: Survey): Promise<string[]> {
     const path = `auth/${role.backend}/role/${role.roleName}`;
-    const live = await read(path);
+    const live = await survey.read(path);
     if (live === undefined) return [`The role ${path} was deleted.`];
+    survey.compareLimits(path, role, live);
     return describeChanges(`The role ${path}`, {
         bound_subject: [role.boundSubject, valuesSchema.parse(live.bound_subject)],
         bound_audiences: [role.boundAudiences, valuesSchema.parse(live.bound_audiences)],

@@ -1,6 +1,6 @@
 /** Collects what a probe finds in Vault, and lists the objects that a restore or a person has added to its mounts. */
 import { z } from "zod";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import { hasEncrypted, type ExportedResource } from "../../../../provider/engine/exported-state";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import { PARTLY_UNCHANGED, toDriftVerdict, type Verdict } from "../probe";
 import type { Read } from "./api";
@@ -15,6 +15,19 @@ export const mountsSchema = z.record(
     z.string(),
     z.object({ accessor: z.string(), description: z.string().default("") }),
 );
+
+/** How long a role's tokens and certificates last, and which names the latter may have. */
+const LIMITS = [
+    "tokenTtl",
+    "tokenMaxTtl",
+    "tokenExplicitMaxTtl",
+    "tokenPeriod",
+    "secretIdTtl",
+    "maxTtl",
+    "allowAnyName",
+    "allowSubdomains",
+    "allowedDomains",
+];
 
 export class Survey {
     readonly differences: string[] = [];
@@ -65,6 +78,22 @@ export class Survey {
                 this.differences.push(
                     `The auth method sys/auth/${path}, with all its roles, is not in the program.`,
                 );
+        }
+    }
+
+    /** Compares those of the limits that a role's outputs have. A period makes tokens last for ever, so it always counts. */
+    compareLimits(
+        path: string,
+        declared: ExportedResource["outputs"],
+        live: ExportedResource["outputs"],
+    ): void {
+        const format = (value: unknown): string => [value ?? 0].flat().map(String).sort().join(",");
+        for (const name of LIMITS.filter((each) => each === "tokenPeriod" || (declared[each] ?? "") !== "")) {
+            const key = name.replaceAll(/[A-Z]/g, "_$&").toLowerCase();
+            const [wanted, found] = [format(declared[name]), format(live[key])];
+            if (hasEncrypted(declared[name])) this.unchecked.push(`${key} of ${path}: it is a secret.`);
+            else if (wanted !== found)
+                this.differences.push(`The role ${path} has ${found} instead of ${wanted} in ${key}.`);
         }
     }
 

@@ -50,6 +50,6 @@ export async function warnOfFormerSecretIds(
             : accessor !== former;
     if (isReplaced)
         warn(
-            `${start} the old secret id still signs in, unless it has expired or was destroyed. Once its clients have the new one, or at once if it has leaked, run: bao write ${at && `-namespace=${at} `}${role}/secret-id-accessor/destroy secret_id_accessor=${former}`,
+            `${start} the old secret id still signs in, unless it has expired or was destroyed. \`portcullis status --live\` lists any earlier ones. Once its clients have the new one, or at once if it has leaked, run: bao write ${at && `-namespace=${at} `}${role}/secret-id-accessor/destroy secret_id_accessor=${former}`,
         );
 }

@@ -1,5 +1,6 @@
 /** Strict providers for the engine of sdk/testing: they know which changes replace a resource, and what services refuse. */
 import { isDnsLabel, isSubdomain } from "../../../../components/kubernetes/api/names";
+import { GRANT_INPUTS } from "../../../../provider/shared/access/record";
 import type { ProviderResult, Providers } from "../../../../sdk/testing/providers/contract";
 import { EMPTY_STATE, type Registration, type StoredResource } from "../../../../sdk/testing/state";
 import { listForcedReplaces } from "../../../../sdk/testing/steps";
@@ -113,8 +114,11 @@ async function applyResource(
     };
 }
 
+/** A record's diff ignores the values of its grants. */
 export function listChanged(olds: Properties, news: Properties): readonly string[] {
-    return Object.keys({ ...olds, ...news }).filter((key) => !isSameValue(olds[key], news[key]));
+    return Object.keys({ ...olds, ...news }).filter(
+        (key) => !GRANT_INPUTS.includes(key) && !isSameValue(olds[key], news[key]),
+    );
 }
 
 function listReplaces({ urn, type, inputs }: Resource, old: StoredResource): readonly string[] {

@@ -1,4 +1,5 @@
 /** What a run of the simulated engine must not do, as lists of faults. */
+import { GRANT_INPUTS } from "../../../../provider/shared/access/record";
 import { isUnknown, isSameValue } from "../../../../tools/pulumi/plugins/values";
 import type { Run, State, Step, Stored } from "./simulate";
 import { identityOf, writeOnlyInputs } from "./providers";
@@ -49,7 +50,7 @@ export function findSpread(unknown: Run, source: string, known: readonly Run[]):
     const stepsOf = ({ urn }: Stored) => steps.filter(({ resource }) => resource.urn === urn);
     const reached = [...unknown.state.values()].flatMap((resource) =>
         Object.keys(resource.inputs)
-            .filter((key) => resource.ignoredInputs?.includes(key) !== true)
+            .filter((key) => ![...GRANT_INPUTS, ...(resource.ignoredInputs ?? [])].includes(key))
             .filter(
                 (key) =>
                     holdsUnknown(resource.inputs[key]) ||

@@ -112,7 +112,7 @@ describe("the finding", () => {
         );
         expect(findings.get("gate drift")).toMatchObject({
             state: "attention",
-            text: expect.stringMatching(/declared gate-deploy-all .*the state has lost it/),
+            text: expect.stringMatching(/declared gate-deploy-all, but the state has lost it/),
         });
     });
 

@@ -2,11 +2,17 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
+import { listLiveFindings } from "../../../../cli/status/live-findings";
 import { createNodeCertificate } from "../../../../cli/vault/snapshot/drill/certificate";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import {
+    ENCRYPTED_VALUE,
+    type ExportedResource,
+    type StateDetails,
+} from "../../../../provider/engine/exported-state";
 import { buildAdministratorRole } from "../../../../provider/vault/initialization/administrators";
 import { ADMINISTRATOR_POLICY, POLICIES } from "../../../../provider/vault/initialization/policies";
-import { runChecks } from "../../../support/status/findings";
+import { withEnvironment } from "../../../support/shared/environment";
+import { ISOLATED, runChecks } from "../../../support/status/findings";
 import { useTemporaryFolders } from "../../cleanup";
 import { refuse, useScriptedServer, type Script } from "../../provider/vault/scripted-server";
 
@@ -64,7 +70,11 @@ describe("VaultAccess", () => {
     };
     const children = [
         declare(AUTH_MOUNT, "oidc", { path: "oidc", accessor: "ours" }),
-        declare("vault:jwt/authBackendRole:AuthBackendRole", "", { backend: "oidc", roleName: "people" }),
+        declare("vault:jwt/authBackendRole:AuthBackendRole", "", {
+            backend: "oidc",
+            roleName: "people",
+            tokenTtl: 3_600,
+        }),
         declare("vault:identity/group:Group", "staff-id", { name: "staff", metadata: { group: "/staff" } }),
         declare(ALIAS, "own"),
         {
@@ -86,7 +96,7 @@ describe("VaultAccess", () => {
         "GET sys/auth": listAuthMounts("oidc", "VaultAccess"),
         "GET auth/oidc/config": { data: {} },
         "GET auth/oidc/role": listing("people"),
-        "GET auth/oidc/role/people": { data: {} },
+        "GET auth/oidc/role/people": { data: { token_ttl: 3_600 } },
         "GET identity/group/name/staff": { data: { alias: { name: "/staff" } } },
         ...listAliases(),
     };
@@ -112,6 +122,12 @@ describe("VaultAccess", () => {
             listAliases("ours"),
             /^attention/,
             [declare(ALIAS, "extra", {}, { isExternal: true })],
+        ],
+        [
+            "longer tokens",
+            { "GET auth/oidc/role/people": { data: { token_ttl: 7_200 } } },
+            /^attention\n.*has 7200 instead of 3600 in token_ttl/,
+            [],
         ],
         ["a role", { "GET auth/oidc/role": listing("people", "x") }, /^attention\n.*role\/x is not/, []],
         [
@@ -157,6 +173,30 @@ describe("VaultAccess", () => {
         expect(await check("VaultAccess", children, { ...script, ...change }, beside)).toMatch(expected);
     });
 
+    test("a check that reads secrets still names a restored group, and nothing else", async () => {
+        const id = "0b7a1f52-6d0e-4c58-9a63-1f0f4a6f2c11";
+        const parent = toUrn("portcullis:index:VaultAccess");
+        const toState = (group: unknown) => ({
+            interrupted: [],
+            resources: children.map((child) => ({
+                ...child,
+                parent,
+                outputs: { ...child.outputs, metadata: { group } },
+            })),
+        });
+        vault.answer({ ...script, ...listAliases("ours", id) });
+        const details = {
+            state: toState(ENCRYPTED_VALUE),
+            revealed: toState("/hidden"),
+        } as unknown as StateDetails;
+        const environment = { ...ISOLATED, VAULT_ADDR: vault.plainAddress, VAULT_TOKEN: "token" };
+        const findings = JSON.stringify(
+            await withEnvironment(environment, () => listLiveFindings(details, {})),
+        );
+        expect(findings).toContain(`identity/group/id/${id} is not in the program`);
+        expect(findings).not.toMatch(/hidden|left/);
+    });
+
     test("an issuer that the record lacks is not checked", async () => {
         expect(await check("VaultAccess", children.slice(0, -1), script, [])).toMatch(/^\? The issuer/m);
     });
@@ -170,6 +210,7 @@ describe("VaultPki", () => {
         declare("vault:pkiSecret/secretBackendRole:SecretBackendRole", "", {
             backend: "pki",
             name: "server",
+            allowAnyName: false,
         }),
         declare("vault:appRole/authBackendRole:AuthBackendRole", "", {
             ...role,
@@ -192,6 +233,7 @@ describe("VaultPki", () => {
         "GET sys/auth": listAuthMounts("approle", "VaultPki"),
         "GET sys/policies/acl": listing("default"),
         "GET pki/roles": listing("server"),
+        "GET pki/roles/server": { data: { allow_any_name: false } },
         "GET auth/approle/role": listing("signer"),
         "GET auth/approle/role/Signer": { data: { bind_secret_id: true } },
         "GET auth/approle/role/Signer/role-id": { data: { role_id: "id" } },
@@ -204,6 +246,18 @@ describe("VaultPki", () => {
     test.each<[string, keyof typeof mounts, Script, RegExp]>([
         ["no change", "own", {}, AS_DEPLOYED],
         ["no change", "shared", {}, AS_DEPLOYED],
+        [
+            "a widened PKI role",
+            "own",
+            { "GET pki/roles/server": { data: { allow_any_name: true } } },
+            /^attention\n.*has true instead of false in allow_any_name/,
+        ],
+        [
+            "endless tokens",
+            "own",
+            { "GET auth/approle/role/Signer": { data: { bind_secret_id: true, token_period: 60 } } },
+            /^attention\n.*has 60 instead of 0 in token_period/,
+        ],
         ["an added AppRole", "own", added, IS_FAULT],
         ["an added AppRole", "retained", added, /^ok\n.*\n\+ The AppRole .*drill/],
         ["an added AppRole", "shared", added, AS_DEPLOYED],

@@ -139,7 +139,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
     "vault:VaultInitialization": `adopt allowLockout auditDevices autopilot caCertificatePem development node nodes owner product
         recoveryShares secretsManager serverName shareGeneration`,
     "vault:NodeRelease": `refreshes settings snapshot`,
-    "shared:AccessRecord": `attempt history secretAccess secretRevision`,
+    "shared:AccessRecord": `attempt grantValues history secretAccess secretGrantValues secretRevision`,
     "aws:CliProfile": `adopt askpass cache caFile command duration path providerArn region`,
     "cloudhsm:QuorumPolicy": `allowLockout requesterMayApprove`,
     "cloudhsm:ApprovedOperation": `manifest`,

@@ -71,6 +71,21 @@ function byHand(account: OutscaleAccount, request: object): void {
     expect(account.execute("UpdateAccessKey", request, { sourceAddress: OUTSIDE }).status).toBe(200);
 }
 
+test("a preview and an update warn if a key that was ended by hand works again", async () => {
+    const { account } = accountWithClock();
+    const logged: string[] = [];
+    const open = () => ({ ...startProcess(account).context, log: (text: string) => void logged.push(text) });
+    const wanted = inputs({ userName: "ci" });
+    const { id, state } = await accessKey.create(wanted, open());
+    expect(accessKey.diff(state, inputs({ userName: "ci", tag: "new" }), after(1)).note).toBeUndefined();
+    byHand(account, { UserName: "ci", AccessKeyId: id, State: "INACTIVE" });
+    const warning = `makes the access key ${id} work again`;
+    for (const ended of [{ state: "INACTIVE" }, { expirationDate: dateAfter(-1) }] as const)
+        expect(accessKey.diff({ ...state, ...ended }, wanted, after(1)).note).toContain(warning);
+    await accessKey.update(id, { ...state, state: "INACTIVE" }, wanted, open());
+    expect(logged.at(-1)).toContain(warning);
+});
+
 describe("an adoption", () => {
     const adoption = (account: OutscaleAccount, adoptId: string, given: object = {}) => {
         const process = startProcess(account);
