@@ -39,9 +39,7 @@ export function listExpiries(
     const copies = groupBy(expiries, (expiry) =>
         expiry.fingerprint === undefined ? expiry : `${expiry.kind ?? ""} ${expiry.fingerprint}`,
     );
-    // One holder's earlier certificates differ by their serial numbers, and stay in the order of issue.
-    const getKey = ({ owner, what }: OwnedExpiry) => [owner.name, what.replaceAll(/\b[\da-f:]{16,}/gi, "")];
-    return sortBy([...copies.values()].flatMap(mergeCopies), getKey)
+    return sortBy([...copies.values()].flatMap(mergeCopies), ({ owner, what }) => [owner.name, what])
         .sort((a, b) => a.time - b.time)
         .map((expiry) => ({
             component: expiry.owner.name,

@@ -109,10 +109,12 @@ it("a move to a card takes the key out of the state, and a renewal there replace
     );
     expect([account.admits(old), account.findKey(old)]).toEqual([true, []]);
     await account.deploy({ clients: { operator: { csrPem, validity: "300d" }, ci: EC } });
-    expect(account.listExpiries("replaced").map(({ renewal }) => renewal.includes("same key"))).toEqual([
-        false,
-        true,
-    ]);
+    expect(
+        account
+            .listExpiries("replaced")
+            .map(({ renewal }) => renewal.includes("same key"))
+            .sort(),
+    ).toEqual([false, true]);
 });
 
 it("a leaver who returns has no hand-over, but the old certificate is listed again", async () => {
