@@ -1,6 +1,10 @@
 /** Undoes what a refresh has copied into the state, so that the probes compare with the program (docs/adr/0084). */
 import { z } from "zod";
-import { parseResourceName, type ExportedResource } from "../../../provider/engine/exported-state";
+import {
+    hasEncrypted,
+    parseResourceName,
+    type ExportedResource,
+} from "../../../provider/engine/exported-state";
 import { declaredGrantSchema } from "../../../provider/shared/access/record";
 import { tryParseJson } from "../../../provider/shared/json";
 import { groupBy } from "../group-by";
@@ -36,11 +40,14 @@ export function restoreDeclared(resources: readonly ExportedResource[]): Declare
             const secrets = grantsSchema.safeParse(inputs.secretGrantValues).data ?? [];
             for (const { type, id, values } of [...grants, ...secrets])
                 for (const child of byId.get(`${type} ${id}`) ?? []) {
-                    const declared = Object.entries(values).map(([key, value]) => [key, value ?? undefined]);
                     const outputs = restored.get(child) ?? child.outputs;
+                    // A value may have become a secret in an update that did not reach the record.
+                    const declared = Object.entries(values)
+                        .filter(([key]) => !hasEncrypted(outputs[key]))
+                        .map(([key, value]) => [key, value ?? undefined] as const);
                     restored.set(child, {
                         ...outputs,
-                        ...Object.fromEntries(declared as [string, unknown][]),
+                        ...Object.fromEntries(declared),
                     });
                 }
             const lost = grants

@@ -86,8 +86,8 @@ export function describeLife<Facts>(life: Life<Facts>): void {
         /** Without providers: a refused `destroy` drops the engine's own, which no resource uses. */
         async function listUrns(): Promise<string[]> {
             const urns = JSON.stringify(await stack.exportState()).match(/(?<="urn":")[^"]+/g) ?? [];
-            // A gate looks up its grants' inputs after moto has refused to return a document to an earlier content.
-            return urns.filter((urn) => !/::pulumi:providers:|:inputs$/.test(urn)).sort();
+            // A gate looks up its grants after a failure, and after moto has refused to restore a document.
+            return urns.filter((urn) => !/::pulumi:providers:|:(inputs|failures)$/.test(urn)).sort();
         }
 
         function assertNothingReplaced({ resources }: RunResult): void {
