@@ -2,13 +2,14 @@
  * Refuses to repeat an update that would write nothing. After a failed call, Terraform's providers store the values that
  * they meant to write, and then find no difference (pulumi/pulumi, issue 21458; docs/adr/0083).
  */
+import * as pulumi from "@pulumi/pulumi";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import { ACCESS_PROPERTIES, digestValues } from "../../../provider/shared/access/grant-values";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { tryParseJson } from "../../../provider/shared/json";
 import type { Context } from "../component";
-import type { DeployedContext } from "../labels";
 import type { DeployedChild } from "../state/find-deployment";
+import { warn } from "../warn";
 import type { AccessAttempt } from "./attempt";
 import { decidesAccess, findDeployed, resolveInputs, type Grant } from "./grants";
 import { readStoredAccess } from "./stored-access";
@@ -36,7 +37,7 @@ export async function listFailedChildren(
 
 /** The grant waits for this, because its empty update would remove the only sign of the failure. */
 export async function assertWillWrite(
-    { guard }: DeployedContext,
+    { guard, parent }: Omit<Context, "tags">,
     grant: Grant,
     failed: readonly FailedChild[],
 ): Promise<void> {
@@ -53,11 +54,9 @@ export async function assertWillWrite(
         );
     });
     if (unwritten.length === 0) return;
-    await guard(() => {
-        throw new PortcullisError({
-            code: "Lockout",
-            problem: `The last update of ${grant.name} failed, but its provider has stored ${unwritten.join(", ")} as if it had succeeded. This update would report success, and write nothing.`,
-            remedy: "Run `pulumi refresh`, without `--run-program`, and then this update again.",
-        });
-    });
+    const problem = `The last update of ${grant.name} failed, but its provider has stored ${unwritten.join(", ")} as if it had succeeded, and would now write nothing.`;
+    const remedy = "Run the update with `--refresh`, and without `--run-program`.";
+    // A preview does not store its refresh, so it cannot tell whether the update will have one.
+    if (pulumi.runtime.isDryRun()) warn(`${problem} ${remedy} Otherwise it is refused.`, parent);
+    else await guard(() => Promise.reject(new PortcullisError({ code: "Lockout", problem, remedy })));
 }

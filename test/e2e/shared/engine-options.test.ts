@@ -169,8 +169,8 @@ describe("Pulumi's commands and options", function () {
         calls.reset();
         await assertRefused(up(), /stored assumeRolePolicy as if it had succeeded/);
         await assertLeaver(true);
-        await stack.refresh();
-        await up();
+        await preview({}, { refresh: true });
+        await up({}, { refresh: true });
         await assertLeaver(false);
     });
 

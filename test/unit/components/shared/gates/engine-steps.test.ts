@@ -97,11 +97,18 @@ describe("a grant that keeps its old outputs", () => {
         const { state: unfinished } = await simulate(deployed, federate({}, skipping(/:Role$/)));
         const { state: finished } = await simulate(deployed, federate());
         const [key = "", role] = [...unfinished].find(([, { name }]) => name === "gate-deploy") ?? [];
-        const retry = async (changes: object, program = federate()) =>
-            (await simulate(new Map([...unfinished, [key, { ...role, ...changes } as Stored]]), program))
-                .refusal;
+        const retry = async (changes: object, program = federate(), options = {}) =>
+            (
+                await simulate(
+                    new Map([...unfinished, [key, { ...role, ...changes } as Stored]]),
+                    program,
+                    options,
+                )
+            ).refusal;
         const [initErrors, outputs] = [["denied"], finished.get(key)?.outputs];
         expect(await retry({ initErrors, outputs })).toMatch(/gate-deploy failed.*assumeRolePolicy as if/);
+        // It may be the preview of `up --refresh`.
+        expect(await retry({ initErrors, outputs }, federate(), { isPreview: true })).toBeUndefined();
         // The earlier program writes, and so does a provider that has kept the old values. A refresh ends the doubt.
         expect(await retry({ initErrors, outputs }, federate(LEAVER))).toBeUndefined();
         expect(await retry({ initErrors })).toBeUndefined();
