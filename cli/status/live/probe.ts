@@ -49,7 +49,7 @@ export const REFRESH_REMEDY =
     "To undo a change, run `pulumi up --refresh`. To keep it, first declare it in the program.";
 
 /** The text of a verdict that is OK, but has left a part out. */
-export const PARTLY_UNCHANGED = "The parts that could be checked are as deployed.";
+const PARTLY_UNCHANGED = "The parts that could be checked are as deployed.";
 
 const MAX_LISTED = 5;
 
@@ -67,6 +67,19 @@ export function toDriftVerdict(
 /** What one part of a check has found. */
 export type Part = Pick<Verdict, "differences" | "additions" | "unchecked">;
 
+/** Does not call everything unchanged if a part was left out. */
+export function toPartVerdict(
+    { differences = [], additions = [], unchecked = [] }: Part,
+    unchanged: string,
+    remedy: string,
+): Verdict {
+    return {
+        ...toDriftVerdict(differences, unchecked.length === 0 ? unchanged : PARTLY_UNCHANGED, remedy),
+        ...(additions.length > 0 && { additions }),
+        ...(unchecked.length > 0 && { unchecked }),
+    };
+}
+
 /** Reports all parts. One that fails makes the verdict unknown, unless another has found a difference. */
 export async function joinParts(parts: Promise<Part>[], unchanged: string, remedy: string): Promise<Verdict> {
     const results = await Promise.allSettled(parts);
@@ -74,23 +87,17 @@ export async function joinParts(parts: Promise<Part>[], unchanged: string, remed
     const failure: unknown = results.find((result) => result.status === "rejected")?.reason;
     const list = (key: keyof Part) => [...new Set(found.flatMap((part) => part[key] ?? []))].sort();
     const [differences, additions, unchecked] = [list("differences"), list("additions"), list("unchecked")];
-    const text = unchecked.length === 0 ? unchanged : PARTLY_UNCHANGED;
-    let verdict = toDriftVerdict(differences, text, remedy);
     if (failure !== undefined && differences.length > 0)
         unchecked.push(failure instanceof PortcullisError ? failure.message : "A part whose request failed.");
-    else if (failure instanceof PortcullisError)
-        verdict = {
-            state: "unknown",
-            text: `The check is incomplete. ${failure.problem}`,
-            remedy: failure.remedy,
-        };
+    const verdict = toPartVerdict({ differences, additions, unchecked }, unchanged, remedy);
+    if (failure === undefined || differences.length > 0) return verdict;
+    if (failure instanceof PortcullisError) {
+        const text = `The check is incomplete. ${failure.problem}`;
+        return { ...verdict, state: "unknown", text, remedy: failure.remedy };
+    }
     // Throws any other failure, for the caller to explain.
-    else await Promise.all(parts);
-    return {
-        ...verdict,
-        ...(additions.length > 0 && { additions }),
-        ...(unchecked.length > 0 && { unchecked }),
-    };
+    await Promise.all(parts);
+    return verdict;
 }
 
 /** Joins the first few sentences, and counts the rest. */

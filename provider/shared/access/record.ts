@@ -18,15 +18,18 @@ export const accessRecordSchema = z.object({
 });
 export type AccessRecordState = z.output<typeof accessRecordSchema>;
 
+/** How long the tokens and certificates of a role in Vault last, and which names the latter may have. */
+export const ROLE_LIMITS = `tokenTtl tokenMaxTtl tokenExplicitMaxTtl tokenPeriod secretIdTtl
+    maxTtl allowAnyName allowSubdomains allowedDomains`.split(/\s+/);
+
 /** The outputs that `status --live` compares with a service. */
 export const COMPARED_PROPERTIES =
     `clientIdLists samlMetadataDocument assumeRolePolicy permissionsBoundary maxSessionDuration policy
     ipProtocol fromPort toPort cidrIpv4 cidrIpv6 prefixListId referencedSecurityGroupId
     name policies metadata groupsClaim boundAudiences boundClaims boundSubject allowedRedirectUris
-    roleId bindSecretId tokenPolicies tokenBoundCidrs secretIdBoundCidrs allowedUsers
-    tokenTtl tokenMaxTtl tokenExplicitMaxTtl tokenPeriod secretIdTtl maxTtl allowAnyName allowSubdomains allowedDomains`.split(
-        /\s+/,
-    );
+    roleId bindSecretId tokenPolicies tokenBoundCidrs secretIdBoundCidrs allowedUsers`
+        .split(/\s+/)
+        .concat(ROLE_LIMITS);
 
 export const declaredGrantSchema = z.object({
     type: z.string(),

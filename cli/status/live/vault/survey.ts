@@ -1,8 +1,9 @@
 /** Collects what a probe finds in Vault, and lists the objects that a restore or a person has added to its mounts. */
 import { z } from "zod";
 import { hasEncrypted, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { ROLE_LIMITS } from "../../../../provider/shared/access/record";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
-import { PARTLY_UNCHANGED, toDriftVerdict, type Verdict } from "../probe";
+import { toPartVerdict, type Verdict } from "../probe";
 import type { Read } from "./api";
 
 export const AUTH_MOUNT_TYPE = "vault:index/authBackend:AuthBackend";
@@ -15,19 +16,6 @@ export const mountsSchema = z.record(
     z.string(),
     z.object({ accessor: z.string(), description: z.string().default("") }),
 );
-
-/** How long a role's tokens and certificates last, and which names the latter may have. */
-const LIMITS = [
-    "tokenTtl",
-    "tokenMaxTtl",
-    "tokenExplicitMaxTtl",
-    "tokenPeriod",
-    "secretIdTtl",
-    "maxTtl",
-    "allowAnyName",
-    "allowSubdomains",
-    "allowedDomains",
-];
 
 export class Survey {
     readonly differences: string[] = [];
@@ -88,7 +76,9 @@ export class Survey {
         live: ExportedResource["outputs"],
     ): void {
         const format = (value: unknown): string => [value ?? 0].flat().map(String).sort().join(",");
-        for (const name of LIMITS.filter((each) => each === "tokenPeriod" || (declared[each] ?? "") !== "")) {
+        for (const name of ROLE_LIMITS.filter(
+            (each) => each === "tokenPeriod" || (declared[each] ?? "") !== "",
+        )) {
             const key = name.replaceAll(/[A-Z]/g, "_$&").toLowerCase();
             const [wanted, found] = [format(declared[name]), format(live[key])];
             if (hasEncrypted(declared[name])) this.unchecked.push(`${key} of ${path}: it is a secret.`);
@@ -109,14 +99,9 @@ export class Survey {
     }
 
     toVerdict(unchanged: string, remedy = REMEDY): Verdict {
-        const { differences, additions, unchecked } = this;
-        const text = `Vault's list of ${String(this.#incompleteList)} lacks an object that the stack has, so it may lack others too.`;
-        return {
-            ...(differences.length === 0 && this.#incompleteList !== undefined
-                ? { state: "unknown", text, remedy: `Run again. ${remedy}` }
-                : toDriftVerdict(differences, unchecked.length === 0 ? unchanged : PARTLY_UNCHANGED, remedy)),
-            ...(additions.length > 0 && { additions }),
-            ...(unchecked.length > 0 && { unchecked }),
-        };
+        const verdict = toPartVerdict(this, unchanged, remedy);
+        if (verdict.state !== "ok" || this.#incompleteList === undefined) return verdict;
+        const text = `Vault's list of ${this.#incompleteList} lacks an object that the stack has, so it may lack others too.`;
+        return { ...verdict, state: "unknown", text, remedy: `Run again. ${remedy}` };
     }
 }
