@@ -114,7 +114,7 @@ export function warnOfRevival(
 ): string | undefined {
     const works = (key: KeySettings): boolean => key.state === "ACTIVE" && getExpiryMs(key) > now.getTime();
     if (works(before) || !works(after)) return undefined;
-    return `warning: This update makes the access key ${accessKeyId} work again. It was ${describeSettings(before)}. If it was ended on purpose, declare \`state: "INACTIVE"\`, or remove it from the program.`;
+    return `warning: This update makes the access key ${accessKeyId} work again. It was ${describeSettings(before)}. If it was ended on purpose, declare \`state: "INACTIVE"\`.`;
 }
 
 export const HOW_TO_DELETE_KEY = `Deactivate and delete it in OUTSCALE, or put its id in \`remove\` of a \`KeyAudit\`: see "Delete an access key" in ${locatePage("docs/operate/outscale.md")}.`;
