@@ -38,6 +38,22 @@ export function formatGateChange(change: GateChange, unsettled: readonly Entry[]
     ].join("\n");
 }
 
+/**
+ * Returns the table of what no entry shows, such as a longer session, or undefined if there is nothing.
+ * @param gains each `how` says what `who` may newly do
+ */
+export function formatGains(title: string, gains: readonly AccessEntry[]): string | undefined {
+    if (gains.length === 0) return undefined;
+    const rows = gains.map(({ who, how }): Row => ({
+        sign: "+",
+        entry: { who, how, conditions: {} },
+        who,
+        details: [how],
+    }));
+    const counts = { losses: 0, gains: new Set(gains.map(({ who }) => who)).size };
+    return [formatHeading(title, counts), ...formatDiff(rows)].join("\n");
+}
+
 /** A subject that has two roles counts twice. */
 function identifyCaller({ who, conditions }: Entry): string {
     return JSON.stringify([who, conditions.role]);
