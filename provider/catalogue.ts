@@ -187,7 +187,7 @@ export const RESOURCE_TYPES = {
             "drifted",
         ],
         secrets: ["encryptedShares", "shareChange", "formerShares", "unfinished", "development"],
-        printed: ["administrators", "node", "protect"],
+        printed: ["administrators", "node", "protect", "pgpKeys"],
         labelInput: "owner",
         limits: ["administrators", "pgpKeys", "recoveryThreshold", "protect"],
     },

@@ -1,4 +1,5 @@
 /** Reports who gets in at a gate, with the rights and lifetimes that the component's stored children add to its record. */
+import { formatWholeSeconds } from "../../provider/shared/duration";
 import { hasEncrypted, type ExportedResource } from "../../provider/engine/exported-state";
 import { parseComponentUrn } from "../../provider/engine/stored-resources";
 import {
@@ -199,10 +200,7 @@ function describeTokens({ tokenTtl, tokenMaxTtl, tokenPeriod }: Outputs): string
 export function formatSeconds(value: unknown): string {
     const seconds = typeof value === "number" ? value : Number(toText(value));
     if (seconds === 0) return "Vault's default time";
-    const unit = Object.entries({ d: 86_400, h: 3_600, m: 60, s: 1 }).find(
-        ([, size]) => seconds % size === 0,
-    );
-    return unit ? `${seconds / unit[1]}${unit[0]}` : `an unknown time (${NOT_KNOWN})`;
+    return formatWholeSeconds(seconds) ?? `an unknown time (${NOT_KNOWN})`;
 }
 
 export function toText(value: unknown): string {

@@ -6,7 +6,7 @@ import { UNKNOWN, type CheckResult, type Planned, type PlannedInputs } from "../
 import { hideSecretInputs } from "../engine/secret-gates";
 import type { Access, Entry, Gate } from "../shared/access/gate";
 import { reviewAccess, type AccessChange } from "../shared/access/review";
-import { markWarnings } from "../shared/access/text";
+import { formatGains, markWarnings } from "../shared/access/text";
 import { approvalPolicySchema, listKeyIds, type ApprovalPolicy, type Approver } from "./quorum/policy";
 
 /** The inputs of a QuorumPolicy that decide who approves, and who must go on approving. */
@@ -19,6 +19,8 @@ export interface QuorumAccessInputs extends ApprovalPolicy {
 const deployedSchema = z.object({
     cluster: z.unknown(),
     approvers: approvalPolicySchema.shape.approvers,
+    approvals: z.record(z.string(), z.number().optional()).catch({}),
+    requesterMayApprove: z.unknown().optional(),
     protect: z.array(z.string()).catch([]),
 });
 
@@ -67,9 +69,32 @@ export function reviewApprovers(
         isKnown<ApprovalPolicy["approvals"]>(approvals) && !hasUnknown(approvers) ? approvals.user : 0;
     const lines = [
         ...tables,
+        (isSameCluster && formatEasierApprovals(title, last, inputs)) || [],
         ...markWarnings([...warnings, ...formatShortfallWarning(before[0], after[0], needed)]),
-    ];
+    ].flat();
     return { failures: [], note: lines.length === 0 ? undefined : lines.join("\n") };
+}
+
+function formatEasierApprovals(
+    title: string,
+    last: z.output<typeof deployedSchema>,
+    { approvals, requesterMayApprove = true }: PlannedInputs<QuorumAccessInputs>,
+): string | undefined {
+    const gains = Object.entries(approvals === UNKNOWN ? {} : approvals).flatMap(([service, count]) => {
+        const lastCount = last.approvals[service] ?? 0;
+        if (typeof count !== "number" || count >= lastCount) return [];
+        return {
+            who: `\`approvals.${service}\``,
+            how: `changes from ${lastCount} to ${count}, so fewer approvers suffice`,
+        };
+    });
+    const wasExcluded = last.requesterMayApprove === false;
+    if (wasExcluded && requesterMayApprove === true)
+        gains.push({ who: "a requester", how: "may approve their own operation (`requesterMayApprove`)" });
+    return formatGains(title, gains, [
+        ...(hasUnknown(approvals) ? ["approvals"] : []),
+        ...(wasExcluded && requesterMayApprove === UNKNOWN ? ["requesterMayApprove"] : []),
+    ]);
 }
 
 function describeGate(title: string, approvers: Planned<readonly Approver[]>): Gate {

@@ -22,6 +22,14 @@ export function tryParseDuration(text: string): number | undefined {
     return milliseconds > 0 && milliseconds <= MAX_MS ? milliseconds : undefined;
 }
 
+/** Formats a duration in the largest unit that needs no rounding. Returns undefined unless it is a whole number. */
+export function formatWholeSeconds(seconds: number): string | undefined {
+    const unit = Object.entries({ d: 86_400, h: 3_600, m: 60, s: 1 }).find(
+        ([, size]) => seconds % size === 0,
+    );
+    return unit && `${seconds / unit[1]}${unit[0]}`;
+}
+
 /**
  * Parses a duration such as "8h" or "1h30m", and returns milliseconds.
  * @param property the name of the input, for the error

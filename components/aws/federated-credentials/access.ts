@@ -330,7 +330,11 @@ export const FEDERATION_UNCHECKED: UncheckedArguments = {
         "whether a profile or the identity provider asks for a longer session, which AWS refuses",
     ],
     guard: [readGuardTargets, "whether anyone in these accounts still needs to create long-lived keys"],
-    "guard.breakGlass": [readList(), "whether the remaining break-glass identities exist and can sign in"],
+    "guard.breakGlass": [
+        readList(),
+        "whether the remaining break-glass identities exist and can sign in",
+        { may: "create long-lived keys in spite of the guard" },
+    ],
 };
 
 /** A further target takes rights away, and one fewer gives them back, so every change counts. */

@@ -10,6 +10,9 @@ import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
 import { FEDERATION_UNCHECKED, listExpiries } from "./access";
+import { listRoleAllowances } from "./role";
+import type { Allowance } from "../../shared/access/gains";
+import { readList } from "../../shared/access/unchecked-arguments";
 import { describeDeployed, describePlanned, listAdoptionWarnings, listRemovals } from "./adoption";
 import type { CheckContext } from "./context";
 import { readDeclared, type Declared } from "./declared";
@@ -141,6 +144,10 @@ export function declareSignIn(
             ]),
         ),
         unchecked: FEDERATION_UNCHECKED,
+        listAllowances: (children) => [
+            ...listRoleAllowances([...managed.values()], args.tags, children),
+            compareGuard(args, children),
+        ],
         describe: (values, policies) => ({
             gates: withRights([describePlanned(name, readDeclared(name, args, values), existing)], (role) =>
                 describeRights(
@@ -176,4 +183,17 @@ function checkRolePaths(children: readonly DeployedChild[], roles: Roles): reado
         const reason = `The role has the path ${JSON.stringify(oldPath)}. Changing the path would recreate the role under a new ARN. Nobody could assume the role until the identity provider sends the new ARN. Keep the path, or add a role with another name. ${OVERRIDE_HINT}`;
         return [{ property: `${property}.path`, reason }];
     });
+}
+
+function compareGuard({ guard }: FederationSettings, children: readonly DeployedChild[]): Allowance {
+    const attachments = children.filter(({ type }) => type.endsWith("/policyAttachment:PolicyAttachment"));
+    return {
+        argument: "guard.targets",
+        gain: { lifted: "long-lived keys can be created there again" },
+        read: readList(),
+        deployed: attachments.map(({ outputs }) => outputs.targetId),
+        // Without a deployed guard, a target that is not known yet can only take rights away.
+        planned: attachments.length === 0 ? [] : guard?.targets,
+        wasSecret: attachments.some(({ secretNames }) => secretNames?.includes("targetId")),
+    };
 }

@@ -14,6 +14,10 @@ import { buildOidcTrust, buildSamlTrust } from "./policies";
 import { isPlain, orUnknown } from "../../shared/arguments/plain-values";
 import { createRole, mergeTags } from "../../shared/iam-role";
 import { selectBoundary } from "./rights";
+import type { Allowance } from "../../shared/access/gains";
+import { readLifetime, readText } from "../../shared/access/unchecked-arguments";
+import { isObject } from "../../shared/arguments/type-guards";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 
 /** The properties that an adopted role keeps unchanged while `adopt` is set. */
 const IGNORED_WHILE_ADOPTING = [
@@ -92,4 +96,46 @@ function createInlinePolicies(
             attached,
         );
     });
+}
+
+/** Compares each role's longest session, and the tags that its deployed inline policies test. */
+export function listRoleAllowances(
+    roles: readonly (RoleSettings & Record<"name" | "label", string>)[],
+    commonTags: FederationSettings["tags"],
+    children: readonly DeployedChild[],
+): Allowance[] {
+    const bySuffix = new Map(children.map((child) => [child.suffix, child]));
+    const tested = children.flatMap(({ outputs: { role, policy } }) =>
+        Array.from(String(policy).matchAll(/aws:PrincipalTag\/([^"},]+)/gi), ([, key = ""]) => ({
+            role,
+            key,
+        })),
+    );
+    return roles.flatMap(({ name, label, maxSessionDuration, tags }) => {
+        const role = bySuffix.get(name);
+        if (role === undefined) return [];
+        const compareTag = ({ key }: { readonly key: string }): Allowance => ({
+            argument: `roles["${label}"].tags["${key}"]`,
+            gain: { lifted: "the role's policies that test this tag may allow more" },
+            read: readText("none"),
+            deployed: findTag(role.outputs.tags, key),
+            planned: pulumi.output(mergeTags(commonTags ?? {}, tags)).apply((all) => findTag(all, key)),
+            wasSecret: role.secretNames?.includes("tags"),
+        });
+        const session: Allowance = {
+            argument: `roles["${label}"].maxSessionDuration`,
+            gain: { so: "sessions last longer" },
+            read: readLifetime,
+            deployed: role.outputs.maxSessionDuration,
+            planned: maxSessionDuration,
+        };
+        return [session, ...tested.filter((each) => each.role === name).map(compareTag)];
+    });
+}
+
+/** IAM ignores the case of a tag's key. */
+function findTag(tags: unknown, key: string): unknown {
+    return Object.entries(isObject(tags) ? tags : {}).find(
+        ([each]) => each.toLowerCase() === key.toLowerCase(),
+    )?.[1];
 }

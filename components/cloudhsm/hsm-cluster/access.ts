@@ -5,6 +5,7 @@ import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/acces
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { SignedCluster } from "./args";
 import { parseAuthorityChain } from "./authority-chain";
+import type { ListAllowances } from "../../shared/access/gains";
 import { readSecret, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
 import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
 
@@ -90,3 +91,15 @@ function listExpiries(name: string, { cluster, authority }: SignedCluster<Planne
 export const HSM_UNCHECKED: UncheckedArguments = {
     "customKeyStore.password": [readSecret, "whether the user kmsuser has this password in the HSMs"],
 };
+
+export function compareKeyStore(isPlanned: boolean): ListAllowances {
+    return (children) => [
+        {
+            argument: "customKeyStore",
+            gain: { may: "use the HSMs as kmsuser" },
+            read: (hasStore) => ({ value: hasStore === true ? ["AWS KMS"] : [] }),
+            deployed: children.some(({ type }) => type.endsWith(":CustomKeyStore")),
+            planned: isPlanned,
+        },
+    ];
+}

@@ -3,7 +3,7 @@ import type { GetClusterResult } from "@pulumi/aws/cloudhsmv2/getCluster";
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { ProtectionAnchor } from "../../shared/anchor";
-import { HSM_UNCHECKED, describeClusterAccess, readDeployedClients } from "./access";
+import { HSM_UNCHECKED, compareKeyStore, describeClusterAccess, readDeployedClients } from "./access";
 import { createActiveResources, type BaseCluster, type ActiveCluster } from "./active";
 import type { HsmClusterArgs } from "./args";
 import { aws } from "./aws";
@@ -77,6 +77,7 @@ export class HsmCluster extends GateComponent {
                 isValid: inputs.gate(true),
             },
             unchecked: HSM_UNCHECKED,
+            listAllowances: compareKeyStore(stage === "active" && settings.customKeyStore !== undefined),
             describe: ({ clients, certificate }) =>
                 describeClusterAccess(name, clients, signed && { ...signed, cluster: certificate }),
             readDeployed: ({ recorded, children }) => recorded ?? readDeployedClients(name, children),

@@ -29,6 +29,7 @@ import { stopIfIncomplete } from "./completion";
 import { findDeployers } from "./deployer";
 import { listFailedChildren, type FailedChild } from "./failed-writes";
 import { gatherFacts, type AccessDeclaration, type Facts } from "./facts";
+import { printGains } from "./gains";
 import type { Grants } from "./grants";
 import { examineGrants, listDropped, storeApplied } from "./outcome";
 import { resolvePlanned } from "./planned-values";
@@ -130,10 +131,11 @@ function decideChange(
 
 /** Waits for the rights and the unchecked arguments, and prints the tables and warnings. */
 async function reportChange<Inputs extends object, Rights extends object>(
-    { parent }: AccessContext,
+    context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
     { change, stored, describe, attempt, isConfirmed }: Decision,
 ): Promise<RecordContent> {
+    const { parent } = context;
     const unwrapped = getUnwrappedSecrets(parent);
     const [rights, settings] = await Promise.all([
         resolvePlanned<object>(declaration.rights ?? {}),
@@ -154,7 +156,8 @@ async function reportChange<Inputs extends object, Rights extends object>(
     if (refusal !== undefined) throw refusal;
     const unchecked = reviewSettings(stored.settings, settings);
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
-    for (const text of canRunProviders() ? [...unchecked.notes, ...tables] : []) inform(text, parent);
+    for (const text of canRunProviders() ? tables : []) inform(text, parent);
+    await printGains(context, declaration.listAllowances, unchecked.changes);
     for (const text of [...warnings, ...unchecked.warnings]) warn(text, parent);
     if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
 

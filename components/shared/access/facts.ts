@@ -12,6 +12,7 @@ import type { DeployedChild } from "../state/find-deployment";
 import type { LockoutArgs } from "./args";
 import type { AccessAttempt, Baseline } from "./attempt";
 import type { DeployerLookup } from "./deployer";
+import type { ListAllowances } from "./gains";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
 import { inheritSecrecy, markSecrets } from "./secret-entries";
 import { readStoredAccess, type StoredAccess } from "./stored-access";
@@ -35,6 +36,8 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly deployer?: DeployerLookup;
     /** The other arguments that can affect who gets in. */
     readonly unchecked: UncheckedArguments;
+    /** Pairs further arguments that can give more, such as lifetimes, with the deployed children. Default: none. */
+    readonly listAllowances?: ListAllowances;
     /**
      * Describes the gates. It must leave out each entry that depends on an `UNKNOWN` input, and name that argument in
      * the gate's `unknown`. If there are secrets, it is called again with `UNKNOWN` in their place.

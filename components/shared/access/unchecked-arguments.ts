@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { type ParsedCertificate, parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { digestValue } from "../../../provider/shared/access/confirmation";
-import type { PlannedSetting, Setting } from "../../../provider/shared/access/unchecked";
+import type { Gain, PlannedSetting, Setting } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
-import { tryParseDuration } from "../../../provider/shared/duration";
+import { formatWholeSeconds, tryParseDuration } from "../../../provider/shared/duration";
 import { isDeferred, isObject } from "../arguments/type-guards";
 import { resolvePlanned } from "./planned-values";
 import { quotesSecret } from "../arguments/unwrapped-secrets";
@@ -14,26 +14,38 @@ import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
 /** Converts an argument's value, which is undefined if the program omits it. Returns undefined to skip it. */
 export type ReadSetting = (value: unknown) => Setting | undefined;
 
-/** By the argument's path, with `*` for a label: how to read it, and what completes "No check can know". */
-export type UncheckedArguments = Readonly<Record<string, readonly [read: ReadSetting, risk: string]>>;
+/** By the argument's path, with `*` for a label: how to read it, what completes "cannot check", and what it allows. */
+export type UncheckedArguments = Readonly<
+    Record<string, readonly [read: ReadSetting, risk: string, gain?: Gain]>
+>;
+
+export const BOUNDARY_GAIN: Gain = { lifted: "the component's IAM roles may have more rights" };
 
 export async function readSettings(
     table: UncheckedArguments,
     args: object,
     unwrappedSecrets: readonly string[],
 ): Promise<readonly PlannedSetting[]> {
-    const settings = Object.entries(table).flatMap(([path, [read, risk]]) =>
+    const settings = Object.entries(table).flatMap(([path, [read, risk, gain]]) =>
         selectValues(args, path.split("."), "").map(async ([argument, input]) => {
-            const { all, hasSecrets } = await resolvePlanned(input);
-            if (hasUnknown(all)) return [{ argument, risk, setting: undefined }];
-            const setting = read(all);
-            const isSecret = hasSecrets || quotesSecret(all, unwrappedSecrets);
-            return setting
-                ? [{ argument, risk, setting: { ...setting, ...(isSecret && { isSecret }) } }]
-                : [];
+            const resolved = await resolveSetting(read, input, unwrappedSecrets);
+            return resolved ? [{ argument, risk, gain, ...resolved }] : [];
         }),
     );
     return (await Promise.all(settings)).flat();
+}
+
+/** Returns undefined if `read` skips the value. */
+export async function resolveSetting(
+    read: ReadSetting,
+    input: unknown,
+    unwrappedSecrets: readonly string[],
+): Promise<Pick<PlannedSetting, "setting"> | undefined> {
+    const { all, hasSecrets } = await resolvePlanned(input);
+    if (hasUnknown(all)) return { setting: undefined };
+    const setting = read(all);
+    const isSecret = hasSecrets || quotesSecret(all, unwrappedSecrets);
+    return setting && { setting: { ...setting, ...(isSecret && { isSecret }) } };
 }
 
 /** Lists the values at a path. There are none below an omitted object. */
@@ -64,6 +76,15 @@ export function readText(fallback = ""): ReadSetting {
 export function readDuration(fallback = ""): ReadSetting {
     return (value = fallback) => ({ value: tryParseDuration(String(value)) ?? 0, text: String(value) });
 }
+
+/** Reads a lifetime as a service has it, in seconds, or as a duration. Zero is no limit. */
+export const readLifetime: ReadSetting = (value) => {
+    const seconds = typeof value === "string" ? (tryParseDuration(value) ?? NaN) / 1_000 : Number(value);
+    if (Number.isNaN(seconds)) return undefined;
+    return seconds === 0
+        ? { value: Infinity, text: "no limit" }
+        : { value: seconds, text: formatWholeSeconds(seconds) };
+};
 
 /** Dropping an item may. The items are the strings in the value, at any depth, whatever their labels. */
 export function readList(): ReadSetting {

@@ -5,7 +5,15 @@ import { joinNames } from "../../../provider/shared/text/join-names";
 import { buildLoginEntry, describeRoleGate, TAG_FIX, UNCHECKED_ON_WORKERS, type Roles } from "../access";
 import type { RotationConfig } from "./config";
 import { listPermissions, parseKeyOptions } from "./key-options";
-import { readDuration, readText, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
+import type { ListAllowances } from "../../shared/access/gains";
+import { isObject } from "../../shared/arguments/type-guards";
+import { parseRotationSchedule } from "./schedule";
+import {
+    BOUNDARY_GAIN,
+    readDuration,
+    readText,
+    type UncheckedArguments,
+} from "../../shared/access/unchecked-arguments";
 import type { Setting } from "../../../provider/shared/access/unchecked";
 
 /** Where the key is installed, and with which options of `authorized_keys`. */
@@ -101,14 +109,43 @@ export function buildEntries({ user, tag, keyOptions, isSecret = false }: Instal
 }
 
 export const ROTATION_UNCHECKED: UncheckedArguments = {
-    keyOptions: [readPermissions, "whether clients need a feature that these options forbid"],
+    keyOptions: [
+        readPermissions,
+        "whether clients need a feature that these options forbid",
+        { so: "sessions may do more" },
+    ],
     keyType: [readText(), "whether every client supports this key type"],
-    overlap: [readDuration("1d"), "how long clients cache the key"],
+    overlap: [readDuration("1d"), "how long clients cache the key", { so: "a replaced key works longer" }],
     kmsKeyArn: [readText(), "whether the KMS key's policy lets readers decrypt the secret"],
-    permissionsBoundary: [readText(), "whether the Lambda function may still put the key on new workers"],
+    permissionsBoundary: [
+        readText(),
+        "whether the Lambda function may still put the key on new workers",
+        BOUNDARY_GAIN,
+    ],
 };
 
 /** The entries have the other options: where the key works from, until when, and whether it has a forced command. */
 function readPermissions(keyOptions: unknown): Setting {
     return { value: listPermissions(String(keyOptions)) };
+}
+
+export function compareSchedules(planned: string): ListAllowances {
+    return (children) => {
+        const rules = children.find(({ suffix }) => suffix === "rotation")?.outputs.rotationRules;
+        const deployed = isObject(rules) ? rules.scheduleExpression : undefined;
+        return [
+            {
+                argument: "schedule",
+                gain: { so: "a key is in use longer" },
+                read: readSchedule,
+                deployed,
+                planned,
+            },
+        ];
+    };
+}
+
+function readSchedule(text: unknown): Setting | undefined {
+    const schedule = typeof text === "string" ? parseRotationSchedule(text) : undefined;
+    return schedule && { value: schedule.longest, text: String(text) };
 }

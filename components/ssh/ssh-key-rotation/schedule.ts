@@ -16,6 +16,7 @@ const WEEKDAYS: CronField = { min: 1, max: 7, names: ["sun", "mon", "tue", "wed"
 export interface Schedule {
     /** The shortest time between the starts of two rotation windows, in milliseconds. */
     readonly shortest: number;
+    readonly longest: number;
     /** The longest valid window, in milliseconds. A window must end by midnight UTC, and before the next one. */
     readonly longestWindow: number;
 }
@@ -30,7 +31,7 @@ export function parseRotationSchedule(expression: string): Schedule | undefined 
     const [, count = "", unit = ""] = /^rate\(([1-9]\d{0,2}) (hour|day)s?\)$/.exec(expression) ?? [];
     if (count !== "") {
         const shortest = Number(count) * (unit === "day" ? DAY : HOUR);
-        return { shortest, longestWindow: Math.min(shortest, DAY) };
+        return { shortest, longest: shortest, longestWindow: Math.min(shortest, DAY) };
     }
     const fields = /^cron\((.*)\)$/.exec(expression)?.[1]?.split(" ") ?? [];
     const [minute, hour = "", day = "", month = "", weekday = "", year] = fields;
@@ -46,7 +47,7 @@ export function parseRotationSchedule(expression: string): Schedule | undefined 
     );
     if (gaps === undefined) return undefined;
     return {
-        shortest: gaps.shortest,
+        ...gaps,
         longestWindow: Math.min(gaps.shortest, DAY - (startTimes.at(-1) ?? 0)),
     };
 }

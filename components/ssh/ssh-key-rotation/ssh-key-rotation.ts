@@ -8,7 +8,7 @@ import { warn } from "../../shared/warn";
 import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
 import { getArnScope } from "../arn-scope";
-import { ROTATION_UNCHECKED, describeAccess } from "./access";
+import { ROTATION_UNCHECKED, compareSchedules, describeAccess } from "./access";
 import { createRotationAlarms } from "./alarms";
 import type { SshKeyRotationArgs } from "./args";
 import { aws } from "./aws";
@@ -77,6 +77,7 @@ export class SshKeyRotation extends GateComponent {
                 keyOptions,
             },
             unchecked: ROTATION_UNCHECKED,
+            listAllowances: compareSchedules(config.schedule),
             describe: (planned) => describeAccess(name, config, planned),
             readDeployed: ({ recorded, children, planned }) =>
                 reviseDeployedGates(recorded ?? readDeployedGates(name, children), children, planned),

@@ -13,9 +13,18 @@ import {
     type PlannedSettings,
 } from "./planned";
 import { parseSigningKeys } from "./public-keys";
-import { type PeopleSettings, listScopes, normalizePolicies } from "./settings";
+import type { Allowance } from "../../shared/access/gains";
+import type { DeployedChild } from "../../shared/state/find-deployment";
+import {
+    type AccessSettings,
+    PEOPLE_ROLE,
+    type PeopleSettings,
+    listScopes,
+    normalizePolicies,
+} from "./settings";
 import {
     readAuthorities,
+    readLifetime,
     readList,
     readSecret,
     readText,
@@ -180,10 +189,34 @@ function listUnknown(property: string, values: Readonly<Record<string, unknown>>
     return Object.keys(values).flatMap((name) => (hasUnknown(values[name]) ? [`${property}.${name}`] : []));
 }
 
+const ISSUER_GAIN = { so: "Vault takes the issuer's keys from a server with another CA" };
+
 export const SIGN_IN_UNCHECKED: UncheckedArguments = {
     address: [readText(), "whether the identity provider accepts the new `redirectUris`"],
     "oidc.clientSecret": [readSecret, "whether the identity provider has this secret"],
-    "oidc.caBundle": [readAuthorities, "which authority the issuer's server has"],
+    "oidc.caBundle": [readAuthorities, "which authority the issuer's server has", ISSUER_GAIN],
     "oidc.scopes": [readList(), "which claims the identity provider sends without a scope"],
-    "workloads.*.caBundle": [readAuthorities, "which authority the issuer's server has"],
+    "workloads.*.caBundle": [readAuthorities, "which authority the issuer's server has", ISSUER_GAIN],
 };
+
+export function listLifetimes(
+    { people, clusters }: AccessSettings,
+    children: readonly DeployedChild[],
+): Allowance[] {
+    const deployed = new Map(children.map(({ suffix, outputs }) => [suffix, outputs.tokenTtl]));
+    const pair = (path: string, role: string, planned: string): Allowance => ({
+        argument: `${path}.tokenTtl`,
+        gain: { so: "tokens last longer" },
+        read: readLifetime,
+        deployed: deployed.get(`role-${role}`),
+        planned,
+    });
+    return [
+        ...(people ? [pair("oidc", `${people.mount}.${PEOPLE_ROLE}`, people.tokenTtl)] : []),
+        ...clusters.flatMap(({ label, mount, roles }) =>
+            roles.map(({ role, tokenTtl }) =>
+                pair(`workloads["${label}"].roles["${role}"]`, `${mount}.${role}`, tokenTtl),
+            ),
+        ),
+    ];
+}

@@ -12,7 +12,7 @@ import { VaultReader } from "../ownership/reader";
 import { lookUpNamespace } from "../vault-pki/namespace";
 import { loadVault } from "../vault-pki/vault";
 import { tieToCluster } from "../cluster-contents";
-import { SIGN_IN_UNCHECKED, alignPeople, describeGates } from "./access";
+import { SIGN_IN_UNCHECKED, alignPeople, describeGates, listLifetimes } from "./access";
 import type { VaultAccessArgs, WorkloadsByLabel } from "./args";
 import type { AccessContext } from "./auth-mount";
 import { warnOfFixedKeys } from "./eks";
@@ -66,6 +66,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             // The advice for a renamed label is better than the refusal of the lock-out that it would cause.
             inputs: { settings, namespace, removals: takeover.then(({ removals }) => removals) },
             unchecked: SIGN_IN_UNCHECKED,
+            listAllowances: (children) => listLifetimes(settings, children),
             describe: (inputs) => {
                 // The cast is safe: only the settings' inputs can be unknown.
                 const planned = inputs.settings as PlannedSettings;

@@ -8,6 +8,7 @@ import type { DeployerLookup } from "../../shared/access/deployer";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import {
+    BOUNDARY_GAIN,
     readAuthorities,
     readFlag,
     readList,
@@ -145,15 +146,25 @@ function listExpiries(name: string, chain: readonly string[]): Expiry[] {
     });
 }
 
+const SEAL_GAIN = { may: "use the seal key, which decrypts the snapshots" };
+
 export const CLUSTER_UNCHECKED: UncheckedArguments = {
     serverName: [readText(), "whether clients use the new name"],
     privateZoneId: [readList(), "in which zone clients look the name up"],
     "tls.certificate": [readServerNames, "which of the certificate's names clients use"],
-    "tls.authorities": [readAuthorities, "which roots clients trust"],
-    egressCidrs: [readList(), "whether the nodes still reach the issuers of those who sign in"],
-    permissionsBoundary: [readText(), "whether the nodes may still use the seal key"],
-    telemetry: [readList(), "from where the metrics are read"],
+    "tls.authorities": [readAuthorities, "which roots clients trust", { so: "the nodes trust another CA" }],
+    egressCidrs: [
+        readList(),
+        "whether the nodes still reach the issuers of those who sign in",
+        { so: "the nodes reach more networks" },
+    ],
+    permissionsBoundary: [readText(), "whether the nodes may still use the seal key", BOUNDARY_GAIN],
+    telemetry: [readList(), "from where the metrics are read", { may: "reach the nodes' port for metrics" }],
     ui: [readFlag, "who signs in with a browser"],
-    sealUsers: [readList(), "who needs the seal key to restore a snapshot"],
-    "seal.recoveryAccounts": [readList(), "which accounts need the seal key to restore a snapshot"],
+    sealUsers: [readList(), "who needs the seal key to restore a snapshot", SEAL_GAIN],
+    "seal.recoveryAccounts": [
+        readList(),
+        "which accounts need the seal key to restore a snapshot",
+        SEAL_GAIN,
+    ],
 };

@@ -11,6 +11,7 @@ import {
     describeFoundRoles,
     describeSecretIdExpiry,
     listIssuerExpiries,
+    listLifetimes,
     readDeployedAppRoles,
     releaseMovedAppRoles,
     type AppRoleProperty,
@@ -54,6 +55,7 @@ export function declareAppRoleAccess(
             isSecret: resolvePlanned([args.certManager, args.snapshot]).then((all) => all.hasSecrets),
         },
         unchecked: PKI_UNCHECKED,
+        listAllowances: (children) => listLifetimes(settings, children),
         describe: (inputs) => {
             const gate = describeAppRoles(name, settings, String(inputs.namespace), { ...inputs, drill });
             const hasAppRoles = APP_ROLE_PROPERTIES.some((property) => settings[property] !== undefined);

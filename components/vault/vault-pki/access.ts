@@ -20,9 +20,11 @@ import type { AppRoleSettings, VaultPkiSettings } from "./settings";
 import {
     readDuration,
     readFlag,
+    readLifetime,
     readText,
     type UncheckedArguments,
 } from "../../shared/access/unchecked-arguments";
+import type { Allowance } from "../../shared/access/gains";
 import type { Setting } from "../../../provider/shared/access/unchecked";
 import { isObject } from "../../shared/arguments/type-guards";
 import { APP_ROLE_PROPERTIES } from "./schema";
@@ -205,12 +207,12 @@ const REQUEST_RISK =
 export const PKI_UNCHECKED: UncheckedArguments = {
     mount: [readText(), SIGN_PATH_RISK],
     role: [readText(), SIGN_PATH_RISK],
-    domains: [readDomains, REQUEST_RISK],
+    domains: [readDomains, REQUEST_RISK, { so: "clients get certificates for more names" }],
     leafKeyType: [readKeyTypes, REQUEST_RISK],
-    leafLifetime: [readDuration("90d"), REQUEST_RISK],
-    allowClientAuth: [readFlag, REQUEST_RISK],
-    allowWildcards: [readFlag, REQUEST_RISK],
-    allowBareDomains: [readFlag, REQUEST_RISK],
+    leafLifetime: [readDuration("90d"), REQUEST_RISK, { so: "certificates last longer" }],
+    allowClientAuth: [readFlag, REQUEST_RISK, { so: "certificates can sign in as TLS clients" }],
+    allowWildcards: [readFlag, REQUEST_RISK, { so: "clients get wildcard certificates" }],
+    allowBareDomains: [readFlag, REQUEST_RISK, { so: "clients get certificates for the domains themselves" }],
     workloads: [readWorkloadRoles, "whether a VaultAccess in another stack has these roles"],
     "snapshot.canaryMount": [readText("portcullis-canary"), "where the snapshot job writes its canary"],
     "workloads.backup.canaryMount": [
@@ -218,6 +220,26 @@ export const PKI_UNCHECKED: UncheckedArguments = {
         "where the snapshot job writes its canary",
     ],
 };
+
+const LIFETIMES = [
+    ["tokenTtl", "", "its tokens last longer"],
+    ["secretIdTtl", "", "its next secret id lasts longer"],
+    ["wrappingTtl", "-secret-id", "its next secret id can be unwrapped for longer"],
+] as const;
+
+export function listLifetimes(settings: VaultPkiSettings, children: readonly DeployedChild[]): Allowance[] {
+    return APP_ROLE_PROPERTIES.flatMap((property) =>
+        LIFETIMES.map(([field, end, so]) => ({
+            argument: `${property}.${field}`,
+            gain: { so },
+            read: readLifetime,
+            deployed: children.find(({ suffix }) => suffix === getAppRoleSuffix(property) + end)?.outputs[
+                field
+            ],
+            planned: settings[property]?.[field],
+        })),
+    );
+}
 
 function readDomains(domains: unknown): Setting {
     return {

@@ -41,9 +41,14 @@ export function formatGateChange(change: GateChange, unsettled: readonly Entry[]
 /**
  * Returns the table of what no entry shows, such as a longer session, or undefined if there is nothing.
  * @param gains each `how` says what `who` may newly do
+ * @param unknown the arguments that may give more, and that a preview does not know
  */
-export function formatGains(title: string, gains: readonly AccessEntry[]): string | undefined {
-    if (gains.length === 0) return undefined;
+export function formatGains(
+    title: string,
+    gains: readonly AccessEntry[],
+    unknown: readonly string[] = [],
+): string | undefined {
+    if (gains.length + unknown.length === 0) return undefined;
     const rows = gains.map(({ who, how }): Row => ({
         sign: "+",
         entry: { who, how, conditions: {} },
@@ -51,7 +56,8 @@ export function formatGains(title: string, gains: readonly AccessEntry[]): strin
         details: [how],
     }));
     const counts = { losses: 0, gains: new Set(gains.map(({ who }) => who)).size };
-    return [formatHeading(title, counts), ...formatDiff(rows)].join("\n");
+    const doubt = unknown.length === 0 ? [] : formatParagraph(`Not known yet: ${joinNames(unknown)}.`);
+    return [formatHeading(title, counts), ...formatDiff(rows), ...doubt].join("\n");
 }
 
 /** A subject that has two roles counts twice. */

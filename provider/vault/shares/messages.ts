@@ -1,5 +1,8 @@
 /** Tells the operator where a change of the recovery shares stands, and what comes next. */
 import type { VaultInitializationState } from "../initialization/state";
+import { parsePgpKey, readPgpName } from "../initialization/pgp";
+import { formatHeading, formatSignedRows, type AccessEntry } from "../../shared/access/table";
+import { markWarnings } from "../../shared/access/text";
 import { locatePage } from "../../shared/manual";
 import type { ShareSet } from "./model";
 import { buildRequest, getLiveShares, hasDelivery, isSameDelivery, type ShareInputs } from "./share-sets";
@@ -9,22 +12,37 @@ const COMMANDS = { openbao: "bao operator rotate-keys", vault: "vault operator r
 
 export const UNKNOWN_SHARES_NOTE = `The recovery shares were replaced outside this stack, so its outputs have none. To get new ones, list today's holders in \`pgpKeys\`, and raise \`shareGeneration\`. ${SEE_GUIDE}`;
 
-export function describeStart(live: ShareSet, inputs: ShareInputs): string {
+export const SHARES_TITLE = "Vault's recovery";
+
+/** @param keys the PGP keys, old and new, whose names may be printed */
+export function describeStart(live: ShareSet, inputs: ShareInputs, keys: readonly string[]): string {
     const { recipients, threshold } = buildRequest(inputs);
     const leaving = live.holders.filter((holder) => !recipients.includes(holder));
     const joining = recipients.filter((holder) => !live.holders.includes(holder));
     const remaining = live.holders.length - leaving.length;
-    const lines = [
-        `This update starts to replace the recovery shares with ${recipients.length} new ones, of which a recovery needs ${threshold}.`,
-        ...leaving.map((holder) => `  - ${holder}`),
-        ...joining.map((holder) => `  + ${holder}`),
-        `Next, today's holders consent. Their shares stay live until the new ones are verified. ${SEE_GUIDE}`,
+    const names = new Map(keys.map((key) => [parsePgpKey(key).fingerprint, readPgpName(key)]));
+    const toRow = (holder: string): AccessEntry => ({
+        who: names.get(holder) ?? "a holder",
+        how: `a share, for the PGP key ${holder}`,
+    });
+    const gains = joining.map(toRow);
+    if (threshold < live.threshold)
+        gains.push({
+            who: `any ${threshold} holders`,
+            how: `a root token, which needs ${live.threshold} today`,
+        });
+    const table = [
+        formatHeading(SHARES_TITLE, { losses: leaving.length, gains: gains.length, unchanged: remaining }),
+        ...formatSignedRows("-", leaving.map(toRow)),
+        ...formatSignedRows("+", gains),
     ];
-    if (leaving.length > 0 && remaining < live.threshold)
-        lines.push(
-            `Warning: ${live.threshold} of today's holders must consent, but only ${remaining} would remain. So ${live.threshold - remaining} of those who leave must consent too: nothing else can replace the shares.`,
-        );
-    return lines.join("\n");
+    const shortfall = `${live.threshold} of today's holders must consent, but only ${remaining} would remain. So ${live.threshold - remaining} of those who leave must consent too: nothing else can replace the shares.`;
+    return [
+        ...(leaving.length + gains.length === 0 ? [] : table),
+        `This update starts to replace the recovery shares with ${recipients.length} new ones, of which a recovery needs ${threshold}.`,
+        `Next, today's holders consent. Their shares stay live until the new ones are verified. ${SEE_GUIDE}`,
+        ...markWarnings(leaving.length > 0 && remaining < live.threshold ? [shortfall] : []),
+    ].join("\n");
 }
 
 export function describeHoldersStep(state: VaultInitializationState): string {

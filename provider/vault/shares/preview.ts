@@ -1,12 +1,14 @@
 /** Checks a planned change of the recovery shares, and names its next step, without calling the cluster. */
 import { findChangedProperties, isSameJson } from "../../engine/changes";
-import { isKnown } from "../../engine/inputs";
+import { hasUnknown, isKnown } from "../../engine/inputs";
+import { isSecretInput } from "../../engine/secret-inputs";
+import { formatGains } from "../../shared/access/text";
 import type { PlannedInputs } from "../../engine/resource";
 import { invalidInput } from "../../shared/errors";
 import { PGP_KEYS_NEEDED, RECOVERY_INPUTS, type VaultInitializationInputs } from "../initialization/inputs";
 import { assertKeysCanEncrypt } from "../initialization/pgp";
 import type { VaultInitializationState } from "../initialization/state";
-import { describeHoldersStep, describeStart, UNKNOWN_SHARES_NOTE } from "./messages";
+import { describeHoldersStep, describeStart, SHARES_TITLE, UNKNOWN_SHARES_NOTE } from "./messages";
 import {
     buildRequest,
     fulfilsRequest,
@@ -41,7 +43,11 @@ export async function assertSharesCanChange(
 
 export function describeNextStep(state: VaultInitializationState, planned: Planned): string | undefined {
     const inputs = pickKnownInputs(planned);
-    if (inputs === undefined) return undefined;
+    const unknown = RECOVERY_INPUTS.filter((property) => hasUnknown(planned[property]));
+    if (inputs === undefined) return formatGains(SHARES_TITLE, [], unknown);
+    const keys = isSecretInput("pgpKeys", planned, state)
+        ? []
+        : [state.pgpKeys ?? [], inputs.pgpKeys ?? []].flat();
     const standingNote =
         !hasDelivery(state) && state.formerShares !== undefined ? UNKNOWN_SHARES_NOTE : undefined;
     if (!needsShareUpdate(state, planned)) return standingNote;
@@ -51,7 +57,7 @@ export function describeNextStep(state: VaultInitializationState, planned: Plann
     if (!fulfilsRequest(live, inputs))
         return isSameRequest && state.shareStep === "update"
             ? "This update continues the change of the recovery shares, and then says what the holders do next."
-            : describeStart(live, inputs);
+            : describeStart(live, inputs, keys);
     if (state.shareStep === undefined) return standingNote;
     return isSameRequest
         ? (standingNote ?? "This update records the live recovery shares. The holders have nothing to do.")
