@@ -1,16 +1,13 @@
-/** Every argument of every gate is part of an entry, is named when it changes, or cannot affect who gets in. */
+/** Every argument of every gate is part of an entry, is named when it changes, or cannot lock anybody out. */
 import { describe, expect, test } from "@jest/globals";
 import { FEDERATION_UNCHECKED } from "../../../../../components/aws/federated-credentials/access";
 import { HSM_UNCHECKED } from "../../../../../components/cloudhsm/hsm-cluster/access";
-import type { ValueSpec } from "../../../../../components/shared/arguments/description";
 import { CERTIFICATES_UNCHECKED } from "../../../../../components/ssh/ssh-certificates/access";
 import { ROTATION_UNCHECKED } from "../../../../../components/ssh/ssh-key-rotation/access";
 import { SIGN_IN_UNCHECKED } from "../../../../../components/vault/vault-access/access";
 import { CLUSTER_UNCHECKED } from "../../../../../components/vault/vault-cluster/access";
 import { PKI_UNCHECKED } from "../../../../../components/vault/vault-pki/access";
-import { ARGUMENTS } from "../../../../../generated/component-arguments";
-import { quorumPolicy } from "../../../../../provider/cloudhsm/quorum-policy";
-import { initializationSchema } from "../../../../../provider/vault/initialization/inputs";
+import { expandPaths, listArgumentPaths } from "../../../../support/shared/components/argument-paths";
 import {
     declare,
     files,
@@ -32,7 +29,7 @@ interface Effects {
     readonly entries: string;
     /** They can affect who gets in, and another check refuses or explains their change. */
     readonly guarded?: string;
-    /** They cannot affect who gets in. */
+    /** They cannot lock anybody out. Whether they can widen access is in widening.test.ts. */
     readonly inert: string;
 }
 
@@ -123,29 +120,11 @@ const PARTS: Readonly<Record<string, string>> = {
     workloads: "",
 };
 
-function expand(paths: string): string[] {
-    return (paths.match(/\S+/g) ?? []).flatMap((path) => {
-        const [group, choices = ""] = /\{(.*?)\}/.exec(path) ?? [];
-        return group === undefined
-            ? path
-            : choices.split(",").flatMap((choice) => expand(path.replace(group, choice)));
-    });
-}
-
-function listPaths({ of, each }: ValueSpec, path = ""): string[] {
-    if (of === undefined) return each?.of === undefined ? [path.slice(1)] : listPaths(each, `${path}.*`);
-    return Object.entries(of).flatMap(([name, spec]) =>
-        spec.renamed === undefined ? listPaths(spec, `${path}.${name}`) : [],
-    );
-}
-
 test.each(KINDS)("each argument of %s is accounted for, once", (kind) => {
     const { unchecked = {}, entries, guarded = "", inert } = EFFECTS[kind];
-    const specs = ARGUMENTS[kind];
-    const { shape } = kind === "QuorumPolicy" ? quorumPolicy.schema : initializationSchema;
     const named = Object.keys(unchecked).map((path) => PARTS[path] ?? path);
-    expect(expand([...named, entries, guarded, inert].join(" ")).sort()).toEqual(
-        (specs ? listPaths({ of: specs }) : Object.keys(shape)).sort(),
+    expect(expandPaths([...named, entries, guarded, inert].join(" ")).sort()).toEqual(
+        listArgumentPaths(kind),
     );
 });
 

@@ -1,0 +1,4 @@
+/** How each argument of AccountMfa can widen access. */
+import type { Sweep } from "./sweep";
+
+export const OUTSCALE_SWEEPS: Readonly<Record<string, Sweep>> = {};

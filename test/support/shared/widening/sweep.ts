@@ -1,0 +1,46 @@
+/** What the sweep of widening changes knows about a component, and how it reads the comment on a preview. */
+import { formatPreviewComment } from "../../../../cli/fleet/preview-comment";
+import type { DeployOptions, Preview } from "../../../../sdk/testing";
+
+type Changes = object | (() => object);
+
+/** Two versions of the arguments, each on top of `base`, and a part of the `+` row that names the gain. */
+export type Widening = readonly [before: Changes, after: Changes, shown: string];
+
+/**
+ * Each key has paths of arguments, separated by spaces. `a.{b,c}` stands for `a.b a.c`, and `*` for a label. A path
+ * that ends in `.**` has all arguments below it that no other key names.
+ */
+export interface Sweep {
+    readonly base: () => object;
+    readonly options?: () => DeployOptions;
+    /** The arguments whose change can admit someone new, give more rights, or lengthen a credential's life. */
+    readonly widens: Readonly<Record<string, Widening>>;
+    /** The other arguments, with the reason. */
+    readonly cannot: Readonly<Record<string, string>>;
+}
+
+export const CHECK = { "protect allowLockout": "They only decide what is refused." };
+
+/** Returns the heading of the comment on a mocked preview, and the `+` rows and warnings that it shows unfolded. */
+export function commentOn({ messages, warnings }: Pick<Preview, "messages" | "warnings">) {
+    const lines = [...messages, ...warnings.map((text) => `warning: ${text}`)].join("\n").split("\n");
+    const output = [
+        "Previewing update (prod):",
+        "",
+        "Diagnostics:",
+        "  pulumi:pulumi:Stack (shop-prod):",
+        ...lines.map((line) => `    ${line}`),
+        "",
+        "Resources:",
+        "    ~ 1 to update",
+    ].join("\n");
+    const [visible = ""] = formatPreviewComment({ stack: "prod", outcome: "success", output }).split(
+        "<details>",
+    );
+    return {
+        visible,
+        heading: /^### .*/m.exec(visible)?.[0] ?? "",
+        gains: (visible.match(/(?<=^\+ ).*/gm) ?? []).map((row) => row.trim()).join(" "),
+    };
+}

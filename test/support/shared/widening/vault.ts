@@ -1,0 +1,212 @@
+/** How each argument of the components that deploy and configure Vault can widen access. */
+import { HOLDER_A, HOLDER_B, HOLDER_C, RSA } from "../../pki/pgp-keys";
+import {
+    BASE_ARGS,
+    files,
+    GROUPS,
+    OIDC,
+    withAdministrators,
+    withWorkloads,
+} from "../components/gate-arguments";
+import { BOUNDARY_DROPPED } from "./aws";
+import { CHECK, type Sweep, type Widening } from "./sweep";
+
+const seal = (recoveryAccounts: string[]) => ({
+    seal: { replicaRegions: ["eu-central-1"], recoveryAccounts },
+});
+
+const VaultCluster: Sweep = {
+    base: BASE_ARGS.VaultCluster,
+    widens: {
+        "clients.cidrs": [{}, { clients: { cidrs: ["10.0.0.0/8"] } }, "10.0.0.0/8"],
+        "clients.securityGroups": [
+            {},
+            { clients: { cidrs: ["10.0.0.0/16"], securityGroups: { all: "sg-0a1b2c3d" } } },
+            "sg-0a1b2c3d",
+        ],
+        enableSsm: [{}, { enableSsm: true }, "tunnels"],
+        "telemetry.cidrs": [{}, { telemetry: { cidrs: ["10.9.0.0/16"] } }, "10.9.0.0/16: may reach"],
+        "telemetry.securityGroups": [
+            {},
+            { telemetry: { securityGroups: { all: "sg-0a1b2c3d" } } },
+            "sg-0a1b2c3d: may reach",
+        ],
+        egressCidrs: [
+            {
+                egressCidrs: ["10.0.0.0/16"],
+                assumeReachable: ["kms", "secretsmanager", "ec2", "autoscaling"],
+            },
+            {},
+            "adds 0.0.0.0/0",
+        ],
+        "tls.authorities": [
+            {},
+            () => ({ tls: { ...files.tls, authorities: files.root + files.otherRoot } }),
+            "Other root",
+        ],
+        sealUsers: [
+            {},
+            { sealUsers: ["arn:aws:iam::123456789012:role/developer"] },
+            "role/developer: may use the seal key",
+        ],
+        "seal.recoveryAccounts": [seal([]), seal(["210987654321"]), "210987654321: may use the seal key"],
+        permissionsBoundary: BOUNDARY_DROPPED,
+    },
+    cannot: {
+        ...CHECK,
+        "mode product clusterName seal.kmsKeyArn": "A change is refused, or makes a new cluster.",
+        "adopt adoptKeyArn": "The entries are those of the real cluster: vault-cluster/adoption.test.ts.",
+        "serverName privateZoneId tls.{certificate,privateKey} ui":
+            "The same clients reach the same API, and sign in as before.",
+        "seal.replicaRegions": "A replica has the policy of its key.",
+        "nodes vpcId subnetIds subnets.** instanceTypes onDemandBase volumeSize volumeKeyArn binary.** image.** upgrades.** autopilot.**":
+            "They decide what the nodes run, and where.",
+        "audit.** alarms.topicArn assumeReachable deletionProtection tags":
+            "No rule or policy of the component reads them.",
+    },
+};
+
+const holders = (keys = [HOLDER_A, HOLDER_B, HOLDER_C], more = {}) => ({
+    secretsManager: undefined,
+    pgpKeys: keys.map(({ armored }) => armored),
+    ...more,
+});
+const FOUR = [HOLDER_A, HOLDER_B, HOLDER_C, RSA];
+
+const VaultInitialization: Sweep = {
+    base: BASE_ARGS.VaultInitialization,
+    widens: {
+        administrators: [{}, () => withAdministrators({ platform: 0, oncall: 2 }), "oncall"],
+        node: [
+            {},
+            () => ({
+                node: { authorityPem: files.root, dnsNames: ["vault.example.org", "www.example.org"] },
+            }),
+            "www.example.org",
+        ],
+        "pgpKeys recoveryShares": [holders(), holders(FOUR), RSA.fingerprint],
+        recoveryThreshold: [holders(FOUR), holders(FOUR, { recoveryThreshold: 2 }), "any 2 holders"],
+    },
+    cannot: {
+        ...CHECK,
+        "secretsManager development": "A change is refused.",
+        shareGeneration: "The same holders get new shares, and the old ones end.",
+        "address serverName caCertificatePem": "They decide how Pulumi reaches the cluster.",
+        adopt: "It only counts in a first deployment.",
+        "product nodes owner autopilot auditDevices": "No role or policy reads them.",
+    },
+};
+
+const BOUND = { boundCidrs: ["10.0.0.0/20"] };
+function listRoleCases(property: string, base: object): Record<string, Widening> {
+    const role = (more: object) => ({ [property]: { ...base, ...more } });
+    return {
+        [`${property}.tokenTtl`]: [
+            role({}),
+            role({ tokenTtl: "1h" }),
+            `\`${property}.tokenTtl\`: changes from 10m to 1h`,
+        ],
+        [`${property}.secretIdTtl`]: [role({ secretIdTtl: "30d" }), role({}), "from 30d to no limit"],
+        [`${property}.wrappingTtl`]: [role({}), role({ wrappingTtl: "7d" }), "from 1d to 7d"],
+    };
+}
+
+const VaultPki: Sweep = {
+    base: BASE_ARGS.VaultPki,
+    widens: {
+        "certManager.boundCidrs": [{}, { certManager: { boundCidrs: ["10.0.0.0/8"] } }, "10.0.0.0/8"],
+        "snapshot.boundCidrs": [{}, { snapshot: { boundCidrs: ["10.0.0.0/8"] } }, "10.0.0.0/8"],
+        "snapshot.name": [{ snapshot: undefined }, { snapshot: { ...BOUND, name: "backup" } }, "backup"],
+        "certManager.name": [{}, { protect: [], certManager: { ...BOUND, name: "other" } }, "other"],
+        authMount: [{}, { protect: [], authMount: "shared" }, "auth/shared"],
+        "drill.name": [{}, { drill: { name: "restore" } }, "restore"],
+        ...listRoleCases("certManager", BOUND),
+        ...listRoleCases("snapshot", BOUND),
+        ...listRoleCases("drill", {}),
+        domains: [{}, { domains: ["apps.example.org", "bank.example.org"] }, "adds *.bank.example.org"],
+        leafLifetime: [{}, { leafLifetime: "365d" }, "from 90d to 365d"],
+        allowClientAuth: [{}, { allowClientAuth: true }, "can sign in as TLS clients"],
+        allowWildcards: [{}, { allowWildcards: true }, "wildcard certificates"],
+        allowBareDomains: [{}, { allowBareDomains: true }, "the domains themselves"],
+    },
+    cannot: {
+        ...CHECK,
+        "reservedNames allowImpersonationOf": "They only decide which `domains` are refused.",
+        "{certManager,snapshot,drill}.secretIdGeneration":
+            "The same client gets the next secret id. A warning names the old one.",
+        "workloads.**": "They only admit anybody through the roles of VaultAccess, whose entries they are.",
+        "mount role snapshot.canaryMount": "The same roles have the same rights at another path.",
+        "leafKeyType address revocationUrl commonName organization country":
+            "The same clients get certificates for the same names.",
+        "keyAlgorithm generation signed.** keepSigned": "They replace the issuer, under the same role.",
+        "adopt enableAuthMount": "The entries are those of the real roles: vault-pki/existing.test.ts.",
+        "keepOnDestroy deletionProtection": "They only decide what `destroy` does.",
+    },
+};
+
+const people = (more: object) => ({ oidc: { ...OIDC, ...more } });
+const group = (more: object) => ({ groups: { ...GROUPS, developers: { ...GROUPS.developers, ...more } } });
+const unprotected = (args: object) => ({ ...args, protect: [] });
+
+const VaultAccess: Sweep = {
+    base: BASE_ARGS.VaultAccess,
+    widens: {
+        "oidc.mfa.claim": [{}, people({ mfa: undefined }), "MFA not checked"],
+        "oidc.mfa.values": [{}, people({ mfa: { values: ["otp", "sms"] } }), "sms"],
+        "oidc.issuer": [{}, people({ issuer: "https://sso.example.org/realms/customers" }), "customers"],
+        "oidc.clientId": [{}, people({ clientId: "shop" }), "shop"],
+        "oidc.groupsClaim": [{}, people({ groupsClaim: "nickname" }), "nickname"],
+        "oidc.mount": [{}, people({ mount: "sso" }), "sso"],
+        "workloads.*.issuer": [
+            {},
+            withWorkloads({}, { issuer: "https://oidc.example.org/sandbox" }),
+            "sandbox",
+        ],
+        "workloads.*.mount": [{}, withWorkloads({}, { mount: "shared" }), "shared"],
+        "oidc.tokenTtl": [{}, people({ tokenTtl: "12h" }), "`oidc.tokenTtl`: changes from 1h to 12h"],
+        "oidc.caBundle": [
+            () => people({ caBundle: files.root }),
+            () => people({ caBundle: files.root + files.otherRoot }),
+            "Other root",
+        ],
+        "groups.*.name": [unprotected({}), unprotected(group({ name: "everyone" })), "everyone"],
+        "groups.*.administrators": [{}, group({ administrators: true }), "administrator"],
+        "groups.*.policies": [{}, group({ policies: ["read-secrets", "write-secrets"] }), "write-secrets"],
+        "workloads.*.caBundle": [{}, () => withWorkloads({}, { caBundle: files.root }), "Root"],
+        "workloads.*.publicKeys": [
+            () => withWorkloads({}, { publicKeys: [files.keys[0]] }),
+            () => withWorkloads({}, { publicKeys: files.keys.slice(0, 2) }),
+            "key",
+        ],
+        "workloads.*.roles.*.namespace": [
+            unprotected({}),
+            unprotected(withWorkloads({ namespace: "sandbox" })),
+            "sandbox",
+        ],
+        "workloads.*.roles.*.serviceAccount": [
+            unprotected({}),
+            unprotected(withWorkloads({ serviceAccount: "default" })),
+            "default",
+        ],
+        "workloads.*.roles.*.audience": [
+            unprotected({}),
+            unprotected(withWorkloads({ audience: "everybody" })),
+            "everybody",
+        ],
+        "workloads.*.roles.*.policies": [
+            {},
+            withWorkloads({ policies: ["shop-read", "shop-write"] }),
+            "shop-write",
+        ],
+        "workloads.*.roles.*.boundCidrs": [withWorkloads(BOUND), {}, "any"],
+        "workloads.*.roles.*.tokenTtl": [{}, withWorkloads({ tokenTtl: "1h" }), "from 10m to 1h"],
+    },
+    cannot: {
+        ...CHECK,
+        "address oidc.{clientSecret,scopes}": "The roles require the same claims.",
+        adopt: "The entries are those of the real roles: vault-access/takeover.test.ts.",
+        deletionProtection: "It only decides what `destroy` does.",
+    },
+};
+
+export const VAULT_SWEEPS = { VaultCluster, VaultInitialization, VaultPki, VaultAccess };
