@@ -27,7 +27,7 @@ interface Permission {
     readonly isDenial: boolean;
 }
 
-const ROLE_TYPE = "aws:iam/role:Role";
+export const ROLE_TYPE = "aws:iam/role:Role";
 /** A statement with more pairs of actions and resources has one right for each action, to keep the state small. */
 const MAX_PAIRS = 512;
 const ALL_RIGHTS = /^(\* on \*|arn:[\w-]+:iam::aws:policy\/AdministratorAccess)$/;

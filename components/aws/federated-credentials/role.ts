@@ -13,7 +13,7 @@ import { selectConditions } from "./trust";
 import { buildOidcTrust, buildSamlTrust } from "./policies";
 import { isPlain, orUnknown } from "../../shared/arguments/plain-values";
 import { createRole, mergeTags } from "../../shared/iam-role";
-import { selectBoundary } from "./rights";
+import { ROLE_TYPE, selectBoundary } from "./rights";
 import type { Allowance } from "../../shared/access/gains";
 import { readLifetime, readText } from "../../shared/access/unchecked-arguments";
 import { isObject } from "../../shared/arguments/type-guards";
@@ -104,7 +104,9 @@ export function listRoleAllowances(
     commonTags: FederationSettings["tags"],
     children: readonly DeployedChild[],
 ): Allowance[] {
-    const bySuffix = new Map(children.map((child) => [child.suffix, child]));
+    const bySuffix = new Map(
+        children.filter(({ type }) => type === ROLE_TYPE).map((child) => [child.suffix, child]),
+    );
     const tested = children.flatMap(({ outputs: { role, policy } }) =>
         Array.from(String(policy).matchAll(/aws:PrincipalTag\/([^"},]+)/gi), ([, key = ""]) => ({
             role,

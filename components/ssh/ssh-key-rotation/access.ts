@@ -131,7 +131,8 @@ function readPermissions(keyOptions: unknown): Setting {
 
 export function compareSchedules(planned: string): ListAllowances {
     return (children) => {
-        const rules = children.find(({ suffix }) => suffix === "rotation")?.outputs.rotationRules;
+        const rules = children.find(({ suffix, outputs }) => suffix === "rotation" && outputs.rotationRules)
+            ?.outputs.rotationRules;
         const deployed = isObject(rules) ? rules.scheduleExpression : undefined;
         return [
             {

@@ -4,9 +4,9 @@
 const PART_ARGUMENTS = {
     authority: "allowOutage inUse revocation",
     cluster:
-        "adoptKeyArn audit clusterName egressCidrs enableSsm image instanceTypes seal subnets upgrades volumeKeyArn",
+        "adoptKeyArn audit clusterName egressCidrs enableSsm image instanceTypes permissionsBoundary seal sealUsers subnets telemetry upgrades volumeKeyArn",
     initialization: "recoveryThreshold secretsManager shareGeneration",
-    issuer: "authMount certManager drill enableAuthMount generation keepOnDestroy leafLifetime mount role snapshot workloads",
+    issuer: "allowBareDomains allowClientAuth allowWildcards authMount certManager drill enableAuthMount generation keepOnDestroy leafLifetime mount role snapshot workloads",
     access: "groups oidc workloads",
 };
 export type ProductionPart = keyof typeof PART_ARGUMENTS;
@@ -62,7 +62,7 @@ export const TERMS: readonly (readonly [string | RegExp, string])[] = [
 export function rewordForPart(message: string, part: ProductionPart | undefined): string {
     if (part === undefined) return message;
     const names = `${PART_ARGUMENTS[part]} ${COMMON_ARGUMENTS}`.replaceAll(" ", "|");
-    const argument = new RegExp(`(?<=\`)(?:${names})(?=[\`.:])|(?<=\\b[Ss]et )(?:${names})(?=:)`, "g");
+    const argument = new RegExp(`(?<=\`)(?:${names})(?=[\`.:[])|(?<=\\b[Ss]et )(?:${names})(?=:)`, "g");
     return TERMS.reduce((text, [from, to]) => text.replaceAll(from, to), message).replaceAll(
         argument,
         `${part}.$&`,

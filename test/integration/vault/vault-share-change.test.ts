@@ -115,7 +115,7 @@ describe("a change of recovery shares", function () {
         declare([4, 3, 2]);
         assert.match(
             preview().note ?? "",
-            /Warning: 3 of today's holders must consent, but only 2 would remain/,
+            /warning: 3 of today's holders must consent, but only 2 would remain/,
         );
         const { encryptedShares } = state;
         assert.deepEqual((await up()).encryptedShares, encryptedShares);

@@ -87,7 +87,8 @@ function testChanges<Args>(declare: (change: Partial<Args>) => Program, rows: re
         expect(result.refusal === undefined ? "passes" : "refused").toBe(verdict);
         const upgrade = await run(dropRecord(state), declare(change), { isPreview: true });
         // Only the record has the unchecked arguments.
-        const unchecked = /\w+: \S+ `\w+` changes .*?(only allows more|Portcullis cannot check [^.]+)\. ?/g;
+        const unchecked =
+            /\w+: \S+ (`\w+` changes .*?Portcullis cannot check [^.]+\. ?|Who gets in at Ssh\w+ .*?,[ +]+so [a-z +]+?(longer|more|rights|command)\b ?)/g;
         expect(upgrade.said).toBe(result.said.replaceAll(unchecked, "").trim());
         const allowLockout = findToken(result.said);
         if (allowLockout === "") return;

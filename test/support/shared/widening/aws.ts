@@ -182,11 +182,6 @@ const active =
 
 const HsmCluster: Sweep = {
     base: BASE_ARGS.HsmCluster,
-    options: () => ({
-        functions: {
-            "aws:cloudhsmv2/getCluster:getCluster": { clusterState: "ACTIVE", clusterCertificates: [{}] },
-        },
-    }),
     widens: {
         clientSecurityGroupIds: [
             {},

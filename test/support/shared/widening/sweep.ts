@@ -16,6 +16,8 @@ export interface Sweep {
     readonly options?: () => DeployOptions;
     /** The arguments whose change can admit someone new, give more rights, or lengthen a credential's life. */
     readonly widens: Readonly<Record<string, Widening>>;
+    /** The arguments that are only passed on, with the component in whose sweep they are. */
+    readonly passes?: Readonly<Record<string, string>>;
     /** The other arguments, with the reason. */
     readonly cannot: Readonly<Record<string, string>>;
 }

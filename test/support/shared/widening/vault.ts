@@ -1,4 +1,5 @@
 /** How each argument of the components that deploy and configure Vault can widen access. */
+import { programs } from "../../../unit/components/shared/programs";
 import { HOLDER_A, HOLDER_B, HOLDER_C, RSA } from "../../pki/pgp-keys";
 import {
     BASE_ARGS,
@@ -209,4 +210,44 @@ const VaultAccess: Sweep = {
     },
 };
 
-export const VAULT_SWEEPS = { VaultCluster, VaultInitialization, VaultPki, VaultAccess };
+/** production-vault.test.ts widens one argument of each part. */
+const ProductionVault: Sweep = {
+    base: () => ({}),
+    widens: {},
+    passes: {
+        "authority.** organization country": "OfflineAuthority",
+        "cluster.** serverName subnetIds product binary.** clients.** privateZoneId": "VaultCluster",
+        "initialization.** administrators.** shareHolders address": "VaultInitialization",
+        "issuer.** domains allowImpersonationOf": "VaultPki",
+        "access.**": "VaultAccess",
+    },
+    cannot: {
+        folder: "Its files are arguments of the parts, which compare their contents.",
+        "rebuild deletionProtection": "They decide what is adopted, and what `destroy` does.",
+    },
+};
+
+const DevelopmentVault: Sweep = {
+    base: () => programs(files.tls).DevelopmentVault?.[0] ?? {},
+    widens: {
+        "clients.cidrs": [{}, { clients: { cidrs: ["10.0.0.0/8"] } }, "10.0.0.0/8"],
+        domains: [{}, { domains: ["apps.example.org", "bank.example.org"] }, "adds *.bank.example.org"],
+    },
+    passes: {
+        "serverName subnetIds product binary.** image.** instanceTypes ui clusterName clients.securityGroups":
+            "VaultCluster",
+        "assumeReachable privateZoneId enableSsm permissionsBoundary allowLockout": "VaultCluster",
+        address: "VaultInitialization",
+        allowImpersonationOf: "VaultPki",
+    },
+    cannot: { folder: "It is where the administrator's files are written." },
+};
+
+export const VAULT_SWEEPS = {
+    ProductionVault,
+    DevelopmentVault,
+    VaultCluster,
+    VaultInitialization,
+    VaultPki,
+    VaultAccess,
+};

@@ -1,7 +1,11 @@
 /** Every argument of every component either cannot widen access, or the comment on a pull request shows that it does. */
 import { describe, expect, test } from "@jest/globals";
+import { Role } from "@pulumi/aws/iam/role";
+import { secret } from "@pulumi/pulumi";
 import { ARGUMENTS } from "../../../../../generated/component-arguments";
 import { deploy } from "../../../../../sdk/testing";
+import { HOLDER_A, HOLDER_B, HOLDER_C, RSA } from "../../../../support/pki/pgp-keys";
+import { readPgpName } from "../../../../../provider/vault/initialization/pgp";
 import { expandPaths, listArgumentPaths } from "../../../../support/shared/components/argument-paths";
 import { AWS_SWEEPS } from "../../../../support/shared/widening/aws";
 import { KUBERNETES_SWEEPS } from "../../../../support/shared/widening/kubernetes";
@@ -9,7 +13,18 @@ import { OUTSCALE_SWEEPS } from "../../../../support/shared/widening/outscale";
 import { commentOn, type Sweep } from "../../../../support/shared/widening/sweep";
 import { VAULT_SWEEPS } from "../../../../support/shared/widening/vault";
 import { classOf } from "../../../../unit/components/shared/declare";
-import { findToken, KINDS, useGates, type Changes } from "../../../../unit/components/shared/gates/programs";
+import {
+    declare,
+    files,
+    findToken,
+    KINDS,
+    OIDC,
+    tryPullRequest,
+    useGates,
+    withDeployRole,
+    type Changes,
+    type Kind,
+} from "../../../../unit/components/shared/gates/programs";
 
 useGates();
 
@@ -24,8 +39,8 @@ test("every component and every gate is swept", () => {
     expect(Object.keys(SWEEPS).sort()).toEqual([...new Set([...Object.keys(ARGUMENTS), ...KINDS])].sort());
 });
 
-describe.each(Object.entries(SWEEPS))("%s", (kind, { base, options, widens, cannot }) => {
-    const declare =
+describe.each(Object.entries(SWEEPS))("%s", (kind, { base, options, widens, passes, cannot }) => {
+    const toProgram =
         (changes: Changes, more = {}) =>
         () => {
             const changed = typeof changes === "function" ? (changes as () => object)() : changes;
@@ -34,7 +49,7 @@ describe.each(Object.entries(SWEEPS))("%s", (kind, { base, options, widens, cann
 
     test("has each argument accounted for, once", () => {
         const all = listArgumentPaths(kind);
-        const named = expandPaths(Object.keys({ ...widens, ...cannot }).join(" "));
+        const named = expandPaths(Object.keys({ ...widens, ...passes, ...cannot }).join(" "));
         const listBelow = (path: string) =>
             all.filter((each) => each.startsWith(path.slice(0, -2)) && !named.includes(each));
         expect(named.flatMap((path) => (path.endsWith(".**") ? listBelow(path) : path)).sort()).toEqual(all);
@@ -42,16 +57,83 @@ describe.each(Object.entries(SWEEPS))("%s", (kind, { base, options, widens, cann
 
     for (const [paths, [before, after, shown]] of Object.entries(widens))
         test(`shows and counts a gain through ${paths}, and none without the change`, async () => {
-            const stack = await deploy(declare(before), options?.());
+            const stack = await deploy(toProgram(before), options?.());
             // A change that replaces every way in is a lock-out too, which its author has confirmed.
             const preview = await stack
-                .preview(declare(after))
+                .preview(toProgram(after))
                 .catch((error: unknown) =>
-                    stack.preview(declare(after, { allowLockout: findToken({ text: String(error) }) })),
+                    stack.preview(toProgram(after, { allowLockout: findToken({ text: String(error) }) })),
                 );
             const { heading, gains } = commentOn(preview);
             expect(gains).toContain(shown);
             expect(heading).toMatch(/\d gains?\b/);
-            expect(commentOn(await stack.preview(declare(before))).visible).not.toContain("Who gets in");
+            expect(commentOn(await stack.preview(toProgram(before))).visible).not.toContain("Who gets in");
         }, 60_000);
+});
+
+const ARN = "arn:aws:iam::123456789012:role/intern";
+const guard = (targets: object) => ({ guard: { breakGlass: [ARN], targets } });
+
+test.each<[string, Kind, Changes, Changes]>([
+    ["a shorter lifetime", "VaultAccess", {}, { oidc: { ...OIDC, tokenTtl: "30m" } }],
+    [
+        "the same lifetime in other units",
+        "FederatedCredentials",
+        {},
+        withDeployRole({ maxSessionDuration: "60m" }),
+    ],
+    ["a tag that no policy tests", "FederatedCredentials", {}, withDeployRole({ tags: { team: "shop" } })],
+    ["a first guard", "FederatedCredentials", {}, guard({ all: "123456789012" })],
+    ["a renamed target", "FederatedCredentials", guard({ a: "123456789012" }), guard({ b: "123456789012" })],
+    ["a first boundary", "SshKeyRotation", {}, { permissionsBoundary: "arn:aws:iam::123456789012:policy/a" }],
+    ["a faster rotation", "SshKeyRotation", {}, { schedule: "cron(0 3 ? * MON *)" }],
+    ["a renewed server certificate", "VaultCluster", {}, () => ({ tls: files.renewedTls })],
+    ["the web interface", "VaultCluster", {}, { ui: true }],
+    ["a subdomain", "VaultPki", {}, { domains: ["apps.example.org", "shop.apps.example.org"] }],
+])(
+    "%s is no gain",
+    async (_title, kind, before, after) => {
+        const { verdict, text } = await tryPullRequest(declare(kind, before), declare(kind, after));
+        expect(verdict).not.toBe("refused");
+        expect(text).not.toContain("Who gets in");
+    },
+    60_000,
+);
+
+test("a gain that depends on a new resource is shown as not known yet", async () => {
+    const withNewRole = () => ({ sealUsers: [new Role("new", { assumeRolePolicy: "{}" }).arn] });
+    const { text } = await tryPullRequest(declare("VaultCluster"), declare("VaultCluster", withNewRole));
+    expect(text).toContain('VaultCluster "gate": not known yet\n  Not known yet: sealUsers.');
+}, 60_000);
+
+describe("a secret is counted, and not printed:", () => {
+    const holders = (keys: unknown) =>
+        declare("VaultInitialization", () => ({ secretsManager: undefined, pgpKeys: keys }));
+    const keys = [HOLDER_A, HOLDER_B, HOLDER_C, RSA].map(({ armored }) => armored);
+    test.each([
+        ["intern", declare("VaultCluster"), declare("VaultCluster", () => ({ sealUsers: [secret(ARN)] }))],
+        [
+            "210987654321",
+            declare("FederatedCredentials", () => guard({ all: secret("210987654321") })),
+            declare("FederatedCredentials"),
+        ],
+    ])(
+        "%s",
+        async (value, before, after) => {
+            const { text } = await tryPullRequest(before, after);
+            expect(text).toContain("1 gains access");
+            expect(text).not.toContain(value);
+        },
+        60_000,
+    );
+
+    test("the name of a share holder", async () => {
+        const name = readPgpName(RSA.armored) ?? "";
+        expect((await tryPullRequest(holders(keys.slice(0, 3)), holders(keys))).text).toContain(name);
+        const { text } = await tryPullRequest(holders(keys.slice(0, 3)), () => {
+            holders(secret(keys))();
+        });
+        expect(text).toContain("1 gains access");
+        expect(text).not.toContain(name);
+    }, 60_000);
 });

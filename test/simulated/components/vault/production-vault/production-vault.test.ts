@@ -17,8 +17,9 @@ import { CertIssuers, VaultMonitoring } from "../../../../../sdk/kubernetes";
 import { deploy, preview, type TestStack } from "../../../../../sdk/testing";
 import { OfflineAuthority, ProductionVault } from "../../../../../sdk/vault";
 import { DAY } from "../../../../support/pki/certificates";
-import { EXPIRED } from "../../../../support/pki/pgp-keys";
+import { EXPIRED, RSA } from "../../../../support/pki/pgp-keys";
 import { certified, makeTiers, SERVER_NAMES, type Tiers } from "../../../../support/pki/tiers";
+import { commentOn } from "../../../../support/shared/widening/sweep";
 import { exportMockedStack } from "../../../../support/status/mocked-export";
 import {
     createAdministrator,
@@ -227,6 +228,29 @@ describe("with signed files", () => {
     beforeEach(() => {
         resetFolder(files);
     });
+
+    test(
+        "the comment on a pull request shows and counts the gains of every part, by this component's arguments",
+        async () => {
+            writeFiles(folder, { "dave.asc": RSA.armored });
+            const widened = program({
+                shareHolders: [...PRODUCTION_ARGS.shareHolders, "dave.asc"],
+                cluster: { ...PRODUCTION_ARGS.cluster, sealUsers: ["arn:aws:iam::123456789012:role/intern"] },
+                issuer: { allowWildcards: true },
+                access: { workloads: { eks, sandbox: { issuer: "https://oidc.example.org/sandbox" } } },
+            });
+            const { heading, gains } = commentOn(await stack.preview(widened));
+            for (const text of [
+                RSA.fingerprint,
+                "(`cluster.sealUsers`)",
+                "`issuer.allowWildcards`",
+                "sandbox",
+            ])
+                expect(gains).toContain(text);
+            expect(heading).toContain("4 gain access");
+        },
+        LIMIT,
+    );
 
     test("the second run does not connect in its preview, and names the third", () => {
         expect(findInputs(second, "provider")?.address).toEqual(pulumi.unknown);

@@ -20,10 +20,18 @@ test.each([
     ["cron(0 22 ? * L *)", 7 * 24, 2],
     ["cron(0 0,1 1 JAN ? *)", 1, 1],
 ])("%s: every %d h at most, within %d h", (expression, shortest, longestWindow) => {
-    expect(parseRotationSchedule(expression)).toEqual({
+    expect(parseRotationSchedule(expression)).toMatchObject({
         shortest: shortest * HOUR,
         longestWindow: longestWindow * HOUR,
     });
+});
+
+test.each([
+    ["rate(4 hours)", 4],
+    ["cron(0 3 1 * ? *)", 31 * 24],
+    ["cron(0 0 ? * MON-FRI *)", 3 * 24],
+])("%s: a key is in use for up to %d h", (expression, longest) => {
+    expect(parseRotationSchedule(expression)?.longest).toBe(longest * HOUR);
 });
 
 test.each([

@@ -1,0 +1,48 @@
+/** Which changes of a setting are gains, and how their rows read. */
+import { expect, test } from "@jest/globals";
+import { formatGains } from "../../../../../provider/shared/access/text";
+import { listGains, type Gain, type Setting } from "../../../../../provider/shared/access/unchecked";
+
+const [MAY, SO, LIFTED] = [{ may: "enter" }, { so: "more" }, { lifted: "more" }];
+
+const describeGains = (gain: Gain, last: Setting, setting: Setting) =>
+    listGains({ argument: "a", gain, last, setting }).map(({ who, how }) => `${who}: ${how}`);
+
+test.each<[Gain, Setting["value"], Setting["value"], string[]]>([
+    [SO, 1, 2, ["`a`: changes from 1 to 2, so more"]],
+    [SO, 2, 1, []],
+    [SO, ["x"], ["y", "z"], ["`a`: adds y and z, so more"]],
+    [SO, ["*.example.org"], ["*.example.org", "*.shop.example.org"], []],
+    [SO, ["10.0.0.0/23"], ["10.0.0.0/24", "10.0.1.0/24"], []],
+    [SO, ["10.0.0.0/24", "10.0.1.0/24"], ["10.0.0.0/23"], []],
+    [MAY, ["ada", "bob"], ["bob", "cy", "dee"], ["cy: may enter (`a`)", "dee: may enter (`a`)"]],
+    [MAY, ["role/ops"], ["role/*"], ["role/*: may enter (`a`)"]],
+    [MAY, ["role/*"], ["role/ops"], []],
+    [LIFTED, "limit", "", ["`a`: changes from limit to none, so more"]],
+    [LIFTED, "limit", "other", ["`a`: changes from limit to other, so more"]],
+    [LIFTED, "", "limit", []],
+    [LIFTED, ["x", "y"], ["y", "z"], ["`a`: drops x, so more"]],
+    [LIFTED, ["x"], ["x", "y"], []],
+])("%j from %j to %j gives %j", (gain, before, after, rows) => {
+    expect(describeGains(gain, { value: before }, { value: after })).toEqual(rows);
+});
+
+test.each([MAY, SO, LIFTED])("a secret value is not printed, before or after: %j", (gain) => {
+    const [plain, secret] = [{ value: ["plain"] }, { value: ["hidden"], isSecret: true }];
+    const rows = [...describeGains(gain, plain, secret), ...describeGains(gain, secret, plain)];
+    expect(rows).toHaveLength(2);
+    expect(String(rows)).not.toContain("hidden");
+});
+
+test("the table names every new item, however many there are", () => {
+    const value = Array.from({ length: 40 }, (_, index) => `item${index}`);
+    for (const gain of [MAY, SO]) {
+        const gains = listGains({ argument: "a", gain, last: { value: [] }, setting: { value } });
+        expect(formatGains("x", gains)?.match(/item\d+/g)).toEqual(value);
+    }
+});
+
+test("a value that is not known yet is not reported as unchanged", () => {
+    expect(formatGains("x", [], ["a"])).toBe("Who gets in at x: not known yet\n  Not known yet: a.");
+    expect(formatGains("x", [])).toBeUndefined();
+});
