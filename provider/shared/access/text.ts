@@ -53,7 +53,7 @@ export function formatGains(
         sign: "+",
         entry: { who, how, conditions: {} },
         who,
-        details: [how],
+        details: how.split(", "),
     }));
     const counts = { losses: 0, gains: new Set(gains.map(({ who }) => who)).size };
     const doubt = unknown.length === 0 ? [] : formatParagraph(`Not known yet: ${joinNames(unknown)}.`);
