@@ -20,6 +20,11 @@ export interface AccessPolicyOptions {
      * follow `enforcementLevel`. Default: `disabled`.
      */
     readonly requireProtect?: AccessEnforcement;
+    /**
+     * What happens to a FederatedCredentials role whose subject leaves the owner open at a public issuer, as `repo:*`
+     * does at GitHub. Default: `advisory`, unless `enforcementLevel` is `disabled`.
+     */
+    readonly requireOwner?: AccessEnforcement;
     /** The maximum lifetime of an access key, for example "90d" or "12h". Default: "90d". */
     readonly maxKeyLifetime?: string;
     /** IP ranges that an access rule may allow without a client certificate, however broad. Default: none. */
@@ -37,6 +42,7 @@ const enforcementSchema = z.enum(["advisory", "mandatory", "disabled"]);
 const optionsSchema = z.strictObject({
     enforcementLevel: enforcementSchema.default("mandatory"),
     requireProtect: enforcementSchema.default("disabled"),
+    requireOwner: enforcementSchema.optional(),
     maxKeyLifetime: z
         .string()
         .refine((text) => tryParseDuration(text) !== undefined, `Use ${DURATION_FORMAT}.`)

@@ -2,7 +2,7 @@
 import type { ExportedState, StateDetails } from "../../provider/engine/exported-state";
 import { closeExpiredServers } from "./expired-servers";
 import { listExpiries } from "./expiries";
-import { listFindings } from "./findings";
+import { checkSubjects, listFindings } from "./findings";
 import { reportGate } from "./gates";
 import { groupBy, sortBy } from "./group-by";
 import { listOtherAccess } from "./other-access";
@@ -21,16 +21,18 @@ export function assessStack(
     const details = sortDetails(unsorted);
     const components = sortBy(readPrintableAccess(details, period.now), ({ name, id }) => [name, id]);
     const unsettled = findUnsettledGates(details);
+    const owners = addUnsettled(closeExpiredServers(components, period.now), unsettled);
     const byParent = groupBy(details.state.resources, ({ parent }) => parent);
     const listChildren = (urn: string) => byParent.get(urn) ?? [];
     return createReport(details.state.stack ?? "(empty)", period, {
         expiries: listExpiries(components, period),
-        gates: addUnsettled(closeExpiredServers(components, period.now), unsettled).flatMap((owner) =>
+        gates: owners.flatMap((owner) =>
             owner.gates.map((gate) => reportGate(owner, gate, listChildren, period.now)),
         ),
         otherAccess: listOtherAccess(details, components),
         findings: [
             ...reportUnsettled(unsettled),
+            ...checkSubjects(details, owners, listChildren),
             ...listFindings(details, components, period.now),
             ...sortBy(liveFindings, ({ component, topic, text }) => [component, topic, text]).map(
                 (finding) => ({

@@ -1,10 +1,17 @@
 /** Finds what a stack's state leaves unknown, and what needs attention in it beside expiries. */
-import { parseResourceName, type StateDetails } from "../../provider/engine/exported-state";
+import { findOpenSubjects } from "../../provider/aws/open-subjects";
+import {
+    parseResourceName,
+    type ExportedResource,
+    type StateDetails,
+} from "../../provider/engine/exported-state";
 import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, listValidEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
+import { listClauses } from "../../provider/shared/iam-statements";
 import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { locatePage } from "../../provider/shared/manual";
+import type { ListChildren } from "./gates";
 import { checkImageAges } from "./image-age";
 import type { Finding } from "./report";
 import { findUnfinishedComponents, findUnfinishedKeys, findUnsettledShares } from "./unfinished";
@@ -39,6 +46,44 @@ export function listFindings(
             ...component.access.gates.flatMap((gate) => checkGate(component, gate, now)),
         ]),
     ];
+}
+
+/** @param owners the components' gates, with those who may get in after an unfinished update */
+export function checkSubjects(
+    { components }: StateDetails,
+    owners: readonly { readonly id: string; readonly gates: readonly Gate[] }[],
+    listChildren: ListChildren,
+): readonly Finding[] {
+    return components.flatMap((urn): Finding[] => {
+        const { type, name = "" } = parseComponentUrn(urn) ?? {};
+        if (type !== "FederatedCredentials") return [];
+        const gate = owners.find(({ id }) => id === urn)?.gates[0];
+        const open = findOpenSubjects(
+            gate ?? { title: `AWS sign-in "${name}"`, entries: listChildren(urn).flatMap(listSubjects) },
+        );
+        return open ? [{ component: name, topic: "subjects", state: "attention", ...open }] : [];
+    });
+}
+
+/** Releases up to 0.2.0 stored no record, and had no claims. */
+function listSubjects({ outputs: { name, assumeRolePolicy } }: ExportedResource): Entry[] {
+    return listClauses(assumeRolePolicy).flatMap(({ effect, principal, conditions }) => {
+        const issuer = principal.slice(principal.indexOf("/") + 1);
+        const read = (claim: string) =>
+            conditions.find(({ key }) => key === `${issuer}:${claim}`)?.values ?? [];
+        return (effect === "Allow" ? read("sub") : []).flatMap((like) =>
+            read("aud").map((equals) => ({
+                who: like,
+                how: "",
+                conditions: {
+                    role: { equals: String(name) },
+                    issuer: { equals: issuer },
+                    subject: { like },
+                    clientId: { equals },
+                },
+            })),
+        );
+    });
 }
 
 /** The text of an initialization error is left out, because a provider may have put a secret into it. */

@@ -1,5 +1,6 @@
 /** Refuses changes to a deployed FederatedCredentials that would lock users out. */
 import * as pulumi from "@pulumi/pulumi";
+import { findOpenSubjects } from "../../../provider/aws/open-subjects";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import type { Expiry } from "../../../provider/shared/access/gate";
@@ -162,6 +163,10 @@ export function declareSignIn(
             describeDeployed(name, readDeclared(name, args, evidence.inputs), existing, evidence),
         listRemovals: (values, policies) =>
             listRemovals(readDeclared(name, args, values), existing, policies),
+        findWarning: (gate) => {
+            const open = findOpenSubjects(gate);
+            return open && `${open.text} ${open.remedy}`;
+        },
         checkUnconfirmed: (children) => {
             if (args.deletionProtection !== false)
                 throwIfFailures(context.kind, name, checkRolePaths(filterRoles(children), args.roles));

@@ -160,6 +160,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     await printGains(context, declaration.listAllowances, unchecked.changes);
     for (const text of [...warnings, ...unchecked.warnings]) warn(text, parent);
     if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
+    for (const text of planned.flatMap((gate) => declaration.findWarning?.(gate) ?? [])) warn(text, parent);
 
     const secretRevision = stored.secretRevision + (changesSecretEntries({ ...change, planned }) ? 1 : 0);
     const known = settings.flatMap(({ argument, setting }) =>

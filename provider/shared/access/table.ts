@@ -63,6 +63,9 @@ export const CONFIRMED_LOCKOUT = "A lock-out is confirmed";
 /** The same for what an adoption removes. */
 export const CONFIRMED_REMOVAL = "A removal is confirmed";
 
+/** The same for a rule that admits people outside the organisation. */
+export const OPEN_TO_STRANGERS = "Strangers can get in";
+
 /** Heads the rows of who must get a new certificate, which a fleet's report and `portcullis comment` repeat. */
 export const HANDOVER_HEADING = "Hand out the new certificates, from the output `certificates`, to:";
 

@@ -224,7 +224,7 @@ describe("the package", function () {
         );
         assert.equal(
             run("-e", `console.log(require("pulumi-portcullis/policy").accessPolicies().length)`),
-            "7",
+            "8",
         );
         assert.equal(
             run("-e", `console.log(Object.keys(require("pulumi-portcullis/kubernetes")).sort().join())`),

@@ -237,6 +237,26 @@ describe("the policy pack on the real engine", function () {
             }
         });
 
+    for (const plugin of [false, true])
+        it(`only reports subjects that admit all of GitHub, ${plugin ? "with" : "without"} the plugin`, async () => {
+            const oidc = { issuer: "https://token.actions.githubusercontent.com", clientIds: ["sts"] };
+            const program = declares(() => {
+                const subjects = ["repo:*", "repo:example/*", pulumi.secret("repo:hidden*")];
+                return new FederatedCredentials("ci", { oidc, roles: { deploy: { subjects } } });
+            });
+            const other = await openWithHost({ program, plugin, plugins: { standIns: ["aws"] } });
+            try {
+                const { violations } = await other.stack.preview({ policyPacks });
+                assert.deepEqual(briefly(violations), ["ci-access: no-open-subject"]);
+                assert.match(
+                    violations[0]?.message ?? "",
+                    /open in repo:\* \(role deploy\) and \[secret\]\./,
+                );
+            } finally {
+                await other.close();
+            }
+        });
+
     it("refuses a secret setting in plain configuration, and does not show it", async () => {
         let secretKey = "";
         const other = await openWithHost({

@@ -227,7 +227,11 @@ describe.each(["FederatedCredentials", "VaultPki", "AccountMfa"] as const)("the 
 describe("a harmless change", () => {
     test.each<PullRequest>([
         ["a second form of the subject", github([MAIN]), github([MAIN, NUMBERED])],
-        ["one pattern for both forms", github([MAIN]), github(["repo:example*/infra*:ref:refs/heads/main"])],
+        [
+            "a pattern for more repositories",
+            github([MAIN]),
+            github(["repo:example/infra*:ref:refs/heads/main"]),
+        ],
         ["a second SAML key", saml(), bothKeys],
         ["the old SAML key removed", saml(), bothKeys, newKey],
         [

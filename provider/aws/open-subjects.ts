@@ -1,0 +1,101 @@
+/**
+ * Finds the subjects of AWS roles that strangers can meet, at issuers that give tokens to anyone with an account.
+ * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/id_roles_providers_oidc_secure-by-default.html
+ */
+import { APPLIES, readCondition, type Entry, type Gate } from "../shared/access/gate";
+import { OPEN_TO_STRANGERS } from "../shared/access/table";
+import { formatItems } from "../shared/access/text";
+import { locatePage } from "../shared/manual";
+
+/** Pairs of claims and of the patterns for them that the tokens of at most one owner match. */
+type Pins = readonly (readonly [claims: RegExp, patterns: RegExp])[];
+
+/** A whole name or ID, which a path may follow. */
+const OWNER = /^[^*?/]+(\/|$)/;
+/** One subject, or a pattern whose first field is whole, as in `organization:example:*`. */
+const FIRST_FIELD: Pins[number] = [/^sub$/, /^[^*?]+$|^\w+:[^*?:/]+[:/]/];
+
+/**
+ * The caller chooses the audience, so it only counts where listed. Pulumi Cloud is absent because its audience is always
+ * the organisation. So are the issuers with the owner in their URL, such as that of a GitHub enterprise.
+ */
+const PUBLIC_ISSUERS: readonly (readonly [issuer: RegExp, pins: Pins])[] = [
+    [
+        /^(vs)?token\.actions\.githubusercontent\.com$/,
+        [
+            // A template may put the owner anywhere, or leave it out. GitHub escapes the colons in values.
+            [
+                /^sub$/,
+                /(^|:)(repo|repository(_owner)?(_id)?|enterprise(_id)?|workflow_ref):[^*?:/@]+([:/@]|$)/,
+            ],
+            // No token matches a subject that does not begin with the name of a claim.
+            [
+                /^sub$/,
+                /^(?!re[fp]|actor|aud|base_|check_|en[tv]|event|head_|iss|job_|pull_|run|sha|workflow)[^*?:]+(:|$)/,
+            ],
+            // Anyone can call a public reusable workflow, or make another user the actor: neither claim is here.
+            [/^(repository(_owner)?(_id)?|enterprise(_id)?|workflow_ref)$/, OWNER],
+        ],
+    ],
+    [/^gitlab\.com$/, [FIRST_FIELD, [/^(namespace|project)_(id|path)$/, OWNER]]],
+    [
+        /^agent\.buildkite\.com$/,
+        [FIRST_FIELD, [/^(organization_slug|(organization|pipeline|cluster)_id)$/, OWNER]],
+    ],
+    [/^app(\.eu)?\.terraform\.io$/, [FIRST_FIELD, [/^terraform_(organization_name|\w+_id)$/, OWNER]]],
+    [/^oidc\.vercel\.com$/, [FIRST_FIELD, [/^aud$/, /^https:\/\/vercel\.com\/./]]],
+    [
+        /^(oidc\.codefresh\.io|scalr\.io|proidc\.upbound\.io|tokens\.cloud\.shisho\.dev|studio\.datachain\.ai\/api|oidc-configuration\.audit-log\.githubusercontent\.com)$/,
+        [FIRST_FIELD],
+    ],
+    [
+        /^accounts\.google\.com$/,
+        [
+            [/^(sub|google\/organization_number)$/, OWNER],
+            // For a service account, AWS takes its numeric ID as the audience.
+            [/^aud$/, /^\d+$/],
+            [/^email$/, /^[^*?]+$|@(?!(gmail|googlemail|(developer|appspot)\.gserviceaccount)\.com$)[^*?]+$/],
+        ],
+    ],
+];
+
+/** How the trust policy of an adopted role words a condition that requires a claim, up to the claim's name. */
+const REQUIRED_CLAIM = /^the condition \S*String(Equals|Like)\w* \S+:/;
+
+/** Returns what to report if a subject leaves the owner open and no claim pins it. It has no secret. */
+export function findOpenSubjects({
+    title,
+    entries,
+}: Pick<Gate, "title" | "entries">): Record<"text" | "remedy", string> | undefined {
+    const subjects = entries
+        .filter(isOpen)
+        .map(({ who, conditions, isSecret }) =>
+            isSecret === true ? "[secret]" : `${who} (role ${readCondition(conditions.role) ?? ""})`,
+        );
+    if (subjects.length === 0) return undefined;
+    return {
+        text: `${OPEN_TO_STRANGERS} at ${title}: anyone can get a token from the issuer, and the owner is left open in ${formatItems(subjects)}.`,
+        remedy: `Put the owner's whole name in each subject, as in GitHub's "repo:example/*", or require the owner in \`claims\`: see "Public issuers" in ${locatePage("docs/reference/federated-credentials.md")}.`,
+    };
+}
+
+function isOpen({ conditions }: Entry): boolean {
+    const issuer = (readCondition(conditions.issuer) ?? "")
+        .toLowerCase()
+        .replaceAll(/^https:\/\/|[./]+$/g, "");
+    const [, pins] = PUBLIC_ISSUERS.find(([pattern]) => pattern.test(issuer)) ?? [];
+    // An entry has no subject if its role's trust policy could not be read. The gate lists that as unchecked.
+    if (pins === undefined || conditions.subject === undefined) return false;
+    return !Object.entries(conditions).some(([attribute, condition]) => {
+        const [claim, patterns] = readClaim(attribute, readCondition(condition) ?? "");
+        return pins.some(([claims, pin]) => claims.test(claim) && patterns.every((each) => pin.test(each)));
+    });
+}
+
+/** Returns a condition's claim, and the patterns of which one must match. Some conditions are only stored as text. */
+function readClaim(attribute: string, value: string): readonly [claim: string, patterns: readonly string[]] {
+    if (value !== APPLIES) return [{ subject: "sub", clientId: "aud" }[attribute] ?? attribute, [value]];
+    const text = attribute.replace(REQUIRED_CLAIM, "");
+    const [claim = ""] = text.split(" ");
+    return [claim, text.split(" or ").map((each) => each.replace(`${claim} `, "").replace(/ except .*/, ""))];
+}
