@@ -23,6 +23,7 @@ import { listMissingClients, readExisting, type Existing } from "./existing";
 import { listQuotaWarnings } from "./quotas";
 import {
     describeRights,
+    explainDigests,
     orDeployedPolicies,
     selectBoundary,
     selectPolicies,
@@ -163,6 +164,7 @@ export function declareSignIn(
             describeDeployed(name, readDeclared(name, args, evidence.inputs), existing, evidence),
         listRemovals: (values, policies) =>
             listRemovals(readDeclared(name, args, values), existing, policies),
+        explain: explainDigests,
         findWarning: (gate) => {
             const open = findOpenSubjects(gate);
             return open && `${open.text} ${open.remedy}`;

@@ -5,6 +5,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { digestValue } from "../../../provider/shared/access/confirmation";
 import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
+import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { tryParseJson } from "../../../provider/shared/json";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { isPlain } from "../../shared/arguments/plain-values";
@@ -25,6 +26,8 @@ export interface PolicyInputs {
 interface Permission {
     readonly text: string;
     readonly isDenial: boolean;
+    /** The conditions and exceptions, of which `text` has only a digest. */
+    readonly proviso?: object;
 }
 
 export const ROLE_TYPE = "aws:iam/role:Role";
@@ -160,8 +163,33 @@ function describeDocument(policy: unknown): readonly Permission[] {
         return texts.map((text) => ({
             text: `${isDenial ? "a denial of " : ""}${text}${proviso}`,
             isDenial,
+            proviso: others,
         }));
     });
+}
+
+/**
+ * Returns what each digest in a table's rights stands for, except in secret policies.
+ * @param policies each role's `PolicyInputs`, with `UNKNOWN` for what is secret
+ */
+export function explainDigests(
+    table: string,
+    policies: unknown,
+    children: readonly DeployedChild[],
+): string[] {
+    const documents = [
+        ...children.map(({ outputs, secretNames = [] }) => !secretNames.includes("policy") && outputs.policy),
+        ...Object.values(isObject(policies) ? policies : {}).flatMap((role) =>
+            isObject(role) && isObject(role.inline) ? Object.values(role.inline) : [],
+        ),
+    ];
+    const provisos = documents
+        .filter((each) => each && !hasUnknown(each))
+        .flatMap(describeDocument)
+        .flatMap(({ proviso }) => proviso ?? []);
+    return [...new Set(provisos)]
+        .filter((proviso) => table.includes(abbreviate(proviso)))
+        .map((proviso) => `${abbreviate(proviso)} is ${canonicalJson(proviso)}`);
 }
 
 function abbreviate(value: unknown): string {

@@ -18,6 +18,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
+import { formatParagraph } from "../../../provider/shared/access/table";
 import { reviewSettings } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
@@ -144,7 +145,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const description = describe(rights);
     const planned = (description.secretAccess ?? description.access).gates;
     const unsettled = subtractGates(change.unsettled ?? [], change.planned);
-    const { tables, warnings, refusal } = reviewAccess({
+    const { warnings, refusal, ...review } = reviewAccess({
         ...change,
         planned,
         unsettled,
@@ -154,6 +155,13 @@ async function reportChange<Inputs extends object, Rights extends object>(
     });
     // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
+    const tables = review.tables.map((table) => {
+        const notes = new Set(declaration.explain?.(table, rights.nonSecret, stored.children));
+        return [
+            table,
+            ...[...notes].filter((note) => !quotesSecret(note, unwrapped)).flatMap(formatParagraph),
+        ].join("\n");
+    });
     const unchecked = reviewSettings(stored.settings, settings);
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
     for (const text of canRunProviders() ? tables : []) inform(text, parent);

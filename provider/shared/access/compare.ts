@@ -2,7 +2,14 @@
 import { canonicalJson } from "../canonical-json";
 import { createCoverageCheck } from "./coverage";
 import { listValidEntries, type Entry, type Gate } from "./gate";
-import { compareRights, identifyEntry, toCaller, toRule, type RightsChange } from "./rights";
+import {
+    findGainedRights,
+    findLostRights,
+    identifyEntry,
+    toCaller,
+    toRule,
+    type RightsChange,
+} from "./rights";
 
 export interface GateChange {
     /** The planned gate. */
@@ -12,7 +19,7 @@ export interface GateChange {
     readonly before: readonly Entry[];
     /** The planned entries that are valid today. */
     readonly after: readonly Entry[];
-    /** The planned entries that admit someone who is not admitted today. */
+    /** The planned entries that admit someone who is not admitted today, now or from a later date. */
     readonly gained: readonly Entry[];
     /** Today's entries of which no caller is still admitted. */
     readonly lost: readonly Entry[];
@@ -40,16 +47,26 @@ export function compareGates(
             createCoverageCheck(after.map(toRule)),
         ];
         const coverages = changedBefore.map((entry) => coverageAfter(toCaller(entry).conditions));
+        const kept = changedBefore.filter((_entry, index) => coverages[index] !== "none");
+        // No later deployment would show a credential that only becomes valid after this one.
+        const listFuture = (each?: Gate) =>
+            each?.entries.filter(({ notBefore = "" }) => new Date(notBefore) > now) ?? [];
+        const added = [...changedAfter, ...excludeEqual(listFuture(gate), listFuture(last))];
+        const gained = added.filter(({ conditions }) => coverageBefore(conditions) !== "all");
+        // An entry that admits nobody new may still last longer than one that stays, as a renewed CA does.
+        const [unchanged, covered] = [excludeEqual(before, changedBefore), excludeEqual(added, gained)];
         return {
             gate,
             before,
             after,
-            gained: changedAfter.filter(({ conditions }) => coverageBefore(conditions) !== "all"),
+            gained,
             lost: changedBefore.filter((_entry, index) => coverages[index] === "none"),
             narrowed: changedBefore.filter((_entry, index) => coverages[index] === "some"),
-            rights: changedBefore
-                .filter((_entry, index) => coverages[index] !== "none")
-                .flatMap((entry) => compareRights(entry, after) ?? []),
+            rights: [
+                ...kept.flatMap((entry) => findLostRights(entry, after) ?? []),
+                ...kept.flatMap((entry) => findGainedRights(entry, added, before)),
+                ...unchanged.flatMap((entry) => findGainedRights(entry, covered, before)),
+            ],
         };
     });
 }

@@ -1,7 +1,7 @@
 /** Decides whether a caller that `protect` lists keeps access through a change of a gate. */
 import { conditionsOverlap, coversAttribute, createCoverageCheck, toCondition } from "./coverage";
 import type { Condition, Entry } from "./gate";
-import { compareRights, withoutPolicy } from "./rights";
+import { findLostRights, withoutPolicy } from "./rights";
 import { canonicalJson } from "../canonical-json";
 
 /** A gate's valid entries before and after a change. */
@@ -111,7 +111,7 @@ export function keepsWholeWay(item: string, gate: GateEntries): boolean | undefi
     const coverage = createCoverageCheck(gate.after);
     const identifyWay = (entry: Entry): string => canonicalJson(withoutPolicy(entry).conditions);
     const isReduced = (entry: Entry): boolean =>
-        coverage(entry.conditions) !== "all" || (compareRights(entry, gate.after)?.lost.length ?? 0) > 0;
+        coverage(entry.conditions) !== "all" || findLostRights(entry, gate.after) !== undefined;
     const reducedWays = new Set(entries.filter(isReduced).map(identifyWay));
     return entries.some((entry) => !reducedWays.has(identifyWay(entry)));
 }

@@ -1,6 +1,6 @@
 /** Compares what entries allow. Rights are compared as texts with wildcards: nothing here evaluates a policy. */
 import { canonicalJson } from "../canonical-json";
-import { conditionsOverlap } from "./coverage";
+import { conditionsOverlap, createCoverageCheck } from "./coverage";
 import type { Entry } from "./gate";
 import { matchesAny } from "./patterns";
 
@@ -35,24 +35,67 @@ export interface RightsChange {
     readonly gained: readonly string[];
 }
 
-/** Compares an entry's rights with those of the planned entry that admits its callers, if there is one. */
-export function compareRights(entry: Entry, after: readonly Entry[]): RightsChange | undefined {
-    const readEnd = ({ notAfter = "9999" }: Entry): number => Date.parse(notAfter);
-    const [next] = after
-        .filter(({ conditions }) => conditionsOverlap(conditions, entry.conditions))
-        .sort((a, b) => readEnd(b) - readEnd(a));
+/** Finds what an entry's callers lose, by the planned entry that admits them for longest, if there is one. */
+export function findLostRights(entry: Entry, after: readonly Entry[]): RightsChange | undefined {
+    const [next] = listOverlapping(entry, after).sort((a, b) => readEnd(b) - readEnd(a));
     if (next === undefined) return undefined;
-    const lost = [
+    return toChange(entry, next, "lost", [
         ...listLostRights(entry, next),
         ...(readEnd(next) < readEnd(entry) ? [`after ${String(next.notAfter)}`] : []),
-    ];
-    const gained = [
-        ...subtract(subtract(next.rights, entry.rights), entry.otherRights),
+    ]);
+}
+
+/** Finds what an entry's callers gain by each added entry, unless another of today's gives them that already. */
+export function findGainedRights(
+    entry: Entry,
+    added: readonly Entry[],
+    before: readonly Entry[],
+): RightsChange[] {
+    return listOverlapping(entry, added).flatMap((next) => {
+        const givesAsMuch = (other: Entry): boolean =>
+            listGainedRights(other, next).length === 0 &&
+            [entry, next].some(({ conditions }) => createCoverageCheck([other])(conditions) === "all");
+        if (listOverlapping(next, before).some(givesAsMuch)) return [];
+        return toChange(entry, next, "gained", listGainedRights(entry, next)) ?? [];
+    });
+}
+
+function listGainedRights(entry: Entry, next: Entry): readonly string[] {
+    const rights = subtract(subtract(next.rights, entry.rights), entry.otherRights);
+    return [
+        ...rights,
+        // IAM's conditions and exceptions follow " with". No row shows the loss of a right that a wider one includes.
+        ...subtract(entry.rights, next.rights)
+            .filter((right) => right.includes(" with ") && isImplied(right, rights))
+            .map((right) => `no longer only ${right}`),
         ...subtract(entry.limits, next.limits).map((limit) => `no longer limited by ${limit}`),
-        ...(readEnd(next) > readEnd(entry) ? [`also after ${String(entry.notAfter)}`] : []),
+        ...(readEnd(next) > readEnd(entry)
+            ? [`also after ${String(entry.notAfter)}, until ${next.notAfter ?? "it is revoked"}`]
+            : []),
     ];
-    if (lost.length + gained.length === 0) return undefined;
-    return { entry: next.isSecret === true ? { ...entry, isSecret: true } : entry, lost, gained };
+}
+
+function toChange(
+    entry: Entry,
+    next: Entry,
+    part: "lost" | "gained",
+    names: readonly string[],
+): RightsChange | undefined {
+    if (names.length === 0) return undefined;
+    return {
+        entry: next.isSecret === true ? { ...entry, isSecret: true } : entry,
+        lost: [],
+        gained: [],
+        [part]: names,
+    };
+}
+
+function listOverlapping(entry: Entry, others: readonly Entry[]): Entry[] {
+    return others.filter(({ conditions }) => conditionsOverlap(conditions, entry.conditions));
+}
+
+function readEnd({ notAfter = "9999" }: Entry): number {
+    return Date.parse(notAfter);
 }
 
 /** Lists the rights that `next` lacks, and the limits that only it has. */

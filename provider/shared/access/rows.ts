@@ -20,11 +20,19 @@ const WORDED_ATTRIBUTES = [
     "address",
     "authority",
     "caller",
+    "droppedExclusions",
+    "excludedAddresses",
     "hasSessionTags",
     "isEncrypted",
+    "mfa",
     "policy",
     "session",
 ];
+/** What it means that an entry lacks one of those, for which `how` has no words. */
+const UNRESTRICTED = new Map([
+    ["address", "from anywhere"],
+    ["session", "for any command"],
+]);
 const SHORT_DIGEST_LENGTH = 8;
 
 /**
@@ -65,7 +73,7 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
         ...toRightsRows("-", "lost"),
         ...leftovers.map((entry) => toRow("-", entry, [], "left by an unfinished update")),
         ...remainders.map((entry) => ({ ...toRow("+", entry, narrowed), isRemainder: true })),
-        ...gained.map((entry) => toRow("+", entry, [...removed, ...before])),
+        ...gained.map((entry) => toRow("+", entry, [...removed, ...before], ...listWidened(entry, removed))),
         ...toRightsRows("+", "gained"),
     ];
 }
@@ -74,7 +82,7 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
 export function formatDiff(rows: readonly Row[]): readonly string[] {
     const merged = new Map<string, { sign: string; details: string; names: Set<string> }>();
     for (const { sign, entry, who, details: parts } of rows) {
-        const details = entry.isSecret === true ? "" : parts.map(toShortLine).join(", ");
+        const details = entry.isSecret === true ? "" : parts.map(shortenAlternatives).join(", ");
         const row = merged.get(sign + details) ?? { sign, details, names: new Set() };
         row.names.add(entry.isSecret === true ? "[secret]" : toShortLine(who));
         merged.set(sign + details, row);
@@ -116,10 +124,14 @@ function describeEntry(
     common: readonly string[],
 ): readonly string[] {
     const words = entry.how.split(", ").filter((part) => part !== "" && !common.includes(part));
-    const shown = new Set([entry.who, ...[entry.who, ...words].flatMap((part) => part.split(" "))]);
+    const shared = [counterpart?.who, ...(counterpart?.how.split(", ") ?? [])];
+    const own = [entry.who, ...words].filter((part) => !shared.includes(part));
+    const shown = new Set(own.flatMap((part) => [part, ...part.split(" ")]));
     const values = (counterpart === undefined ? [] : listDifferences(entry, counterpart)).flatMap((name) => {
         const value = shortenDigests(readCondition(entry.conditions[name]) ?? "(any)") || "(none)";
         if (readCondition(counterpart?.conditions[name]) === APPLIES) return `without ${name}`;
+        const unrestricted = name in entry.conditions ? undefined : UNRESTRICTED.get(name);
+        if (unrestricted !== undefined) return entry.how.includes(unrestricted) ? [] : unrestricted;
         const isWorded = WORDED_ATTRIBUTES.includes(name) && entry.how !== counterpart?.how;
         return isWorded || value === APPLIES || shown.has(value.replace(/^\?\*$/, "*"))
             ? []
@@ -148,6 +160,32 @@ function describeEntry(
     ];
 }
 
+/** Names the restrictions of the removed entries that this one includes, in their own words. */
+function listWidened(entry: Entry, removed: readonly Entry[]): readonly string[] {
+    const coverage = createCoverageCheck([entry]);
+    const words = entry.how.split(", ");
+    const parts = removed
+        .filter(({ conditions }) => conditionsOverlap(entry.conditions, conditions))
+        .filter(({ conditions, isSecret }) => isSecret !== true && coverage(conditions) === "all")
+        .flatMap(({ how, conditions }) => [
+            // `describeEntry` names the conditions that are texts, and the exceptions from a pattern.
+            ...how
+                .split(", ")
+                .filter(
+                    (part) =>
+                        !words.includes(part) && !(part in conditions) && !/^except |^\S+ \*( |$)/.test(part),
+                ),
+            ...Object.keys(conditions)
+                .filter(
+                    (name) =>
+                        readCondition(conditions[name]) === "?*" &&
+                        readCondition(entry.conditions[name]) !== "?*",
+                )
+                .map((name) => `with the claim ${name}`),
+        ]);
+    return [...new Set(parts)].map((part) => `no longer only ${part}`);
+}
+
 function describeRights({ rights = [], limits = [] }: Entry): readonly string[] {
     return [...rights, ...limits.map((limit) => `limited by ${limit}`)].map(shortenRight);
 }
@@ -160,6 +198,11 @@ function nameRole({ who, conditions }: Entry): string {
 
 function shortenRight(right: string): string {
     return right.replace(/arn:[\w-]+:iam::aws:policy\//, "");
+}
+
+/** The gain may be the last of many alternatives. */
+function shortenAlternatives(part: string): string {
+    return part.split(" or ").map(toShortLine).join(" or ");
 }
 
 function shortenDigests(value: string): string {

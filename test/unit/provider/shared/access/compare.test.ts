@@ -59,3 +59,18 @@ test("every loss in a table counts as taking access away, and a further right do
         takesAway(toGates(toEntry({ like: "*" })), toGates(toEntry({ like: "*" }, { rights: ["a"] }))),
     ).toBe(false);
 });
+
+test("a renewed CA is a gain when it joins the old one, and none when the old one goes", () => {
+    const [old, renewed] = ["2030-01-01", "2040-01-01"].map((notAfter) =>
+        toEntry({ like: "a" }, { notAfter }),
+    );
+    const listGains = (...versions: (typeof old)[][]) => {
+        const [before = [], after = []] = versions.map((entries) => [
+            { id: "a", title: "", fix: "", recovery: "", entries: entries.flatMap((entry) => entry ?? []) },
+        ]);
+        return compareGates(before, after, new Date("2027-01-01"))[0]?.rights.flatMap(({ gained }) => gained);
+    };
+    expect(listGains([old], [old, renewed])).toEqual(["also after 2030-01-01, until 2040-01-01"]);
+    expect(listGains([old, renewed], [renewed])).toEqual([]);
+    expect(listGains([renewed], [old, renewed])).toEqual([]);
+});

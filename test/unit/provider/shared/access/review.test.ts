@@ -104,7 +104,7 @@ describe("without protect", () => {
         expect(tables[0]?.split("\n")).toEqual([
             "Who gets in at the service: 1 loses access, 1 gains",
             "- pipeline: from 10.0.4.0/24",
-            "+ office: from 10.0.0.0/23",
+            "+ office: from 10.0.0.0/23, no longer only from 10.0.0.0/24",
         ]);
     });
 
