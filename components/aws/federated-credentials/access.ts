@@ -51,7 +51,7 @@ interface Alternative {
 
 const ANY: Alternative = { conditions: {} };
 /** Limits the entries of a role with several long lists, whose combinations would fill the stack's state. */
-const MAX_COMBINATIONS = 256;
+export const MAX_COMBINATIONS = 256;
 const SHORT_KEY_LENGTH = 8;
 
 /** @param unknown the arguments of which only the known parts are given */

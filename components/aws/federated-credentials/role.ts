@@ -13,9 +13,11 @@ import { selectConditions } from "./trust";
 import { buildOidcTrust, buildSamlTrust } from "./policies";
 import { isPlain, orUnknown } from "../../shared/arguments/plain-values";
 import { createRole, mergeTags } from "../../shared/iam-role";
+import { listClauses } from "../../../provider/shared/iam-statements";
+import { MAX_COMBINATIONS } from "./access";
 import { ROLE_TYPE, selectBoundary } from "./rights";
 import type { Allowance } from "../../shared/access/gains";
-import { readLifetime, readText } from "../../shared/access/unchecked-arguments";
+import { readLifetime, readList, readText } from "../../shared/access/unchecked-arguments";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 
@@ -113,7 +115,8 @@ export function listRoleAllowances(
             key,
         })),
     );
-    return roles.flatMap(({ name, label, maxSessionDuration, tags }) => {
+    return roles.flatMap((args) => {
+        const { name, label, maxSessionDuration, tags } = args;
         const role = bySuffix.get(name);
         if (role === undefined) return [];
         const compareTag = ({ key }: { readonly key: string }): Allowance => ({
@@ -131,8 +134,33 @@ export function listRoleAllowances(
             deployed: role.outputs.maxSessionDuration,
             planned: maxSessionDuration,
         };
-        return [session, ...tested.filter((each) => each.role === name).map(compareTag)];
+        return [
+            session,
+            ...compareSessionPatterns(args, role),
+            ...tested.filter((each) => each.role === name).map(compareTag),
+        ];
     });
+}
+
+/** The entries of a role with too many combinations leave these lists out. */
+function compareSessionPatterns(
+    { label, sessionNames = ["*"], sourceIdentities = [] }: RoleSettings & { readonly label: string },
+    { outputs, secretNames = [] }: DeployedChild,
+): Allowance[] {
+    const conditions = listClauses(outputs.assumeRolePolicy)[0]?.conditions ?? [];
+    if (conditions.reduce((product, { values }) => product * values.length, 1) <= MAX_COMBINATIONS) return [];
+    const compare = (argument: string, key: string, planned: unknown): Allowance => ({
+        argument: `roles["${label}"].${argument}`,
+        gain: { so: "more sign-ins are accepted" },
+        read: readList(),
+        deployed: conditions.find((each) => each.key === key)?.values ?? ["*"],
+        planned,
+        wasSecret: secretNames.includes("assumeRolePolicy"),
+    });
+    return [
+        compare("sessionNames", "sts:rolesessionname", sessionNames),
+        compare("sourceIdentities", "sts:sourceidentity", sourceIdentities),
+    ];
 }
 
 /** IAM ignores the case of a tag's key. */

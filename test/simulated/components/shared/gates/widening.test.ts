@@ -100,6 +100,24 @@ test.each<[string, Kind, Changes, Changes]>([
     60_000,
 );
 
+test.each([
+    ["sessionNames", { sessionNames: undefined }, "adds *"],
+    ["sourceIdentities", { sourceIdentities: ["x"] }, "adds x"],
+])(
+    "a role with too many combinations for its entries still shows wider %s",
+    async (argument, change, row) => {
+        const names = Array.from("abcdefghijklmnopq", (letter) => `${letter}-*`);
+        const withRole = (more: object) =>
+            declare(
+                "FederatedCredentials",
+                withDeployRole({ sessionNames: names, sourceIdentities: names, ...more }),
+            );
+        const { text } = await tryPullRequest(withRole({}), withRole(change));
+        expect(text).toContain(`+ \`roles["deploy"].${argument}\`: ${row},`);
+    },
+    60_000,
+);
+
 test("a gain that depends on a new resource is shown as not known yet", async () => {
     const withNewRole = () => ({ sealUsers: [new Role("new", { assumeRolePolicy: "{}" }).arn] });
     const { text } = await tryPullRequest(declare("VaultCluster"), declare("VaultCluster", withNewRole));
