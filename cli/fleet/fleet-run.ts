@@ -10,6 +10,8 @@ export interface RunFlags extends Partial<RolloutRules> {
     readonly only?: string[];
     /** The time limit for each attempt on an account, in milliseconds. */
     readonly timeout?: number;
+    readonly policyPack?: readonly string[];
+    readonly policyPackConfig?: readonly string[];
     readonly json?: boolean;
     readonly yes?: boolean;
 }
@@ -56,7 +58,7 @@ export async function runFleetInWorker(
 
 async function runOperation(operation: FleetOperation, file: string, flags: RunFlags): Promise<void> {
     const fleet = readFleet(file);
-    const { json, yes, timeout, ...rolloutOptions } = flags;
+    const { json, yes, timeout, policyPack, policyPackConfig, ...rolloutOptions } = flags;
     const accountCount = selectAccounts(fleet.accounts, flags.only).length;
     if (operation === "destroy" && yes !== true) {
         throw new PortcullisError({
@@ -90,6 +92,8 @@ async function runOperation(operation: FleetOperation, file: string, flags: RunF
     process.once("disconnect", stopRollout);
     const report = await driveFleet(fleet, operation, {
         ...rolloutOptions,
+        policyPacks: policyPack,
+        policyPackConfigs: policyPackConfig,
         ...(timeout !== undefined && { limit: timeout }),
         onEvent: display.onEvent,
         stop: stop.signal,

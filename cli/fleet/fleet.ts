@@ -49,6 +49,16 @@ function createOperationCommand(operation: FleetOperation): Command {
         .option("--json", "print a line of JSON for each event");
     if (operation === "destroy")
         command.option("--yes", "confirm the destruction; required, as there is no prompt");
+    if (operation === "preview" || operation === "up") {
+        const collect = (path: string, paths: readonly string[] = []): readonly string[] => [...paths, path];
+        command
+            .option("--policy-pack <folder>", "check each account with this policy pack; repeatable", collect)
+            .option(
+                "--policy-pack-config <file>",
+                "configuration of the policy pack; one for each pack",
+                collect,
+            );
+    }
     command
         .optionsGroup("Accounts:")
         .option("--only <names...>", "only these accounts; * and ? are wildcards")

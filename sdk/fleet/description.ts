@@ -15,6 +15,9 @@ export type FleetValueInput =
           secretRef?: SecretKeyInput | undefined;
       };
 
+/** Also a list or a map. A map with the key `environment`, `file`, `secretRef` or `plain` goes inside `{ plain }`. */
+export type FleetConfigInput = FleetValueInput | FleetConfigInput[] | { [key: string]: FleetConfigInput };
+
 /** One key of a Kubernetes Secret. */
 export interface SecretKeyInput {
     name: string;
@@ -22,7 +25,7 @@ export interface SecretKeyInput {
 }
 
 export interface FleetSettingsInput {
-    config?: Record<string, FleetValueInput> | undefined;
+    config?: Record<string, FleetConfigInput> | undefined;
     environment?: Record<string, FleetValueInput> | undefined;
 }
 

@@ -1,5 +1,6 @@
 /** Runs `up`, `preview`, `refresh` or `destroy` on a fleet: many accounts, each with a stack of one Pulumi program. */
 import { availableParallelism } from "node:os";
+import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
 import { runAccountInChildProcess } from "./account-process";
@@ -58,6 +59,10 @@ export interface DriveOptions extends Partial<RolloutRules> {
     readonly variables?: Readonly<Record<string, string | undefined>>;
     /** Variables to add to the environment of every Pulumi engine. */
     readonly environment?: Readonly<Record<string, string>>;
+    /** Folders of policy packs for `preview` and `up`. With these, `up` previews each account first. */
+    readonly policyPacks?: readonly string[] | undefined;
+    /** The packs' configuration files, in the same order. */
+    readonly policyPackConfigs?: readonly string[] | undefined;
     /** The folder that contains `bin/pulumi`. Default: Pulumi is looked up on PATH. */
     readonly pulumiRoot?: string;
     /** Milliseconds after which an attempt is interrupted; changes in progress still finish. Default: one hour. */
@@ -153,11 +158,17 @@ export function resolveRolloutRules(
 
 /** Checks that the project and the Pulumi CLI exist, and returns the function that runs one attempt for an account. */
 async function createAttemptRunner(fleet: Fleet, options: DriveOptions) {
-    const { workDir, name, program, programPath } = await openProject(fleet.source, options.program);
+    const { workDir, name, stackFile, program, programPath } = await openProject(
+        fleet.source,
+        options.program,
+    );
     const { pulumiRoot } = options;
     const settings = {
         workDir,
         project: name,
+        stackFile,
+        policyPacks: options.policyPacks?.map((path) => resolve(path)) ?? [],
+        policyPackConfigs: options.policyPackConfigs?.map((path) => resolve(path)) ?? [],
         secretsProvider: fleet.secretsProvider,
         environment: {
             ...(fleet.backend !== undefined && { PULUMI_BACKEND_URL: fleet.backend }),

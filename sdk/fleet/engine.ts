@@ -1,4 +1,7 @@
 /** Runs a Pulumi operation on one stack of a fleet (cloud accounts that share a program), with the Automation API. */
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
 import type {
     DiagnosticEvent,
     EngineEvent,
@@ -7,8 +10,10 @@ import type {
     PulumiFn,
     Stack,
 } from "@pulumi/pulumi/automation";
-import { createPulumiRunner, syncConfig } from "./stack-config";
-import { isTransient, collectFailureReasons, maskSecrets } from "./failures";
+import { readFileBytes } from "../../provider/shared/input/file-text";
+import { createPulumiRunner } from "./pulumi-command";
+import { readStackFile, writeRunConfig } from "./stack-config";
+import { isTransient, collectFailureReasons, describeViolation, maskSecrets } from "./failures";
 import { wrapInlineProgram } from "./inline-program";
 import { findAccessTables, findWarnings } from "./messages";
 import type { AttemptOutcome } from "./rollout";
@@ -22,6 +27,9 @@ export interface EngineSettings {
     readonly workDir: string;
     /** The project name in Pulumi.yaml. */
     readonly project: string;
+    readonly stackFile: string;
+    readonly policyPacks: string[];
+    readonly policyPackConfigs: string[];
     /** An inline program, which runs in this process. Default: Pulumi runs the program in `workDir`. */
     readonly program?: PulumiFn | undefined;
     readonly secretsProvider?: string | undefined;
@@ -73,28 +81,76 @@ export async function runAccount(
     let resourcesDone = 0;
     const errors: string[] = [];
     const notes: DiagnosticEvent[] = [];
+    const warn = (message: string): void => void notes.push({ severity: "warning", message, color: "never" });
     const collectWarnings = (): Pick<AccountResult, "warnings"> => {
         const warnings = findWarnings(notes).map((warning) => maskSecrets(warning, account.secrets));
         return warnings.length === 0 ? {} : { warnings };
     };
     const cancellation = createCancellation(options);
     const inlineProgram = settings.program && (await wrapInlineProgram(settings.program));
+    let folder: string | undefined;
     try {
-        const stack = await openStack(operation, account, settings, inlineProgram?.program);
-        const { workDir, project } = settings;
-        const { command } = settings.pulumi;
+        const { workDir, policyPacks, policyPackConfigs } = settings;
         const environment = { ...settings.environment, ...account.environment };
-        const runPulumi = createPulumiRunner({ command, stack: account.stack, workDir, environment });
-        await syncConfig(account.config, project, runPulumi);
-        cancellation.signal.throwIfAborted();
+        const { PULUMI_OPTION_CONFIG_FILE: otherFile, PULUMI_OPTION_POLICY_PACK: otherPack } = {
+            ...process.env,
+            ...environment,
+        };
+        const ownPath = join(workDir, settings.stackFile.replace("<stack>", basename(account.stack)));
+        const own = readStackFile(otherFile ? resolve(workDir, otherFile) : ownPath);
+        const secretsProvider = settings.secretsProvider ?? own.key.secretsprovider;
+        const stack = await openStack(
+            operation,
+            account,
+            { ...settings, secretsProvider, program: inlineProgram?.program },
+            ownPath,
+        );
+        const runPulumi = createPulumiRunner({
+            command: settings.pulumi.command,
+            stack: account.stack,
+            workDir,
+            environment,
+        });
+        folder = mkdtempSync(join(tmpdir(), "portcullis-config-"));
+        const configFile = resolve(folder, "config.yaml");
+        await writeRunConfig(configFile, {
+            ...settings,
+            ...(otherFile && { stackFile: otherFile }),
+            secretsProvider,
+            account,
+            own,
+            runPulumi,
+            warn,
+        });
         const onEvent = (event: EngineEvent): void => {
             if (event.summaryEvent) changes = event.summaryEvent.resourceChanges;
             if (event.resOutputsEvent) resourcesDone += 1;
             if (event.diagnosticEvent?.severity === "error") errors.push(event.diagnosticEvent.message);
             else if (event.diagnosticEvent) notes.push(event.diagnosticEvent);
+            if (event.policyEvent?.enforcementLevel === "mandatory")
+                errors.push(describeViolation(event.policyEvent));
+            else if (event.policyEvent) warn(describeViolation(event.policyEvent));
             options.onProgress?.(resourcesDone);
         };
-        await stack[operation]({ color: "never", signal: cancellation.signal, onEvent });
+        const { signal } = cancellation;
+        const runOptions = {
+            color: "never",
+            signal,
+            onEvent,
+            configFile,
+            policyPacks,
+            policyPackConfigs,
+        } as const;
+        // The Automation API's `up` skips the preview, and would find a violation only after changing other resources.
+        if (operation === "up" && (policyPacks.length > 0 || otherPack)) {
+            const noteCount = notes.length;
+            signal.throwIfAborted();
+            await stack.preview(runOptions);
+            inlineProgram?.close();
+            [notes.length, resourcesDone, changes] = [noteCount, 0, {}];
+        }
+        signal.throwIfAborted();
+        await stack[operation](runOptions);
         const accessTables = findAccessTables(notes).map((table) => maskSecrets(table, account.secrets));
         return {
             how: "succeeded",
@@ -115,6 +171,7 @@ export async function runAccount(
         return { how: outcome, result: { changes, reasons, ...collectWarnings() } };
     } finally {
         cancellation.clear();
+        if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
         if (inlineProgram !== undefined) setTimeout(inlineProgram.close, CLOSE_DELAY_MS).unref();
     }
 }
@@ -123,7 +180,7 @@ async function openStack(
     operation: FleetOperation,
     account: ResolvedAccount,
     settings: EngineSettings,
-    program: PulumiFn | undefined,
+    ownPath: string,
 ): Promise<Stack> {
     const automation = await import("@pulumi/pulumi/automation/index.js");
     const workspace: LocalWorkspace = await automation.LocalWorkspace.create({
@@ -131,13 +188,20 @@ async function openStack(
         pulumiCommand: settings.pulumi,
         envVars: { ...settings.environment, ...account.environment },
         ...(settings.secretsProvider !== undefined && { secretsProvider: settings.secretsProvider }),
-        ...(program !== undefined && { program }),
+        ...(settings.program !== undefined && { program: settings.program }),
     });
     const stack = await automation.Stack.select(account.stack, workspace).catch((error: unknown) => {
-        if (error instanceof automation.StackNotFoundError && STACK_CREATING_OPERATIONS.includes(operation)) {
-            return automation.Stack.create(account.stack, workspace);
-        }
-        throw error;
+        if (
+            !(error instanceof automation.StackNotFoundError) ||
+            !STACK_CREATING_OPERATIONS.includes(operation)
+        )
+            throw error;
+        // `stack init` has no `--config-file`, and writes the new key to the stack's own file. The state has it too.
+        const original = existsSync(ownPath) ? readFileBytes(ownPath) : undefined;
+        return automation.Stack.create(account.stack, workspace).finally(() => {
+            if (original === undefined) rmSync(ownPath, { force: true });
+            else if (!original.equals(readFileBytes(ownPath))) writeFileSync(ownPath, original);
+        });
     });
     // After every operation, the Automation API runs the CLI three more times to fetch outputs and history. That takes
     // as long as a small update and the fleet needs neither, so stub both out.

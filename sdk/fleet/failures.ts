@@ -1,4 +1,6 @@
 /** Extracts error messages from a failed Pulumi run for one of a fleet's accounts, and decides whether to retry. */
+import type { PolicyEvent } from "@pulumi/pulumi/automation";
+import { parseResourceName } from "../../provider/engine/exported-state";
 import { redactSecrets } from "../../provider/shared/text/redaction";
 
 /** The generic message that the engine adds to every failure. */
@@ -7,7 +9,7 @@ const GENERIC_FAILURE = /^(preview|update|refresh|destroy|resource operation) fa
 /**
  * Errors with which Portcullis blocks an unsafe change. They are never retried, even if they quote a transient error.
  */
-const REFUSAL = /\b(would|might) lock out |Lock-out refused|Refused to /;
+const REFUSAL = /\b(would|might) lock out |Lock-out refused|Refused to |^The mandatory policy /;
 
 /** Failures that may go away without a change to the program, its inputs or its credentials. */
 const TRANSIENT: readonly RegExp[] = [
@@ -39,6 +41,21 @@ export function collectFailureReasons(diagnostics: readonly string[], cause: unk
         (text) => text !== "" && !GENERIC_FAILURE.test(text),
     );
     return messages.length > 0 ? messages : [extractCliError(cause)];
+}
+
+/** Names the violated policy and the resource. The stack's own name would keep the accounts' equal warnings apart. */
+export function describeViolation({
+    enforcementLevel,
+    policyName,
+    policyPackName,
+    resourceUrn,
+    message,
+}: PolicyEvent): string {
+    const subject =
+        resourceUrn && !resourceUrn.includes("::pulumi:pulumi:Stack::")
+            ? parseResourceName(resourceUrn)
+            : "the stack";
+    return `The ${enforcementLevel} policy ${policyName} (${policyPackName}) is violated by ${subject}: ${message}`;
 }
 
 /** Removes the engine's colour codes, such as `<{%reset%}>`. */

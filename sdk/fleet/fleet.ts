@@ -24,6 +24,14 @@ export interface SecretReference {
 /** A literal string, or a reference to a secret. */
 export type FleetValue = string | SecretReference;
 
+export type FleetLiteral = string | number | boolean | FleetLiteral[] | { [key: string]: FleetLiteral };
+
+/** A list or a map. `literal` has an empty string in the place of each secret. */
+export interface FleetStructure<Source = FleetValue> {
+    readonly literal: FleetLiteral;
+    readonly secrets: readonly { readonly path: readonly (string | number)[]; readonly source: Source }[];
+}
+
 export interface FleetAccount {
     /** The account's name, used in messages and as the name of its Kubernetes Stack object. */
     readonly name: string;
@@ -31,6 +39,8 @@ export interface FleetAccount {
     readonly stack: string;
     /** The stack's configuration, by configuration key. */
     readonly config: Readonly<Record<string, FleetValue>>;
+    /** The configuration keys whose values are lists or maps. */
+    readonly structuredConfig?: Readonly<Record<string, FleetStructure>>;
     /** Environment variables for the engine, the program and its providers. */
     readonly environment: Readonly<Record<string, FleetValue>>;
 }
@@ -94,4 +104,11 @@ export interface Fleet {
 export function expandPlaceholders(text: string, account: string): string {
     const variableForm = account.toUpperCase().replaceAll("-", "_");
     return text.replaceAll("${account}", account).replaceAll("${ACCOUNT}", variableForm);
+}
+
+export function mapValues<Value, Result>(
+    values: Readonly<Record<string, Value>>,
+    convert: (value: Value, key: string) => Result,
+): Record<string, Result> {
+    return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, convert(value, key)]));
 }

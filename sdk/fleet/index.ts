@@ -11,6 +11,7 @@ export type {
     Fleet,
     FleetAccount,
     FleetSource,
+    FleetStructure,
     FleetValue,
     GitSource,
     OperatorSettings,

@@ -2,6 +2,7 @@
 import { stringify } from "yaml";
 import { PortcullisError } from "../../provider/shared/errors";
 import type { Fleet, FleetAccount, FleetValue, GitSource, SecretKeyRef } from "./fleet";
+import { formatPath } from "./schema";
 
 /** A Kubernetes object. */
 export interface Manifest {
@@ -22,6 +23,9 @@ const LABELS = { "app.kubernetes.io/managed-by": "portcullis" };
  * removes somebody's access should not wait for a day.
  */
 const RESYNC_SECONDS = { commit: 86_400, branch: 3_600 };
+
+/** The operator's default is 64Mi, with which a node accepts far more runs than it can hold. */
+const MEMORY_REQUEST = "1Gi";
 
 /**
  * Returns the fleet's Kubernetes objects, in the order in which to apply them. The first `rollout.canary` accounts are
@@ -70,9 +74,18 @@ function buildStack(
 ): Manifest {
     const { backend, secretsProvider, operator } = fleet;
     const config = Object.entries(account.config);
-    const literalConfig = config.filter(([, value]) => typeof value === "string");
+    const literalConfig: readonly (readonly [string, unknown])[] = [
+        ...config.filter(([, value]) => typeof value === "string"),
+        ...Object.entries(account.structuredConfig ?? {}).map(
+            ([key, { literal }]) => [key, literal] as const,
+        ),
+    ];
     const secretConfig = config.filter(([, value]) => typeof value !== "string");
-    const environment = Object.entries(account.environment);
+    // Each pod has a fresh checkout, in which Pulumi would re-encrypt the state with the backend's default provider.
+    const environment = Object.entries({
+        PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: "true",
+        ...account.environment,
+    });
     return {
         apiVersion: "pulumi.com/v1",
         kind: "Stack",
@@ -88,7 +101,7 @@ function buildStack(
             ...(git.token !== undefined && { gitAuth: { accessToken: toSecretRef(git.token) } }),
             ...(literalConfig.length > 0 && { config: Object.fromEntries(literalConfig) }),
             ...(secretConfig.length > 0 && { secretsRef: toResourceRefs(secretConfig) }),
-            ...(environment.length > 0 && { envRefs: toResourceRefs(environment) }),
+            envRefs: toResourceRefs(environment),
             ...(prerequisites.length > 0 && { prerequisites }),
             // Only an update renews certificates and keys, and by default the operator runs each commit once.
             continueResyncOnCommitMatch: true,
@@ -96,7 +109,12 @@ function buildStack(
             serviceAccountName: operator.serviceAccount,
             // Otherwise every account's pod would keep running after its stack is done.
             workspaceReclaimPolicy: "Delete",
-            ...(operator.image !== undefined && { workspaceTemplate: { spec: { image: operator.image } } }),
+            workspaceTemplate: {
+                spec: {
+                    ...(operator.image !== undefined && { image: operator.image }),
+                    resources: { requests: { memory: MEMORY_REQUEST } },
+                },
+            },
         },
     };
 }
@@ -129,6 +147,18 @@ function validateForOperator({ source: { git }, backend, accounts }: Fleet): Git
             "backend",
             "A `file://` backend would be lost with the pod that wrote it.",
             "Use a backend that the cluster can reach.",
+        );
+    }
+    const [nestedPath] = accounts.flatMap(({ name, structuredConfig = {} }) =>
+        Object.entries(structuredConfig).flatMap(([key, { secrets }]) =>
+            secrets.map(({ path }) => formatPath([name, "config", key, ...path])),
+        ),
+    );
+    if (nestedPath !== undefined) {
+        throw invalidInputError(
+            nestedPath,
+            `The operator cannot put a secret inside a list or a map, as in ${nestedPath}.`,
+            "Store the whole list or map in the Secret as JSON, and give the setting one `secretRef`.",
         );
     }
     const pathsWithoutSecretRef = accounts.flatMap(({ name, config, environment }) =>

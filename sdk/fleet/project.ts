@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { extname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
 import { z } from "zod";
@@ -17,13 +17,20 @@ import { parseYaml } from "../../provider/shared/input/yaml";
 export interface FleetProject {
     readonly workDir: string;
     readonly name: string;
+    /** Where Pulumi looks for a stack's own file, relative to `workDir`, such as `Pulumi.<stack>.yaml`. */
+    readonly stackFile: string;
     /** A program to run inside this process. */
     readonly program?: PulumiFn;
     /** The path of a program's module, to run in a child process for each account. */
     readonly programPath?: string;
 }
 
-const projectFileSchema = z.object({ name: z.string().min(1) });
+const projectFileSchema = z.object({
+    name: z.string().min(1),
+    stackConfigDir: z.string().catch(""),
+    // As a string, this is the former name of `stackConfigDir`.
+    config: z.string().catch(""),
+});
 const moduleSchema = z.object({ default: z.unknown() });
 
 /**
@@ -40,24 +47,34 @@ export async function openProject(source: FleetSource, program?: PulumiFn): Prom
             remedy: "Give `source.workDir`, the folder of Pulumi.yaml. Or print Kubernetes manifests, and let the Pulumi Kubernetes Operator run the program.",
         });
     }
-    const name = readProjectName(workDir);
+    const project = readProject(workDir);
     if (program !== undefined) {
         assertSdkInstalled(workDir);
-        return { workDir, name, program };
+        return { ...project, program };
     }
-    if (source.program === undefined) return { workDir, name };
+    if (source.program === undefined) return project;
     assertSdkInstalled(workDir);
     // Load the program now, so that a broken module fails before any account starts.
     await loadProgram(source.program);
-    return { workDir, name, programPath: source.program };
+    return { ...project, programPath: source.program };
 }
 
-function readProjectName(workDir: string): string {
-    const path = join(workDir, "Pulumi.yaml");
-    const parsed = existsSync(path)
-        ? projectFileSchema.safeParse(parseYaml(readFileText(path, LIMITS.yaml), `The file ${path}`))
-        : undefined;
-    if (parsed?.success === true) return parsed.data.name;
+function readProject(workDir: string): FleetProject {
+    const path = ["json", "yaml", "yml"]
+        .map((ending) => join(workDir, `Pulumi.${ending}`))
+        .find((file) => existsSync(file));
+    const parsed =
+        path === undefined
+            ? undefined
+            : projectFileSchema.safeParse(parseYaml(readFileText(path, LIMITS.yaml), `The file ${path}`));
+    if (path !== undefined && parsed?.success === true) {
+        const { name, stackConfigDir, config } = parsed.data;
+        return {
+            workDir,
+            name,
+            stackFile: join(".", stackConfigDir || config, `Pulumi.<stack>${extname(path)}`),
+        };
+    }
     throw new PortcullisError({
         code: "InvalidInput",
         property: "source.workDir",

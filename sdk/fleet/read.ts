@@ -1,6 +1,6 @@
 /** Reads a fleet file (YAML or JSON), which lists the accounts that each get a stack of one Pulumi program. */
 import { dirname, resolve } from "node:path";
-import { visit } from "yaml";
+import { isPair, Scalar, visit } from "yaml";
 import { PortcullisError } from "../../provider/shared/errors";
 import { readFileText } from "../../provider/shared/input/file-text";
 import { InputRefused, LIMITS, getLineNumber } from "../../provider/shared/input/limits";
@@ -47,7 +47,23 @@ function parseFleetYaml(text: string, path: string): unknown {
             );
         },
     });
-    return yamlDocumentToValue(document, text, path);
+    // This resolves the aliases, so that the next visitor finds shared values below each `config` that uses them.
+    yamlDocumentToValue(document, text, path);
+    // Programs read lists and maps as JSON, where "false" is true. A number such as 007 or 1.10 stays text.
+    visit(document, {
+        Scalar: (role, node, ancestors) => {
+            const { source = "" } = node;
+            const isNumber = Number.isFinite(Number(source)) && String(Number(source)) === source;
+            const isTyped = node.type === "PLAIN" && (isNumber || /^(true|false)$/.test(source));
+            if (role === "key" || !isTyped) return undefined;
+            const keys = ancestors.flatMap((ancestor) => (isPair(ancestor) ? String(ancestor.key) : []));
+            const isSource =
+                keys.includes("secretRef") || ["environment", "file"].includes(keys.at(-1) ?? "");
+            // Replace the node: an alias may share it with a setting that must be text.
+            return keys.includes("config") && !isSource ? new Scalar(JSON.parse(source)) : undefined;
+        },
+    });
+    return document.toJS();
 }
 
 /** Removes the top-level keys that begin with "x-". Such keys only hold YAML anchors for use elsewhere in the file. */

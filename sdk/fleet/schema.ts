@@ -7,7 +7,16 @@ import { z } from "zod";
 import { PortcullisError } from "../../provider/shared/errors";
 import { LIMITS, tooManyError } from "../../provider/shared/input/limits";
 import { formatTruncatedList } from "../../provider/shared/text/shorten";
-import { expandPlaceholders, type Fleet, type FleetAccount, type FleetValue } from "./fleet";
+import type { FleetConfigInput, FleetValueInput } from "./description";
+import {
+    expandPlaceholders,
+    mapValues,
+    type Fleet,
+    type FleetAccount,
+    type FleetLiteral,
+    type FleetStructure,
+    type FleetValue,
+} from "./fleet";
 
 /** The operator names a StatefulSet `<account>-workspace`. Kubernetes allows 52 characters, which leaves 42. */
 const MAX_ACCOUNT_NAME_LENGTH = 42;
@@ -55,29 +64,61 @@ const objectValueSchema = z
             "Or give only `plain`.",
     });
 
+const VALUE_KEYS = Object.keys(objectValueSchema.shape);
+
 const valueSchema = z.union([scalarSchema, objectValueSchema], {
     error: "Give a string, or where to read a secret from: { environment }, { file } or { secretRef: { name, key } }.",
 });
 
 type ParsedValue = z.output<typeof valueSchema>;
+type Path = readonly (string | number)[];
 
-/** Builds the schema of `config` or `environment`, which rejects literal strings under secret-looking keys. */
-function valueMapSchema(keyPattern: RegExp, keyKind: string) {
-    return z
-        .record(z.string().regex(keyPattern, `Invalid ${keyKind}.`), valueSchema)
-        .superRefine((values, context) => {
-            for (const [name, value] of Object.entries(values)) {
-                if (typeof value !== "string" || !SECRET_KEYWORD.test(name) || LOCATION_SUFFIX.test(name))
-                    continue;
-                context.addIssue({
-                    code: "custom",
-                    path: [name],
-                    message:
-                        "This looks like a secret, and a fleet file must not contain secrets. Say where to read it from " +
-                        "({ environment }, { file }, { secretRef }), or give { plain: … } if it is not secret.",
-                });
-            }
+/** `size` counts the values. */
+type ParsedStructure = FleetStructure<ParsedValue> & { readonly size: number };
+
+/** Parses a literal or a reference. Rejects a literal below a secret-looking key, unless it is inside `{ plain }`. */
+function parseValue(input: unknown, path: Path, context: z.RefinementCtx, isPlain = false): ParsedValue {
+    const { data = "", error } = valueSchema.safeParse(input);
+    for (const issue of error?.issues ?? []) context.addIssue({ ...issue, path: [...path, ...issue.path] });
+    const looksSecret = path
+        .map(String)
+        .some((key) => SECRET_KEYWORD.test(key) && !LOCATION_SUFFIX.test(key));
+    if (!error && !isPlain && typeof data === "string" && looksSecret) {
+        context.addIssue({
+            code: "custom",
+            path: [...path],
+            message:
+                "This looks like a secret, and a fleet file must not contain secrets. Say where to read it from " +
+                "({ environment }, { file }, { secretRef }), or give { plain: … } if it is not secret.",
         });
+    }
+    return data;
+}
+
+/** Parses a value of `config`. Inside a list or a map, numbers and booleans keep their types. */
+function parseSetting(input: unknown, key: string, context: z.RefinementCtx): ParsedValue | ParsedStructure {
+    const secrets: ParsedStructure["secrets"][number][] = [];
+    let size = 0;
+    const toLiteral = (value: unknown, path: Path, isPlain: boolean): FleetLiteral => {
+        size += 1;
+        if (Array.isArray(value))
+            return value.map((item, index) => toLiteral(item, [...path, index], isPlain));
+        if (typeof value === "object" && value !== null) {
+            const keys = Object.keys(value);
+            if (isPlain || !keys.some((name) => VALUE_KEYS.includes(name)))
+                return mapValues<unknown, FleetLiteral>({ ...value }, (item, name) =>
+                    toLiteral(item, [...path, name], isPlain),
+                );
+            if ("plain" in value && keys.length === 1) return toLiteral(value.plain, path, true);
+        }
+        const source = parseValue(value, [key, ...path], context, isPlain);
+        if (typeof source === "string")
+            return typeof value === "number" || typeof value === "boolean" ? value : source;
+        secrets.push({ path, source });
+        return "";
+    };
+    const literal = toLiteral(input, [], false);
+    return typeof literal === "object" ? { literal, secrets, size } : (secrets[0]?.source ?? String(literal));
 }
 
 /** Builds the schema of an integer, which may be a string of digits: a fleet file's scalars are read as strings. */
@@ -98,8 +139,20 @@ const urlSchema = z.string().refine((text) => !hasPassword(text), {
 });
 
 const settingsShape = {
-    config: valueMapSchema(NAME_PATTERNS.configKey, "configuration key").default({}),
-    environment: valueMapSchema(NAME_PATTERNS.variable, "variable name").default({}),
+    config: z
+        .record(
+            z.string().regex(NAME_PATTERNS.configKey, "Invalid configuration key."),
+            z.custom<FleetConfigInput>(),
+        )
+        .transform((values, context) => mapValues(values, (value, key) => parseSetting(value, key, context)))
+        .default({}),
+    environment: z
+        .record(
+            z.string().regex(NAME_PATTERNS.variable, "Invalid variable name."),
+            z.custom<FleetValueInput>(),
+        )
+        .transform((values, context) => mapValues(values, (value, key) => parseValue(value, [key], context)))
+        .default({}),
 };
 
 const gitSchema = z
@@ -193,16 +246,14 @@ export function parseFleet(input: unknown, folder: string, descriptionName = "th
     if (!parsed.success) throw invalidFleetError(descriptionName, parsed.error.issues);
     const { source, defaults, accounts, ...rest } = parsed.data;
     const { workDir, program } = source;
-    const inheritedValueCount =
-        accounts.length * (Object.keys(defaults.config).length + Object.keys(defaults.environment).length);
-    if (inheritedValueCount > LIMITS.yaml.values) {
+    const defaultCount = [...Object.values(defaults.config), ...Object.values(defaults.environment)].reduce(
+        (count, value) => count + (isStructure(value) ? value.size : 1),
+        0,
+    );
+    if (accounts.length * defaultCount > LIMITS.yaml.values) {
         const itemName = "values once each account has the defaults";
         throw tooManyError(descriptionName, LIMITS.yaml.values, itemName, LIMITS.yaml);
     }
-    const expandValues = (values: Readonly<Record<string, ParsedValue>>, account: string) =>
-        Object.fromEntries(
-            Object.entries(values).map(([key, value]) => [key, expandValue(value, account, folder)] as const),
-        );
     return {
         ...rest,
         source: {
@@ -210,13 +261,42 @@ export function parseFleet(input: unknown, folder: string, descriptionName = "th
             ...(workDir !== undefined && { workDir: resolve(folder, workDir) }),
             ...(program !== undefined && { program: resolve(folder, program) }),
         },
-        accounts: accounts.map(({ name, stack = name, config, environment }): FleetAccount => ({
-            name,
-            stack,
-            config: expandValues({ ...defaults.config, ...config }, name),
-            environment: expandValues({ ...defaults.environment, ...environment }, name),
-        })),
+        accounts: accounts.map(({ name, stack = name, ...own }): FleetAccount => {
+            const expand = (value: ParsedValue): FleetValue => expandValue(value, name, folder);
+            const [config, structuredConfig]: [Record<string, FleetValue>, Record<string, FleetStructure>] = [
+                {},
+                {},
+            ];
+            for (const [key, value] of Object.entries({ ...defaults.config, ...own.config })) {
+                if (!isStructure(value)) config[key] = expand(value);
+                else
+                    structuredConfig[key] = {
+                        // An account's name needs no escaping in JSON, so the text is still a literal's.
+                        literal: JSON.parse(
+                            expandPlaceholders(JSON.stringify(value.literal), name),
+                        ) as FleetLiteral,
+                        secrets: value.secrets.map(({ path, source }) => ({
+                            path: path.map((part) =>
+                                typeof part === "string" ? expandPlaceholders(part, name) : part,
+                            ),
+                            source: expand(source),
+                        })),
+                    };
+            }
+            const environment = mapValues({ ...defaults.environment, ...own.environment }, expand);
+            return {
+                name,
+                stack,
+                config,
+                ...(Object.keys(structuredConfig).length > 0 && { structuredConfig }),
+                environment,
+            };
+        }),
     };
+}
+
+function isStructure(value: ParsedValue | ParsedStructure): value is ParsedStructure {
+    return typeof value === "object" && "literal" in value;
 }
 
 function expandValue(value: ParsedValue, account: string, folder: string): FleetValue {
@@ -258,7 +338,10 @@ function invalidFleetError(name: string, issues: readonly z.core.$ZodIssue[]): P
 function toProblem(issue: z.core.$ZodIssue): { readonly path: string; readonly reason: string } {
     if (issue.code === "unrecognized_keys") {
         const path = formatPath([...issue.path, ...issue.keys.slice(0, 1)]);
-        return { path, reason: "Unknown setting. Remove it." };
+        const hint = issue.path.includes("config")
+            ? " If this is a map and not a secret, put it inside { plain: … }."
+            : "";
+        return { path, reason: `Unknown setting. Remove it.${hint}` };
     }
     // The object form is the union's last variant. Its issue is more specific than the union's, so report it.
     const [objectIssue] = issue.code === "invalid_union" ? (issue.errors.at(-1) ?? []) : [];

@@ -1,96 +1,162 @@
-/** Sets a stack's configuration by running the Pulumi CLI. The Automation API would put secrets in CLI arguments. */
-import { spawn } from "node:child_process";
+/**
+ * Writes the configuration of one run to a temporary file: the fleet's settings over those of the stack's own file,
+ * encrypted with the key of the stack's state. The Automation API would put secrets in CLI arguments.
+ */
+import { existsSync, writeFileSync } from "node:fs";
+import { Document, isMap, visit, YAMLMap, type Scalar } from "yaml";
 import { z } from "zod";
-import { PortcullisError } from "../../provider/shared/errors";
-import { errorCode } from "../../provider/shared/error-code";
-import type { ResolvedValue } from "./values";
-import { resolveProgram } from "../../provider/shared/files/find-program";
+import { readFileText } from "../../provider/shared/input/file-text";
+import { LIMITS } from "../../provider/shared/input/limits";
+import { parseYamlDocument, yamlDocumentToValue } from "../../provider/shared/input/yaml";
+import type { FleetStructure } from "./fleet";
+import type { RunPulumi } from "./pulumi-command";
+import type { ResolvedAccount, ResolvedValue } from "./values";
 
-/** Runs the Pulumi CLI for one stack, with `input` on standard input. Returns its output, or rejects if it fails. */
-export type RunPulumi = (args: readonly string[], input?: string) => Promise<string>;
+/** The fields of a stack file that name its encryption key. With Pulumi Cloud's own encryption, it has none. */
+const keySchema = z
+    .object({ secretsprovider: z.string(), encryptedkey: z.string(), encryptionsalt: z.string() })
+    .partial();
+type StackKey = z.output<typeof keySchema>;
 
-export interface PulumiRunnerOptions {
-    /** The name or path of the Pulumi CLI. */
-    readonly command: string;
-    readonly stack: string;
-    readonly workDir: string;
-    /** Variables to add to this process's environment. */
-    readonly environment: Readonly<Record<string, string>>;
-    /** Milliseconds after which the CLI is stopped. Default: no limit. */
-    readonly timeout?: number;
+const providerSchema = z.object({
+    type: z.string(),
+    state: z.object({ url: z.string(), encryptedkey: z.string(), salt: z.string() }).partial().nullish(),
+});
+const exportSchema = z.object({
+    deployment: z.object({ secrets_providers: providerSchema.nullish() }).nullish(),
+});
+
+/** Keeps each scalar as it is written, so that Pulumi alone decides its type. */
+const AS_WRITTEN = { schema: "failsafe" };
+const SCRATCH_KEY = "portcullis:scratch";
+
+export interface StackFile {
+    readonly key: StackKey;
+    readonly config: YAMLMap;
+    readonly environment: unknown;
 }
 
-export function createPulumiRunner({
-    command,
-    stack,
-    workDir,
-    environment,
-    timeout,
-}: PulumiRunnerOptions): RunPulumi {
-    return (args, input = "") =>
-        new Promise((resolve, reject) => {
-            const child = spawn(
-                resolveProgram(command, environment.PATH),
-                [...args, "--stack", stack, "--non-interactive"],
-                {
-                    cwd: workDir,
-                    env: { ...process.env, ...environment },
-                    stdio: "pipe",
-                    timeout,
-                },
-            );
-            let [stdout, stderr] = ["", ""];
-            child.stdout.setEncoding("utf8").on("data", (chunk: string) => (stdout += chunk));
-            child.stderr.setEncoding("utf8").on("data", (chunk: string) => (stderr += chunk));
-            child.on("error", (error) => {
-                reject(errorCode(error) === "ENOENT" ? pulumiNotFoundError(command) : error);
-            });
-            child.on("close", (code) => {
-                if (code === 0) resolve(stdout);
-                else reject(new Error(stderr));
-            });
-            // Ignore write errors: if the CLI exits without reading its input, the "close" handler reports the failure.
-            child.stdin.on("error", () => undefined).end(input);
-        });
+/** Reads a `Pulumi.<stack>.yaml`. One that does not exist is empty. */
+export function readStackFile(path: string): StackFile {
+    const text = existsSync(path) ? readFileText(path, LIMITS.yaml) : "";
+    const document = parseYamlDocument(text, `The file ${path}`, AS_WRITTEN);
+    const key = keySchema.catch({}).parse(yamlDocumentToValue(document, text, `The file ${path}`));
+    const config = document.get("config");
+    return { key, config: isMap(config) ? config : new YAMLMap(), environment: document.get("environment") };
 }
 
-export function pulumiNotFoundError(command: string): PortcullisError {
-    return new PortcullisError({
-        code: "InvalidConfiguration",
-        problem: `The command \`${command}\` was not found.`,
-        remedy: "Install the Pulumi CLI (https://www.pulumi.com/docs/install), and put it on PATH.",
+interface RunConfig {
+    readonly account: ResolvedAccount;
+    readonly project: string;
+    readonly own: StackFile;
+    /** What warnings call the stack's own file. */
+    readonly stackFile: string;
+    readonly secretsProvider?: string | undefined;
+    readonly runPulumi: RunPulumi;
+    readonly warn: (text: string) => void;
+}
+
+/** Writes the file for Pulumi's `--config-file` to `path`. It never contains an unencrypted secret. */
+export async function writeRunConfig(path: string, run: RunConfig): Promise<void> {
+    const { account, own, runPulumi } = run;
+    // Pulumi reads `name` as `project:name`, and `package:config:name` as `package:name`.
+    const qualify = (name: string): string =>
+        name.includes(":") ? name.replace(":config:", ":") : `${run.project}:${name}`;
+    const settings = new Map(Object.entries(account.config).map(([name, value]) => [qualify(name), value]));
+    const config = new YAMLMap();
+    config.items = own.config.items.filter(({ key }) => !settings.has(qualify(String(key))));
+    const ownNames = [...new Set(listNames(config.toJSON()))];
+    if (ownNames.length > 0) {
+        run.warn(
+            `These settings come from ${run.stackFile}, not from the fleet file: ${ownNames.join(", ")}. ` +
+                "If you did not write them there, an earlier release left them: delete them.",
+        );
+    }
+    const stateKey = await readStateKey(run);
+    const write = (content: object): void => {
+        writeFileSync(path, new Document(content, AS_WRITTEN).toString({ doubleQuotedAsJSON: true }));
+    };
+    const encrypt = async (secret: string): Promise<string> => {
+        // The CLI strips one trailing newline from its input, so append one to preserve the value.
+        await runPulumi(["config", "set", SCRATCH_KEY, "--secret", "--config-file", path], `${secret}\n`);
+        return String(readStackFile(path).config.getIn([SCRATCH_KEY, "secure"]));
+    };
+
+    const hasOtherKey =
+        Object.keys(own.key).length > 0 && JSON.stringify(own.key) !== JSON.stringify(stateKey);
+    const ownSecrets = new Map<Scalar, string>();
+    for (const node of hasOtherKey ? findCiphertexts(config) : []) {
+        write({ ...own.key, config: { [SCRATCH_KEY]: { secure: node } } });
+        const json = await runPulumi(["config", "get", SCRATCH_KEY, "--json", "--config-file", path]);
+        ownSecrets.set(node, z.object({ value: z.string() }).parse(JSON.parse(json)).value);
+    }
+    write(stateKey);
+    for (const [node, secret] of ownSecrets) node.value = await encrypt(secret);
+    for (const [name, setting] of settings) {
+        const { literal, secrets } = "literal" in setting ? setting : toStructure(setting);
+        config.set(name, parseYamlDocument(JSON.stringify(literal), name, AS_WRITTEN).contents);
+        for (const { path: place, source } of secrets)
+            config.setIn([name, ...place], { secure: await encrypt(source) });
+    }
+    // If the state had no key, Pulumi has added one to the file.
+    write({
+        ...readStackFile(path).key,
+        environment: own.environment ?? (await listRemoteConfig(runPulumi)),
+        config,
     });
 }
 
-const entrySchema = z.object({ value: z.string().optional(), secret: z.boolean() });
-
-/** Writes only the values that changed: re-encrypting an unchanged secret would modify the stack's config file. */
-export async function syncConfig(
-    config: Readonly<Record<string, ResolvedValue>>,
-    project: string,
-    runPulumi: RunPulumi,
-): Promise<void> {
-    if (Object.keys(config).length === 0) return;
-    const json = await runPulumi(["config", "--show-secrets", "--json"]);
-    const currentConfig = z.record(z.string(), entrySchema).parse(JSON.parse(json));
-    const changedEntries = Object.entries(config).filter(([key, { value, secret }]) => {
-        const current = currentConfig[key.includes(":") ? key : `${project}:${key}`];
-        return current === undefined || current.value !== value || current.secret !== secret;
-    });
-    await writeConfig(Object.fromEntries(changedEntries), runPulumi);
+function toStructure({ value, secret }: ResolvedValue): FleetStructure<string> {
+    return secret ? { literal: "", secrets: [{ path: [], source: value }] } : { literal: value, secrets: [] };
 }
 
-/** Writes all the values, without comparing them with the stack's current configuration. */
-export async function writeConfig(
-    config: Readonly<Record<string, ResolvedValue>>,
-    runPulumi: (args: readonly string[], input?: string) => Promise<unknown>,
-): Promise<void> {
-    const entries = Object.entries(config);
-    const plainEntries = entries.filter(([, { secret }]) => !secret);
-    const secretEntries = entries.filter(([, { secret }]) => secret);
-    const args = plainEntries.flatMap(([key, { value }]) => ["--plaintext", `${key}=${value}`]);
-    if (args.length > 0) await runPulumi(["config", "set-all", ...args]);
-    // The CLI strips one trailing newline from its input, so append one to preserve the value.
-    for (const [key, { value }] of secretEntries)
-        await runPulumi(["config", "set", key, "--secret"], `${value}\n`);
+/** Returns the key that encrypts the state. With any other in the stack file, Pulumi would re-encrypt the state. */
+async function readStateKey({ runPulumi, own, secretsProvider: wanted, warn }: RunConfig): Promise<StackKey> {
+    const { deployment } = exportSchema.parse(JSON.parse(await runPulumi(["stack", "export"])));
+    const provider = deployment?.secrets_providers;
+    if (!provider) return wanted?.includes("://") === true ? { secretsprovider: wanted } : own.key;
+    const { url = "", encryptedkey, salt } = provider.state ?? {};
+    const isKeyService = provider.type === "cloud";
+    const actual = isKeyService ? url : provider.type;
+    // Pulumi appends the key's version to the URL of an Azure key.
+    const names = [actual, isKeyService ? url.replace(/^(azurekeyvault:.*)\/\w+/, "$1") : "default"];
+    if (wanted !== undefined && !names.includes(wanted)) {
+        warn(
+            `The state is encrypted with the secrets provider "${actual}", not "${wanted}", and stays so. ` +
+                `To change that, run \`pulumi stack change-secrets-provider "${wanted}" --stack <stack>\`.`,
+        );
+    }
+    return isKeyService ? { secretsprovider: url, encryptedkey } : { encryptionsalt: salt };
+}
+
+/** Pulumi Cloud can keep a stack's configuration in an environment, which `--config-file` would leave out. */
+async function listRemoteConfig(runPulumi: RunPulumi): Promise<readonly string[] | undefined> {
+    const json = await runPulumi(["config", "env", "ls", "--json"]).catch((error: unknown) => {
+        if (String(error).includes("does not support environments")) return "[]";
+        throw error;
+    });
+    const names = z.array(z.string()).parse(JSON.parse(json));
+    return names.length > 0 ? names : undefined;
+}
+
+/** Lists the settings in a map, with nested keys such as `team.members[].name`. */
+function listNames(value: unknown, name?: string): readonly string[] {
+    const children = typeof value === "object" && value !== null ? Object.entries(value) : [];
+    if (children.length === 0 || (children[0]?.[0] === "secure" && children.length === 1))
+        return name === undefined ? [] : [name];
+    return children.flatMap(([key, child]) =>
+        listNames(child, name === undefined ? key : Array.isArray(value) ? `${name}[]` : `${name}.${key}`),
+    );
+}
+
+function findCiphertexts(config: YAMLMap): ReadonlySet<Scalar> {
+    const found = new Set<Scalar>();
+    visit(config, {
+        Map: (_key, map) => {
+            const node = map.items.length === 1 ? map.get("secure", true) : undefined;
+            // Unlike a ciphertext, `secure: true` is an ordinary setting.
+            if (typeof node?.value === "string" && !/^(true|false)$/i.test(node.value)) found.add(node);
+        },
+    });
+    return found;
 }

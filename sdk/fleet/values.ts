@@ -1,6 +1,7 @@
 /** Reads the secrets of all accounts in a fleet, so that a missing secret is reported before any account is run. */
 import { PortcullisError } from "../../provider/shared/errors";
-import type { FleetAccount, FleetValue } from "./fleet";
+import { mapValues, type FleetAccount, type FleetStructure, type FleetValue } from "./fleet";
+import { formatPath } from "./schema";
 import { readFileBytes, decodeBytes } from "../../provider/shared/input/file-text";
 import { InputRefused } from "../../provider/shared/input/limits";
 import { formatTruncatedList } from "../../provider/shared/text/shorten";
@@ -14,7 +15,7 @@ export interface ResolvedValue {
 export interface ResolvedAccount {
     readonly name: string;
     readonly stack: string;
-    readonly config: Readonly<Record<string, ResolvedValue>>;
+    readonly config: Readonly<Record<string, ResolvedValue | FleetStructure<string>>>;
     readonly environment: Readonly<Record<string, string>>;
     /** All secret values of the account, to redact from messages. */
     readonly secrets: readonly string[];
@@ -29,29 +30,33 @@ export function resolveAccounts(
     environment: Readonly<NodeJS.ProcessEnv>,
 ): readonly ResolvedAccount[] {
     const missing: { readonly path: string; readonly reason: string }[] = [];
-    const resolveSection = (account: string, section: string, values: Readonly<Record<string, FleetValue>>) =>
-        Object.fromEntries(
-            Object.entries(values).map(([key, value]): [string, ResolvedValue] => {
-                const valueOrError = resolveValue(value, environment);
-                if (typeof valueOrError !== "string") return [key, valueOrError];
-                missing.push({ path: `${account}.${section}.${key}`, reason: valueOrError });
-                return [key, { value: "", secret: true }];
-            }),
-        );
     const resolvedAccounts = accounts.map((account): ResolvedAccount => {
         const { name, stack } = account;
-        const resolvedConfig = resolveSection(name, "config", account.config);
-        const resolvedVariables = resolveSection(name, "environment", account.environment);
-        const allValues = [...Object.values(resolvedConfig), ...Object.values(resolvedVariables)];
-        return {
-            name,
-            stack,
-            config: resolvedConfig,
-            environment: Object.fromEntries(
-                Object.entries(resolvedVariables).map(([key, { value }]) => [key, value]),
-            ),
-            secrets: allValues.filter(({ secret }) => secret).map(({ value }) => value),
+        const secrets: string[] = [];
+        const read = (source: FleetValue, ...path: readonly PropertyKey[]): ResolvedValue => {
+            const valueOrError = resolveValue(source, environment);
+            if (typeof valueOrError === "string") {
+                missing.push({ path: formatPath([name, ...path]), reason: valueOrError });
+                return { value: "", secret: true };
+            }
+            if (valueOrError.secret) secrets.push(valueOrError.value);
+            return valueOrError;
         };
+        const config = {
+            ...mapValues(account.config, (source, key) => read(source, "config", key)),
+            ...mapValues(account.structuredConfig ?? {}, (structure, key) => ({
+                ...structure,
+                secrets: structure.secrets.map(({ path, source }) => ({
+                    path,
+                    source: read(source, "config", key, ...path).value,
+                })),
+            })),
+        };
+        const variables = mapValues(
+            account.environment,
+            (source, key) => read(source, "environment", key).value,
+        );
+        return { name, stack, config, environment: variables, secrets };
     });
     const [firstMissing] = missing;
     if (firstMissing === undefined) return resolvedAccounts;

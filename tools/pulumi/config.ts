@@ -1,17 +1,21 @@
 /** Sets the configuration of a Pulumi stack for tests and quickstarts. */
-import { writeConfig } from "../../sdk/fleet/stack-config";
-import type { ResolvedValue } from "../../sdk/fleet/values";
 
 /** Configuration values by their full key, for example `portcullis:region`. */
 export type StackConfig = Readonly<Record<string, string | { readonly secret: string }>>;
 
 /** Sets the values without putting secrets on a command line. `runCli` runs a Pulumi command on the stack. */
-export function setConfig(config: StackConfig, runCli: Parameters<typeof writeConfig>[1]): Promise<void> {
-    const values = Object.entries(config).map(([key, value]): [string, ResolvedValue] => [
-        key,
-        typeof value === "string" ? { value, secret: false } : { value: value.secret, secret: true },
+export async function setConfig(
+    config: StackConfig,
+    runCli: (args: readonly string[], input?: string) => Promise<unknown>,
+): Promise<void> {
+    const args = Object.entries(splitConfig(config).plain).flatMap(([key, value]) => [
+        "--plaintext",
+        `${key}=${value}`,
     ]);
-    return writeConfig(Object.fromEntries(values), runCli);
+    if (args.length > 0) await runCli(["config", "set-all", ...args]);
+    // The CLI strips one trailing newline from its input, so append one to preserve the value.
+    for (const [key, value] of Object.entries(config))
+        if (typeof value !== "string") await runCli(["config", "set", key, "--secret"], `${value.secret}\n`);
 }
 
 /** Separates plain values, which can be written straight to the stack's file, from secrets, which need encryption. */

@@ -1,6 +1,6 @@
 /** Fleets on the real engine: several accounts at once, one of them refused and one throttled; and canaries that hold. */
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import {
@@ -61,7 +61,7 @@ describe("fleets on the real engine", function () {
     const triesOf = (report: FleetReport, name: string) =>
         report.accounts.find(({ account }) => account === name)?.tries;
     const callsOf = (name: string) => place.emulators.get(name)?.calls.length;
-    const stackFile = (name: string) => join(place.workDir, `Pulumi.${name}.yaml`);
+    const stacks = () => readdirSync(join(place.directory, "backend", ".pulumi", "stacks", "fleet")).join();
     const rulesOf = (name: string) => place.emulators.get(name)?.account.rules().length;
 
     it("begins nothing else where the canary is refused", async () => {
@@ -73,7 +73,7 @@ describe("fleets on the real engine", function () {
         assert.deepEqual([report.halt, report.succeeded], ["canary", false]);
         assert.match(report.accounts[0]?.reasons.join() ?? "", REFUSAL);
         assert.deepEqual(["refused", "p1", "p2"].map(callsOf), [0, 0, 0], "no call was made");
-        assert.deepEqual(["p1", "p2"].map(stackFile).filter(existsSync), [], "no stack was made");
+        assert.doesNotMatch(stacks(), /p[12]/, "no stack was made");
     });
 
     it("brings up all other accounts, though one is refused and one throttled", async () => {
@@ -121,11 +121,15 @@ describe("fleets on the real engine", function () {
 
     it("keeps secrets to the letter, and encrypted wherever they are written", async () => {
         const pulumi = join(place.pulumiRoot, "bin", "pulumi");
-        const { stdout } = await runProgram(pulumi, ["config", "get", "note", "--stack", "noted"], {
-            cwd: place.workDir,
-            environment: place.environment,
-            timeoutMs: 30_000,
-        });
+        const { stdout } = await runProgram(
+            pulumi,
+            ["stack", "output", "note", "--show-secrets", "--stack", "noted"],
+            {
+                cwd: place.workDir,
+                environment: place.environment,
+                timeoutMs: 30_000,
+            },
+        );
         assert.equal(stdout, `${NOTE}\n`);
         const files = new Map(filesBelow(place.directory));
         // Where the test itself keeps it.
@@ -134,12 +138,12 @@ describe("fleets on the real engine", function () {
         assertHidden([...Object.values(place.variables), "of a secret"], files);
     });
 
-    it("leaves a stack's file as it is where nothing differs", async () => {
+    it("leaves no file in the project, and needs none to find that nothing differs", async () => {
         const file = place.write({ source: { workDir: "." }, accounts: [place.account("p1")] });
-        const [before, calls] = [readFileSync(stackFile("p1"), "utf8"), callsOf("p1")];
+        const calls = callsOf("p1");
         const report = await drive(file, "preview");
         assert.deepEqual(report.accounts[0]?.changes, { same: 3 });
-        assert.equal(readFileSync(stackFile("p1"), "utf8"), before);
+        assert.deepEqual(readdirSync(place.workDir).sort(), ["Pulumi.yaml", "fleet.yaml", "node_modules"]);
         assert.deepEqual(
             place.emulators
                 .get("p1")
@@ -155,7 +159,7 @@ describe("fleets on the real engine", function () {
         const report = await drive(file, "destroy");
         assert.deepEqual(report.accounts[0]?.tries, 1);
         assert.match(report.accounts[0].reasons.join(), /no stack named 'another' found/);
-        assert.equal(existsSync(stackFile("another")), false);
+        assert.doesNotMatch(stacks(), /another/);
     });
 
     it("ends a run that takes too long, and lets nobody else begin", async () => {

@@ -64,11 +64,7 @@ describe("the fleet command", function () {
     ): string {
         const fleet: FleetDescription = {
             source: { workDir: ".", program: "program.js" },
-            // A setting stays in the stack until a later run overwrites it.
-            accounts: [
-                place.account("a", { gates: "false", ...ofA }),
-                place.account("b", { gates: "false", ...config }),
-            ],
+            accounts: [place.account("a", ofA), place.account("b", config)],
         };
         return place.write(fleet);
     }
@@ -124,7 +120,7 @@ describe("the fleet command", function () {
             /^b failed:\n {2}.*'plan' has a problem: This change would lock out watch\. Nothing was changed\.$/m,
         );
         assert.match(run.printed.out, /^preview: 1 succeeded, 1 failed, 0 not begun\.\n$/m);
-        const setting = seen.all.some((text) => text.includes("outscale:region"));
+        const setting = seen.all.some((text) => text.includes("--config-file"));
         assert.ok(setting || !existsSync("/proc"), "arguments were seen at all");
         for (const secret of Object.values(place.variables)) {
             assert.ok(!seen.all.some((text) => text.includes(secret)), "no argument holds a secret");

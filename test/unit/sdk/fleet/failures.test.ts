@@ -1,6 +1,11 @@
 import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
-import { isTransient, collectFailureReasons, maskSecrets } from "../../../../sdk/fleet/failures";
+import {
+    isTransient,
+    collectFailureReasons,
+    describeViolation,
+    maskSecrets,
+} from "../../../../sdk/fleet/failures";
 
 const REFUSAL =
     "outscale:ApiAccessPlan resource 'plan' has a problem: This change would lock out watch. Nothing was changed.";
@@ -75,4 +80,20 @@ test("no secret is left in a text, be one a part of another", () => {
             for (const each of secrets) expect(shown).not.toContain(each);
         }),
     );
+});
+
+test("a violation names its policy, and is not retried whatever it quotes", () => {
+    const pack = {
+        policyName: "p",
+        policyPackName: "k",
+        policyPackVersion: "1",
+        policyPackVersionTag: "1",
+        color: "never",
+    };
+    const describe = (resourceUrn: string): string =>
+        describeViolation({ ...pack, enforcementLevel: "mandatory", resourceUrn, message: "HTTP 503" });
+    const violation = describe("urn:pulumi:a::b::c:d:E::rule");
+    expect(violation).toBe("The mandatory policy p (k) is violated by rule: HTTP 503");
+    expect(isTransient([violation])).toBe(false);
+    expect(describe("urn:pulumi:a::b::pulumi:pulumi:Stack::b-a")).toContain("by the stack:");
 });

@@ -20,7 +20,13 @@ function manifests(given: Given) {
 }
 
 const labels = { "app.kubernetes.io/managed-by": "portcullis" };
+const keepProvider = {
+    PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: { type: "Literal", literal: { value: "true" } },
+};
+const resources = { requests: { memory: "1Gi" } };
 const common = {
+    envRefs: keepProvider,
+    workspaceTemplate: { spec: { resources } },
     projectRepo: git.repo,
     commit: COMMIT,
     continueResyncOnCommitMatch: true,
@@ -88,6 +94,7 @@ test("says everything that the fleet says; secrets by reference alone", () => {
                 name: "a",
                 config: {
                     region: "no",
+                    roles: [{ name: "${account}", hours: 1 }],
                     "x:secretKey": { environment: "KEY", secretRef: { name: "x", key: "secretKey" } },
                 },
                 environment: {
@@ -105,9 +112,10 @@ test("says everything that the fleet says; secrets by reference alone", () => {
         repoDir: "accounts",
         branch: "main",
         gitAuth: { accessToken: secret("git", "token") },
-        config: { region: "no" },
+        config: { region: "no", roles: [{ name: "a", hours: 1 }] },
         secretsRef: { "x:secretKey": secret("x", "secretKey") },
         envRefs: {
+            ...keepProvider,
             AWS_REGION: { type: "Literal", literal: { value: "eu-west-1" } },
             PASS: secret("pulumi", "pass"),
         },
@@ -115,7 +123,7 @@ test("says everything that the fleet says; secrets by reference alone", () => {
         resyncFrequencySeconds: 60 * 60,
         serviceAccountName: "runner",
         workspaceReclaimPolicy: "Delete",
-        workspaceTemplate: { spec: { image: "pulumi/pulumi:3.248.0-nonroot" } },
+        workspaceTemplate: { spec: { image: "pulumi/pulumi:3.248.0-nonroot", resources } },
     });
 });
 
@@ -157,4 +165,11 @@ test.each<[what: string, given: FleetDescription, message: string]>([
     ],
 ])("refuses %s", (_, given, message) => {
     expect(() => manifests(given)).toThrow(message);
+});
+
+test("refuses a secret inside a list, which the operator would leave empty", () => {
+    const config = { list: [{ key: { secretRef: { name: "a", key: "b" } } }] };
+    expect(() => manifests({ source: { git }, accounts: [{ name: "a", config }] })).toThrow(
+        /as in a\.config\.list\[0\]\.key\. Store the whole list or map in the Secret as JSON/,
+    );
 });

@@ -15,3 +15,13 @@ test("a program needs the SDK in the project, whether it is a function or a modu
         "@pulumi/pulumi",
     );
 });
+
+test.each([
+    ["Pulumi.yaml", "name: a\nconfig: { size: { type: string } }", "Pulumi.<stack>.yaml"],
+    ["Pulumi.yml", "name: a\nstackConfigDir: stacks", join("stacks", "Pulumi.<stack>.yml")],
+    ["Pulumi.json", '{ "name": "a", "config": "old" }', join("old", "Pulumi.<stack>.json")],
+])("finds the stacks' files where Pulumi does: %s", async (name, text, stackFile) => {
+    const workDir = createFolder();
+    writeFileSync(join(workDir, name), text);
+    expect(await openProject({ workDir })).toEqual({ workDir, name: "a", stackFile });
+});

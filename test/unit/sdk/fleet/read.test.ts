@@ -92,3 +92,29 @@ test("names the file in what is wrong in it, and says where one is missing", () 
         `The fleet file ${join(folder, "none.yaml")} cannot be read.`,
     );
 });
+
+test("takes lists and maps with their types, placeholders and secrets, and replaces a default as a whole", () => {
+    const text = `
+x-typed: &typed [1, "2", 007, 1.10, false, "true", no]
+source: {}
+defaults:
+  config: { team: { old: a }, scalar: [a] }
+accounts:
+  - name: &id 123
+    config:
+      scalar: *id
+      typed: *typed
+      none: []
+      tags: { plain: { environment: prod, token: "\${account}" } }
+      team: { "\${account}": [{ port: { plain: 1 }, key: { file: 1, secretRef: { name: "s-\${account}", key: 2 } } }] }
+`;
+    const [account] = readFleet(file(text)).accounts;
+    const source = { file: join(folder, "1"), secretRef: { name: "s-123", key: "2" } };
+    expect(account?.config).toEqual({ scalar: "123" });
+    expect(account?.structuredConfig).toEqual({
+        typed: { literal: [1, "2", "007", "1.10", false, "true", "no"], secrets: [] },
+        none: { literal: [], secrets: [] },
+        tags: { literal: { environment: "prod", token: "123" }, secrets: [] },
+        team: { literal: { 123: [{ port: 1, key: "" }] }, secrets: [{ path: ["123", 0, "key"], source }] },
+    });
+});

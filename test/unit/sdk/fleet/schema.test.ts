@@ -126,7 +126,7 @@ test.each<[what: string, given: unknown, path: string, reason: string]>([
         "a misspelt reference",
         one({ config: { a: { environment: "A", secretref: "b" } } }),
         "accounts[0].config.a.secretref",
-        "Unknown setting. Remove it.",
+        "Unknown setting. Remove it. If this is a map and not a secret, put it inside { plain: … }.",
     ],
     [
         "half a reference",
@@ -142,8 +142,8 @@ test.each<[what: string, given: unknown, path: string, reason: string]>([
     ],
     [
         "an empty reference",
-        one({ config: { a: {} } }),
-        "accounts[0].config.a",
+        one({ environment: { A: {} } }),
+        "accounts[0].environment.A",
         "Say where to read the secret from: `environment` or `file` for `portcullis fleet`, `secretRef` for the Kubernetes operator. Or give only `plain`.",
     ],
     [
@@ -160,8 +160,8 @@ test.each<[what: string, given: unknown, path: string, reason: string]>([
     ],
     [
         "a value of no known form",
-        one({ config: { a: [1] } }),
-        "accounts[0].config.a",
+        one({ config: { a: [null] } }),
+        "accounts[0].config.a[0]",
         "Give a string, or where to read a secret from: { environment }, { file } or { secretRef: { name, key } }.",
     ],
     [
@@ -239,6 +239,14 @@ describe("secrets in plain text", () => {
         expect(message).not.toContain("hunter2");
     });
 
+    test.each([
+        [{ db: [{ password: "hunter2" }] }, "db[0].password"],
+        [{ tokens: ["hunter2"] }, "tokens[0]"],
+        [{ "outscale:secretKeyId": { enviroment: "KEY" } }, "outscale:secretKeyId.enviroment"],
+    ])("are refused inside lists and maps: %j", (config, path) => {
+        expect(refusalOf(one({ config })).property).toBe(`accounts[0].config.${path}`);
+    });
+
     test.each(["PULUMI_CONFIG_PASSPHRASE_FILE", "AWS_WEB_IDENTITY_TOKEN_FILE"])(
         "are not what a place of one is: %s",
         (key) => {
@@ -265,5 +273,11 @@ test("refuses defaults that multiply beyond the limit", () => {
     const names = Array.from({ length: 450 }, (_, index) => `n${index}`);
     const config = Object.fromEntries(names.map((name) => [`app:${name}`, "value"]));
     const fleet = { source: { git }, defaults: { config }, accounts: names.map((name) => ({ name })) };
+    expect(refusalOf(fleet).message).toContain("once each account has the defaults");
+});
+
+test("counts the values inside a default list", () => {
+    const names = Array.from({ length: 450 }, (_, index) => `n${index}`);
+    const fleet = { source: {}, defaults: { config: { names } }, accounts: names.map((name) => ({ name })) };
     expect(refusalOf(fleet).message).toContain("once each account has the defaults");
 });

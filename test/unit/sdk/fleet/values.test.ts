@@ -76,3 +76,12 @@ test("names all that is missing, and shows none of what is there", () => {
         ].join("\n"),
     });
 });
+
+test("reads, redacts and names the secrets inside a list", () => {
+    const secrets = [{ path: [0, "key"], source: { environment: "KEY" } }];
+    const given = { ...account({}), structuredConfig: { list: { literal: [{ key: "" }], secrets } } };
+    expect(resolveAccounts([given], { KEY: "k" })).toMatchObject([
+        { config: { list: { secrets: [{ path: [0, "key"], source: "k" }] } }, secrets: ["k"] },
+    ]);
+    expect(() => resolveAccounts([given], {})).toThrow("a.config.list[0].key: The variable KEY is not set.");
+});
