@@ -5,20 +5,21 @@ import { readStandardInput, decodeBytes } from "../../provider/shared/input/file
 import { LIMITS, tooLargeError } from "../../provider/shared/input/limits";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { withExamples } from "../shared/help";
-import { formatPreviewComment, type Preview } from "./preview-comment";
-import { inferOutcome } from "./preview-output";
+import { findProjectName } from "../../sdk/plugin/project";
+import { formatPreviewComment, judgePreview, type Preview } from "./preview-comment";
 
 interface CommentFlags {
     readonly stack: string;
     readonly outcome?: Preview["outcome"];
     readonly json?: true;
+    readonly verdict?: true;
 }
 
 export function createCommentCommand(): Command {
     const command = new Command("comment")
         .summary("turn a preview into a pull request comment")
         .description(
-            "Turn the output of `pulumi preview --color never`, read from standard input, into a pull request comment in " +
+            "Turn the output of `pulumi preview 2>&1`, read from standard input, into a pull request comment in " +
                 "GitHub's Markdown.",
         )
         .requiredOption("--stack <name>", "name of the stack")
@@ -28,16 +29,22 @@ export function createCommentCommand(): Command {
             ),
         )
         .option("--json", 'print JSON for GitHub\'s API: { "body": … }')
+        .addOption(
+            new Option("--verdict", "print the verdict and the counts as JSON, and no comment").conflicts(
+                "json",
+            ),
+        )
         .action(printComment);
     return withExamples(
         command,
         "portcullis comment --stack prod < preview.txt",
         "portcullis comment --stack prod --json < preview.txt | \\\n" +
             "gh api repos/{owner}/{repo}/issues/1/comments --input -",
+        "portcullis comment --stack prod --verdict < preview.txt | \\\njq -e '.changesAccess == false'",
     );
 }
 
-async function printComment({ stack, outcome, json }: CommentFlags): Promise<void> {
+async function printComment({ stack, outcome, json, verdict }: CommentFlags): Promise<void> {
     if (process.stdin.isTTY) {
         throw new PortcullisError({
             code: "InvalidInput",
@@ -46,7 +53,12 @@ async function printComment({ stack, outcome, json }: CommentFlags): Promise<voi
         });
     }
     const output = cleanOutput(await readStandardInput(LIMITS.preview));
-    const body = formatPreviewComment({ stack, outcome: outcome ?? inferOutcome(output), output });
+    const preview = { stack, outcome, output, localProject: findProjectName(process.cwd()) };
+    if (verdict === true) {
+        process.stdout.write(`${JSON.stringify(judgePreview(preview))}\n`);
+        return;
+    }
+    const body = formatPreviewComment(preview);
     process.stdout.write(json === true ? `${JSON.stringify({ body })}\n` : body);
 }
 

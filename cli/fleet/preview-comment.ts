@@ -1,6 +1,7 @@
 /** Formats the output of `pulumi preview` as a GitHub pull request comment. Refusals (rejected inputs) come first. */
 import { escapeMultiline, escapeControls } from "../../provider/shared/text/escape-controls";
 import {
+    type Outcome,
     type Removal,
     parsePreviewOutput,
     type PolicyViolation,
@@ -8,18 +9,22 @@ import {
     type Refusal,
 } from "./preview-output";
 import { fitTables } from "./preview-tables";
+import { decideVerdict, type Verdict } from "./preview-verdict";
 import {
     CONFIRMED_LOCKOUT,
     CONFIRMED_REMOVAL,
     formatCounts,
-    parseHeading,
+    OPEN_TO_STRANGERS,
 } from "../../provider/shared/access/table";
 
 export interface Preview {
     readonly stack: string;
-    readonly outcome: "success" | "failure";
-    /** The output of `pulumi preview --color never`. */
+    /** How the command ended. Default: read from its output. */
+    readonly outcome?: Outcome | undefined;
+    /** The output of `pulumi preview`, without colours. */
     readonly output: string;
+    /** The project in the current folder. It stands in if the output names none. */
+    readonly localProject?: string | undefined;
 }
 
 /** The example workflow (examples/pull-requests) searches for this exact line, to avoid posting a needless comment. */
@@ -39,27 +44,56 @@ export function formatCommentMarker(stack: string): string {
     return `<!-- portcullis preview: ${stack.replace(/[^\w./-]/g, "-").replace(/--+/g, "-")} -->`;
 }
 
+/** Returns the verdict, with the `id` that tells this stack from other projects' stacks of the same name. */
+export function judgePreview(
+    request: Preview,
+    preview = parsePreviewOutput(escapeMultiline(request.output), request.outcome),
+): Verdict & { readonly id: string } {
+    const { stack, outcome, localProject } = request;
+    const project = preview.project ?? localProject;
+    const isQualified = stack.split("/").length > 2;
+    return {
+        id: isQualified || project === undefined ? stack : `${project}/${stack}`,
+        ...decideVerdict(preview, outcome),
+    };
+}
+
 /**
  * Returns the comment's Markdown. Text from the Pulumi program, the cloud account or a policy is formatted as code,
  * where GitHub renders no markup, links or mentions. Redacting secrets is left to the Pulumi engine.
  */
-export function formatPreviewComment({ stack, outcome, output }: Preview): string {
-    const preview = parsePreviewOutput(escapeMultiline(output));
-    const summary = hasNothingToReport(outcome, preview) ? NO_CHANGES : formatSummary(preview.summary);
+export function formatPreviewComment(request: Preview): string {
+    const { stack, outcome, output } = request;
+    const preview = parsePreviewOutput(escapeMultiline(output), outcome);
+    const verdict = judgePreview(request, preview);
+    const summary = hasNothingToReport(verdict, preview) ? NO_CHANGES : formatSummary(preview.summary);
+    const isCaution = (warning: string): boolean => warning.startsWith(OPEN_TO_STRANGERS);
     // Each block is a function, so that blocks beyond the length limit are never formatted.
     const messages = [
+        ...(preview.problem === undefined ? [] : [() => formatProblem(preview)]),
         ...preview.refusals.map((refusal) => () => formatRefusal(refusal)),
+        ...preview.warnings
+            .filter(isCaution)
+            .map((warning) => () => formatAlert("CAUTION", undefined, warning)),
         ...preview.removals.map((removal) => () => formatRemoval(removal)),
         ...preview.violations.map((violation) => () => formatViolation(violation)),
         ...preview.errors.map((error) => () => formatCodeBlock(truncate(error, MAX_LENGTH / 4))),
-        ...preview.warnings.map((warning) => () => formatAlert("WARNING", undefined, warning)),
+        ...preview.warnings
+            .filter((warning) => !isCaution(warning))
+            .map((warning) => () => formatAlert("WARNING", undefined, warning)),
     ];
     // The tables have their own share of the comment, so that no number of messages crowds them out.
     const tables = fitTables(preview.accessTables, MAX_TABLES_LENGTH).map(
         (table) => () => formatCodeBlock(table, "diff"),
     );
-    const tablesText = appendBlocksThatFit("", tables, MAX_LENGTH / 2);
-    const heading = `${formatCommentMarker(stack)}\n\n### Preview of ${formatInlineCode(stack)}: ${formatVerdict(outcome, preview)}`;
+    const outputs = formatCodeBlock(truncate(`Outputs:\n${preview.outputs}`, MAX_LENGTH / 12));
+    const tablesText =
+        appendBlocksThatFit("", tables, MAX_LENGTH / 2) + (preview.outputs === "" ? "" : `\n\n${outputs}`);
+    const heading = [
+        formatCommentMarker(verdict.id),
+        ...describeProject(request, preview, verdict.id),
+        `### Preview of ${formatInlineCode(stack)}: ${formatVerdict(verdict, preview, outcome)}`,
+    ].join("\n\n");
     const textAboveSummary =
         appendBlocksThatFit(heading, messages, MAX_LENGTH - tablesText.length) + tablesText;
     const mainText = appendBlocksThatFit(
@@ -72,6 +106,25 @@ export function formatPreviewComment({ stack, outcome, output }: Preview): strin
     if (preview.rest === "" || remainingLength < 1_000) return `${mainText}\n`;
     const details = formatCodeBlock(truncate(preview.rest, remainingLength - 500));
     return `${mainText}\n\n<details>\n<summary>What the preview printed</summary>\n\n${details}\n\n</details>\n`;
+}
+
+function describeProject(
+    { stack, localProject }: Preview,
+    { project }: PreviewOutput,
+    id: string,
+): readonly string[] {
+    if (stack.split("/").length > 2) return [];
+    if (project !== undefined) return [`Project ${formatInlineCode(project)}`];
+    return localProject === undefined
+        ? [`The output names no project. Other comments on ${formatInlineCode(id)} may be out of date.`]
+        : [`Project ${formatInlineCode(localProject)}, according to Pulumi.yaml: the output names none.`];
+}
+
+function formatProblem({ problem = "" }: PreviewOutput): string {
+    return (
+        `> [!CAUTION]\n> **This comment may lack changes of access.** The text ${problem}. ` +
+        "Give `portcullis comment` the whole output of `pulumi preview --color never --non-interactive 2>&1`."
+    );
 }
 
 function formatRefusal({ resource, reason }: Refusal): string {
@@ -88,14 +141,10 @@ function formatSummary(lines: readonly string[]): string {
     return items.join("\n");
 }
 
-function hasNothingToReport(outcome: Preview["outcome"], preview: PreviewOutput): boolean {
-    const { summary, violations, warnings, accessTables } = preview;
-    const isUnchanged = summary.length > 0 && summary.every((line) => /^\d+ unchanged$/.test(line));
-    return (
-        outcome === "success" &&
-        isUnchanged &&
-        violations.length + warnings.length + accessTables.length === 0
-    );
+function hasNothingToReport({ verdict }: Verdict, preview: PreviewOutput): boolean {
+    const { summary, violations, warnings, accessTables, outputs } = preview;
+    const findings = violations.length + warnings.length + accessTables.length + outputs.length;
+    return verdict === "passed" && findings === 0 && summary.every((line) => /^\d+ unchanged$/.test(line));
 }
 
 /** Appends whole blocks until the length limit. A truncated block would lose the backticks that escape its text. */
@@ -111,31 +160,22 @@ function appendBlocksThatFit(heading: string, blocks: readonly (() => string)[],
     return text;
 }
 
-function formatVerdict(outcome: Preview["outcome"], preview: PreviewOutput): string {
-    const { refusals, violations, warnings } = preview;
-    if (outcome === "success")
-        return [warnings.length === 0 ? "passed" : "passed, with warnings", ...summarizeAccess(preview)].join(
-            ". ",
-        );
-    const isRefused = refusals.length > 0 || violations.some(({ level }) => level !== "advisory");
-    return isRefused ? "refused" : "failed";
-}
-
-/** Lists what a reviewer must not miss, the gravest first. */
-function summarizeAccess({ warnings, removals, accessTables }: PreviewOutput): readonly string[] {
-    const counts = accessTables.flatMap((table) =>
-        table.split("\n", 2).flatMap((line) => parseHeading(line) ?? []),
-    );
-    const sum = (part: "losses" | "gains"): number => counts.reduce((total, each) => total + each[part], 0);
+/** Says how the preview ended, and then what a reviewer must not miss, the gravest first. */
+function formatVerdict(found: Verdict, { warnings }: PreviewOutput, outcome?: Outcome): string {
+    const { verdict, removedGates: gates } = found;
+    if (verdict === "unreadable")
+        return `${outcome === "failure" ? "failed, and " : ""}could not read the text`;
     return [
-        ...[CONFIRMED_LOCKOUT, CONFIRMED_REMOVAL].filter((start) =>
-            warnings.some((text) => text.startsWith(start)),
-        ),
-        removals.length === 0
-            ? ""
-            : `${removals.length} ${removals.length === 1 ? "gate is" : "gates are"} removed`,
-        formatCounts({ losses: sum("losses"), gains: sum("gains") }),
-    ].filter((part) => part !== "");
+        verdict === "passed" && warnings.length > 0 ? "passed, with warnings" : verdict,
+        found.openToStrangers === true ? OPEN_TO_STRANGERS : "",
+        found.confirmedLockout === true ? CONFIRMED_LOCKOUT : "",
+        found.confirmedRemoval === true ? CONFIRMED_REMOVAL : "",
+        gates === null || gates === 0 ? "" : `${gates} ${gates === 1 ? "gate is" : "gates are"} removed`,
+        formatCounts({ losses: found.losses ?? 0, gains: found.gains ?? 0 }),
+        verdict === "passed" && !found.complete ? "Some access is not known yet" : "",
+    ]
+        .filter((part) => part !== "")
+        .join(". ");
 }
 
 function formatRemoval({ type, name, effect }: Removal): string {

@@ -1,7 +1,10 @@
-/** Parses the output of `pulumi preview --color never` into refusals, policy violations, messages and a summary. */
+/** Parses the output of `pulumi preview` into refusals, policy violations, messages and a summary. */
 import { extractAccessTables, MACHINE_WARNING, startsAccessTable } from "../../sdk/fleet/messages";
 import { GATE_TYPES } from "../../provider/catalogue";
 import { parseUrn } from "../../provider/engine/engine-names";
+import { parseHeading } from "../../provider/shared/access/table";
+import { readLog } from "./preview-log";
+import { DIFF_STEP, INDENT, isDiff, splitSections, type Sections } from "./preview-sections";
 
 /** A resource or component whose inputs were rejected, and the reason. */
 export interface Refusal {
@@ -25,6 +28,10 @@ export interface Removal {
 }
 
 export interface PreviewOutput {
+    readonly project: string | undefined;
+    /** Why the other fields may be incomplete. Completes "The text". */
+    readonly problem: string | undefined;
+    readonly isRefused: boolean;
     readonly refusals: readonly Refusal[];
     readonly violations: readonly PolicyViolation[];
     /** The errors that are not refusals. */
@@ -34,27 +41,28 @@ export interface PreviewOutput {
     readonly accessTables: readonly string[];
     /** The gates that the program no longer declares. No code of theirs runs, so they print nothing themselves. */
     readonly removals: readonly Removal[];
+    /** The stack's outputs that change, as Pulumi shows them. */
+    readonly outputs: string;
     /** The lines that count the resources by kind of change. */
     readonly summary: readonly string[];
     /** All remaining output, in its original order. */
     readonly rest: string;
 }
 
-/** The headings of the sections at the end of the output. Each appears alone on a line, followed by a colon. */
-const SECTION_HEADINGS = ["Policies", "Diagnostics", "Outputs", "Resources"] as const;
-type SectionHeading = (typeof SECTION_HEADINGS)[number];
-
 /** The generic error that the engine prints after the real errors. */
 const GENERIC_ERROR = "preview failed";
 
-/** Parses a preview's output. Unrecognised lines are returned in `rest`, so nothing is lost if the format differs. */
-export function parsePreviewOutput(output: string): PreviewOutput {
-    const sections = splitSections(output);
+export type Outcome = "success" | "failure";
+
+/** Parses a preview's output. Unrecognised lines are returned in `rest`, and `problem` says if they may matter. */
+export function parsePreviewOutput(output: string, outcome?: Outcome): PreviewOutput {
+    const { lines, hasStart, project, problem } = readLog(output);
+    const sections = splitSections(lines);
     const { errors: diagnosticErrors, warnings, others } = parseDiagnostics(sections.Diagnostics);
     const { tables: accessTables, others: otherDiagnostics } = extractAccessTables(others, INDENT);
     const accessLines = [...new Set(accessTables.flatMap((table) => table.split("\n")))];
-    const allErrors = diagnosticErrors.length > 0 ? diagnosticErrors : takeStartupError(sections.changes);
-    const errors = [...new Set(allErrors)].filter((error) => error !== GENERIC_ERROR);
+    const allErrors = new Set([...diagnosticErrors, ...takeCommandError(sections.changes)]);
+    const errors = [...allErrors].filter((error) => error !== GENERIC_ERROR);
     // The engine reports an exception from the program twice, once with a stack trace, so refusals are deduplicated.
     const allRefusals = errors.flatMap((error) => parseRefusal(error) ?? []);
     const refusals = [...new Map(allRefusals.map((refusal) => [JSON.stringify(refusal), refusal])).values()];
@@ -69,22 +77,53 @@ export function parsePreviewOutput(output: string): PreviewOutput {
         line.startsWith("@ ") ||
         [...line.matchAll(/error: |warning: /g)].some(({ index }) => firstLines.has(line.slice(index))) ||
         accessLines.some((accessLine) => line.endsWith(accessLine));
+    const outputs = sections.Outputs.join("\n").split(/^(?= {2}[-+~ ] [^\s\]}])/m);
     const remainingLines = [
         ...sections.changes.filter((line) => !isProgressOrRepeat(line)),
         ...withHeading("Policies", violations.length > 0 ? [] : sections.Policies),
         ...withHeading("Diagnostics", dropEmptyHeadings(otherDiagnostics)),
-        ...withHeading("Outputs", sections.Outputs),
+        ...withHeading(
+            "Outputs",
+            outputs.filter((text) => !CHANGED_OUTPUT.test(text)),
+        ),
     ];
+    const isRefused = refusals.length > 0 || violations.some(({ level }) => level === "mandatory");
+    const deletions = listDeletions(sections.changes);
+    const summary = sections.Resources.map((line) => line.trim());
+    // A preview that says why it failed may lack its start or its end.
+    const isWhole = hasStart && summary.length > 0 && summary.every((line) => SUMMARY_LINE.test(line));
+    const problems = {
+        "lacks the start, the summary or the error of a preview":
+            !isRefused && errors.length === 0 && (!isWhole || allErrors.size > 0),
+        "has a table or a warning in an unknown form": hasUnreadMessage(
+            lines,
+            sections,
+            accessTables,
+            otherDiagnostics,
+        ),
+        "does not list everything that it deletes":
+            deletions.length < Number(/(\d+) to delete/.exec(summary.join())?.[1] ?? 0),
+        // Without them, a failed preview or a gain of access looks like a harmless change.
+        "has none of the messages that `--diff` writes to standard error":
+            isDiff(lines) &&
+            !lines.some((line) => /^(error: |warning: |Who gets in at )/.test(line)) &&
+            (outcome !== "success" || lines.some(changesGate)),
+    };
     return {
+        project,
+        problem: problem ?? Object.entries(problems).find(([, isFound]) => isFound)?.[0],
+        isRefused,
         refusals,
         violations,
         errors: errors.filter((error) => parseRefusal(error) === undefined),
         warnings: [...new Set(warnings)],
         accessTables,
-        removals: findRemovals(sections.changes),
-        summary: sections.Resources.map((line) => line.trim()).filter(
-            (line) => !/^(Duration: .*)?$/.test(line),
-        ),
+        removals: findRemovals(deletions),
+        outputs: outputs
+            .filter((text) => CHANGED_OUTPUT.test(text))
+            .join("")
+            .trimEnd(),
+        summary,
         rest: remainingLines
             .join("\n")
             .replace(/\n{3,}/g, "\n\n")
@@ -92,55 +131,83 @@ export function parsePreviewOutput(output: string): PreviewOutput {
     };
 }
 
-/** A deletion in the list of resources, and in the output of `--diff`, which has the URN a few lines below. */
-const DELETED_ROW = /^ - +(?:portcullis:|pulumi-nodejs:dynamic\/?)\w*:(\w+) (.+?) delete(\[retain\])?(?: |$)/;
-const DELETED_BLOCK = /^ *- (?:portcullis:|pulumi-nodejs:dynamic\/)\w+:(\w+): \(delete(\[retain\])?\)/;
+const CHANGED_OUTPUT = /^ {2}[-+~] /;
+const SUMMARY_LINE =
+    /^([-+~<>= ]*\d+ to [a-z-]+|(\d+ changes?(\. |$))?(\d+ unchanged)?|\d+ (errored|awaiting))$/;
 
-function findRemovals(lines: readonly string[]): readonly Removal[] {
-    const removals = lines.flatMap((line, index) => {
-        const [, rowType, rowName, isRowRetained] = DELETED_ROW.exec(line) ?? [];
-        const [, type = rowType ?? "", isRetained = isRowRetained] = DELETED_BLOCK.exec(line) ?? [];
+/** Compares what was extracted with the traces that each table and warning leaves in the whole text. */
+function hasUnreadMessage(
+    lines: readonly string[],
+    { changes, Diagnostics: diagnostics }: Sections,
+    tables: readonly string[],
+    others: readonly string[],
+): boolean {
+    const listMatches = (texts: readonly string[], pattern: RegExp): readonly string[] =>
+        texts.flatMap((text) => pattern.exec(text)?.[0] ?? []);
+    const isMissing = (pattern: RegExp, traces: readonly string[], found: readonly string[]): boolean => {
+        const known = new Set(listMatches(found, pattern));
+        return listMatches(traces, pattern).some((match) => !known.has(match));
+    };
+    const lacksRows = (table: string): boolean =>
+        table.split("\n", 2).some((line) => (parseHeading(line)?.gains ?? 0) > 0 && !table.includes("\n+ "));
+    // In the usual form, a resource's row repeats the first line of each of its messages.
+    const rows = isDiff(lines) ? [] : changes.filter((line) => /^ [-+~<>= ]{2} [\w-]+:\S+ /.test(line));
+    return (
+        isMissing(/Who gets in at .*/, lines, tables) ||
+        isMissing(/\bwarning: .*/, rows, diagnostics) ||
+        tables.some(lacksRows) ||
+        (isDiff(lines) && tables.length > 0 && others.some((line) => line.startsWith(`${INDENT}+ `)))
+    );
+}
+
+/** Checks whether a line of `--diff` begins a change of a gate, or of a resource that stores who has access. */
+function changesGate(line: string): boolean {
+    const [, subject = "", operation = ""] = DIFF_STEP.exec(line) ?? [];
+    const type = parseOwnType(subject);
+    return /create|update|replace/.test(operation) && (type.includes("Access") || GATE_TYPES.has(type));
+}
+
+/** Returns the last part of a type of this package, or of the type in a URN. Returns "" for other packages. */
+function parseOwnType(subject: string): string {
+    const types = subject.startsWith("urn:") ? parseUrn(subject).types : subject;
+    return /(?:^|\$)(?:portcullis:|pulumi-nodejs:dynamic\/?)\w*:(\w+)$/.exec(types)?.[1] ?? "";
+}
+
+/** A deletion in the list of resources: a type and a name, or with `--urns` a URN. */
+const DELETED_ROW = /^ - +(?:(urn:.+?)|(\S+) (.+?)) delete(\[retain\])?(?: |$)/;
+
+type Deletion = Omit<Removal, "effect"> & { readonly isRetained: boolean };
+
+function listDeletions(lines: readonly string[]): readonly Deletion[] {
+    return lines.flatMap((line, index) => {
+        const [, rowUrn, rowType, rowName, isRowRetained] = DELETED_ROW.exec(line) ?? [];
+        const [, subject = rowUrn ?? rowType, operation = "delete", retained = isRowRetained] =
+            DIFF_STEP.exec(line) ?? [];
+        if (subject === undefined || operation !== "delete") return [];
+        // `--diff` has the URN a few lines below.
+        const below = /\[urn=(.*)\]/.exec(lines.slice(index, index + 3).join("\n"))?.[1];
+        const name = rowName ?? parseUrn(below ?? subject).name;
+        return { type: parseOwnType(subject), name, isRetained: retained !== undefined };
+    });
+}
+
+function findRemovals(deletions: readonly Deletion[]): readonly Removal[] {
+    const removals = deletions.flatMap(({ type, name, isRetained }) => {
         const removal = GATE_TYPES.get(type)?.removal;
-        if (removal === undefined) return [];
-        const [, urn = ""] = /\[urn=(.*)\]/.exec(lines.slice(index, index + 3).join("\n")) ?? [];
-        const effect =
-            isRetained === undefined ? removal : "leaves access as it is, but previews no longer check it";
-        return { type, name: rowName ?? parseUrn(urn).name, effect };
+        const effect = isRetained ? "leaves access as it is, but previews no longer check it" : removal;
+        return removal === undefined || effect === undefined ? [] : { type, name, effect };
     });
     return [...new Map(removals.map((removal) => [`${removal.type} ${removal.name}`, removal])).values()];
 }
 
-/** Infers a preview's outcome. Success requires a resource summary, no mandatory violation, and no error anywhere. */
-export function inferOutcome(output: string): "success" | "failure" {
-    const { summary, violations } = parsePreviewOutput(output);
-    const hasMandatoryViolation = violations.some(({ level }) => level !== "advisory");
-    return summary.length > 0 && !hasMandatoryViolation && !output.includes("error: ")
-        ? "success"
-        : "failure";
-}
-
 /**
- * If a preview cannot start (without a login, for example), its error is outside any section. Removes that error from
- * `lines`, and returns it.
+ * The command's own error (no login, or `--expect-no-changes`) is outside any section. Removes that error from `lines`,
+ * and returns it.
  */
-function takeStartupError(lines: string[]): readonly string[] {
+function takeCommandError(lines: string[]): readonly string[] {
     const start = lines.findIndex((line) => line.startsWith("error: "));
     const error = start === -1 ? "" : lines.splice(start).join("\n").slice("error: ".length).trim();
     return error === "" ? [] : [error];
-}
-
-/** The lines of each section. `changes` holds the lines before the first heading, which list the resources. */
-type Sections = Record<SectionHeading | "changes", string[]>;
-
-function splitSections(output: string): Sections {
-    const sections: Sections = { changes: [], Policies: [], Diagnostics: [], Outputs: [], Resources: [] };
-    let currentSection: keyof Sections = "changes";
-    for (const line of output.split(/\r?\n/)) {
-        const heading = SECTION_HEADINGS.find((candidate) => line.trimEnd() === `${candidate}:`);
-        if (heading === undefined) sections[currentSection].push(line.trimEnd());
-        else currentSection = heading;
-    }
-    return sections;
 }
 
 /**
@@ -180,8 +247,6 @@ function parseDiagnostics(lines: readonly string[]) {
 
 /** The line that the engine prints above a resource's messages. */
 const RESOURCE_HEADING = /^ {2}\S.*:$/;
-/** The engine's indentation of those messages. */
-const INDENT = "    ";
 
 /** Drops each resource heading that has no message left below it. */
 function dropEmptyHeadings(lines: readonly string[]): readonly string[] {
@@ -208,15 +273,19 @@ function parseViolations(lines: readonly string[]): readonly PolicyViolation[] {
     const violations: (Omit<PolicyViolation, "message"> & { messageLines: string[] })[] = [];
     for (const line of lines) {
         // Matches "- [level] [severity: …] policy (type: resource)". If the resource's name contains a line break, this
-        // line lacks the closing parenthesis.
-        const header = /^ {1,9}- \[(\w+)\](?: \[severity: \w+\])?\s+(\S+)\s+\(\S*: (.*?)\)?$/.exec(line);
-        const [, level = "", policy = "", resource = ""] = header ?? [];
+        // line lacks the closing parenthesis. A violation of the whole stack may name no resource.
+        const header =
+            /^ {1,9}- \[(mandatory|advisory)\](?: \[severity: \w+\])?\s+(\S+)(?:\s+\(\S*: (.*?)\)?)?$/.exec(
+                line,
+            );
+        const [, level = "", policy = "", subject = "the stack"] = header ?? [];
+        const resource = subject.startsWith("urn:") ? parseUrn(subject).name : subject;
         if (header !== null) violations.push({ level, policy, resource, messageLines: [] });
         else if (/^ {10}/.test(line)) violations.at(-1)?.messageLines.push(line.trim());
     }
     return violations.map(({ messageLines, ...fields }) => ({ ...fields, message: messageLines.join("\n") }));
 }
 
-function withHeading(heading: SectionHeading, lines: readonly string[]): readonly string[] {
+function withHeading(heading: keyof Sections, lines: readonly string[]): readonly string[] {
     return lines.some((line) => line !== "") ? ["", `${heading}:`, ...lines] : [];
 }

@@ -18,13 +18,22 @@ export function fitTables(tables: readonly string[], totalLength: number): reado
     return fitted;
 }
 
-/** Cuts off the end. The counts and the losses come first. */
+/** Keeps the heading, and takes losses and gains in turn, so that neither hides the other. Other lines come last. */
 function shortenTable(table: string, maxLength: number): string {
     if (table.length <= maxLength) return table;
-    const lines = table.slice(0, maxLength - NOTE_LENGTH).split("\n");
-    const shown = lines.length > 1 ? lines.slice(0, -1) : lines;
-    return [
-        ...shown,
-        `  … ${table.split("\n").length - shown.length} more lines are in the workflow's log`,
-    ].join("\n");
+    const lines = table.split("\n").map((line) => line.slice(0, maxLength / 3));
+    const firstRow = lines.findIndex((line) => /^[-+] /.test(line));
+    const seen = { "+": 0, "-": 0 };
+    const ranked = lines.map((line, index) => {
+        const sign = line[0];
+        const otherRank = index < firstRow ? 0 : lines.length;
+        return { line, index, rank: sign === "+" || sign === "-" ? ++seen[sign] : otherRank };
+    });
+    let room = maxLength - NOTE_LENGTH;
+    const shown = ranked
+        .sort((a, b) => a.rank - b.rank)
+        .filter(({ line, rank }) => (room -= line.length + 1) >= 0 || rank === 1)
+        .sort((a, b) => a.index - b.index);
+    const note = `  … ${lines.length - shown.length} more lines are in the workflow's log`;
+    return [...shown.map(({ line }) => line), note].join("\n");
 }

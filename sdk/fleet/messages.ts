@@ -6,11 +6,12 @@ import { HANDOVER_HEADING, parseHeading } from "../../provider/shared/access/tab
 
 /** The start of the line above a table, if the resource has an explicit provider. Source: provider/engine/serve.ts. */
 const PROVIDER_PREFIX = 'With the provider "';
-/** A table's later lines: a loss or a gain, a heading that starts with "and", an indented row, or its continuation. */
-const TABLE_ROW = /^([-+] |and\b| {2}\S| {16})/;
+/** A table's later lines: a loss or a gain, a heading, an indented row, or its continuation. */
+export const TABLE_ROW = /^([-+] |(?!With the provider ")[A-Z].*:$| {2}\S| {16})/;
 
 /** Matches a warning about the setup of the machine that runs Pulumi. It says nothing about the change. */
-export const MACHINE_WARNING = /^using pulumi-\S+ from \$PATH at /;
+export const MACHINE_WARNING =
+    /^(using pulumi-\S+ from \$PATH at |A new version of Pulumi |You are running a very old version )/;
 
 /** A provider can only print plain lines, so it marks its warnings. Source: provider/shared/access/text.ts. */
 const WARNING_MARK = "warning: ";
@@ -36,10 +37,7 @@ export function extractAccessTables(
     for (const [index, line] of lines.entries()) {
         const text = unindent(line);
         const followsProviderLine = table?.length === 1 && table[0]?.startsWith(PROVIDER_PREFIX) === true;
-        if (
-            table !== undefined &&
-            (followsProviderLine || text === HANDOVER_HEADING || TABLE_ROW.test(text))
-        ) {
+        if (table !== undefined && (followsProviderLine || TABLE_ROW.test(text))) {
             table.push(text);
         } else if (startsAccessTable(text, unindent(lines[index + 1]))) {
             table = [text];

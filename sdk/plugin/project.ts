@@ -25,6 +25,11 @@ export function readProject(folder: string): Project {
     return { runtime, resources: getProperty(program, "resources") };
 }
 
+export function findProjectName(folder: string): string | undefined {
+    const name = getProperty(readDocument(findProjectFile(folder)), "name");
+    return typeof name === "string" ? name : undefined;
+}
+
 function findProjectFile(folder: string): string | undefined {
     const file = PROJECT_FILES.map((name) => join(folder, name)).find((path) => existsSync(path));
     return file ?? (dirname(folder) === folder ? undefined : findProjectFile(dirname(folder)));

@@ -7,7 +7,7 @@ describe("the workflow for pull requests", () => {
     const workflow = readWorkflow();
     const { preview } = workflow.jobs;
 
-    it("may read the repository and write comments, and nothing else", () => {
+    it("may read the repository and write comments and labels, and nothing else", () => {
         assert.deepEqual(workflow.permissions, {});
         assert.deepEqual(preview.permissions, { contents: "read", "pull-requests": "write" });
         assert.equal(preview.steps[0]?.with?.["persist-credentials"], false);
@@ -53,15 +53,16 @@ describe("the workflow for pull requests", () => {
                     ].map((name) => `secrets.${name}`),
                 ],
                 ["Comment", ["github.token"]],
+                ["Label", ["github.token"]],
             ],
         );
         for (const { run = "" } of preview.steps)
             assert.doesNotMatch(run, /\$\{\{/, "no expression in a script");
     });
 
-    it("lets no preview of a pull request wait for, or overtake, another one of it", () => {
+    it("cancels its own earlier run on a pull request, and not that of a copy", () => {
         assert.deepEqual(workflow.concurrency, {
-            group: "preview-${{ github.event.pull_request.number }}",
+            group: "${{ github.workflow_ref }}-${{ github.event.pull_request.number }}",
             "cancel-in-progress": true,
         });
         assert.equal(workflow.defaults.run.shell, "bash");

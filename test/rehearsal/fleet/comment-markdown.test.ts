@@ -144,7 +144,7 @@ describe("the comment of a pull request, rendered as GitHub does", function () {
             ...comments,
         ]);
         const usual = markupOf(expected);
-        assert.match(usual.words, /^Preview of : refused \[!CAUTION\]/);
+        assert.match(usual.words, /^Project Preview of : refused \[!CAUTION\]/);
         for (const [index, html] of rendered.entries()) {
             const { elements, words } = markupOf(html);
             const shown = JSON.stringify(samples[index]);
@@ -152,7 +152,7 @@ describe("the comment of a pull request, rendered as GitHub does", function () {
             assert.deepEqual(unknown, [], `${shown}\n${html}`);
             assert.match(
                 words,
-                /^Preview of : refused( \[!(CAUTION|WARNING)\]| \((mandatory|advisory)\) on)+ What the preview printed$/,
+                /^Project Preview of : refused( \[!(CAUTION|WARNING)\]| \((mandatory|advisory)\) on)+ What the preview printed$/,
                 `${shown}\n${html}`,
             );
             const [told = ""] = html.split("<details>");

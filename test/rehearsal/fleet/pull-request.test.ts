@@ -1,7 +1,9 @@
 /** The steps of the example's workflow, in bash: the real engine previews, the real `gh` comments. */
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
+import { promisify } from "node:util";
 import { after, before, beforeEach, describe, it } from "mocha";
 import * as pulumi from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
@@ -15,6 +17,8 @@ import { ACCOUNT, accountProgram, certificatesOf, OFFICE } from "../../support/o
 import { openDeployment, OPENING, type Deployment } from "../../support/shared/deployment";
 import { BOT, GithubComments } from "../../support/fleet/github-comments";
 import { ensureLanguageHost } from "../../support/shared/sdk/language-host";
+import { runPortcullis } from "../../support/shared/portcullis";
+import { listVisibleBlocks, readRecordedPreview } from "../../support/fleet/previews";
 import { assertHidden, failureOf, linesOf } from "../../support/shared/secrets";
 import { scriptOf } from "../../support/fleet/workflow";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -79,6 +83,7 @@ describe("a pull request", function () {
 
     beforeEach(() => {
         github.comments = [];
+        github.labels.clear();
     });
 
     /**
@@ -107,10 +112,15 @@ describe("a pull request", function () {
         const exports = Object.entries(variables).map(
             ([name, value]) => `export ${name}=${quoteForShell(value)}`,
         );
+        const report = ["Comment", "Label"]
+            .map((name) => `${SHELL} ${script(`${name}.sh`, scriptOf(name))} || exit 9`)
+            .join("\n");
+        script("report", ["#!/bin/sh", ...exports, report].join("\n"));
         const steps = [
+            'if [ -f "$RUNNER_TEMP/command" ]; then exec sh "$RUNNER_TEMP/command" > "$RUNNER_TEMP/preview.txt"; fi',
             `if ${SHELL} ${script("preview.sh", scriptOf("Preview"))}; then OUTCOME=success; else OUTCOME=failure; fi`,
             "export OUTCOME",
-            `${SHELL} ${script("comment.sh", scriptOf("Comment"))} || exit 9`,
+            report,
             '[ "$OUTCOME" = success ]',
         ];
         const find = 'for each in "$@"; do case "$each" in --client=*) export PROGRAM="$each";; esac; done';
@@ -141,7 +151,10 @@ describe("a pull request", function () {
     it("that locks somebody out gets one comment, with the refusal whole and once", async () => {
         const [comment = "", ...others] = await comments(accountProgram({ rules: {} }), "failure");
         assert.deepEqual(others, []);
-        assert.match(comment, /^<!-- portcullis preview: prod -->\n\n### Preview of `prod`: refused\n/);
+        assert.match(
+            comment,
+            /^<!-- portcullis preview: \S+\/prod -->\n\nProject .*\n\n### Preview of `prod`: refused\n/,
+        );
         const callout = ["[!CAUTION]", "**`account-plan`**", "", "```text", ...REFUSAL, "```", ""];
         assert.ok(
             comment.includes(
@@ -159,13 +172,14 @@ describe("a pull request", function () {
         const others = Array.from({ length: 40 }, (_, index) => `comment ${index}`);
         github.say("reviewer", ...others, "<!-- portcullis preview: prod -->\n\nnot ours");
         github.say(BOT, "<!-- portcullis preview: staging -->\n\nof another stack");
-        await comments(accountProgram({ rules: {} }), "failure");
+        const [, first = ""] = await comments(accountProgram({ rules: {} }), "failure");
+        github.comments.unshift({ id: 0, user: { login: "reviewer" }, body: first });
         const refused = github.comments;
         const mended = await comments(accountProgram({ rules: { certificate: {} } }), "success");
         assert.equal(mended.length, 2);
         assert.match(
             mended[1] ?? "",
-            /^<!-- portcullis preview: prod -->\n\n### Preview of `prod`: passed\n/,
+            /^<!-- portcullis preview: \S+\/prod -->\n\nProject .*\n\n### Preview of `prod`: passed\n/,
         );
         assert.doesNotMatch(mended[1] ?? "", /refused/);
         assert.deepEqual(
@@ -229,5 +243,111 @@ describe("a pull request", function () {
             /### Preview of `prod`: refused\n\n> \[!CAUTION\]\n> \*\*`no-world-open-rule` \(mandatory\) on `everybody`\*\*\n/,
         );
         assert.equal(comment.split('The rule "everybody" allows calls from anywhere.').length, 2);
+    });
+
+    /** Runs the steps after the preview on this output, in the project's folder. Returns the labels. */
+    async function report(output: string, OUTCOME = "success"): Promise<readonly string[]> {
+        const { directory } = deployment;
+        writeFileSync(join(directory, "runner", "preview.txt"), output);
+        const options = { cwd: join(directory, "project"), env: { ...process.env, OUTCOME } };
+        await promisify(execFile)(join(directory, "runner", "report"), options);
+        return [...github.labels];
+    }
+
+    it("keeps a comment and a label for each project's stack `prod`", async () => {
+        const [changed, same] = [readRecordedPreview("diff"), readRecordedPreview("sames-diff")];
+        const long = "a-project-whose-name-is-too-long-for-a-label";
+        const inLong = (text: string): string => text.replaceAll("accounts", long);
+        assert.deepEqual(await report(changed), ["access: accounts/prod"]);
+        assert.deepEqual(await report(inLong(same)), ["access: accounts/prod"]);
+        assert.equal((await report(inLong(changed))).length, 2);
+        assert.deepEqual(await report(inLong(same)), ["access: accounts/prod"]);
+        const headings = github.comments.map(({ body }) => /^###.*/m.exec(body)?.[0] ?? "");
+        assert.match(headings.join("\n"), /^.* 2 gain\n.*: passed$/);
+        assert.deepEqual(await report(readRecordedPreview("output")), []);
+    });
+
+    it("sets the label if the text cannot be read, and leaves it after a failure", async () => {
+        assert.deepEqual(await report(readRecordedPreview("refused"), "failure"), []);
+        assert.deepEqual(await report(readRecordedPreview("diff-stdout")), ["access: accounts/prod"]);
+        assert.deepEqual(await report(readRecordedPreview("refused"), "failure"), ["access: accounts/prod"]);
+    });
+
+    it("whose preview fails before it names its project gets its comment replaced", async () => {
+        await comments(accountProgram({ backupIpRanges: [`${OFFICE}/32`, "192.0.2.10/32"] }), "success");
+        assert.equal((await report("error: incorrect passphrase\n", "failure")).length, 1);
+        assert.equal(github.comments.length, 1);
+        assert.match(github.comments[0]?.body ?? "", /according to Pulumi.yaml[^]*: failed\n/);
+    });
+
+    describe("with other options of `pulumi preview`", () => {
+        const PREVIEW = "pulumi preview --stack prod";
+        const program = () => {
+            new AccountMfa("account", { ...ACCOUNT, backupIpRanges: [`${OFFICE}/32`, "192.0.2.10/32"] });
+            const oidc = { issuer: "https://login.example.org", clientIds: ["aws"] };
+            const staff = new FederatedCredentials("staff", {
+                oidc,
+                roles: { admin: { subjects: ["eve"] } },
+            });
+            void pulumi.log.warn("A warning\nof two lines.", staff);
+            return Promise.resolve({ admins: ["eve"] });
+        };
+        let usual: readonly string[];
+
+        async function commentOn(command: string): Promise<string> {
+            const { directory, home, stack } = deployment;
+            const file = join(directory, "runner", "command");
+            writeFileSync(file, `export HOME=${quoteForShell(home)}\n${command}\nexit 1\n`);
+            await failureOf(stack.preview({ program }));
+            rmSync(file);
+            const input = readFileSync(join(directory, "runner", "preview.txt"));
+            const { out } = await runPortcullis(["comment", "--stack", "prod", "--outcome", "success"], {
+                directory,
+                input,
+            });
+            assertHidden(secrets, [["the comment", out]]);
+            return out;
+        }
+
+        before(async () => {
+            usual = listVisibleBlocks(await commentOn(`${PREVIEW} 2>&1`));
+            assert.match(usual.join("\n"), /passed, with warnings\. 2 gain access/);
+        });
+
+        const SHOW = ["config", "full-output", "reads", "replacement-steps", "sames"].map(
+            (name) => `--show-${name}`,
+        );
+        for (const flags of [
+            "--color always --emoji --urns --suppress-permalink --suppress-progress --save-plan plan.json",
+            `${SHOW.join(" ")} --policy-pack policy-pack --show-policy-remediations --exclude '**::other'`,
+        ].flatMap((each) => [each, `${each} --diff`])) {
+            it(`gets the same comment with ${flags}`, async () => {
+                assert.deepEqual(listVisibleBlocks(await commentOn(`${PREVIEW} ${flags} 2>&1`)), usual);
+            });
+        }
+
+        it("gets the same comment with timestamps and CRLF", async () => {
+            const stamp = `while IFS= read -r line; do printf '%s %s\\r\\n' "$(date -u +%FT%T.%NZ)" "$line"; done`;
+            assert.deepEqual(
+                listVisibleBlocks(await commentOn(`${PREVIEW} --diff --color always 2>&1 | ${stamp}`)),
+                usual,
+            );
+        });
+
+        for (const command of [
+            ...["--json", "--debug", "-v 3 --logtostderr", "--color raw"].map(
+                (flags) => `${PREVIEW} ${flags} 2>&1`,
+            ),
+            `PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true ${PREVIEW} --json 2>&1`,
+            `${PREVIEW} --diff 2> /dev/null`,
+            `env -u CI TERM=xterm script -qec 'stty cols 120 rows 40; ${PREVIEW}' /dev/null < /dev/null`,
+        ]) {
+            it(`says that it could not read the text of ${command}`, async () => {
+                assert.match(
+                    await commentOn(command),
+                    /^### .*: could not read the text\n[^]*`pulumi preview /m,
+                );
+            });
+        }
     });
 });

@@ -1,4 +1,4 @@
-/** The comments of a pull request as GitHub's API serves them, for the real `gh`: plain HTTP, reached as its proxy. */
+/** The comments and labels of a pull request as GitHub's API serves them, for the real `gh`: plain HTTP, reached as its proxy. */
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { text } from "node:stream/consumers";
 import { z } from "zod";
@@ -15,12 +15,15 @@ const PAGE = 30;
 const REPOSITORY = "acme/platform";
 const PULL_REQUEST = "7";
 const COMMENTS = `/repos/${REPOSITORY}/issues/${PULL_REQUEST}/comments`;
+const LABELS = `/repos/${REPOSITORY}/issues/${PULL_REQUEST}/labels`;
 
+const labelled = z.strictObject({ labels: z.array(z.string()) });
 const written = z.strictObject({ body: z.string() });
 
 export class GithubComments {
     public readonly token = `ghs_${"x7".repeat(18)}`;
     public comments: Comment[] = [];
+    public readonly labels = new Set<string>();
     private next = 1;
     private readonly server: Server;
 
@@ -83,6 +86,17 @@ export class GithubComments {
             this.say(BOT, written.parse(JSON.parse(await text(request))).body);
             return { status: 201, body: this.comments.at(-1) };
         }
+        if (call === `GET ${LABELS}`)
+            return { status: 200, body: [...this.labels].map((name) => ({ name })) };
+        if (call === `POST ${LABELS}`) {
+            const { labels } = labelled.parse(JSON.parse(await text(request)));
+            if (labels.some((name) => name.length > 50))
+                return { status: 422, body: { message: "Validation Failed" } };
+            for (const name of labels) this.labels.add(name);
+            return { status: 200, body: [] };
+        }
+        const label = new RegExp(`^DELETE ${LABELS}/([^/]+)$`).exec(call)?.[1] ?? "";
+        if (this.labels.delete(decodeURIComponent(label))) return { status: 200, body: [] };
         const id = Number(/^PATCH \/repos\/acme\/platform\/issues\/comments\/(\d+)$/.exec(call)?.[1]);
         const found = this.comments.find((comment) => comment.id === id);
         if (found === undefined) return { status: 404, body: { message: "Not Found" } };

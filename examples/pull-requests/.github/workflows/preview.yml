@@ -1,9 +1,11 @@
-# Previews a stack for each pull request, and posts one comment with the changes or the errors.
+# Previews a stack for each pull request, posts one comment with the changes or the errors, and sets the label
+# `access: PROJECT/STACK` if somebody gains or loses access. Create that label first (Issues > Labels).
 #
 # The preview runs the pull request's code with access to the stack's state, so its author can read the private keys
 # in that state. The job therefore waits for the reviewers of the environment `preview`. Create that environment before
 # the first pull request (Settings > Environments), with required reviewers, and store the secrets there, not in the
-# repository. The job needs no access key for the account.
+# repository. OUTSCALE needs no access key here. For AWS, the provider uses the STATE_AWS_… key, which then also needs
+# the rights of a preview: see docs/reference/topics/permissions.md.
 # `policy-pack` is a folder in your repository, like examples/policy-pack; list its packages in package.json.
 name: Preview
 
@@ -13,8 +15,9 @@ on:
 # Each job requests its own permissions.
 permissions: {}
 
+# `workflow_ref` names this file, so that its copies for other stacks do not cancel each other.
 concurrency:
-  group: preview-${{ github.event.pull_request.number }}
+  group: ${{ github.workflow_ref }}-${{ github.event.pull_request.number }}
   cancel-in-progress: true
 
 defaults:
@@ -89,4 +92,29 @@ jobs:
             gh api --silent --method PATCH "repos/$GITHUB_REPOSITORY/issues/comments/$last" --field "body=@$comment"
           else
             gh api --silent --method POST "repos/$GITHUB_REPOSITORY/issues/$PULL_REQUEST/comments" --field "body=@$comment"
+          fi
+
+      - name: Label
+        if: ${{ !cancelled() && steps.preview.outcome != 'skipped' }}
+        env:
+          GH_TOKEN: ${{ github.token }}
+          OUTCOME: ${{ steps.preview.outcome }}
+          PULL_REQUEST: ${{ github.event.pull_request.number }}
+        run: |
+          verdict="$(npx --no-install portcullis comment --stack "$STACK" --outcome "$OUTCOME" --verdict < "$RUNNER_TEMP/preview.txt")"
+          changes="$(jq .changesAccess <<< "$verdict")"
+          LABEL="access: $(jq -r .id <<< "$verdict")"
+          # A label has at most 50 characters.
+          [ "${#LABEL}" -le 50 ] || LABEL="${LABEL:0:41} $(sha256sum <<< "$LABEL" | cut -c 1-8)"
+          export LABEL
+          labels="repos/$GITHUB_REPOSITORY/issues/$PULL_REQUEST/labels"
+          if [ "$changes" = false ]; then
+            name="$(gh api --paginate "$labels" --jq '.[] | select(.name == env.LABEL) | .name | @uri')"
+            [ -z "$name" ] || gh api --silent --method DELETE "$labels/$name"
+          # `null` means that the preview cannot tell. That counts as a change, unless the job fails anyway.
+          elif [ "$changes" = true ] || [ "$OUTCOME" = success ]; then
+            if ! gh api --silent --method POST "$labels" --raw-field "labels[]=$LABEL"; then
+              echo "::error::Could not set the label '$LABEL'. If the repository has no such label, create it."
+              exit 1
+            fi
           fi

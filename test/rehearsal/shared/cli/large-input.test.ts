@@ -102,7 +102,9 @@ describe("input, with a heap of 128 MB", function () {
     });
 
     it("decodes standard input as PowerShell writes it", async () => {
-        const piped = SAVED_FORMS["UTF-16 with a mark and CRLF"]("Resources:\n    3 unchanged\n");
+        const piped = SAVED_FORMS["UTF-16 with a mark and CRLF"](
+            "Previewing update (prod):\nResources:\n    3 unchanged\n",
+        );
         assert.match((await run(COMMENT, piped)).out, /passed\n\nNothing would change\./);
     });
 });

@@ -1,9 +1,20 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
-import { formatCommentMarker, formatPreviewComment } from "../../../../cli/fleet/preview-comment";
-import { inferOutcome } from "../../../../cli/fleet/preview-output";
-import { CONFIRMED_LOCKOUT } from "../../../../provider/shared/access/table";
+import {
+    formatCommentMarker,
+    formatPreviewComment,
+    judgePreview,
+} from "../../../../cli/fleet/preview-comment";
+import {
+    CONFIRMED_LOCKOUT,
+    CONFIRMED_REMOVAL,
+    OPEN_TO_STRANGERS,
+} from "../../../../provider/shared/access/table";
 import { readReadmeRefusal } from "../../../support/shared/pages";
+
+/** Returns a whole preview, in which the stack's own resource has these messages. */
+const printMessages = (...lines: readonly string[]): string =>
+    `Previewing update (prod):\nDiagnostics:\n  pulumi:pulumi:Stack (shop-prod):\n${lines.map((line) => `    ${line}\n`).join("")}\nResources:\n    ~ 1 to update\n`;
 
 const REASON = [
     "This change would lock out operator. Nothing was changed.",
@@ -48,14 +59,16 @@ test("a component's refusal is one too where an argument was an output", () => {
 test("README shows the comment for its refusal", () => {
     const output = `Diagnostics:\n  ${TYPE} (account-plan):\n    error: ${FIRST}\n${readReadmeRefusal().replaceAll(/^/gm, "    ")}\n`;
     const comment = formatPreviewComment({ stack: "prod", outcome: "failure", output });
-    expect(readFileSync("README.md", "utf8")).toContain(comment.replace(formatCommentMarker("prod"), ""));
+    expect(readFileSync("README.md", "utf8")).toContain(comment.slice(comment.indexOf("###")));
 });
 
 describe("of a refused preview", () => {
     const comment = formatPreviewComment({ stack: "prod", outcome: "failure", output: REFUSED });
 
     test("the comment is this", () => {
-        expect(comment).toBe(`<!-- portcullis preview: prod -->
+        expect(comment).toBe(`<!-- portcullis preview: gatehouse/prod -->
+
+Project \`gatehouse\`
 
 ### Preview of \`prod\`: refused
 
@@ -90,6 +103,8 @@ test("a preview that passed says what would change", () => {
     expect(formatPreviewComment({ stack: "prod", outcome: "success", output })).toBe(
         `<!-- portcullis preview: prod -->
 
+The output names no project. Other comments on \`prod\` may be out of date.
+
 ### Preview of \`prod\`: passed
 
 - \`+ 2 to create\`
@@ -122,7 +137,9 @@ Resources:
     + 1 to create
 `;
     expect(formatPreviewComment({ stack: "prod", outcome: "success", output })).toBe(
-        `<!-- portcullis preview: prod -->
+        `<!-- portcullis preview: gatehouse/prod -->
+
+Project \`gatehouse\`
 
 ### Preview of \`prod\`: passed, with warnings
 
@@ -150,13 +167,14 @@ Diagnostics:
 
 test("where the engine found its plugins is no warning of what would change", () => {
     const found = "using pulumi-resource-pulumi-nodejs from $PATH at /opt/bin/pulumi-resource-pulumi-nodejs";
-    const output = `Diagnostics:\n  pulumi:pulumi:Stack (gatehouse-prod):\n    warning: ${found}\n`;
+    const output = printMessages(`warning: ${found}`);
     const comment = formatPreviewComment({ stack: "prod", outcome: "success", output });
-    expect(comment).toContain("### Preview of `prod`: passed\n\n<details>");
+    expect(comment).toContain("### Preview of `prod`: passed\n\n- ");
     expect(comment).toContain(`    warning: ${found}\n\`\`\``);
 });
 
-const PACK = `Policies:
+const PACK = `Previewing update (prod):
+Policies:
     ❌ account-access@v0.1.0 (local: policy-pack)
         - [mandatory] [severity: critical]  no-world-open-rule  (${TYPE}: world)
           No rule is open.
@@ -171,7 +189,9 @@ Diagnostics:
 
 test("what policies found stands first, the refusals and the advice", () => {
     expect(formatPreviewComment({ stack: "prod", outcome: "failure", output: PACK })).toBe(
-        `<!-- portcullis preview: prod -->
+        `<!-- portcullis preview: gatehouse/prod -->
+
+Project \`gatehouse\`
 
 ### Preview of \`prod\`: refused
 
@@ -218,13 +238,11 @@ test("a component's refusal stands there once, without the calls that led to it"
 
 Resources:
     1 errored
-
-Duration: 3s
 `;
     const comment = formatPreviewComment({ stack: "prod", outcome: "failure", output });
     expect(comment).toContain("### Preview of `prod`: refused");
     expect(comment.split("capital letters")).toHaveLength(2);
-    expect(comment).not.toMatch(/refusal\.ts|Duration/);
+    expect(comment).not.toMatch(/refusal\.ts/);
 });
 
 test("an error before anything was previewed stands on top", () => {
@@ -248,7 +266,7 @@ test("a preview without changes says so in a line of its own", () => {
 test("output that has another form is kept whole", () => {
     const output = "No stack named 'prod' was found.";
     const comment = formatPreviewComment({ stack: "prod", outcome: "failure", output });
-    expect(comment).toContain("### Preview of `prod`: failed");
+    expect(comment).toContain("### Preview of `prod`: failed, and could not read the text");
     expect(comment).toContain(`\`\`\`text\n${output}\n\`\`\``);
 });
 
@@ -368,14 +386,17 @@ Resources:
     },
 );
 
-test.each<[string, string, "success" | "failure"]>([
-    ["refused", REFUSED, "failure"],
-    ["counted", "Resources:\n    + 2 to create\n", "success"],
-    ["cut off", "Previewing update (prod):\n +  a:b:C name create\n", "failure"],
-    ["of nothing", "", "failure"],
-    ["with an error before its count", "error: no login\nResources:\n    1 unchanged\n", "failure"],
-])("a preview %s is taken for what it is", (_what, output, outcome) => {
-    expect(inferOutcome(output)).toBe(outcome);
+test.each([
+    ["refused", REFUSED],
+    ["passed", printMessages("warning: Vault answers with an error: no token")],
+    ["failed", "error: no login\n"],
+    ["unreadable", printMessages("error: preview failed")],
+])("without an outcome, a preview is found to be %s", (verdict, output) => {
+    expect(judgePreview({ stack: "prod", output })).toMatchObject({ verdict });
+});
+
+test("a refusal stands although the command is said to have passed", () => {
+    expect(judgePreview({ stack: "prod", outcome: "success", output: REFUSED }).verdict).toBe("refused");
 });
 
 describe("the tables of several gates", () => {
@@ -388,7 +409,7 @@ describe("the tables of several gates", () => {
         const messages = resources.map(
             (lines, index) => `  a:b:C (r${index}):\n${lines.map((line) => `    ${line}\n`).join("")}\n`,
         );
-        const output = `Diagnostics:\n${messages.join("")}Resources:\n    ~ 1 to update\n`;
+        const output = `Previewing update (prod):\nDiagnostics:\n${messages.join("")}Resources:\n    ~ 1 to update\n`;
         return formatPreviewComment({ stack: "prod", outcome: "success", output });
     };
 
@@ -416,6 +437,21 @@ describe("the tables of several gates", () => {
         expect(comment).toContain("- `~ 1 to update`");
     });
 
+    test("keep gains beside thousands of losses, and all are counted", () => {
+        const rows = (sign: string): string[] =>
+            Array.from({ length: 3_000 }, (_, index) => `${sign} user-${index}`);
+        const comment = commentOn([
+            ["Who gets in at AWS: 3000 lose access, 3000 gain", ...rows("-"), ...rows("+")],
+        ]);
+        expect(comment).toContain("passed. 3000 lose access, 3000 gain\n");
+        expect(comment).toMatch(/3000 gain\n- user-0\n[^]*\n- user-999\n[^]*\n\+ user-999\n[^]*more lines/);
+    });
+
+    test("keep the rows below a heading of their own", () => {
+        const table = [...tableOf("a", 1), "Removed from the program, but still admitted:", "  bob"];
+        expect(commentOn([table])).toContain(`${table.join("\n")}\n\`\`\``);
+    });
+
     test("are summed up in the heading", () => {
         expect(commentOn([tableOf("a", 0), tableOf("b", 1)])).toContain(
             "`prod`: passed. 2 lose access, 1 gains\n",
@@ -427,6 +463,7 @@ describe("the tables of several gates", () => {
         expect(comment.length).toBeLessThan(65_536);
         const shownCount = comment.split("Who gets in").length - 1;
         expect(comment).toContain(`There are ${1_000 - shownCount} more messages`);
+        expect(comment).toContain("passed. 1000 lose access, 5000 gain\n");
     });
 });
 
@@ -446,9 +483,39 @@ test.each([
     expect(comment).toContain(`FederatedCredentials \`sso\`** ${effect}`);
 });
 
-test("a confirmed lock-out is in the heading", () => {
-    const output = `Diagnostics:\n  ${GATE} (sso):\n    warning: ${CONFIRMED_LOCKOUT}: ada loses access.\n`;
-    expect(formatPreviewComment({ stack: "prod", outcome: "success", output })).toContain(
-        `with warnings. ${CONFIRMED_LOCKOUT}\n`,
+test.each([
+    [CONFIRMED_LOCKOUT, "WARNING", { confirmedLockout: true, changesAccess: true }],
+    [CONFIRMED_REMOVAL, "WARNING", { confirmedRemoval: true, changesAccess: true }],
+    [OPEN_TO_STRANGERS, "CAUTION", { openToStrangers: true, changesAccess: false }],
+])("%s: that is in the heading and the verdict", (start, kind, verdict) => {
+    const preview = { stack: "prod", output: printMessages(`warning: ${start}: and so on.`) };
+    expect(formatPreviewComment(preview)).toContain(`with warnings. ${start}\n\n> [!${kind}]\n> \`${start}`);
+    expect(judgePreview(preview)).toMatchObject(verdict);
+});
+
+test.each([
+    [["Who gets in at AWS: not known yet"]],
+    [["Who gets in at AWS: 2 unchanged", "  Not known yet: subjects."]],
+    [["warning: `ui` may change: the preview does not know its value yet."]],
+])("what is not known yet is not counted as zero: %j", (lines) => {
+    const preview = { stack: "prod", output: printMessages(...lines) };
+    expect(judgePreview(preview)).toMatchObject({
+        verdict: "passed",
+        complete: false,
+        changesAccess: null,
+        gains: null,
+    });
+    expect(formatPreviewComment(preview)).toMatch(/^### .*\. Some access is not known yet$/m);
+});
+
+test.each([
+    ["prod", printMessages(), "other", "shop/prod", "Project `shop`\n"],
+    ["production", printMessages(), undefined, "shop/production", "Project `shop`\n"],
+    ["acme/shop/prod", "error: no login", "other", "acme/shop/prod", "###"],
+    ["prod", "error: no login", "shop", "shop/prod", "Project `shop`, according to Pulumi.yaml"],
+    ["prod", "error: no login", undefined, "prod", "The output names no project."],
+])("each project's stack has a marker of its own (%#)", (stack, output, localProject, id, start) => {
+    expect(formatPreviewComment({ stack, output, localProject })).toContain(
+        `${formatCommentMarker(id)}\n\n${start}`,
     );
 });
