@@ -12,7 +12,7 @@ export const INDENT = "    ";
 
 /** The line that begins a resource in `--diff`, with its type or URN, and its operation. */
 export const DIFF_STEP =
-    /^ *(?:[-+~<>=]{1,2} ?)?(urn:pulumi:.+|[\w-]+:[\w./-]*:[\w./-]+): \(([a-z-]+)(\[retain\])?\)(?: 🔒| 🔓)?$/u;
+    /^ *(?:[-+~<>=]{1,2} ?)?(urn:pulumi:.+|\S+): \(((?:same|create|update|delete|replace|read|refresh|remove|import|discard)[a-z-]*)(\[retain\])?\)(?: 🔒| 🔓)?$/u;
 /** The lines that begin its other parts that are no messages. */
 const DIFF_BLOCK =
     /^( +--outputs:--|Previewing update .*|Configuration:|Policy Packs run:| {4}\S+@v\S+ \[.*)$/;
@@ -36,7 +36,7 @@ export function splitSections(lines: readonly string[]): Sections {
         if (section === "Resources" && !line.startsWith(INDENT)) section = "changes";
         if (heading !== undefined) section = heading;
         else if (line.startsWith("warning: ")) sections.Diagnostics.push(SOURCE_HEADING, INDENT + line);
-        else sections[section].push(line);
+        else sections[line.startsWith("error: ") ? "changes" : section].push(line);
     }
     return sections;
 }

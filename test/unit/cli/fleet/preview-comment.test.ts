@@ -205,6 +205,15 @@ Project \`gatehouse\`
 > **\`access-key-expires\` (advisory) on \`key\`**
 >
 > \`A key ends.\`
+
+<details>
+<summary>What the preview printed</summary>
+
+\`\`\`text
+Previewing update (prod):
+\`\`\`
+
+</details>
 `,
     );
 });
@@ -390,6 +399,7 @@ test.each([
     ["refused", REFUSED],
     ["passed", printMessages("warning: Vault answers with an error: no token")],
     ["failed", "error: no login\n"],
+    ["failed", printMessages().replace("Resources:", "error: no changes were expected\n$&")],
     ["unreadable", printMessages("error: preview failed")],
 ])("without an outcome, a preview is found to be %s", (verdict, output) => {
     expect(judgePreview({ stack: "prod", output })).toMatchObject({ verdict });

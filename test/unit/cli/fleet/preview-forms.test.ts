@@ -121,6 +121,7 @@ describe("with --diff, a provider's table", () => {
 
     test.each([
         ["a resource", "    ~ aws:iam/role:Role: (update)\n        [id=other]\n"],
+        ["a component", "    + Team: (create)\n        [urn=urn:pulumi:prod::accounts::Team::a]\n"],
         ["the progress", "@ previewing update.....\n"],
         ["a warning", "@ previewing update....warning: In between.\n"],
         ["another table", "Who gets in at Vault: 1 gains access\n+ mallory\n"],
