@@ -153,7 +153,7 @@ describe("a pull request", function () {
         assert.deepEqual(others, []);
         assert.match(
             comment,
-            /^<!-- portcullis preview: \S+\/prod -->\n\nProject .*\n\n### Preview of `prod`: refused\n/,
+            /^<!-- portcullis preview: gatehouse\/prod -->\n\nProject .*\n\n### Preview of `prod`: refused\n/,
         );
         const callout = ["[!CAUTION]", "**`account-plan`**", "", "```text", ...REFUSAL, "```", ""];
         assert.ok(
@@ -170,16 +170,15 @@ describe("a pull request", function () {
 
     it("that is mended gets its comment changed, among those of others", async () => {
         const others = Array.from({ length: 40 }, (_, index) => `comment ${index}`);
-        github.say("reviewer", ...others, "<!-- portcullis preview: prod -->\n\nnot ours");
+        github.say("reviewer", ...others, "<!-- portcullis preview: gatehouse/prod -->\n\nnot ours");
         github.say(BOT, "<!-- portcullis preview: staging -->\n\nof another stack");
-        const [, first = ""] = await comments(accountProgram({ rules: {} }), "failure");
-        github.comments.unshift({ id: 0, user: { login: "reviewer" }, body: first });
+        await comments(accountProgram({ rules: {} }), "failure");
         const refused = github.comments;
         const mended = await comments(accountProgram({ rules: { certificate: {} } }), "success");
         assert.equal(mended.length, 2);
         assert.match(
             mended[1] ?? "",
-            /^<!-- portcullis preview: \S+\/prod -->\n\nProject .*\n\n### Preview of `prod`: passed\n/,
+            /^<!-- portcullis preview: gatehouse\/prod -->\n\nProject .*\n\n### Preview of `prod`: passed\n/,
         );
         assert.doesNotMatch(mended[1] ?? "", /refused/);
         assert.deepEqual(
@@ -282,15 +281,15 @@ describe("a pull request", function () {
 
     describe("with other options of `pulumi preview`", () => {
         const PREVIEW = "pulumi preview --stack prod";
-        const program = () => {
-            new AccountMfa("account", { ...ACCOUNT, backupIpRanges: [`${OFFICE}/32`, "192.0.2.10/32"] });
+        const program = async () => {
+            const outputs = await accountProgram({ backupIpRanges: [`${OFFICE}/32`, "192.0.2.10/32"] })();
             const oidc = { issuer: "https://login.example.org", clientIds: ["aws"] };
             const staff = new FederatedCredentials("staff", {
                 oidc,
                 roles: { admin: { subjects: ["eve"] } },
             });
             void pulumi.log.warn("A warning\nof two lines.", staff);
-            return Promise.resolve({ admins: ["eve"] });
+            return { ...outputs, admins: ["eve"] };
         };
         let usual: readonly string[];
 

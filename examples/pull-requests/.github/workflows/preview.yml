@@ -109,8 +109,8 @@ jobs:
           export LABEL
           labels="repos/$GITHUB_REPOSITORY/issues/$PULL_REQUEST/labels"
           if [ "$changes" = false ]; then
-            name="$(gh api --paginate "$labels" --jq '.[] | select(.name == env.LABEL) | .name | @uri')"
-            [ -z "$name" ] || gh api --silent --method DELETE "$labels/$name"
+            found="$(gh api --paginate "$labels" --jq '.[] | select(.name == env.LABEL) | .name')"
+            [ -z "$found" ] || gh api --silent --method DELETE "$labels/$(jq -rn 'env.LABEL | @uri')"
           # `null` means that the preview cannot tell. That counts as a change, unless the job fails anyway.
           elif [ "$changes" = true ] || [ "$OUTCOME" = success ]; then
             if ! gh api --silent --method POST "$labels" --raw-field "labels[]=$LABEL"; then

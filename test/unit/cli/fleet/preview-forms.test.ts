@@ -160,6 +160,7 @@ test.each([
     ["unknown form", PLAIN.replace(/^ {4}\+ eve.*\n/m, "")],
     ["unknown form", DIFF.replace("Who gets in at the account", "> $&")],
     ["unknown form", DIFF.replace(/^\+ ci .*\n\n/m, "$&Something else\n\n+ mallory\n\n")],
+    ["unknown form", PLAIN.replace(/^ {4}Who gets in at AWS.*\n/m, "")],
     ["everything that it deletes", PLAIN.replace(/.*FederatedCredentials guests delete.*\n/g, "")],
 ])("a text is not read, and nothing is counted as zero: %s (%#)", (problem, output) => {
     const preview = { stack: "prod", outcome: "success", output } as const;
