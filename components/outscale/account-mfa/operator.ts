@@ -1,5 +1,6 @@
 /** Chooses AccountMfa's operator: the client whose certificate Pulumi itself presents to the API. */
 import * as pulumi from "@pulumi/pulumi";
+import { acceptsCertificate } from "../../../provider/outscale/certificates/admission";
 import { ANY_IPV4 } from "../../../provider/shared/ranges";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { isDeferred } from "../../shared/arguments/type-guards";
@@ -74,16 +75,14 @@ function chooseDefaultOperator(
     return { credentials: pulumi.output(chosenCredentials), alternatives, ...refusal };
 }
 
-function rankAdmission({ cns, ipRanges }: CertificateRuleArgs, { commonName }: Client): number {
-    const [allowsName, allowsAnyAddress] = [allowsValue(cns, commonName), allowsValue(ipRanges, ANY_IPV4)];
-    if (allowsName === false) return RANK.fromNowhere;
-    if (allowsAnyAddress === false) return RANK.fromSomewhere;
-    return allowsName && allowsAnyAddress ? RANK.fromAnywhere : RANK.perhapsFromAnywhere;
-}
-
-/** Checks whether a rule's criterion is empty or lists the value. Undefined if that depends on a Pulumi output. */
-function allowsValue(criterion: unknown, value: unknown): boolean | undefined {
-    if (isDeferred(criterion)) return undefined;
-    if (!Array.isArray(criterion) || criterion.length === 0 || criterion.includes(value)) return true;
-    return isDeferred(value) || criterion.some(isDeferred) ? undefined : false;
+/** A Pulumi output may turn out to be any value. */
+function rankAdmission({ cns = [], ipRanges = [] }: CertificateRuleArgs, { commonName }: Client): number {
+    // The casts are safe: names are only compared, and an output equals itself.
+    const rule = { issuers: [undefined], cns: [cns].flat() as string[], ipRanges: [] };
+    const isNamed = acceptsCertificate(rule, { commonName: commonName as string });
+    const ranges = [ipRanges].flat();
+    const isAnywhere = ranges.length === 0 || ranges.includes(ANY_IPV4);
+    if (!isNamed && ![...rule.cns, commonName].some(isDeferred)) return RANK.fromNowhere;
+    if (!isAnywhere && !ranges.some(isDeferred)) return RANK.fromSomewhere;
+    return isNamed && isAnywhere ? RANK.fromAnywhere : RANK.perhapsFromAnywhere;
 }

@@ -1,6 +1,7 @@
 /** Decides which rules accept a listed certificate, and how to end one that was replaced: OUTSCALE has no revocation. */
 import type { CertificateList, ListedCertificate } from "../../pki/clients/history";
 import { joinNamesTruncated } from "../../shared/text/join-names";
+import { decideAccess } from "../lockout/access-decision";
 
 export interface CertificateRule {
     /** The key identifiers of its authorities; undefined for one that is not known. Empty for an address rule. */
@@ -9,15 +10,26 @@ export interface CertificateRule {
     readonly ipRanges: readonly string[];
 }
 
-/** What is not known counts as a match. */
-export function acceptsCertificate(
-    { issuers, cns }: CertificateRule,
-    { issuer, commonName }: ListedCertificate,
+type NamedCertificate = Pick<ListedCertificate, "issuer" | "commonName">;
+
+/** Asks `decideAccess` about a certificate of which only the names are known. What is not known counts as a match. */
+export function admitsFrom(
+    rules: readonly CertificateRule[],
+    { issuer, commonName }: NamedCertificate,
+    sourceIp?: string,
 ): boolean {
-    return (
-        issuers.some((id) => id === undefined || issuer === undefined || id === issuer) &&
-        (cns.length === 0 || commonName === "" || cns.includes(commonName))
-    );
+    const named = rules.map((rule) => ({
+        ...rule,
+        id: "",
+        authorities: rule.issuers.map((id = "") => ({ id })),
+    }));
+    const identity = { name: "", sourceIp, plannedName: commonName, plannedIssuer: issuer };
+    return decideAccess(named, identity, new Date(0)).verdict === "admitted";
+}
+
+/** The same for one rule that requires a certificate, from any of its addresses. */
+export function acceptsCertificate(rule: CertificateRule, certificate: NamedCertificate): boolean {
+    return admitsFrom([{ ...rule, ipRanges: [] }], certificate);
 }
 
 export function markRefused(list: CertificateList, rules: readonly CertificateRule[]): CertificateList {

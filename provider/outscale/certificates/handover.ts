@@ -18,11 +18,11 @@ import {
     LINE_WIDTH,
     MAX_NAMES,
 } from "../../shared/access/table";
-import { ANY_IPV4, coversRange, parseRange } from "../../shared/ranges";
+import { ANY_IPV4 } from "../../shared/ranges";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { wrapText } from "../../shared/text/wrap";
 import { asArray } from "../plan/api-access-plan";
-import { acceptsCertificate, type CertificateRule } from "./admission";
+import { admitsFrom, type CertificateRule } from "./admission";
 import type { UpdatedList } from "./update-list";
 
 const ALL_SERIALS = "`portcullis status --details` lists them all.";
@@ -110,19 +110,6 @@ export function findUnconfirmedLosses(
             ) ?? later.slice(-1)
         );
     });
-}
-
-function admitsFrom(
-    rules: readonly CertificateRule[],
-    certificate: ListedCertificate,
-    sourceIp: string,
-): boolean {
-    const ranges = rules.flatMap((rule) => {
-        if (rule.issuers.length === 0) return rule.ipRanges;
-        if (!acceptsCertificate(rule, certificate)) return [];
-        return rule.ipRanges.length === 0 ? [sourceIp] : rule.ipRanges;
-    });
-    return coversRange(ranges.map(parseRange), parseRange(sourceIp));
 }
 
 export function formatUnconfirmedLosses(successors: CertificateList, isRefusal: boolean): string {

@@ -46,6 +46,8 @@ export interface Identity {
     readonly certificatePem?: string | undefined;
     /** @internal The common name of a certificate that is still to be issued, and is taken on trust. "" matches any. */
     readonly plannedName?: string;
+    /** @internal The `id` of that certificate's authority. Default: any. An authority whose `id` is "" matches too. */
+    readonly plannedIssuer?: string | undefined;
 }
 
 /** `undetermined` means that a rule, or the certificate of an authority, is unknown. */
@@ -139,11 +141,17 @@ export function evaluateRule(rule: AccessRule, identity: Identity, at: Date): Ru
         ? `from ${rule.ipRanges.join(", ")} only`
         : "from every address of the identity";
     if (rule.authorities.length === 0) return conclude("admitted", addressText);
-    const { plannedName: cn } = identity;
-    if (cn !== undefined && (cn === "" || rule.cns.length === 0 || rule.cns.includes(cn)))
+    const { plannedName: cn, plannedIssuer } = identity;
+    const hasIssuer =
+        plannedIssuer === undefined || rule.authorities.some(({ id }) => id === "" || id === plannedIssuer);
+    if (cn !== undefined && hasIssuer && (cn === "" || allowsName(rule, cn)))
         return conclude("admitted", addressText);
     if (identity.certificatePem === undefined) return conclude("refused", "the rule requires a certificate");
     return evaluateCertificate(rule, identity, at, addressText, conclude);
+}
+
+function allowsName({ cns }: AccessRule, commonName: string | undefined): boolean {
+    return cns.length === 0 || (commonName !== undefined && cns.includes(commonName));
 }
 
 const readIdentityName = memoizeWeak(({ certificatePem = "" }: Identity) => readCommonName(certificatePem));
@@ -157,7 +165,7 @@ function evaluateCertificate(
 ): RuleEvaluation {
     const { certificatePem = "" } = identity;
     const commonName = readIdentityName(identity);
-    if (rule.cns.length > 0 && (commonName === undefined || !rule.cns.includes(commonName))) {
+    if (!allowsName(rule, commonName)) {
         const reason = `the certificate's CN ${commonName ?? "(none)"} is not among ${rule.cns.join(", ")}`;
         return conclude("refused", reason);
     }
