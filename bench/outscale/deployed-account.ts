@@ -4,7 +4,6 @@ import { z } from "zod";
 import type { RunningEmulator } from "../../emulators/outscale";
 import { clientCertificate, type ClientCertificateState } from "../../provider/pki/client-certificate";
 import { storedCertificates } from "../../provider/outscale/stored-certificates";
-import { summarizeAccess } from "../../provider/outscale/plan/access-summary";
 import { Declarations } from "../../provider/engine/declarations";
 import { toDynamicType } from "../../provider/engine/classes/dynamic";
 import type { EngineStack } from "../../tools/pulumi/engine";
@@ -57,9 +56,6 @@ export async function prepareDeployedAccount(
     const rules = rulesSchema
         .parse(settled.rules)
         .map((stored) => (stored.name === rule.name ? { ...stored, cns } : stored));
-    // Summarize who has access. `holders` are the clients; `stays` lists callers that default rules admit (none).
-    const access = { rules: [rule], holders, authorities: {}, stays: [] };
-    const summary = summarizeAccess(access, undefined, new Date());
     const withClients = replaceWithCopies(deployment, toDynamicType(clientCertificate.token), copies);
     const withRule = withInputs(withClients, `${COMPONENT_NAME}-rule-${rule.name}`, {
         cns,
@@ -71,7 +67,7 @@ export async function prepareDeployedAccount(
     const certificateList = protect.flatMap(({ name, certificatePem }) =>
         describeHistory(name, [certificatePem]),
     );
-    const withUpdatedPlan = withInputs(withRule, `${COMPONENT_NAME}-plan`, { ...summary, certificateList });
+    const withUpdatedPlan = withInputs(withRule, `${COMPONENT_NAME}-plan`, { holders, certificateList });
     const settledInputs = storedCertificates.pack({ rules, protect });
     await stack.importState(withInputs(withUpdatedPlan, `${COMPONENT_NAME}-settled`, settledInputs));
     return stack;

@@ -7,20 +7,22 @@ import {
     type ListedCertificate,
 } from "../../pki/clients/history";
 import { formatParagraph, formatRows } from "../../shared/access/table";
-import { LEAVERS_TITLE, type EarlierAccess } from "../plan/access-summary";
 import { acceptsCertificate, planEndings, type AuthorityKind, type CertificateRule } from "./admission";
 import { isKeyInUse } from "./expiries";
-import type { UpdatedList } from "./update-list";
 
 const MAX_DATES = 4;
 
 /** @param unmanaged the account's rules that the program does not manage */
 export function describeEarlierAccess(
-    { list, rules, departed }: UpdatedList,
+    {
+        list,
+        rules,
+        departed,
+    }: Record<"list" | "departed", CertificateList> & { readonly rules: readonly CertificateRule[] },
     unmanaged: readonly CertificateRule[],
     kind: AuthorityKind,
     now: Date,
-): Omit<EarlierAccess, "losses"> {
+): Record<"leavers" | "lines", readonly string[]> {
     const histories = groupByHolder(list);
     const isUnmanaged = (item: ListedCertificate): boolean =>
         unmanaged.some((rule) => acceptsCertificate(rule, item));
@@ -65,7 +67,7 @@ export function describeEarlierAccess(
     return {
         leavers: [...leavers, ...renamed].map(({ holder }) => holder),
         lines: [
-            ...formatGroups(LEAVERS_TITLE, leavers),
+            ...formatGroups("Removed from the program, but still admitted:", leavers),
             ...formatGroups(
                 "Still admitted with certificates from before their removal:",
                 admitted.filter((item) => item.status === "removed" && !hasLeft(item)),

@@ -33,7 +33,10 @@ const protectionSchema = z.object({
 });
 
 /** Returns the plan's list. An older release, like a plain plan, has only each holder's end. */
-export function readPlanList(plan: StoredPlan, authorityPems: readonly string[]): CertificateList {
+export function readPlanList(
+    plan: Omit<StoredPlan, "refusedSince">,
+    authorityPems: readonly string[],
+): CertificateList {
     const list = plan.secretSummary?.certificateList ?? plan.certificateList;
     if (list !== undefined) return list;
     const ids = new Map(authorityPems.map((pem) => [fingerprintSha1(pem), readAuthorityId(pem)]));

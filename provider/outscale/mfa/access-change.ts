@@ -2,32 +2,34 @@
  * Describes who gains and loses access in a run of the AccountMfa component. Compares the planned rules with the live
  * account or, offline, with the outputs that the component saved in its last finished deployment.
  */
+import { z } from "zod";
 import { toAccessRule, type ApiRule } from "../lockout/account-access";
+import { parseValidItems } from "../../engine/declarations";
+import type { UncheckedInputs } from "../../engine/resource";
 import type { Ca } from "../api/objects";
-import { getAuthorityNames, joinNotes, toRuleSummary } from "../plan/api-access-plan";
+import { asArray, joinNotes, type CheckedPlan } from "../plan/api-access-plan";
 import { insertAccountLine } from "../../shared/access/account-line";
 import { EVERYBODY, formatSection } from "../../shared/access/table";
 import { describeRule, filterUnknownRules } from "../lockout/protection";
 import { toApiRule, matchesCriteria, type RecordedRule } from "../rule/recorded-rule";
 import { isSameApiRule } from "../rule/rule-criteria";
+import type { AccessSummary } from "../plan/access-summary";
+import { findGains, formatAccessTable } from "../plan/access-table";
 import {
-    type EarlierAccess,
-    findAddedAccess,
-    applyRenewals,
-    summarizeAccess,
-    formatAccessTable,
-    type AccessSources,
-    type RuleSummary,
-    type AccessSummary,
-    type UnmanagedAccess,
-} from "../plan/access-summary";
+    describeAccess,
+    describeAuthorities,
+    readPlannedRules,
+    readStoredAccess,
+    type Authorities,
+} from "../plan/planned-entries";
+import { toCertificateRule } from "../stored-access/certificates";
+import type { NamedRule } from "../stored-access/gate";
 import type { PlanHints } from "./hints";
 import type { SavedOutputs } from "./saved-outputs";
-import { hasExpired, readAuthorityId, type CertificateList } from "../../pki/clients/history";
-import { fingerprintSha1 } from "../../pki/x509/pem";
+import { hasExpired, type CertificateList } from "../../pki/clients/history";
 import { describeEarlierAccess } from "../certificates/earlier-access";
 import type { UpdatedList } from "../certificates/update-list";
-import { acceptsCertificate, type CertificateRule } from "../certificates/admission";
+import { readPlanList } from "../certificates/stored-list";
 
 /** The account before the run has changed anything. */
 export interface LiveAccount {
@@ -38,7 +40,9 @@ export interface LiveAccount {
 /** Data from the check of ApiAccessPlan, the child resource that validates the rules before any is changed. */
 export interface PlanSnapshot {
     readonly hints: PlanHints;
-    readonly planned: AccessSources<RuleSummary>;
+    /** The checked inputs, with the last certificate of each CA that is being renewed. */
+    readonly renewed: CheckedPlan;
+    readonly oldInputs: UncheckedInputs;
     /** The access summary in ApiAccessPlan's state. The deployment that stored the summary may have failed. */
     readonly storedSummary: AccessSummary | undefined;
     readonly savedOutputs: SavedOutputs | undefined;
@@ -46,8 +50,6 @@ export interface PlanSnapshot {
     readonly deletedDefaultRules: readonly RecordedRule[];
     /** Undefined in a preview without credentials. */
     readonly live: LiveAccount | undefined;
-    /** The new fingerprints of renewed authorities, by old fingerprint. */
-    readonly renewals: ReadonlyMap<string, string>;
     /** The line that names the account below a heading. */
     readonly accountLine: string | undefined;
     readonly certificates: UpdatedList;
@@ -66,114 +68,119 @@ export interface AccessChange {
 
 /** The access that exists before the change. */
 interface Baseline {
-    /** The component's rules and authorities, if deployed. */
-    readonly managed: Pick<PlanSnapshot["planned"], "rules" | "authorities"> | undefined;
+    /** The component's rules, with the fingerprints of their CAs. */
+    readonly managedRules: readonly NamedRule[];
     /** The callers that the default rules (those that an account comes with) admit before and after the change. */
     readonly defaultCallers: { readonly before: readonly string[]; readonly after: readonly string[] };
-    readonly unmanagedRules: readonly RuleSummary[];
+    readonly unmanagedRules: readonly NamedRule[];
     /** Descriptions of the unmanaged rules that the user has not acknowledged in `knownRules`. */
     readonly unknownDescriptions: readonly string[];
 }
 
+const namedSchema = z.looseObject({ name: z.string() });
+
 /** @param managedIds the ids of the rules that the component manages, or is about to delete */
 export function describeAccessChange(snapshot: PlanSnapshot, managedIds: ReadonlySet<string>): AccessChange {
-    const { planned, live, now } = snapshot;
+    const { hints, live, savedOutputs, storedSummary, certificates, unconfirmed, now } = snapshot;
     const baseline = live ? getLiveBaseline(snapshot, live, managedIds) : getOfflineBaseline(snapshot);
-    const { defaultCallers, unmanagedRules, unknownDescriptions } = baseline;
-    const after = summarizeAccess({ ...planned, stays: defaultCallers.after }, undefined, now);
+    const { managedRules, defaultCallers, unmanagedRules, unknownDescriptions } = baseline;
     const wasOpen = defaultCallers.before.includes(EVERYBODY);
     const closes = wasOpen && !defaultCallers.after.includes(EVERYBODY);
     // Cockpit, without a rule of its own, has been getting in like everybody else.
-    const ruleless = snapshot.hints.defaultRules
+    const ruleless = hints.defaultRules
         .filter(({ criteria = {} }) => closes && !live?.rules.some((rule) => matchesCriteria(rule, criteria)))
         .map(({ who }) => who);
-    const callers = [...defaultCallers.before, ...ruleless];
-    const before = summarizeBaseline(baseline, callers, snapshot, after);
-    const earlier = describeEarlier(snapshot, unmanagedRules);
-    const unmanaged: UnmanagedAccess = { rules: unmanagedRules, unknownRules: unknownDescriptions, earlier };
-    const lostCallers = callers.filter((who) => !defaultCallers.after.includes(who));
-    const table = formatAccessTable(after, before, planned.rules, lostCallers, unmanaged);
+    const planned = readPlannedRules(snapshot.renewed.rules);
+    const pems = [...planned.pems, ...(savedOutputs?.authorityPems ?? [])];
+    const authorities = nameAuthorities(pems, storedSummary);
+    const describe = (rules: readonly NamedRule[], list: CertificateList, callers: readonly string[]) =>
+        // The generations of the component's own CA are one way in.
+        describeAccess(
+            rules,
+            authorities,
+            hints.isMade ? list.map(({ issuer: _issuer, ...item }) => item) : list,
+            callers,
+        );
+    const current = certificates.list.filter(({ status }) => status === "current");
+    const after = describe(planned.rules, current, defaultCallers.after);
+    const wasDeployed = savedOutputs !== undefined || managedRules.length > 0;
+    // 0.2.0 saved no rules in the outputs, so offline the stored rows are the best source.
+    const before =
+        live === undefined && wasDeployed && savedOutputs?.lastDeployment === undefined && storedSummary
+            ? readStoredAccess(storedSummary, authorities, after)
+            : describe(managedRules, wasDeployed ? listFormerHolders(snapshot, pems) : [], [
+                  ...defaultCallers.before,
+                  ...ruleless,
+              ]);
+    const accepting = unmanagedRules.map((rule) => toCertificateRule(rule, authorities));
+    const how = "with earlier certificates, which they may still use";
+    const comparison = {
+        before,
+        after,
+        isMade: hints.isMade,
+        unmanaged: describe(unmanagedRules, [], []).entries,
+        unknownRules: unknownDescriptions,
+        earlier: {
+            ...describeEarlierAccess(certificates, accepting, hints.isMade ? "made" : "given", now),
+            losses: unconfirmed.map(({ holder }) => ({ who: holder, how })),
+        },
+    };
+    const table = formatAccessTable(comparison);
     const heading = wasOpen ? "This update adds rules for:" : "This update grants access to:";
-    const additions = formatSection(heading, findAddedAccess(after, before));
+    const additions = formatSection(heading, [...findGains(comparison)]);
     return {
         table: table && joinNotes(insertAccountLine(table, snapshot.accountLine), snapshot.footnote),
         additions: insertAccountLine(joinNotes(...additions), snapshot.accountLine),
     };
 }
 
-/** Replaces the fingerprints of the rules' authorities by the key identifiers that the list of certificates has. */
-function identifyIssuers(
-    rules: readonly RuleSummary[],
-    { savedOutputs, renewals }: PlanSnapshot,
-): readonly CertificateRule[] {
-    const ids = new Map(
-        (savedOutputs?.authorityPems ?? []).map((pem) => [
-            renewals.get(fingerprintSha1(pem)) ?? fingerprintSha1(pem),
-            readAuthorityId(pem),
-        ]),
+/** Only the plan knows the name of a CA that a failed deployment has uploaded. */
+function nameAuthorities(pems: readonly string[], stored: AccessSummary | undefined): Authorities {
+    const named = Object.entries(stored?.authorities ?? {}).map(
+        ([key, name]) => [key, { name, id: undefined, key }] as const,
     );
-    return rules.map((rule) => ({ ...rule, issuers: rule.issuers.map((id) => ids.get(id) ?? id) }));
+    return new Map([...named, ...describeAuthorities(pems)]);
 }
 
-function describeEarlier(snapshot: PlanSnapshot, unmanagedRules: readonly RuleSummary[]): EarlierAccess {
-    const { certificates, unconfirmed, hints, now } = snapshot;
-    return {
-        ...describeEarlierAccess(
-            certificates,
-            identifyIssuers(unmanagedRules, snapshot),
-            hints.isMade ? "made" : "given",
-            now,
+/** Lists the clients of the last deployment, and the removed ones whose certificates have not expired. */
+function listFormerHolders(
+    { storedSummary, certificates: { list }, now }: PlanSnapshot,
+    pems: readonly string[],
+): CertificateList {
+    // 0.1.0 stored no holders.
+    const held = storedSummary
+        ? readPlanList(storedSummary, pems)
+        : list.filter(({ status }) => status === "current");
+    const names = new Set(held.map(({ holder }) => holder));
+    return [
+        ...held,
+        ...list.filter(
+            (item) => item.status === "removed" && !hasExpired(item, now) && !names.has(item.holder),
         ),
-        losses: unconfirmed.map(({ holder }) => ({
-            who: holder,
-            how: "with earlier certificates, which they may still use",
-        })),
-    };
+    ];
 }
 
-/** Finds the removed clients whose certificates have not expired, and are accepted by one of the rules. */
-function findFormerHolders(snapshot: PlanSnapshot, summaries: readonly RuleSummary[]) {
-    const rules = identifyIssuers(summaries, snapshot);
-    return snapshot.certificates.list
-        .filter(
-            (item) =>
-                item.status === "removed" &&
-                !hasExpired(item, snapshot.now) &&
-                rules.some((rule) => acceptsCertificate(rule, item)),
-        )
-        .map(({ holder, commonName }) => ({ name: holder, commonName }));
-}
-
-function summarizeBaseline(
-    { managed }: Baseline,
-    stays: string[],
-    snapshot: PlanSnapshot,
-    after: AccessSummary,
-) {
-    const { storedSummary, savedOutputs, live, renewals, now } = snapshot;
-    // Older releases saved no rules in the outputs, so offline the stored summary is the best source.
-    if (live === undefined && savedOutputs !== undefined && savedOutputs.lastDeployment === undefined)
-        return storedSummary;
-    if (managed === undefined) return undefined;
-    const rules = managed.rules.map((rule) => withRenewedIssuers(rule, snapshot));
-    const holders = [...(storedSummary?.holders ?? after.holders), ...findFormerHolders(snapshot, rules)];
-    return applyRenewals(summarizeAccess({ ...managed, rules, holders, stays }, undefined, now), renewals);
-}
-
-function getOfflineBaseline({ hints, planned, savedOutputs, deletedDefaultRules }: PlanSnapshot): Baseline {
+function getOfflineBaseline({
+    hints,
+    renewed,
+    oldInputs,
+    savedOutputs,
+    deletedDefaultRules,
+}: PlanSnapshot): Baseline {
     const willReturn = ({ isKept, criteria }: PlanHints["defaultRules"][number]): boolean =>
         isKept && deletedDefaultRules.some((rule) => criteria && matchesCriteria(toApiRule(rule), criteria));
-    const rules = savedOutputs?.lastDeployment?.rules;
-    const managedRules = rules?.filter(({ isKept }) => isKept !== true) ?? [];
+    // 0.1.0 stored the rules in the plan, and did not mark the default rules among them.
+    const rules =
+        savedOutputs?.lastDeployment?.rules ?? parseValidItems(namedSchema, savedOutputs && oldInputs.rules);
     const wasKept = ({ name }: { readonly name: string }): boolean =>
-        rules?.some((rule) => rule.isKept === true && rule.name === name) === true;
+        rules.some((rule) => rule.name === name);
+    const managedRules = rules.filter(({ name }) => !hints.defaultRules.some((rule) => rule.name === name));
     const existing = hints.defaultRules.filter(
         (rule) => (!savedOutputs || wasKept(rule)) && !willReturn(rule),
     );
-    const authorities = getAuthorityNames(managedRules);
     return {
-        managed: rules && { rules: managedRules.map(toRuleSummary), authorities },
-        defaultCallers: { before: existing.map(({ who }) => who), after: planned.stays },
+        managedRules: readPlannedRules(managedRules).rules,
+        defaultCallers: { before: existing.map(({ who }) => who), after: asArray(renewed.stays).map(String) },
         unmanagedRules: [],
         unknownDescriptions: filterUnknownRules(savedOutputs?.otherRules ?? [], hints.knownRules),
     };
@@ -200,28 +207,18 @@ function getLiveBaseline(snapshot: PlanSnapshot, live: LiveAccount, ruleIds: Rea
     });
     const unmanaged = otherRules.filter((rule) => !defaults.some(({ matches }) => matches.includes(rule)));
     const describeApiRule = (rule: ApiRule): string => describeRule(toAccessRule(rule));
-    const summarizeRule = (rule: ApiRule): RuleSummary => ({
+    const summarizeRule = (rule: ApiRule): NamedRule => ({
         // Only rules that admit by IP address are shown by name, and "backup" is the component's only such rule.
         name: "backup",
-        asksForCertificate: rule.CaIds.length > 0,
-        issuers: rule.CaIds.map((id) => live.cas.find(({ CaId }) => CaId === id)?.CaFingerprint ?? id),
+        caIds: rule.CaIds.map((id) => live.cas.find(({ CaId }) => CaId === id)?.CaFingerprint ?? id),
         cns: [...rule.Cns],
         ipRanges: [...rule.IpRanges],
     });
-    const rules = managedRules.map(summarizeRule);
-    const savedNames = getAuthorityNames([{ authorityPems: savedOutputs?.authorityPems }]);
-    const isAccepted = ([id]: [string, string]) => rules.some(({ issuers }) => issuers.includes(id));
-    const accepted = Object.entries({ ...savedNames, ...storedSummary?.authorities }).filter(isAccepted);
     const before = defaults.filter(({ matches }) => matches.length > 0).map(({ who }) => who);
-    const isNew = savedOutputs === undefined && managedRules.length === 0;
     return {
-        managed: isNew ? undefined : { rules, authorities: Object.fromEntries(accepted) },
+        managedRules: managedRules.map(summarizeRule),
         defaultCallers: { before, after: defaults.filter(({ stays }) => stays).map(({ who }) => who) },
-        unmanagedRules: unmanaged.map((rule) => withRenewedIssuers(summarizeRule(rule), snapshot)),
+        unmanagedRules: unmanaged.map(summarizeRule),
         unknownDescriptions: unmanaged.filter((rule) => !isKnown(rule)).map(describeApiRule),
     };
-}
-
-function withRenewedIssuers(rule: RuleSummary, { renewals }: PlanSnapshot): RuleSummary {
-    return { ...rule, issuers: rule.issuers.map((id) => renewals.get(id) ?? id) };
 }

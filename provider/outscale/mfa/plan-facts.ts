@@ -1,7 +1,6 @@
 /** Gathers the facts for the checks of AccountMfa's plan: first from the program, then from the account and the state. */
 import { z } from "zod";
 import { readCommonName } from "../../pki/x509/chain";
-import { fingerprintSha1 } from "../../pki/x509/pem";
 import { parseValidItems } from "../../engine/declarations";
 import { hasUnknown } from "../../engine/inputs";
 import type { CheckFailure, UncheckedInputs } from "../../engine/resource";
@@ -11,7 +10,6 @@ import {
     formatOperatorNote,
     asArray,
     joinNotes,
-    getAccessSources,
     validatePlan,
     type CheckedPlan,
 } from "../plan/api-access-plan";
@@ -22,11 +20,11 @@ import { runIfOnline } from "../binding/online";
 import { verifyAccount } from "../binding/verify-account";
 import { READ_CACHE_MS } from "../read-cache";
 import { listRunCertificates } from "../run-state";
-import { applyRenewals, accessSummarySchema, holderSchema, type Holder } from "../plan/access-summary";
+import { accessSummarySchema, holderSchema, type Holder } from "../plan/access-summary";
 import type { LiveAccount, PlanSnapshot } from "./access-change";
 import { listRuleIds, type ComponentRun } from "./component-run";
 import type { Hints, PlanHints } from "./hints";
-import { findGenerationPem, hasSameKey, type SavedOutputs } from "./saved-outputs";
+import { findGenerationPem, type SavedOutputs } from "./saved-outputs";
 import { keepPreviousOperator } from "./operator";
 import { checkOwnAccess, findOwnCertificates, type OwnAccess, type OwnCertificates } from "./own-certificate";
 import { matchesCriteria, recordedRuleSchema } from "../rule/recorded-rule";
@@ -53,8 +51,6 @@ export interface DeclaredPlan {
 }
 
 export interface PlanFacts extends DeclaredPlan, PlanSnapshot {
-    /** `checked`, with the last certificate of each CA that is being renewed. */
-    readonly renewed: CheckedPlan;
     readonly ownAccess: OwnAccess;
     readonly sessionObstacles: readonly string[];
 }
@@ -106,8 +102,6 @@ export async function gatherFacts(
     const certificates = await updateCertificateList(sources, context);
     // Releases before 0.3.0 saved only the authorities.
     const lastRules = toCertificateRules(last?.rules ?? [{ authorityPems: savedOutputs?.authorityPems }]);
-    const renewals = findRenewals(renewed, savedOutputs);
-    const summary = accessSummarySchema.safeParse(oldInputs).data;
     const retired = parseResources(children, "outscale:RetiredApiAccessRule", retiredSchema).parsed;
     return {
         ...plan,
@@ -117,12 +111,10 @@ export async function gatherFacts(
             hints.session && live && otherRules
                 ? await findSessionObstacles(hints.session, otherRules, { ...context, client: live.api })
                 : [],
-        planned: getAccessSources(renewed),
-        storedSummary: summary && applyRenewals(summary, renewals),
+        storedSummary: accessSummarySchema.safeParse(oldInputs).data,
         savedOutputs,
         deletedDefaultRules: [...(last?.restores ?? []), ...retired.flatMap(({ state }) => state.restores)],
         live,
-        renewals,
         certificates,
         unconfirmed: findUnconfirmedLosses(certificates, lastRules, checked.protect, now),
         accountLine: describeAccount(context),
@@ -233,18 +225,4 @@ function assumeRenewals(
         const previousPem = hints.isMade ? findGenerationPem(savedOutputs, authority) : undefined;
         return previousPem === undefined ? rule : { ...rule, authorityPems: [previousPem] };
     });
-}
-
-/** Maps the old fingerprints of renewed authorities to their new ones. */
-function findRenewals(
-    { rules }: CheckedPlan,
-    savedOutputs: SavedOutputs | undefined,
-): ReadonlyMap<string, string> {
-    const accepted = listAuthorityPems(rules).filter((pem) => typeof pem === "string");
-    const renewals = new Map<string, string>();
-    for (const oldPem of savedOutputs?.authorityPems ?? []) {
-        const newPem = accepted.find((pem) => hasSameKey(pem, oldPem));
-        if (newPem !== undefined) renewals.set(fingerprintSha1(oldPem), fingerprintSha1(newPem));
-    }
-    return renewals;
 }

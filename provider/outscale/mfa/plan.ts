@@ -53,7 +53,9 @@ export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanSt
     },
     diff(state, inputs, now) {
         // Only an update replaces the outputs, in which an older release left secret values in plain text.
-        const secretChanges = findChangedProperties(state, inputs, ["secretSummary"]);
+        // It also stored rows in `opens`, which are no reason for one.
+        const secretSummary = state.secretSummary && { ...state.secretSummary, opens: [] };
+        const secretChanges = findChangedProperties({ ...state, secretSummary }, inputs, ["secretSummary"]);
         return {
             changed: [
                 ...apiAccessPlan.diff(state, inputs, now).changed,

@@ -1,8 +1,9 @@
 /** Implements ApiAccessPlan ("the plan"), which checks an account's planned API access rules before any change. */
 import { z } from "zod";
 import { findChangedProperties } from "../../engine/changes";
-import { readCommonName, readValidityPeriod } from "../../pki/x509/chain";
-import { fingerprintSha1 } from "../../pki/x509/pem";
+import { readValidityPeriod } from "../../pki/x509/chain";
+import { parseValidItems } from "../../engine/declarations";
+import { readCondition } from "../../shared/access/gate";
 import { checkInputs, hasUnknown } from "../../engine/inputs";
 import {
     UNKNOWN,
@@ -21,17 +22,13 @@ import {
     type RulesAndProbe,
 } from "../lockout/planned-access";
 import { clientCertificateSchema, protectionFields, type ProtectionInputs } from "../schemas";
-import {
-    applyRenewals,
-    holderSchema,
-    ruleSummarySchema,
-    accessSummarySchema,
-    summarizeAccess,
-    formatAccessTable,
-    type AccessSources,
-    type RuleSummary,
-    type AccessSummary,
-} from "./access-summary";
+import { markRefused } from "../certificates/admission";
+import { describeEarlierAccess } from "../certificates/earlier-access";
+import { readPlanList } from "../certificates/stored-list";
+import { toCertificateRule } from "../stored-access/certificates";
+import { accessSummarySchema, holderSchema, listLeavers, type AccessSummary } from "./access-summary";
+import { formatAccessTable } from "./access-table";
+import { describeAccess, describeAuthorities, readPlannedRules, readStoredAccess } from "./planned-entries";
 
 const schema = z.object({
     name: z.string().min(1).optional(),
@@ -78,23 +75,15 @@ export const apiAccessPlan: ResourceType<ApiAccessPlanInputs, ApiAccessPlanState
 
     check(inputs, now, oldInputs) {
         const { inputs: planned, failures } = validatePlan(inputs, now);
-        const { clientCertificates, closes, stays: _stays, ...rest } = planned;
+        const { clientCertificates, closes: _closes, stays: _stays, ...rest } = planned;
         if (clientCertificates === undefined) return { inputs: rest, failures };
         // Invalid inputs may contain unreadable certificates, so do not summarize them.
         if (failures.length > 0) return { inputs: rest, failures, declaredInputs: planned };
-        const sources = getAccessSources(planned);
-        const stored = accessSummarySchema.safeParse(oldInputs).data;
-        const before = stored && applyRenewals(stored, findRenewalsByName(stored, sources));
-        const next = summarizeAccess(sources, before, now);
-        // An authority whose value is still unknown may renew a previous authority, so report none as dropped.
-        const plannedRules = asArray(planned.rules) as readonly PlannedRule[];
-        const isUnknown = plannedRules.some(({ authorityPems }) => hasUnknown(authorityPems));
-        const authorities = isUnknown ? { ...before?.authorities, ...next.authorities } : next.authorities;
-        const losing = asArray(closes).map(String);
-        const table = formatAccessTable({ ...next, authorities }, before, sources.rules, losing);
+        const before = accessSummarySchema.safeParse(oldInputs).data;
+        const { table, opens } = describeChange(planned, before, now);
         const operatorNote = table && formatOperatorNote(planned, now);
         const note = joinNotes(table, operatorNote, formatEmptyProtectNote(planned, oldInputs));
-        const summary = buildStoredSummary(planned, before, inputs);
+        const summary = buildStoredSummary(planned, before, inputs, opens);
         return { inputs: { clientCertificates, ...summary }, failures, declaredInputs: planned, note };
     },
 
@@ -120,15 +109,48 @@ export function validatePlan(inputs: unknown, now: Date): CheckResult<z.output<t
     return checkInputs(schema, inputs, (planned) => findPlanFailures(planned, now));
 }
 
-/** Extracts what an access summary is built from, as far as it is known. */
-export function getAccessSources({ rules, holders, stays }: CheckedPlan): AccessSources<RuleSummary> {
-    const managedRules = asArray(rules).filter((rule) => !isKeptDefaultRule(rule));
-    return {
-        rules: managedRules.map(toRuleSummary),
-        holders: asArray(holders),
-        authorities: getAuthorityNames(managedRules),
-        stays: asArray(stays).map(String),
+/** Returns the table of who gains and loses access, and the rows to store for the next one. */
+function describeChange(
+    planned: CheckedPlan,
+    stored: AccessSummary | undefined,
+    now: Date,
+): { readonly table: string | undefined; readonly opens: AccessSummary["opens"] } {
+    const { rules, pems } = readPlannedRules(planned.rules);
+    const authorities = describeAuthorities(pems);
+    const accepting = rules.map((rule) => toCertificateRule(rule, authorities));
+    const list = markRefused(readPlanList(summarizeHolders(planned, stored, now), pems), accepting);
+    const [closes, stays] = [asArray(planned.closes).map(String), asArray(planned.stays).map(String)];
+    const after = describeAccess(
+        rules,
+        authorities,
+        list.filter(({ status }) => status === "current"),
+        stays,
+    );
+    const before = stored
+        ? readStoredAccess(stored, authorities, after)
+        : describeAccess([], authorities, [], [...closes, ...stays]);
+    const earlier = describeEarlierAccess({ list, rules: accepting, departed: [] }, [], "plain", now);
+    const opens = after.entries.map(({ who, how, conditions: { authority } }) => ({
+        who,
+        how,
+        ...(authority && { authority: readCondition(authority) }),
+    }));
+    return { table: formatAccessTable({ before, after, earlier }), opens };
+}
+
+function summarizeHolders(
+    planned: CheckedPlan,
+    before: AccessSummary | undefined,
+    now: Date,
+): Omit<AccessSummary, "opens"> {
+    const names = [...describeAuthorities(readPlannedRules(planned.rules).pems)].map(
+        ([id, { name }]) => [id, name] as const,
+    );
+    const current = {
+        authorities: Object.fromEntries(names),
+        holders: [...parseValidItems(holderSchema, planned.holders)],
     };
+    return { ...current, left: listLeavers(before, current, now) };
 }
 
 /**
@@ -139,6 +161,7 @@ export function buildStoredSummary(
     planned: CheckedPlan,
     before: AccessSummary | undefined,
     rawInputs: unknown,
+    opens: AccessSummary["opens"] = [],
 ): PlannedInputs<AccessSummary> {
     const { holders } = z.object({ holders: z.unknown().optional() }).parse(rawInputs);
     const managedRules = asArray(planned.rules).filter((rule) => !isKeptDefaultRule(rule));
@@ -146,19 +169,9 @@ export function buildStoredSummary(
         // `opens` lists who is admitted. `left` lists removed holders whose certificates have not expired.
         return { opens: UNKNOWN, holders: UNKNOWN, left: UNKNOWN, authorities: UNKNOWN };
     // In place of the clock, use the start of the newest authority's validity, which is certainly in the past.
-    const pems = managedRules.flatMap(listAuthorityPems);
+    const pems = readPlannedRules(managedRules).pems;
     const startTimes = pems.map((pem) => readValidityPeriod(pem).notBefore.getTime());
-    return summarizeAccess(getAccessSources(planned), before, new Date(Math.max(0, ...startTimes)));
-}
-
-/** Maps old fingerprints of renewed authorities to new ones. Matches by common name, since no keys are stored. */
-function findRenewalsByName(previous: AccessSummary, { authorities }: AccessSources): Map<string, string> {
-    const added = Object.entries(authorities).filter(([id]) => !(id in previous.authorities));
-    const removed = Object.entries(previous.authorities).filter(([id]) => !(id in authorities));
-    const renewals = removed.flatMap(([oldId, oldName]) =>
-        added.filter(([, name]) => name === oldName).map(([newId]) => [oldId, newId] as const),
-    );
-    return new Map(renewals);
+    return { opens, ...summarizeHolders(planned, before, new Date(Math.max(0, ...startTimes))) };
 }
 
 export function joinNotes(...notes: readonly (string | undefined)[]): string | undefined {
@@ -199,24 +212,4 @@ type PlannedRule = Partial<PlannedInputs<DeclaredRule>>;
 /** A kept default rule has unknown criteria in a first preview, so the summary describes it with `stays` instead. */
 function isKeptDefaultRule(rule: unknown): boolean {
     return (rule as PlannedRule).isKept === true;
-}
-
-function listAuthorityPems(rule: unknown): readonly string[] {
-    return asArray((rule as PlannedRule).authorityPems).filter((pem) => typeof pem === "string");
-}
-
-export function getAuthorityNames(rules: readonly unknown[]): AccessSummary["authorities"] {
-    const pems = new Set(rules.flatMap(listAuthorityPems));
-    return Object.fromEntries([...pems].map((pem) => [fingerprintSha1(pem), readCommonName(pem) ?? ""]));
-}
-
-/** Summarizes a planned rule. A rule with unknown authorities still requires a certificate. */
-export function toRuleSummary(rule: unknown): RuleSummary {
-    // The schema only fills in defaults if all rules are known.
-    const { authorityPems = [], ...rest } = rule as PlannedRule;
-    return ruleSummarySchema.parse({
-        ...rest,
-        asksForCertificate: authorityPems === UNKNOWN || authorityPems.length > 0,
-        issuers: listAuthorityPems(rule).map(fingerprintSha1),
-    });
 }

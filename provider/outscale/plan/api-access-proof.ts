@@ -38,7 +38,7 @@ import type { Lockout } from "../lockout/refusal-text";
 import { findRetirements, restoreRules } from "../rule/retired-api-access-rule";
 import { READ_CACHE_MS } from "../read-cache";
 import { classifyRules } from "./classify-rules";
-import { OTHER_RULES_TITLE } from "./access-summary";
+import { OTHER_RULES_TITLE } from "./access-table";
 import { isSameSet } from "../rule/rule-equality";
 import { storedCertificates } from "../stored-certificates";
 import { clientCertificateSchema, protectionOrPlanFields, type ProtectionOrPlanInputs } from "../schemas";

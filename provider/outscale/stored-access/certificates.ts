@@ -136,7 +136,7 @@ export function readClientHistory(client: StoredClient): CertificateList {
 
 export function toCertificateRule(
     { caIds, cns, ipRanges }: StoredRule,
-    authorities: AccountCertificates["authorities"],
+    authorities: ReadonlyMap<string, Pick<StoredAuthority, "id">>,
 ): CertificateRule {
     return { issuers: caIds.map((id) => authorities.get(id)?.id), cns, ipRanges };
 }

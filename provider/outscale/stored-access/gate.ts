@@ -10,7 +10,7 @@ import type { Entry, Gate } from "../../shared/access/gate";
 import { BY_KEY_ALONE, EVERYBODY } from "../../shared/access/table";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { readAccountName } from "./account-name";
-import type { AccountCertificates, StoredAuthority } from "./certificates";
+import type { AccountCertificates, StoredAuthority, StoredRule } from "./certificates";
 import type { CertificateList } from "../../pki/clients/history";
 import { acceptsCertificate } from "../certificates/admission";
 
@@ -29,9 +29,11 @@ const proofSchema = z.object({
     protectPrevious: z.boolean().catch(false),
 });
 
-interface NamedRule extends z.output<typeof ruleSchema> {
+export interface NamedRule extends StoredRule {
     readonly name: string;
 }
+
+export type NamedAuthority = Pick<StoredAuthority, "name" | "id"> & { readonly notAfter?: string };
 
 const MAX_ADDRESSES = 3;
 const FIX = "Add the new access first, deploy, and only then remove the old one.";
@@ -50,7 +52,7 @@ export function readGate(
     const gate: Gate = {
         id: "api",
         title: formatTitle(resources, owner),
-        entries: rules.flatMap((rule) => listEntries(rule, certificates)),
+        entries: rules.flatMap((rule) => listEntries(rule, certificates.authorities, certificates.list)),
         protectBy: ["address"],
         unknown: unread.flatMap((part) => part.unread ?? []).map(({ name }) => name),
         unchecked: [
@@ -80,7 +82,7 @@ export function readRules(
     const deletedIds = new Set(
         retired.parsed.flatMap(({ state }) => [state.record, ...state.restores].map((rule) => rule?.ruleId)),
     );
-    const rules: NamedRule[] = [
+    const rules = [
         ...records.parsed.flatMap(({ state: { found } }) =>
             found === undefined || deletedIds.has(found.ruleId)
                 ? []
@@ -98,7 +100,12 @@ export function readRules(
     };
 }
 
-function listEntries(rule: NamedRule, { authorities, list }: AccountCertificates): readonly Entry[] {
+/** Lists whom a rule admits, for `status` and for previews. In those, "" stands for a name that is not known yet. */
+export function listEntries(
+    rule: NamedRule,
+    authorities: ReadonlyMap<string, NamedAuthority>,
+    list: CertificateList,
+): readonly Entry[] {
     const { name, caIds, ipRanges } = rule;
     if (caIds.length === 0)
         return ipRanges.map((range) => ({
@@ -117,18 +124,20 @@ function listEntries(rule: NamedRule, { authorities, list }: AccountCertificates
 function listCertificateEntries(
     { cns, ipRanges }: NamedRule,
     caId: string,
-    authority: StoredAuthority | undefined,
+    authority: NamedAuthority | undefined,
     list: CertificateList,
 ): readonly Entry[] {
     const from = `from ${ipRanges.length === 0 ? "anywhere" : joinNamesTruncated(ipRanges.toSorted(), MAX_ADDRESSES)}`;
     const rule = { issuers: [authority?.id], cns, ipRanges };
     // A certificate whose common name is not known cannot be an entry. Its resource is reported as unread.
     const admitted = list.filter(
-        (item) => (item.commonName !== "" || cns.length === 0) && acceptsCertificate(rule, item),
+        (item) =>
+            (item.commonName !== "" || cns.length === 0 || cns.includes("")) &&
+            acceptsCertificate(rule, item),
     );
     const admittedNames = new Set(admitted.map(({ commonName }) => commonName));
     const byAuthority = {
-        how: `with a certificate of "${authority?.name ?? caId}", ${from}`,
+        how: `with a certificate of ${caId === "" ? "a CA that is not known yet" : `"${authority?.name ?? caId}"`}, ${from}`,
         ...findEarliestEnd(authority?.notAfter),
     };
     return [
@@ -140,7 +149,11 @@ function listCertificateEntries(
         })),
         ...cns
             .filter((name) => !admittedNames.has(name))
-            .map((name) => ({ ...byAuthority, who: name, conditions: { certificate: { equals: name } } })),
+            .map((name) => ({
+                ...byAuthority,
+                who: name || "anyone",
+                conditions: { certificate: { equals: name } },
+            })),
         ...(cns.length === 0
             ? [{ ...byAuthority, who: "anyone", conditions: { certificate: { like: "*" } } }]
             : []),

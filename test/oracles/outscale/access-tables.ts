@@ -69,7 +69,7 @@ function findBlocks(lines: readonly string[], heading: string): readonly (readon
     });
 }
 
-const HOW = /(?:^|\s)((?:with their|with an|until \d).*)$/;
+const HOW = /(?:^|\s)((?:with (?:their|earlier|an?)|until \d).*)$/;
 
 /** A long list of names takes lines of its own, and the means follow further right. */
 function parseRows(block: readonly string[]): readonly Row[] {

@@ -79,6 +79,7 @@ export async function assertStaysAndGoes(test: Skippable, recorded: ReleasedStac
         const { changes, stdout } = await stack.preview({ diff: true });
         const update = UPDATES[recorded.title] ?? 0;
         assert.deepEqual(changes, { same: all - update, ...(update > 0 ? { update } : {}) }, stdout);
+        assert.doesNotMatch(stdout, /Who gets in at .*\d (gain|lose)/);
         const refresh = await stack.refresh();
         assert.deepEqual(refresh.changes, { same: all }, refresh.stdout);
         await stack.destroy();
