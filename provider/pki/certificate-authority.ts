@@ -7,7 +7,13 @@ import { checkInputs, isKnown } from "../engine/inputs";
 import type { CheckFailure, PlannedInputs, ResourceType } from "../engine/resource";
 import { loadOrMoveKey, createOrAdoptKey } from "./authority-key";
 import { computeKeyIdentifier, createAuthorityCertificate } from "./x509/certificates";
-import { keyAlgorithmSchema, keyFileSchema, nameSchema, findRenewalFailures } from "./fields";
+import {
+    DEFAULT_VALIDITY,
+    keyAlgorithmSchema,
+    keyFileSchema,
+    nameSchema,
+    findRenewalFailures,
+} from "./fields";
 import type { KeyFile } from "./key-file";
 import { DEFAULT_KEY_ALGORITHM, type KeyAlgorithm } from "./x509/keys";
 import { parseCertificate } from "./x509/parsed-certificate";
@@ -52,7 +58,7 @@ const inputsSchema = z.object({
     commonName: nameSchema("CA's common name"),
     organization: nameSchema("organization").optional(),
     keyAlgorithm: keyAlgorithmSchema.default(DEFAULT_KEY_ALGORITHM),
-    validity: durationField().default("365d"),
+    validity: durationField().default(DEFAULT_VALIDITY),
     renewBefore: durationField().default("30d"),
     pathLength: z
         .number({ error: PATH_LENGTH_MESSAGE })

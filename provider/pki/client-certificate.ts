@@ -80,7 +80,7 @@ const inputsSchema = z.object({
     authorityKeyFile: fields.keyFileSchema.optional(),
     csrPem: fields.pemSchema("CSR", (pem) => normaliseRequest(pem)).optional(),
     keyAlgorithm: fields.keyAlgorithmSchema.optional(),
-    validity: durationField().default("365d"),
+    validity: durationField().default(fields.DEFAULT_VALIDITY),
     renewBefore: durationField().default("30d"),
     inUse: z.array(z.string()).optional(),
 });

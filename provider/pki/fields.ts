@@ -73,3 +73,6 @@ export function findRenewalFailures(inputs: {
     const reason = `The period must be shorter than validity (${inputs.validity}). Shorten it, or lengthen validity.`;
     return [{ property: "renewBefore", reason }];
 }
+
+/** The validity of a CA or a client certificate. */
+export const DEFAULT_VALIDITY = "365d";

@@ -1,5 +1,5 @@
 /** Keeps the list of the certificates that were issued and have not expired, and finds the hand-overs in it (ADR 55). */
-import { createHash } from "node:crypto";
+import { createHash, type KeyObject } from "node:crypto";
 import { z } from "zod";
 import type { ParsedCertificate } from "./x509/parsed-certificate";
 
@@ -26,12 +26,17 @@ export const validCertificateSchema = z.object({
 /** Messages print this many digits of a serial number, and `inUse` takes no fewer. */
 export const SHORT_SERIAL_LENGTH = 8;
 
+export function fingerprintKey(publicKey: KeyObject): string {
+    return createHash("sha256")
+        .update(publicKey.export({ type: "spki", format: "der" }))
+        .digest("hex");
+}
+
 export function describeCertificate(holder: string, certificate: ParsedCertificate): ValidCertificate {
-    const key = certificate.publicKey.export({ type: "spki", format: "der" });
     return {
         holder,
         serialNumber: certificate.serialNumber,
-        keyFingerprint: createHash("sha256").update(key).digest("hex"),
+        keyFingerprint: fingerprintKey(certificate.publicKey),
         notAfter: certificate.notAfter.toISOString(),
     };
 }

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AccessKey } from "../../../provider/outscale/classes/access-key";
 import type { AccountMfaArgs } from "./args";
 import type { Client } from "./clients";
+import { reportCredentialChanges } from "./credential-changes";
 import { createBundles, createProfiles } from "./profiles-and-bundles";
 import { buildSavedOutputHints } from "./hints";
 import { readSavedOutputs, buildOutputsToSave } from "./outputs/saved-outputs";
@@ -104,6 +105,7 @@ export class AccountMfa extends Component {
         warnAboutOtherRules(this.otherRules, settings.knownRules ?? [], this);
         warnAboutSettings(settings, this);
         warnAboutOperator(setup, savedOutputs);
+        reportCredentialChanges(setup, context.readChildren, savedOutputs);
         // The secret outputs are not registered: the children's states already contain them.
         const { authorityPems, ruleIds, otherRules, validCertificates } = this;
         const activeKeys = trackActiveKeys(settings, context.readChildren, this);

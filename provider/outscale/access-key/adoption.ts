@@ -3,6 +3,7 @@
  * lifetime or reactivates the key.
  */
 import { isKnown } from "../../engine/inputs";
+import { formatGains } from "../../shared/access/text";
 import { PortcullisError } from "../../shared/errors";
 import { locatePage } from "../../shared/manual";
 import { formatApiDate, optionalExpiration, parseApiDate } from "../dates";
@@ -175,6 +176,8 @@ export const keyTakeover: Takeover<AccessKeyInputs> = {
             ...(getExpiryMs(declared) > getExpiryMs(live) ? ["extends its life"] : []),
         ];
         if (changes.length === 0) return undefined;
-        return `Adopting the access key ${adoptId} ${changes.join(" and ")}. Now: ${describeSettings(live)}.`;
+        const warning = `Adopting the access key ${adoptId} ${changes.join(" and ")}. Now: ${describeSettings(live)}.`;
+        if (state === "INACTIVE" || !changes.includes("extends its life")) return warning;
+        return `${warning}\n${String(formatGains("the account, by adopted key", [{ who: adoptId, how: "with a longer life" }]))}`;
     },
 };

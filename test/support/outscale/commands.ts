@@ -148,6 +148,7 @@ export function sectionOf({ stdout }: { readonly stdout: string }, heading: stri
 /** Returns the rows of a run's table that are marked as lost, on one line. */
 export function listLosses({ stdout }: { readonly stdout: string }): string {
     const diagnostics = stdout.slice(stdout.lastIndexOf("Diagnostics:"));
-    const [, rows = ""] = /Who gets in at .*\n(?: *\(account .*\n)?((?: *- .*\n)*)/.exec(diagnostics) ?? [];
+    const [, rows = ""] =
+        /Who gets in at the account: .*\n(?: *\(account .*\n)?((?: *- .*\n)*)/.exec(diagnostics) ?? [];
     return rows.replaceAll(/^ *- /gm, "").replaceAll(/\s+/g, " ").trim();
 }

@@ -1,5 +1,5 @@
 /** Every argument of every component either cannot widen access, or the comment on a pull request shows that it does. */
-import { describe, expect, test } from "@jest/globals";
+import { beforeAll, describe, expect, test } from "@jest/globals";
 import { Role } from "@pulumi/aws/iam/role";
 import { secret } from "@pulumi/pulumi";
 import { ARGUMENTS } from "../../../../../generated/component-arguments";
@@ -9,7 +9,7 @@ import { readPgpName } from "../../../../../provider/vault/initialization/pgp";
 import { expandPaths, listArgumentPaths } from "../../../../support/shared/components/argument-paths";
 import { AWS_SWEEPS } from "../../../../support/shared/widening/aws";
 import { KUBERNETES_SWEEPS } from "../../../../support/shared/widening/kubernetes";
-import { OUTSCALE_SWEEPS } from "../../../../support/shared/widening/outscale";
+import { loadOutscaleFiles, OUTSCALE_SWEEPS } from "../../../../support/shared/widening/outscale";
 import { commentOn, type Sweep } from "../../../../support/shared/widening/sweep";
 import { VAULT_SWEEPS } from "../../../../support/shared/widening/vault";
 import { classOf } from "../../../../unit/components/shared/declare";
@@ -27,6 +27,7 @@ import {
 } from "../../../../unit/components/shared/gates/programs";
 
 useGates();
+beforeAll(loadOutscaleFiles);
 
 const SWEEPS: Readonly<Record<string, Sweep>> = {
     ...AWS_SWEEPS,

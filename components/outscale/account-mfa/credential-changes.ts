@@ -1,0 +1,201 @@
+/** Prints, in previews, the changes of access that no rule shows: access keys, a client's other key, and longer lives. */
+import * as pulumi from "@pulumi/pulumi";
+import { keepRunning } from "../../../provider/engine/classes/internals";
+import { UNKNOWN } from "../../../provider/engine/resource";
+import {
+    describeKeyChange,
+    describeLonger,
+    listAuditChanges,
+    type KeyChange,
+} from "../../../provider/outscale/access-key/key-changes";
+import { readStoredList } from "../../../provider/outscale/certificates/stored-list";
+import { DEFAULT_VALIDITY } from "../../../provider/pki/fields";
+import { readIssuedCertificates } from "../../../provider/pki/clients/stored-clients";
+import { fingerprintKey } from "../../../provider/pki/valid-certificates";
+import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
+import { readStoredPublicKey } from "../../../provider/pki/x509/request";
+import { formatHeading, formatSignedRows } from "../../../provider/shared/access/table";
+import { valueIfKnown } from "../../shared/arguments/plain-values";
+import type { DeployedChild, ReadChildren } from "../../shared/state/find-deployment";
+import { inform } from "../../shared/warn";
+import { listGenerations } from "./authority";
+import { isSessionDeployed } from "./outputs/pending-session";
+import type { RawSavedOutputs } from "./outputs/saved-outputs";
+import type { Setup } from "./setup";
+
+type Outputs = DeployedChild["outputs"];
+type Deployed = ReadonlyMap<string, Outputs>;
+
+export function reportCredentialChanges(
+    setup: Setup,
+    readChildren: ReadChildren,
+    savedOutputs: Promise<RawSavedOutputs | undefined>,
+): void {
+    if (!pulumi.runtime.isDryRun()) return;
+    keepRunning(async () => {
+        // If the state cannot be read, the plan fails with that reason.
+        const last = await Promise.all([readChildren(), savedOutputs]).catch(() => undefined);
+        if (last === undefined) return;
+        const [children, saved] = last;
+        const deployed = new Map(children.map(({ suffix, outputs }) => [suffix, outputs]));
+        const changes = [
+            ...(await listKeyChanges(setup, deployed)),
+            ...(await listClientChanges(setup, children, deployed)),
+            ...(await listAuthorityChanges(setup, deployed, saved)),
+            ...(children.length === 0 ? [] : await listSessionChanges(setup, children, deployed)),
+        ];
+        const listRows = (kind: "loss" | "gain") =>
+            changes.flatMap(({ who, [kind]: how }) => (how === undefined ? [] : { who, how }));
+        const [losses, gains] = [listRows("loss"), listRows("gain")];
+        if (losses.length + gains.length === 0) return;
+        const counts = { losses: losses.length, gains: new Set(gains.map(({ who }) => who)).size };
+        const heading = formatHeading("the account, by key or certificate", counts);
+        inform(
+            [heading, ...formatSignedRows("-", losses), ...formatSignedRows("+", gains)].join("\n"),
+            setup.parent,
+        );
+    });
+}
+
+async function resolve(values: object): Promise<Readonly<Record<string, unknown>>> {
+    const entries = Object.entries(values).map(async ([name, input]: [string, unknown]) => {
+        const known = await valueIfKnown(pulumi.output({ input }));
+        return [name, known === undefined ? UNKNOWN : known.input] as const;
+    });
+    return Object.fromEntries(await Promise.all(entries));
+}
+
+async function listKeyChanges({ args }: Setup, deployed: Deployed): Promise<readonly KeyChange[]> {
+    const planned = new Map<string, Outputs>();
+    for (const [name, { tag: _tag, ...key }] of Object.entries(args.accessKeys))
+        planned.set(`key-${name}`, await resolve(key));
+    const stored = new Map([...deployed].filter(([suffix]) => suffix.startsWith("key-")));
+    // A key is renamed by adopting it under the new name, from when its `lifetime` counts.
+    for (const [suffix, { adoptId }] of planned) {
+        const former = [...stored].find(
+            ([name, { accessKeyId }]) => accessKeyId === adoptId && !planned.has(name),
+        );
+        if (former !== undefined && !stored.has(suffix))
+            stored.set(suffix, { ...former[1], since: new Date().toISOString() }).delete(former[0]);
+    }
+    return [...new Set([...stored.keys(), ...planned.keys()])].map((suffix) => ({
+        who: suffix.replace("-", " "),
+        ...describeKeyChange(stored.get(suffix), planned.get(suffix), new Date()),
+    }));
+}
+
+/** A new client has a row in the table of the rules. A key that the component generates anew stays in the stack. */
+async function listClientChanges(
+    { name, args, clients }: Setup,
+    children: readonly DeployedChild[],
+    deployed: Deployed,
+): Promise<readonly KeyChange[]> {
+    const parent = `urn:pulumi:::::portcullis:index:AccountMfa::${name}`;
+    const resources = children.map(({ type, suffix, outputs }) => ({
+        type,
+        name: `${name}-${suffix}`,
+        outputs,
+        parent,
+    }));
+    const { list, others } = readStoredList(resources, readIssuedCertificates(resources).clients, []);
+    const keys = new Map(
+        [...others, ...list]
+            .filter(({ status }) => status === "current")
+            .map((item) => [item.holder, item.keyFingerprint]),
+    );
+    const changes = clients.map(async ({ name: who, certificatePem }): Promise<KeyChange[]> => {
+        const [client = {}, before, key] = [args.clients[who], deployed.get(`client-${who}`), keys.get(who)];
+        if (key === undefined) return [];
+        const isGiven = "certificatePem" in client;
+        const { pem, validity } = await resolve(
+            isGiven ? { pem: certificatePem } : { pem: client.csrPem, validity: client.validity },
+        );
+        const isSameKey =
+            pem === undefined
+                ? before !== undefined && before.csrPem === undefined
+                : key === "" || readKey(pem, isGiven) === key;
+        return [
+            ...(isSameKey
+                ? []
+                : [
+                      {
+                          who,
+                          gain: `with ${pem === UNKNOWN ? "a private key that is not known yet" : "another private key"}`,
+                      },
+                  ]),
+            ...(isGiven ? [] : [{ who, gain: describeLongerValidity(before, validity) }]),
+        ];
+    });
+    return (await Promise.all(changes)).flat();
+}
+
+/** Returns undefined for what is not known, or invalid, which the provider reports. */
+function readKey(pem: unknown, isCertificate: boolean): string | undefined {
+    try {
+        if (typeof pem !== "string") return undefined;
+        return fingerprintKey(
+            isCertificate ? parseCertificate(pem).publicKey : readStoredPublicKey(pem, "csrPem"),
+        );
+    } catch {
+        return undefined;
+    }
+}
+
+function describeLongerValidity(
+    before: Outputs | undefined,
+    validity: unknown = DEFAULT_VALIDITY,
+): string | undefined {
+    return before && describeLonger("with certificates that last", before.validity, validity);
+}
+
+async function listAuthorityChanges(
+    { args: { authority }, authorities }: Setup,
+    deployed: Deployed,
+    { exposedAuthorities }: RawSavedOutputs = {},
+): Promise<readonly KeyChange[]> {
+    const wasOutside =
+        (Array.isArray(exposedAuthorities) && exposedAuthorities.length === 0) ||
+        [...deployed.values()].some((each) => (each.privateKeyFile ?? each.authorityKeyFile) !== undefined);
+    const { privateKeyFile, privateKeyPem } = authorities.issuer;
+    const isKeyMoved = wasOutside && privateKeyFile === undefined && privateKeyPem !== undefined;
+    const moved = isKeyMoved
+        ? [{ who: "whoever can decrypt the stack's secrets", gain: "with the CA's private key" }]
+        : [];
+    if ("certificates" in authority) return moved;
+    const numbers = [...deployed.keys()]
+        .flatMap((suffix) => /^authority-(\d+)$/.exec(suffix)?.[1] ?? [])
+        .map(Number);
+    const newest = Math.max(0, ...numbers);
+    // A key file outlives its generation.
+    const returning = listGenerations(authority).filter(
+        (number) => authority.privateKeyFile && number < newest && !numbers.includes(number),
+    );
+    const { validity } = await resolve({ validity: authority.validity });
+    return [
+        ...moved,
+        { who: "the CA", gain: describeLongerValidity(deployed.get(`authority-${newest}`), validity) },
+        ...returning.map((number) => ({
+            who: `generation ${number} of the CA`,
+            gain: "with its earlier certificates, if its key file still exists",
+        })),
+    ];
+}
+
+async function listSessionChanges(
+    { args }: Setup,
+    children: readonly DeployedChild[],
+    deployed: Deployed,
+): Promise<readonly KeyChange[]> {
+    const [who, wasOn] = ["every access key", isSessionDeployed(children)];
+    if (args.trustedSession === undefined)
+        return wasOn ? [{ who, gain: "with a life that the trusted session no longer limits" }] : [];
+    const session = await resolve(args.trustedSession);
+    const gain = wasOn
+        ? describeLonger(
+              "with a life of up to",
+              deployed.get("policy")?.maxAccessKeyExpiration,
+              session.maxAccessKeyExpiration,
+          )
+        : "without a certificate, for calls that do not manage access";
+    return [{ who, gain }, ...listAuditChanges(deployed.get("keys"), session, new Date())];
+}
