@@ -7,7 +7,7 @@ import { dateAfter, putKey } from "../access-key/access-key-fixture";
 test.each([
     [10, /shortens its life\. Now: ACTIVE, until/],
     [30, /^$/],
-    [50, /extends its life\. Now: ACTIVE, until/],
+    [50, /extends its life\. Now: ACTIVE, until.*\nWho gets in .*: 1 gains access\n/],
 ])("a key with 30 days left is declared with %i, and the date is not quoted", async (days, expected) => {
     const account = newAccount();
     const adoptId = putKey(account, { ExpirationDate: dateAfter(30) });
