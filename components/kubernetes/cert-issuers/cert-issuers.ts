@@ -1,6 +1,7 @@
 /** Defines the CertIssuers component, which installs cert-manager and creates Let's Encrypt and Vault issuers. */
 import * as pulumi from "@pulumi/pulumi";
 import type { CertificateDefaults } from "../api/issuer";
+import { reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { createInputGate } from "../../shared/guard";
 import { isRenderingYaml } from "../../shared/rendering";
@@ -9,6 +10,7 @@ import { buildAcmeIssuer, type Environment } from "./acme";
 import { buildIssuerAlerts, type MonitoredIssuer } from "./alerts";
 import type { CertIssuersArgs, VaultIssuerArgs } from "./args";
 import { dependOnInstallation, type BaseContext, type Installation, type IssuersContext } from "./context";
+import { compareIssuers } from "./gains";
 import {
     DNS_ACCOUNT_SUFFIX,
     createDnsIdentity,
@@ -94,7 +96,9 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
             installation: installCertManager(baseContext, parsed, podDependencies ?? []),
         };
         this.installation = context.installation;
-        const issuers = defineIssuers(context, parsed, given, identity).map(
+        const definitions = defineIssuers(context, parsed, given, identity);
+        reportGains(context, compareIssuers(parsed, definitions, identity?.own));
+        const issuers = definitions.map(
             (definition) =>
                 [definition.object.metadata.name, declareIssuer(context, parsed, definition)] as const,
         );

@@ -13,6 +13,7 @@ import type { LetsEncryptArgs } from "./args";
 import type { BaseContext } from "./context";
 import { buildDnsPolicy } from "./policies";
 import { createRole } from "../../shared/iam-role";
+import type { WorkloadRole } from "../role-gains";
 
 /**
  * Loads modules of the optional package @pulumi/aws. The arguments go into the error that reports a missing package.
@@ -31,6 +32,8 @@ export interface DnsIdentity {
     /** For `irsa` only: the Kubernetes service account that the caller must create. */
     readonly account?: ServiceAccountName;
     readonly dependencies: readonly pulumi.Resource[];
+    /** The role, if the component creates it. */
+    readonly own?: WorkloadRole | undefined;
 }
 
 /**
@@ -50,7 +53,7 @@ export function createDnsIdentity(context: BaseContext, args: LetsEncryptArgs): 
             const trustPolicy = gate(identity.clusterName).apply((clusterName) =>
                 podIdentityTrustPolicy(clusterName, account),
             );
-            const { roleArn, dependencies } = createDnsRole(context, args, trustPolicy);
+            const { roleArn, dependencies, own } = createDnsRole(context, args, trustPolicy);
             const association = new (aws("eks/podIdentityAssociation").PodIdentityAssociation)(
                 `${context.name}-dns-association`,
                 {
@@ -63,16 +66,16 @@ export function createDnsIdentity(context: BaseContext, args: LetsEncryptArgs): 
                 // EKS refuses a second association for a service account.
                 { parent: context.parent, deleteBeforeReplace: true },
             );
-            return { roleArn, dependencies: [...dependencies, association] };
+            return { roleArn, dependencies: [...dependencies, association], own };
         }
         case "irsa": {
             const account = getDnsServiceAccount(context.name, args, manager);
             const buildTrustPolicy = (arn: string) => irsaTrustPolicy(arn, account);
-            const { roleArn, dependencies } =
+            const { roleArn, dependencies, own } =
                 "roleArn" in identity
-                    ? { roleArn: gate(identity.roleArn), dependencies: [] }
+                    ? { roleArn: gate(identity.roleArn), dependencies: [], own: undefined }
                     : createDnsRole(context, args, gate(identity.oidcProviderArn).apply(buildTrustPolicy));
-            return { token: { serviceAccount: account.name, roleArn }, roleArn, account, dependencies };
+            return { token: { serviceAccount: account.name, roleArn }, roleArn, account, dependencies, own };
         }
     }
 }
@@ -100,7 +103,7 @@ function createDnsRole(
     context: BaseContext,
     args: LetsEncryptArgs,
     trustPolicy: pulumi.Output<PolicyDocument>,
-): { readonly roleArn: pulumi.Output<string>; readonly dependencies: readonly pulumi.Resource[] } {
+): DnsIdentity & { readonly roleArn: pulumi.Output<string> } {
     const { name, parent, permissionsBoundary } = context;
     const role = createRole(aws, context, "dns-role", {
         description: "cert-manager: proofs by DNS in one hosted zone",
@@ -118,5 +121,5 @@ function createDnsRole(
         { role: role.name, policy },
         { parent },
     );
-    return { roleArn: role.arn, dependencies: [rolePolicy] };
+    return { roleArn: role.arn, dependencies: [rolePolicy], own: { role, trustPolicy } };
 }

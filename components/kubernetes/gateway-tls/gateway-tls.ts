@@ -1,6 +1,7 @@
 /** Defines the GatewayTls component: a Gateway whose TLS certificates cert-manager issues and renews. */
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import { reportGains } from "../../shared/access/gains";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
 import { findArgFailures } from "../../shared/arguments/parse-args";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
@@ -20,6 +21,7 @@ import { reviewServedHosts } from "./checks/served-hosts";
 import { checkClassChange } from "./controller/class-change";
 import { isStatusRead } from "./controller/status-reader";
 import { verifyWithController, type ControlledObject } from "./controller/verify";
+import { compareGateway } from "./gains";
 import {
     buildAlerts,
     buildGateway,
@@ -93,6 +95,7 @@ export class GatewayTls extends Component {
         const routes =
             keptPorts?.then((ports) => declareRoutes(context, gateway.resource, ports)) ??
             declareRoutes(context, gateway.resource, []);
+        reportGains(deployed, compareGateway(settings));
         const afterVerification = createInputGate(
             verifyWithController(context, { gateway, routes, certificates, readChildren }),
         );

@@ -1,11 +1,13 @@
 /** Defines the TrustBundle component, which distributes root certificates in Kubernetes through trust-manager. */
 import * as pulumi from "@pulumi/pulumi";
+import { reportGains } from "../../shared/access/gains";
 import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
 import { warnAboutRenderedSize } from "../bundle-size";
 import { noteUnverified } from "../unverified";
 import type { TrustBundleArgs } from "./args";
+import { compareBundle } from "./gains";
 import { buildSources, buildTarget } from "./manifest";
 import { parseRoots } from "./roots";
 import { createBundleSchema } from "./schema";
@@ -53,6 +55,7 @@ export class TrustBundle extends Component {
             },
             { parent: this },
         );
+        reportGains(context, compareBundle({ ...settings, roots: pem }));
         noteUnverified(context, bundle, { kind: "Bundle", name: configMapName });
         // Unlike the Bundle's metadata, its URN is known in every preview.
         this.configMapName = bundle.urn.apply(() => configMapName);

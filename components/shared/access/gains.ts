@@ -25,12 +25,48 @@ export interface Allowance {
 /** Is only called if the component has children: a first deployment has nothing to compare with. */
 export type ListAllowances = (children: readonly DeployedChild[]) => readonly Allowance[];
 
+export type Rule = readonly [read: ReadSetting, gain: Gain];
+type Deployed = Pick<Allowance, "deployed" | "wasSecret">;
+
+/** An allowance in short. Without `last`, nothing is compared. */
+export type Row = readonly [argument: string, last: Deployed | undefined, planned: unknown, rule: Rule];
+
+/** Returns a part of the outputs of the child with this suffix, or undefined if no such child is deployed. */
+export type ReadChild = (
+    suffix: string,
+    path: string,
+    convert?: (part: unknown) => unknown,
+) => Deployed | undefined;
+export type ListRows = (read: ReadChild, children: readonly DeployedChild[]) => (Row | false | undefined)[];
+
 type GainsContext = Pick<Context, "kind" | "name" | "parent" | "readChildren">;
 
 /** Prints the gains of a component that is no gate. */
-export function reportGains(context: GainsContext, list: ListAllowances): void {
-    // The component's own checks report an invalid argument, and a state that cannot be read.
-    keepRunning(() => printGains(context, list).catch(() => undefined));
+export function reportGains(context: GainsContext, listRows: ListRows): void {
+    const list: ListAllowances = (children) => {
+        const readChild: ReadChild = (suffix, path, convert = (part) => part) => {
+            const child = children.find((each) => each.suffix === suffix);
+            const wasSecret = child?.secretNames?.includes(path.replace(/\..*/, "")) ?? false;
+            return child && { deployed: convert(readField(child.outputs, path)), wasSecret };
+        };
+        return listRows(readChild, children).flatMap((row) => {
+            if (row === false || row?.[1] === undefined) return [];
+            const [argument, last, planned, [read, gain]] = row;
+            return { argument, read, gain, planned, ...last };
+        });
+    };
+    // A failed comparison refuses nothing, but must not pass for one that found no gain.
+    const reportFailure = (error: unknown): void => {
+        const doubt = `every gain, because the comparison failed (${String(error)})`;
+        inform(formatGains(`${context.kind} "${context.name}"`, [], [doubt]) ?? "", context.parent);
+    };
+    keepRunning(() => printGains(context, list).catch(reportFailure));
+}
+
+/** Returns the value at a path such as "spec.sources.0". It does not look into outputs. */
+export function readField(value: unknown, path: string): unknown {
+    const enter = (owner: unknown, key: string): unknown => Reflect.get(new Object(owner), key);
+    return path.split(".").reduce(enter, value) ?? undefined;
 }
 
 /** @param stored the changes of the settings that a gate's record has */
@@ -48,7 +84,10 @@ export async function printGains(
         return last && next ? [{ argument, gain, last: { ...last, isSecret: wasSecret }, ...next }] : [];
     });
     const changes = [...stored, ...(await Promise.all(found)).flat()];
-    const unknown = changes.filter(({ setting }) => setting === undefined).map(({ argument }) => argument);
+    // Where nothing limits, no value can lift a limit.
+    const unknown = changes
+        .filter(({ setting, gain, last }) => !setting && !("lifted" in gain && String(last.value) === ""))
+        .map(({ argument }) => argument);
     const table = formatGains(`${kind} "${name}"`, changes.flatMap(listGains), [...new Set(unknown)]);
     if (table !== undefined) inform(table, parent);
 }

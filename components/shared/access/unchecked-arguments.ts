@@ -95,6 +95,23 @@ export function readList(): ReadSetting {
     return (value) => ({ value: flatten(value).sort() });
 }
 
+/** Reads a list of limits, each of which `expand` turns into patterns. Without the list, everything is allowed. */
+export function readPatterns(expand = (item: string): string[] => [item]): ReadSetting {
+    return (items = ["*"]) => ({ value: [items].flat().map(String).flatMap(expand) });
+}
+
+/** A domain includes its subdomains, which are all that one with a leading dot includes. */
+export const readDomains = readPatterns((name) =>
+    name.startsWith(".") ? [`*${name}`] : [name, `*.${name}`],
+);
+
+/** Reads a map as `key=value` items, of which only those that match count. */
+export function readPairs(only = /./): ReadSetting {
+    const listPairs = (map: unknown): string[] =>
+        Object.entries(isObject(map) ? map : {}).map(([key, value]) => `${key}=${String(value)}`);
+    return (map) => ({ value: listPairs(map).filter((pair) => only.test(pair)) });
+}
+
 /** Switching it off may. */
 export const readFlag: ReadSetting = (value) => ({
     value: Number(value === true),

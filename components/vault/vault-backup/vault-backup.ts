@@ -1,5 +1,6 @@
 /** Defines VaultBackup: an S3 bucket for Vault snapshots, and the Kubernetes jobs that save and prune them. */
 import * as pulumi from "@pulumi/pulumi";
+import { reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { withPolicyCheck } from "../../shared/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
@@ -9,6 +10,7 @@ import { isObject } from "../../shared/arguments/type-guards";
 import { warn } from "../../shared/warn";
 import { inheritNamespace } from "../namespaces";
 import { createAwsBackup } from "./aws-backup";
+import { compareBackup } from "./gains";
 import { createBackupIdFinder, refuseRetainedCopy } from "./storage/adoption";
 import type { VaultBackupArgs } from "./args";
 import { checkAgainstDeployed } from "./update-checks";
@@ -110,6 +112,7 @@ export class VaultBackup extends Component {
             workloads.createPruneJob(prerequisites);
         }
         workloads.createAlerts();
+        reportGains(context, compareBackup(parsed, settings, onAws?.roles ?? {}));
         // An Anchor is an empty resource that depends on the jobs. With deletion protection, it is protected, which
         // keeps `destroy` from deleting the jobs and their dependencies.
         new ProtectionAnchor(context, [...workloads.finalResources, ...(onAws?.alarms ?? [])]);

@@ -3,11 +3,13 @@ import type * as pulumi from "@pulumi/pulumi";
 import { TrustRecord } from "../../../../provider/pki/classes/trust-record";
 import type { ChainHistory } from "../../../../provider/pki/replaced-chains";
 import type { PublishedList, RecordedTrust } from "../../../../provider/pki/trust-record";
+import { reportGains } from "../../../shared/access/gains";
 import type { DeployedContext } from "../../../shared/labels";
 import type { OfflineAuthorityArgs } from "../args";
 import { checkTrust } from "./check-trust";
 import type { DeclaredTrust } from "./declared-trust";
 import { readDeployedTrust, type DeployedTrust } from "./deployed-trust";
+import { compareTrust } from "./gains";
 import { declareListBucket } from "./list-bucket";
 
 export interface PublishedTrust {
@@ -19,16 +21,18 @@ export interface PublishedTrust {
 }
 
 export async function publishTrust(
-    parent: pulumi.Resource,
+    parent: pulumi.ComponentResource,
     context: DeployedContext,
-    { mode, revocation, allowOutage = [] }: OfflineAuthorityArgs,
+    args: OfflineAuthorityArgs,
     trust: DeclaredTrust,
 ): Promise<PublishedTrust> {
     const { name, guard } = context;
+    const { mode, revocation, allowOutage = [] } = args;
     const deployed = await guard(() => readDeployedTrust(context, new Date()));
     const { history } = deployed;
     const lists =
         mode === "development" ? [] : await checkTrust(parent, context, trust, deployed, allowOutage);
+    reportGains({ ...context, parent }, compareTrust(args, trust, deployed));
     if (revocation === undefined && trust.roots.length === 0) return { lists, history, resources: [] };
     const dependsOn = await guard(() =>
         revocation ? declareListBucket(context, revocation, lists, parent) : [],

@@ -1,5 +1,4 @@
 /** Creates VaultBackup's IAM roles. Exactly one Kubernetes service account can assume each role. */
-import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
 import {
     irsaTrustPolicy,
@@ -25,6 +24,7 @@ import {
     type EncryptedLocation,
 } from "./policies";
 import { createRole, type RoleTag } from "../../../shared/iam-role";
+import type { WorkloadRole } from "../../../kubernetes/role-gains";
 
 /** The roles that every backup has. The roles for copies and drills (test restores) are optional. */
 export const BASE_ROLE_PURPOSES = ["save", "prune", "restore"] as const;
@@ -62,8 +62,7 @@ export interface RoleArgs {
     readonly copy: pulumi.Output<EncryptedLocation> | undefined;
 }
 
-export interface Identity {
-    readonly role: Role;
+export interface Identity extends WorkloadRole {
     /** The resources that must exist before a pod can use the role. */
     readonly grants: readonly pulumi.Resource[];
 }
@@ -109,7 +108,7 @@ export function createIdentity(
         { role: role.name, policy },
         { parent },
     );
-    if (podIdentity === undefined) return { role, grants: [rolePolicy] };
+    if (podIdentity === undefined) return { role, trustPolicy, grants: [rolePolicy] };
     const association = new (aws("eks/podIdentityAssociation").PodIdentityAssociation)(
         `${name}-${purpose}-association`,
         {
@@ -122,7 +121,7 @@ export function createIdentity(
         },
         { parent },
     );
-    return { role, grants: [rolePolicy, association] };
+    return { role, trustPolicy, grants: [rolePolicy, association] };
 }
 
 /** A second stack cannot change the policy of a replica, which admits the drill by this tag. */

@@ -10,6 +10,7 @@ import { expandPaths, listArgumentPaths } from "../../../../support/shared/compo
 import { AWS_SWEEPS } from "../../../../support/shared/widening/aws";
 import { KUBERNETES_SWEEPS } from "../../../../support/shared/widening/kubernetes";
 import { loadOutscaleFiles, OUTSCALE_SWEEPS } from "../../../../support/shared/widening/outscale";
+import { loadOfflineFiles } from "../../../../support/shared/widening/offline-files";
 import { commentOn, type Sweep } from "../../../../support/shared/widening/sweep";
 import { VAULT_SWEEPS } from "../../../../support/shared/widening/vault";
 import { classOf } from "../../../../unit/components/shared/declare";
@@ -28,6 +29,7 @@ import {
 
 useGates();
 beforeAll(loadOutscaleFiles);
+beforeAll(loadOfflineFiles);
 
 const SWEEPS: Readonly<Record<string, Sweep>> = {
     ...AWS_SWEEPS,

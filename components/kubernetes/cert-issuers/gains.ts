@@ -1,0 +1,80 @@
+/** Pairs the arguments of CertIssuers that decide who gets which certificates with their deployed values. */
+import { readField, type ListRows, type ReadChild, type Row, type Rule } from "../../shared/access/gains";
+import {
+    readDomains,
+    readFlag,
+    readLifetime,
+    readList,
+    readText,
+} from "../../shared/access/unchecked-arguments";
+import { isObject } from "../../shared/arguments/type-guards";
+import { compareRole, type WorkloadRole } from "../role-gains";
+import { resolveCertManager, setsAmbientFlag } from "./cert-manager-settings";
+import type { IssuerDefinition } from "./issuer";
+import { getAcmeLimits } from "./profiles";
+import type { ParsedIssuersArgs } from "./schema";
+
+const readProfile: Rule[0] = (profile = "classic") =>
+    readLifetime(getAcmeLimits({ zones: [], profile: String(profile) }, undefined).leafLifetime);
+const readFollows: Rule[0] = (strategy) => readFlag(strategy === "Follow");
+const readAmbient: Rule[0] = (values) => readFlag(isObject(values) && setsAmbientFlag(values));
+const nameScope = (namespace: unknown = "*"): string => `namespace ${String(namespace)}`;
+const nameAccount = (account: unknown): string =>
+    ["namespace", "name"].map((key) => readField(account, key)).join("/");
+
+const SIGNER: Rule = [readText("none"), { lifted: "the issuer may sign other names, or for longer" }];
+const DNS: Rule = [readText("the controller's own"), { lifted: "cert-manager may write other DNS records" }];
+const AMBIENT: Rule = [readAmbient, { so: "every Issuer may use the controller's rights on AWS" }];
+const TOKENS: Rule = [readList(), { may: "request the tokens of the issuers' service accounts" }];
+const DNS_ROLE = ["dns-role", "letsEncrypt.identity", "answer DNS challenges"] as const;
+const SOLVER = "acme.solvers.0";
+
+/** By argument: its path in an issuer's `spec`. */
+const FIELDS: Readonly<Record<string, readonly [path: string, rule: Rule]>> = {
+    address: ["vault.server", SIGNER],
+    path: ["vault.path", SIGNER],
+    vaultNamespace: ["vault.namespace", SIGNER],
+    servers: ["acme.server", SIGNER],
+    profile: ["acme.profile", [readProfile, { so: "certificates last longer" }]],
+    zones: [`${SOLVER}.selector.dnsZones`, [readDomains, { so: "those names can get certificates" }]],
+    followCnames: [`${SOLVER}.dns01.cnameStrategy`, [readFollows, { so: "every TXT record may be written" }]],
+    hostedZoneId: [`${SOLVER}.dns01.route53.hostedZoneID`, DNS],
+    identity: [`${SOLVER}.dns01.route53.role`, DNS],
+};
+
+/** @param role the role for DNS challenges, if the component creates it */
+export function compareIssuers(
+    { certManager, permissionsBoundary }: ParsedIssuersArgs,
+    issuers: readonly IssuerDefinition[],
+    role: WorkloadRole | undefined,
+): ListRows {
+    const { namespace, serviceAccount, chart } = resolveCertManager(certManager);
+    return (read, children) => {
+        const binding = children.find((each) => each.suffix.endsWith("-tokens-binding") && !each.isAmbiguous);
+        const controller = binding && read(binding.suffix, "subjects.0", nameAccount);
+        const values = read("cert-manager", "values") ?? read("cert-manager-retained", "values");
+        return [
+            ...(role ? compareRole(read, role, permissionsBoundary, DNS_ROLE) : []),
+            ...issuers.flatMap((issuer) => compareIssuer(read, issuer, role !== undefined)),
+            ["certManager", controller, `${namespace}/${serviceAccount}`, TOKENS],
+            chart && ["certManager.values", values, certManager.values, AMBIENT],
+        ];
+    };
+}
+
+function compareIssuer(read: ReadChild, { object }: IssuerDefinition, hasOwnRole: boolean): Row[] {
+    const { name, namespace } = object.metadata;
+    const owner = "vault" in object.spec ? `vault["${name}"]` : "letsEncrypt";
+    const scope = read(name, "metadata.namespace", nameScope) ?? { deployed: [] };
+    // The ARN of the component's own role says nothing about its rights.
+    const fields = Object.entries(FIELDS).filter(([key]) => key !== "identity" || !hasOwnRole);
+    return [
+        [owner, scope, nameScope(namespace), [readList(), { may: `get certificates from "${name}"` }]],
+        ...fields.map(([key, [path, rule]]): Row => [
+            `${owner}.${key}`,
+            read(name, `spec.${path}`),
+            readField(object.spec, path),
+            rule,
+        ]),
+    ];
+}

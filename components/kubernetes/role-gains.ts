@@ -1,0 +1,37 @@
+/** Compares who may assume the IAM role of a service account, and the role's boundary, with the deployed role. */
+import type { Role } from "@pulumi/aws/iam/role";
+import type * as pulumi from "@pulumi/pulumi";
+import { listClauses } from "../../provider/shared/iam-statements";
+import type { ReadChild, Row } from "../shared/access/gains";
+import { BOUNDARY_GAIN, readText, type ReadSetting } from "../shared/access/unchecked-arguments";
+import { valueIfKnown } from "../shared/arguments/plain-values";
+import type { PolicyDocument } from "../shared/iam-policies";
+
+export interface WorkloadRole {
+    readonly role: Role;
+    readonly trustPolicy: pulumi.Output<PolicyDocument>;
+}
+
+/** Names each service account of a trust policy, with its cluster. */
+const readAccounts: ReadSetting = (policy) => ({
+    value: listClauses(policy).map(({ principal, conditions }) => {
+        const parts = conditions.filter(({ key }) => !key.endsWith(":aud"));
+        parts.sort((a, b) => a.key.localeCompare(b.key));
+        return `${parts.flatMap(({ values }) => values).join("/")} at ${principal}`;
+    }),
+});
+
+export function compareRole(
+    read: ReadChild,
+    { role, trustPolicy }: WorkloadRole,
+    boundary: pulumi.Input<string> | undefined,
+    [suffix, argument, may]: readonly [suffix: string, argument: string, may: string],
+): Row[] {
+    const trusted = read(suffix, "assumeRolePolicy") ?? { deployed: {} };
+    const accounts: Row = [argument, trusted, trustPolicy, [readAccounts, { may }]];
+    const last = read(suffix, "permissionsBoundary");
+    if ((last?.deployed ?? "") === "") return [accounts];
+    // Without the argument, a transformation of the program may still set the boundary.
+    const planned = boundary ?? valueIfKnown(role.permissionsBoundary).then((arn) => arn ?? "");
+    return [accounts, ["permissionsBoundary", last, planned, [readText(), BOUNDARY_GAIN]]];
+}

@@ -1,0 +1,68 @@
+/** Pairs the arguments of OfflineAuthority that can make clients accept more with their deployed values. */
+import { LOOPBACK } from "../../../../provider/pki/offline/ip-ranges";
+import { formatSerialNumber, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
+import { listClauses } from "../../../../provider/shared/iam-statements";
+import type { ListRows, Rule } from "../../../shared/access/gains";
+import {
+    readAuthorities,
+    readDomains,
+    readList,
+    readPatterns,
+} from "../../../shared/access/unchecked-arguments";
+import type { OfflineAuthorityArgs } from "../args";
+import type { DeclaredTrust } from "./declared-trust";
+import type { DeployedTrust } from "./deployed-trust";
+
+const WIDER = { so: "the next intermediate may issue for more" };
+const ROOTS: Rule = [readAuthorities, { may: "issue certificates that clients trust" }];
+const ROOT_KEY: Rule = [readList(), { may: "use the root's key" }];
+const REVOKED: Rule = [readList(), { may: "be accepted again" }];
+const RANGES: Rule = [(ranges = LOOPBACK) => readList()(ranges), WIDER];
+const ENDPOINTS: Rule = [readPatterns(), { so: "more clients can read the CRLs" }];
+const NOBODY = { deployed: [] };
+
+export function compareTrust(
+    { mode, intermediate, revocation }: OfflineAuthorityArgs,
+    declared: DeclaredTrust,
+    deployed: DeployedTrust,
+): ListRows {
+    const { permittedDnsDomains, permittedIpRanges } = intermediate;
+    const roots = { deployed: deployed.roots.map(({ x509 }) => x509.toString()).join("") };
+    return (read) => {
+        // The first deployment takes several runs, of which one brings the first root.
+        if (roots.deployed === "") return [];
+        if (mode === "development")
+            return [!read("root", "id") && ["mode", NOBODY, "whoever reads the state", ROOT_KEY]];
+        const domains = read("signed", "permittedDnsDomains.intermediate");
+        const ranges =
+            domains?.deployed === undefined ? undefined : read("intermediate-request", "permittedIpRanges");
+        const endpoints = read(
+            "lists-policy",
+            "policy",
+            (json) => listClauses(json)[0]?.conditions[0]?.values,
+        );
+        return [
+            ["signed.root", roots, declared.certificates.root ?? "", ROOTS],
+            ["trustedRoots", roots, declared.otherRoots, ROOTS],
+            ["intermediate.permittedDnsDomains", domains, permittedDnsDomains, [readDomains, WIDER]],
+            ["intermediate.permittedIpRanges", ranges, permittedIpRanges, RANGES],
+            ["revocation.lists", NOBODY, listUnrevoked(declared, deployed), REVOKED],
+            revocation?.bucketName !== undefined && [
+                "revocation.vpcEndpointIds",
+                endpoints,
+                revocation.vpcEndpointIds,
+                ENDPOINTS,
+            ],
+        ];
+    };
+}
+
+/** Lists the certificates that no CRL revokes any more. A CRL that leaves with its CA does not count. */
+function listUnrevoked({ chain, roots, lists }: DeclaredTrust, deployed: DeployedTrust): string[] {
+    return deployed.lists.flatMap((last) => {
+        const next = lists.find(({ issuer, keyId }) => issuer.equals(last.issuer) && keyId === last.keyId);
+        if (next === undefined && ![...chain, ...roots].some((ca) => isSignedBy(last, ca))) return [];
+        const lost = [...last.entries.keys()].filter((serial) => next?.entries.has(serial) !== true);
+        return lost.map((serial) => `certificate ${formatSerialNumber(serial)}`);
+    });
+}

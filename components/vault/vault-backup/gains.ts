@@ -1,0 +1,97 @@
+/** Pairs the arguments of VaultBackup that can let somebody new get at snapshots with their deployed values. */
+import { compareRole, type WorkloadRole } from "../../kubernetes/role-gains";
+import { readField, type ListRows, type Row, type Rule } from "../../shared/access/gains";
+import { readFlag, readList, readText, type ReadSetting } from "../../shared/access/unchecked-arguments";
+import type { ParsedBackupArgs } from "./schema";
+import type { BackupSettings } from "./settings";
+
+const RIGHTS = {
+    save: "write snapshots",
+    prune: "delete snapshots",
+    restore: "read snapshots",
+    copy: "read and copy snapshots",
+    drill: "read snapshots and use the seal key",
+};
+
+const readOrigin: ReadSetting = (url) => ({
+    value: URL.canParse(String(url)) ? new URL(String(url)).origin : "AWS",
+});
+const readIsHttp: ReadSetting = (url) => readFlag(String(url).startsWith("http:"));
+const readEgress: ReadSetting = (peers = ["0.0.0.0/0", "::/0"]) => readList()(peers);
+const readDays: ReadSetting = (days = 0) => ({ value: Number(days) });
+const findArn = (data: unknown): unknown => /arn:[^"\\]+/.exec(JSON.stringify(data))?.[0];
+
+const MOVED = { lifted: "other people may get the snapshots" };
+const UNLOCKED = { lifted: "new snapshots can be deleted sooner" };
+const PLACE: Rule = [readText("none"), MOVED];
+const PLAIN_HTTP: Rule = [readIsHttp, { so: "the network can read the job's token and the snapshots" }];
+const SEAL: Rule = [readText(), { lifted: "the drill's role may use another key" }];
+const EGRESS: Rule = [readEgress, { so: "the restored server can connect there" }];
+
+export function compareBackup(
+    { existingBucket, copyTo, drill, podIdentity, vault, permissionsBoundary, ...args }: ParsedBackupArgs,
+    { copy }: BackupSettings,
+    roles: Readonly<Record<string, WorkloadRole | undefined>>,
+): ListRows {
+    const identity = podIdentity ? "podIdentity" : "oidcProviderArn";
+    const store = existingBucket ? "existingBucket.endpoint" : "pod.env";
+    const endpoint = existingBucket?.endpoint ?? args.pod?.env?.PORTCULLIS_SNAPSHOT_S3_ENDPOINT;
+    // Without a key, the copy's bucket is the component's own.
+    const [key, region] = [copyTo?.kmsKeyArn, podIdentity?.region];
+    return (read) => {
+        const readEnv = (name: string, job = "save-job") =>
+            read(job, "spec.jobTemplate.spec.template.spec.containers.0.env", (env) =>
+                readField(
+                    [env].flat().find((each) => readField(each, "name") === name),
+                    "value",
+                ),
+            );
+        const readCopy = (name: string) =>
+            readEnv(`PORTCULLIS_SNAPSHOT_TO_${name}`, "copy-job") ?? { deployed: "none" };
+        const compareLock = (
+            name: string,
+            suffix: string,
+            { mode, days } = { mode: "none", days: 0 },
+        ): Row[] => [
+            [`${name}.days`, read(suffix, "rule.defaultRetention.days"), days, [readDays, UNLOCKED]],
+            [
+                `${name}.mode`,
+                mode === "GOVERNANCE" ? read(suffix, "rule.defaultRetention.mode") : undefined,
+                mode,
+                [readText(), UNLOCKED],
+            ],
+        ];
+        return [
+            ...Object.entries(RIGHTS).flatMap(([job, may]) =>
+                roles[job]
+                    ? compareRole(read, roles[job], permissionsBoundary, [`${job}-role`, identity, may])
+                    : [],
+            ),
+            region !== undefined && ["podIdentity.region", read("save-association", "region"), region, PLACE],
+            [store, readEnv("PORTCULLIS_SNAPSHOT_S3_ENDPOINT"), endpoint, [readOrigin, MOVED]],
+            existingBucket && ["bucketName", readEnv("PORTCULLIS_SNAPSHOT_BUCKET"), args.bucketName, PLACE],
+            key !== undefined && ["copyTo.bucketName", readCopy("BUCKET"), copy?.bucketName, PLACE],
+            key !== undefined && ["copyTo.kmsKeyArn", readCopy("KMS_KEY_ID"), key, PLACE],
+            vault.allowPlainHttp && [
+                "vault.allowPlainHttp",
+                readEnv("VAULT_ADDR"),
+                vault.address,
+                PLAIN_HTTP,
+            ],
+            drill && [
+                "drill.seal.kmsKeyArn",
+                read("drill-seal", "data", findArn),
+                drill.seal.kmsKeyArn,
+                SEAL,
+            ],
+            drill && [
+                "drill.egressCidrs",
+                read("drill-network", "spec.egress.1.to"),
+                drill.egressCidrs,
+                EGRESS,
+            ],
+            ...compareLock("objectLock", "object-lock", args.objectLock),
+            ...(copyTo ? compareLock("copyTo.objectLock", "copy-object-lock", copyTo.objectLock) : []),
+        ];
+    };
+}
