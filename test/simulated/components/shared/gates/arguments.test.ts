@@ -7,7 +7,7 @@ import { ROTATION_UNCHECKED } from "../../../../../components/ssh/ssh-key-rotati
 import { SIGN_IN_UNCHECKED } from "../../../../../components/vault/vault-access/access";
 import { CLUSTER_UNCHECKED } from "../../../../../components/vault/vault-cluster/access";
 import { PKI_UNCHECKED } from "../../../../../components/vault/vault-pki/access";
-import { expandPaths, listArgumentPaths } from "../../../../support/shared/components/argument-paths";
+import { expandPaths, listArgumentPaths } from "./argument-paths";
 import {
     declare,
     files,

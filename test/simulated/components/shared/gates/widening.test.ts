@@ -6,13 +6,13 @@ import { ARGUMENTS } from "../../../../../generated/component-arguments";
 import { deploy } from "../../../../../sdk/testing";
 import { HOLDER_A, HOLDER_B, HOLDER_C, RSA } from "../../../../support/pki/pgp-keys";
 import { readPgpName } from "../../../../../provider/vault/initialization/pgp";
-import { expandPaths, listArgumentPaths } from "../../../../support/shared/components/argument-paths";
-import { AWS_SWEEPS } from "../../../../support/shared/widening/aws";
-import { KUBERNETES_SWEEPS } from "../../../../support/shared/widening/kubernetes";
-import { loadOutscaleFiles, OUTSCALE_SWEEPS } from "../../../../support/shared/widening/outscale";
-import { loadOfflineFiles } from "../../../../support/shared/widening/offline-files";
-import { commentOn, type Sweep } from "../../../../support/shared/widening/sweep";
-import { VAULT_SWEEPS } from "../../../../support/shared/widening/vault";
+import { expandPaths, listArgumentPaths } from "./argument-paths";
+import { AWS_SWEEPS } from "../widening/aws";
+import { KUBERNETES_SWEEPS } from "../widening/kubernetes";
+import { loadOutscaleFiles, OUTSCALE_SWEEPS } from "../widening/outscale";
+import { loadOfflineFiles } from "../widening/offline-files";
+import { commentOn, type Sweep } from "../widening/sweep";
+import { VAULT_SWEEPS } from "../widening/vault";
 import { classOf } from "../../../../unit/components/shared/declare";
 import {
     declare,

@@ -19,7 +19,7 @@ import { OfflineAuthority, ProductionVault } from "../../../../../sdk/vault";
 import { DAY } from "../../../../support/pki/certificates";
 import { EXPIRED, RSA } from "../../../../support/pki/pgp-keys";
 import { certified, makeTiers, SERVER_NAMES, type Tiers } from "../../../../support/pki/tiers";
-import { commentOn } from "../../../../support/shared/widening/sweep";
+import { commentOn } from "../../shared/widening/sweep";
 import { exportMockedStack } from "../../../../support/status/mocked-export";
 import {
     createAdministrator,

@@ -1,6 +1,6 @@
 /** How each argument of the components that deploy and configure Vault can widen access. */
-import { programs } from "../../../unit/components/shared/programs";
-import { HOLDER_A, HOLDER_B, HOLDER_C, RSA } from "../../pki/pgp-keys";
+import { programs } from "../../../../unit/components/shared/programs";
+import { HOLDER_A, HOLDER_B, HOLDER_C, RSA } from "../../../../support/pki/pgp-keys";
 import {
     BASE_ARGS,
     files,
@@ -8,7 +8,7 @@ import {
     OIDC,
     withAdministrators,
     withWorkloads,
-} from "../components/gate-arguments";
+} from "../../../../support/shared/components/gate-arguments";
 import { BOUNDARY_DROPPED } from "./aws";
 import { CHECK, type Sweep, type Widening } from "./sweep";
 

@@ -1,8 +1,8 @@
 /** Lists the paths of a component's arguments, for tests that must account for each of them. */
-import type { ValueSpec } from "../../../../components/shared/arguments/description";
-import { ARGUMENTS } from "../../../../generated/component-arguments";
-import { quorumPolicy } from "../../../../provider/cloudhsm/quorum-policy";
-import { initializationSchema } from "../../../../provider/vault/initialization/inputs";
+import type { ValueSpec } from "../../../../../components/shared/arguments/description";
+import { ARGUMENTS } from "../../../../../generated/component-arguments";
+import { quorumPolicy } from "../../../../../provider/cloudhsm/quorum-policy";
+import { initializationSchema } from "../../../../../provider/vault/initialization/inputs";
 
 /** @param paths separated by spaces. `a.{b,c}` stands for `a.b a.c`. */
 export function expandPaths(paths: string): string[] {

@@ -1,7 +1,7 @@
 /** The roots and CRLs with which the sweep deploys OfflineAuthority. */
 import { createHash } from "node:crypto";
-import { signList } from "../../pki/lists";
-import { makeTiers } from "../../pki/tiers";
+import { signList } from "../../../../support/pki/lists";
+import { makeTiers } from "../../../../support/pki/tiers";
 
 async function createFiles() {
     const [{ root, intermediate }, other] = [await makeTiers(), await makeTiers("Other")];

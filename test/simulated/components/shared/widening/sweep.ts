@@ -1,6 +1,6 @@
 /** What the sweep of widening changes knows about a component, and how it reads the comment on a preview. */
-import { formatPreviewComment } from "../../../../cli/fleet/preview-comment";
-import type { DeployOptions, Preview } from "../../../../sdk/testing";
+import { formatPreviewComment } from "../../../../../cli/fleet/preview-comment";
+import type { DeployOptions, Preview } from "../../../../../sdk/testing";
 
 type Changes = object | (() => object);
 

@@ -1,6 +1,6 @@
 /** How each argument of the components for AWS sign-in, SSH and CloudHSM can widen access. */
 import { secret } from "@pulumi/pulumi";
-import { ceremony } from "../../../unit/components/cloudhsm/hsm-cluster/fixture";
+import { ceremony } from "../../../../unit/components/cloudhsm/hsm-cluster/fixture";
 import {
     ADMIN,
     BASE_ARGS,
@@ -10,7 +10,7 @@ import {
     READER,
     ROLES,
     withDeployRole,
-} from "../components/gate-arguments";
+} from "../../../../support/shared/components/gate-arguments";
 import { CHECK, type Sweep, type Widening } from "./sweep";
 
 const BOUNDARY = "arn:aws:iam::123456789012:policy/limit";

@@ -1,7 +1,7 @@
 /** How each argument of AccountMfa can widen access. */
-import { getOwnKey } from "../../../simulated/components/outscale/account-mfa/production-fixture";
-import { EC } from "../../outscale/account-program";
-import { currentAuthority } from "../../pki/certificates";
+import { getOwnKey } from "../../outscale/account-mfa/production-fixture";
+import { EC } from "../../../../support/outscale/account-program";
+import { currentAuthority } from "../../../../support/pki/certificates";
 import type { Sweep } from "./sweep";
 
 async function issueCertificates() {

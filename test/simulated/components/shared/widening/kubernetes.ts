@@ -1,9 +1,15 @@
 /** How each argument of the components for Kubernetes and for the offline CAs can widen access. */
-import { ACME, acme, IRSA, VAULT, vault } from "../../kubernetes/issuer-arguments";
-import { certificate, LEAST, one } from "../../kubernetes/gateway-arguments";
-import { SERVER_NAMES } from "../../pki/tiers";
-import { backup, DRILL, EXISTING_BUCKET, PROVIDER, SEAL_KEY } from "../../vault/snapshot/backup-arguments";
-import { files } from "../components/gate-arguments";
+import { ACME, acme, IRSA, VAULT, vault } from "../../../../support/kubernetes/issuer-arguments";
+import { certificate, LEAST, one } from "../../../../support/kubernetes/gateway-arguments";
+import { SERVER_NAMES } from "../../../../support/pki/tiers";
+import {
+    backup,
+    DRILL,
+    EXISTING_BUCKET,
+    PROVIDER,
+    SEAL_KEY,
+} from "../../../../support/vault/snapshot/backup-arguments";
+import { files } from "../../../../support/shared/components/gate-arguments";
 import { BOUNDARY_DROPPED } from "./aws";
 import { offline } from "./offline-files";
 import type { Sweep, Widening } from "./sweep";
