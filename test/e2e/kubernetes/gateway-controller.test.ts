@@ -133,7 +133,9 @@ describe("a Gateway and its controller", function () {
 
     it("is clean once that is corrected, and its reads store no secret in plaintext", async () => {
         assert.doesNotMatch((await stack.up()).stdout, /not verified/);
-        assert.deepEqual(changesOf(await stack.preview({ refresh: true, expectNoChanges: true })), {});
+        const preview = await stack.preview({ refresh: true, expectNoChanges: true });
+        assert.deepEqual(changesOf(preview), {});
+        assert.doesNotMatch(preview.stdout, /Who gets in/);
         const state = JSON.stringify(await stack.exportState());
         assert.match(state, /web-status-1-route-shop/);
         assert.ok(!state.includes(SECRET_PATH));

@@ -110,6 +110,7 @@ export function describeLife<Facts>(life: Life<Facts>): void {
         async function assertNoChanges(version: Version): Promise<void> {
             const preview = await stack.preview({ program: program(version), diff: true });
             assert.deepEqual(changesOf(preview), {}, preview.stdout);
+            assert.doesNotMatch(preview.stdout, /Who gets in at VaultBackup/);
         }
 
         before(async function () {
@@ -155,7 +156,10 @@ export function describeLife<Facts>(life: Life<Facts>): void {
         });
 
         it("takes an unknown value, more arguments, other labels and another order, and replaces nothing", async () => {
-            assertNothingReplaced(await stack.preview({ program: program("extended") }));
+            const preview = await stack.preview({ program: program("extended") });
+            assertNothingReplaced(preview);
+            if (life.component === "VaultBackup")
+                assert.match(preview.stdout, /\+ blue\/vault\/backup-drill /);
             assertNothingReplaced(await deploy("extended"));
         });
 
