@@ -93,7 +93,9 @@ test.each([
     ["CertIssuers", vault({})],
 ])("a first deployment of %s prints no table", async (kind, changes) => {
     const args = { ...KUBERNETES_SWEEPS[kind]?.base(), ...changes };
-    const { messages } = await preview(() => void new (classOf(kind))("gate", args, {}));
+    const { messages } = await preview(() => {
+        new (classOf(kind))("gate", args, {});
+    });
     expect(messages.join()).not.toContain("Who gets in");
 });
 
