@@ -53,10 +53,10 @@ export function compareGateway(args: GatewayTlsArgs): ListRows {
         const names = [read("spec.listeners")?.deployed].flat().map((each) => readField(each, "name"));
         return [
             ...listeners.flatMap(({ name, allowedRoutes }) => {
-                const path = `listeners.${names.indexOf(name)}.allowedRoutes`;
+                // A new listener is compared with the first.
+                const path = `listeners.${Math.max(0, names.indexOf(name))}.allowedRoutes`;
                 return [
-                    names.includes(name) &&
-                        compareAllowed(`listeners["${name}"].allowedRoutes`, path, allowedRoutes),
+                    compareAllowed(`listeners["${name}"].allowedRoutes`, path, allowedRoutes),
                     certificates === undefined && compareValidity("issuer.limits", name),
                 ];
             }),

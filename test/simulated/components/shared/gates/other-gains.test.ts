@@ -137,3 +137,9 @@ test("a comparison that fails says so", async () => {
     });
     expect(messages.join()).toMatch(/not known yet[^]*comparison failed \(Error: broken\)/);
 });
+
+test("a new listener that is open to all namespaces is a gain", async () => {
+    const open = { name: "b", hostname: "b.priv.example.org", allowedRoutes: "All" };
+    const { gains } = await compare("GatewayTls", {}, { listeners: [...LEAST.listeners, open] });
+    expect(gains).toContain("so all namespaces may");
+}, 60_000);
