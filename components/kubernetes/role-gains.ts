@@ -28,7 +28,7 @@ export function compareRole(
     [suffix, argument, may]: readonly [suffix: string, argument: string, may: string],
 ): Row[] {
     const trusted = read(suffix, "assumeRolePolicy") ?? { deployed: {} };
-    const accounts: Row = [argument, trusted, trustPolicy, [readAccounts, { may }]];
+    const accounts: Row = [argument, trusted, trustPolicy, [readAccounts, { may, isDerived: true }]];
     const last = read(suffix, "permissionsBoundary");
     if ((last?.deployed ?? "") === "") return [accounts];
     // Without the argument, a transformation of the program may still set the boundary.

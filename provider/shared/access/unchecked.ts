@@ -17,8 +17,8 @@ export type Setting = z.output<typeof settingSchema>;
 
 /** Says what a setting allows once it has changed in the direction that gives access. */
 export type Gain =
-    /** Each new item of a list is somebody who `may` do this. */
-    | { readonly may: string }
+    /** Each new item of a list is somebody who `may` do this. No argument is named if the items derive from several. */
+    | { readonly may: string; readonly isDerived?: true }
     /** A number rises, or a list grows, `so` this follows. */
     | { readonly so: string }
     /** A text that limits goes or changes, or a list of limits shrinks, so this follows. */
@@ -73,7 +73,7 @@ export function listGains({ argument, gain, last, setting }: SettingChange): rea
     if ("so" in gain) return [{ who, how: `${formatChange(last, setting, before, "adds")}, so ${gain.so}` }];
     return listMissing(after, before).map((item) => ({
         who: setting.isSecret === true ? "[secret]" : item,
-        how: `may ${gain.may} (${who})`,
+        how: `may ${gain.may}${gain.isDerived ? "" : ` (${who})`}`,
     }));
 }
 
@@ -81,7 +81,8 @@ export function listGains({ argument, gain, last, setting }: SettingChange): rea
 function formatChange(last: Setting, next: Setting, known?: Setting["value"], verb?: string): string {
     if (last.isSecret === true || next.isSecret === true) return "changes";
     if (!Array.isArray(known)) return `changes from ${formatSetting(last)} to ${formatSetting(next)}`;
-    return `${String(verb)} ${joinNames(listMissing([last.value, next.value].flat().map(String), known))}`;
+    const items = listMissing([last.value, next.value].flat().map(String), known);
+    return items.includes("*") ? "now allows any" : `${String(verb)} ${joinNames(items)}`;
 }
 
 function listMissing(items: Setting["value"], known: Setting["value"]): string[] {

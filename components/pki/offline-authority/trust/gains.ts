@@ -27,12 +27,12 @@ export function compareTrust(
     deployed: DeployedTrust,
 ): ListRows {
     const { permittedDnsDomains, permittedIpRanges } = intermediate;
-    const roots = { deployed: deployed.roots.map(({ x509 }) => x509.toString()).join("") };
+    const pems = deployed.roots.map(({ x509 }) => x509.toString()).join("");
+    // The first deployment takes several runs, of which one brings the first root.
+    const roots = pems === "" ? undefined : { deployed: pems };
     return (read) => {
-        // The first deployment takes several runs, of which one brings the first root.
-        if (roots.deployed === "") return [];
         if (mode === "development")
-            return [!read("root", "id") && ["mode", NOBODY, "whoever reads the state", ROOT_KEY]];
+            return [roots && !read("root", "id") && ["mode", NOBODY, "whoever reads the state", ROOT_KEY]];
         const domains = read("signed", "permittedDnsDomains.intermediate");
         const ranges =
             domains?.deployed === undefined ? undefined : read("intermediate-request", "permittedIpRanges");

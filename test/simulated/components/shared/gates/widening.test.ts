@@ -104,7 +104,7 @@ test.each<[string, Kind, Changes, Changes]>([
 );
 
 test.each([
-    ["sessionNames", { sessionNames: undefined }, "adds *"],
+    ["sessionNames", { sessionNames: undefined }, "now allows any"],
     ["sourceIdentities", { sourceIdentities: ["x"] }, "adds x"],
 ])(
     "a role with too many combinations for its entries still shows wider %s",

@@ -244,7 +244,7 @@ const TrustBundle: Sweep = {
     widens: {
         roots: [{}, () => ({ roots: files.root + files.otherRoot }), "Other root"],
         includePublicRoots: [{}, { includePublicRoots: true }, "every public CA"],
-        namespaces: [{ namespaces: ["shop"] }, {}, "adds *"],
+        namespaces: [{ namespaces: ["shop"] }, {}, "now allows any"],
         namespaceLabels: [{ namespaceLabels: { team: "shop" } }, {}, "drops team=shop"],
     },
     cannot: { "configMapName key pkcs12Key": "The same roots reach the same namespaces." },
@@ -271,7 +271,7 @@ const OfflineAuthority: Sweep = {
         "intermediate.permittedDnsDomains": [
             ownKey({}),
             ownKey({ permittedDnsDomains: undefined }),
-            "adds *",
+            "now allows any",
         ],
         "intermediate.permittedIpRanges": [
             ownKey({}),
@@ -286,7 +286,7 @@ const OfflineAuthority: Sweep = {
         "revocation.vpcEndpointIds": [
             inBucket({ vpcEndpointIds: ["vpce-0a1b2c3d"] }),
             inBucket({}),
-            "adds *",
+            "now allows any",
         ],
     },
     cannot: {
