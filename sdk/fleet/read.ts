@@ -1,6 +1,6 @@
 /** Reads a fleet file (YAML or JSON), which lists the accounts that each get a stack of one Pulumi program. */
 import { dirname, resolve } from "node:path";
-import { isPair, Scalar, visit } from "yaml";
+import { isPair, isSeq, Scalar, visit } from "yaml";
 import { PortcullisError } from "../../provider/shared/errors";
 import { readFileText } from "../../provider/shared/input/file-text";
 import { InputRefused, LIMITS, getLineNumber } from "../../provider/shared/input/limits";
@@ -51,19 +51,29 @@ function parseFleetYaml(text: string, path: string): unknown {
     yamlDocumentToValue(document, text, path);
     // Programs read lists and maps as JSON, where "false" is true. A number such as 007 or 1.10 stays text.
     visit(document, {
-        Scalar: (role, node, ancestors) => {
-            const { source = "" } = node;
+        Scalar: (role, { source = "", type }, ancestors) => {
             const isNumber = Number.isFinite(Number(source)) && String(Number(source)) === source;
-            const isTyped = node.type === "PLAIN" && (isNumber || /^(true|false)$/.test(source));
-            if (role === "key" || !isTyped) return undefined;
-            const keys = ancestors.flatMap((ancestor) => (isPair(ancestor) ? String(ancestor.key) : []));
-            const isSource =
-                keys.includes("secretRef") || ["environment", "file"].includes(keys.at(-1) ?? "");
+            const isTyped = type === "PLAIN" && (isNumber || /^([Tt]rue|[Ff]alse|TRUE|FALSE)$/.test(source));
             // Replace the node: an alias may share it with a setting that must be text.
-            return keys.includes("config") && !isSource ? new Scalar(JSON.parse(source)) : undefined;
+            return role !== "key" && isTyped && isInStructure(ancestors)
+                ? new Scalar(JSON.parse(source.toLowerCase()))
+                : undefined;
         },
     });
     return document.toJS();
+}
+
+/** Checks whether a scalar is data in a list or a map of `config`, and not a whole setting or the name of a secret. */
+function isInStructure(ancestors: readonly unknown[]): boolean {
+    const path = ancestors.flatMap((each) => (isPair(each) ? String(each.key) : isSeq(each) ? "[]" : []));
+    // The library has a symbol for a merge key, whose value may be a list of maps.
+    const isMerge = (step = ""): boolean => /^(<<|Symbol\(<<\))$/.test(step);
+    const steps = path.filter(
+        (step, index) => !isMerge(step) && !(step === "[]" && isMerge(path[index - 1])),
+    );
+    const inside = steps.includes("config") ? steps.slice(steps.indexOf("config") + 2) : [];
+    if (inside.includes("plain")) return inside.length > 1;
+    return inside.length > 0 && !inside.some((step) => ["environment", "file", "secretRef"].includes(step));
 }
 
 /** Removes the top-level keys that begin with "x-". Such keys only hold YAML anchors for use elsewhere in the file. */

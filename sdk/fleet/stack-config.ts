@@ -28,6 +28,8 @@ const exportSchema = z.object({
 
 /** Keeps each scalar as it is written, so that Pulumi alone decides its type. */
 const AS_WRITTEN = { schema: "failsafe" };
+/** JSON leaves these as they are, and Pulumi's YAML parser refuses them, or takes them for line breaks. */
+const NOT_FOR_YAML = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
 const SCRATCH_KEY = "portcullis:scratch";
 
 export interface StackFile {
@@ -72,9 +74,19 @@ export async function writeRunConfig(path: string, run: RunConfig): Promise<void
                 "If you did not write them there, an earlier release left them: delete them.",
         );
     }
+    const overridden = own.config.items.filter((item) => !config.items.includes(item));
+    if (overridden.length > 0) {
+        run.warn(
+            `${run.stackFile} also has these settings of the fleet file: ${overridden.map(({ key }) => String(key)).join(", ")}. ` +
+                "Delete them there, or they stay in force when the fleet file drops them.",
+        );
+    }
     const stateKey = await readStateKey(run);
     const write = (content: object): void => {
-        writeFileSync(path, new Document(content, AS_WRITTEN).toString({ doubleQuotedAsJSON: true }));
+        const text = new Document(content, AS_WRITTEN).toString({ doubleQuotedAsJSON: true, lineWidth: 0 });
+        const escape = (character: string): string =>
+            `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+        writeFileSync(path, text.replaceAll(NOT_FOR_YAML, escape));
     };
     const encrypt = async (secret: string): Promise<string> => {
         // The CLI strips one trailing newline from its input, so append one to preserve the value.

@@ -33,7 +33,9 @@ export function compareTrust(
     return (read) => {
         if (mode === "development")
             return [roots && !read("root", "id") && ["mode", NOBODY, "whoever reads the state", ROOT_KEY]];
-        const domains = read("signed", "permittedDnsDomains.intermediate");
+        const domains =
+            read("signed", "permittedDnsDomains.intermediate") ??
+            read("intermediate-request", "permittedDnsDomains");
         const ranges =
             domains?.deployed === undefined ? undefined : read("intermediate-request", "permittedIpRanges");
         const endpoints = read(

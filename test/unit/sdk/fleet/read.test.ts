@@ -93,6 +93,28 @@ test("names the file in what is wrong in it, and says where one is missing", () 
     );
 });
 
+test("reads every spelling of a boolean inside a map, and leaves a whole setting as it is written", () => {
+    const text = `
+x-more: &more { merged: False }
+source: {}
+accounts:
+  - name: a
+    config:
+      <<: [*more]
+      whole: False
+      marked: { plain: TRUE }
+      log: { plain: { file: false, environment: 2, color: False, debug: [TRUE] } }
+`;
+    const [account] = readFleet(file(text)).accounts;
+    expect(account?.config).toEqual({ merged: "False", whole: "False", marked: "TRUE" });
+    expect(account?.structuredConfig?.log?.literal).toEqual({
+        file: false,
+        environment: 2,
+        color: false,
+        debug: [true],
+    });
+});
+
 test("takes lists and maps with their types, placeholders and secrets, and replaces a default as a whole", () => {
     const text = `
 x-typed: &typed [1, "2", 007, 1.10, false, "true", no]

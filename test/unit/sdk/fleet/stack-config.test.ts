@@ -43,9 +43,21 @@ test.each(["", "config:\n", "config: { team: { old: a }, p:team: b, aws:config:r
     "the fleet's settings replace the file's as a whole: %j",
     async (text) => {
         const { value, warnings } = await write(text, PASSPHRASE);
-        expect([value, warnings]).toEqual([{ encryptionsalt: "v1:state", config }, ""]);
+        expect(value).toEqual({ encryptionsalt: "v1:state", config });
+        expect(warnings).toMatch(
+            text.includes("team")
+                ? /^\S+ also has these settings of the fleet file: team, p:team, aws:config:region\. /
+                : /^$/,
+        );
     },
 );
+
+test("escapes what Pulumi's parser refuses, and keeps the key of an empty value in a long map", async () => {
+    const text = `config:\n  odd: "a\\x7Fb\\Nc"\n  long: { first: ${"a".repeat(90)}, empty: , last: 1 }\n`;
+    const { written, value } = await write(text, PASSPHRASE);
+    expect(written).toContain(String.raw`"a\u007fb\u0085c"`);
+    expect(value).toMatchObject({ config: { long: { empty: null, last: 1 } } });
+});
 
 test("keeps the file's other settings as they are written, and names them without their values", async () => {
     const text = `environment: [shared]
