@@ -67,6 +67,8 @@ export async function writeRunConfig(path: string, run: RunConfig): Promise<void
     const settings = new Map(Object.entries(account.config).map(([name, value]) => [qualify(name), value]));
     const config = new YAMLMap();
     config.items = own.config.items.filter(({ key }) => !settings.has(qualify(String(key))));
+    // In flow style, an empty value is written as `key:,`, which Pulumi reads as the key "key:".
+    visit(config, { Collection: (_key, node) => void (node.flow = false) });
     const ownNames = [...new Set(listNames(config.toJSON()))];
     if (ownNames.length > 0) {
         run.warn(

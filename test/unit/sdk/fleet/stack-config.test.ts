@@ -52,11 +52,12 @@ test.each(["", "config:\n", "config: { team: { old: a }, p:team: b, aws:config:r
     },
 );
 
-test("escapes what Pulumi's parser refuses, and keeps the key of an empty value in a long map", async () => {
-    const text = `config:\n  odd: "a\\x7Fb\\Nc"\n  long: { first: ${"a".repeat(90)}, empty: , last: 1 }\n`;
+test("escapes what Pulumi's parser refuses, and keeps the key of an empty value in a flow map", async () => {
+    const text = `config:\n  odd: "a\\x7Fb\\Nc"\n  map: { empty: , last: 1 }\n`;
     const { written, value } = await write(text, PASSPHRASE);
     expect(written).toContain(String.raw`"a\u007fb\u0085c"`);
-    expect(value).toMatchObject({ config: { long: { empty: null, last: 1 } } });
+    expect(written).toMatch(/^ +empty:$/m);
+    expect(value).toMatchObject({ config: { map: { empty: null, last: 1 } } });
 });
 
 test("keeps the file's other settings as they are written, and names them without their values", async () => {
@@ -69,7 +70,7 @@ config:
   none: {}
 `;
     const { written, value, warnings } = await write(text, SERVICE);
-    expect(written).toContain('{ mode: 0755, id: "12", secure: true }');
+    expect(written).toMatch(/mode: 0755\s+id: "12"\s+secure: true/);
     expect(value).toMatchObject({
         environment: ["shared"],
         config: { ...config, key: { secure: "v1:hidden" } },
