@@ -89,7 +89,10 @@ describe("a change of recovery shares", function () {
         const describeRecovery = () =>
             describeInitializationAccess("v", inputs, state)?.gates[0]?.recovery ?? "";
         declare([0, 1, 2, 3]);
-        assert.match(preview().note ?? "", /4 new ones, of which a recovery needs 3\.\n {2}\+ \w+\nNext/);
+        assert.match(
+            preview().note ?? "",
+            /1 gains access, 3 unchanged\n\+ holder-4 [^]*4 new ones, of which a recovery needs 3\./,
+        );
         await up();
         assert.match(describeRecovery(), /2 of the 3/);
         assert.match(preview().note ?? "", /need consent\. 2 of today's/);

@@ -28,6 +28,9 @@ let commands: { readonly line: string; readonly input: string }[];
 let duringOperation: (options: UpOptions) => void;
 let sendToWorker: (message: string) => void;
 
+/** A stack without a state, and without environments. */
+const answer = (args: readonly string[]): string => (args.includes("env") ? "[]" : "{}");
+
 function createStack(name: string): Promise<Stack> {
     const record = (operation: string) => (options: UpOptions) => {
         operations.push(`${operation} ${name}`);
@@ -67,7 +70,7 @@ beforeEach(() => {
     jest.spyOn(Stack, "create").mockImplementation(createStack);
     mockSpawn((args, input) => {
         commands.push({ line: args.join(" "), input });
-        return { stdout: JSON.stringify({ "accounts:token": { value: SECRET, secret: false } }) };
+        return { stdout: answer(args) };
     });
 });
 afterEach(() => {
@@ -135,9 +138,9 @@ test.each([
 });
 
 test("does not start an update that is interrupted while its configuration is written", async () => {
-    mockSpawn(() => {
+    mockSpawn((args) => {
         sendToWorker("interrupt");
-        return { stdout: "{}" };
+        return { stdout: answer(args) };
     });
     expect((await runFleet("up")).printed).toContain("The run was interrupted.");
     expect(operations).toEqual([]);
@@ -164,7 +167,7 @@ test("encrypts a secret setting, passes it in no argument, and masks it in warni
     };
     const { printed } = await runFleet("up", { only: ["a"] });
     expect(commands).toContainEqual({
-        line: expect.stringContaining("config set token --secret --stack a"),
+        line: expect.stringMatching(/^config set \S+ --secret --config-file \S+ --stack a/),
         input: `${SECRET}\n`,
     });
     expect(printed).toContain("Check [secret].");

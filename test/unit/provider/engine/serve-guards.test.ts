@@ -86,7 +86,7 @@ test.each<[string, string, object, string]>([
 });
 
 test.each([
-    ["vault:VaultInitialization", "administrators", { node: false }],
+    ["vault:VaultInitialization", "administrators", { node: false, pgpKeys: false }],
     ["cloudhsm:QuorumPolicy", "approvers", {}],
 ])("%s stores which of its printed inputs are secret", async (token, secret, others) => {
     const { inputs } = await served({ token }).check(
