@@ -25,7 +25,8 @@ export async function listFailedChildren(
     attempt: AccessAttempt | undefined,
 ): Promise<readonly FailedChild[]> {
     const [children, last] = await Promise.all([readChildren(true), attempt?.readLast()]);
-    const grants = children.filter(({ type }) => decidesAccess(type));
+    // No refresh can read what an invocation has done. SshCertificates repeats a failed one with a second invocation.
+    const grants = children.filter(({ type }) => decidesAccess(type) && !type.endsWith(":Invocation"));
     if (grants.length === 0 || readStoredAccess(children, last).unsettled === undefined) return [];
     const urns = grants.map(({ urn }) => urn);
     const stored = await lookUpHoldings(`${name}:failures`, urns, parent);
