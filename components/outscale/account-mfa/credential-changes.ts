@@ -15,7 +15,7 @@ import { fingerprintKey } from "../../../provider/pki/valid-certificates";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { readStoredPublicKey } from "../../../provider/pki/x509/request";
 import { formatHeading, formatSignedRows } from "../../../provider/shared/access/table";
-import { valueIfKnown } from "../../shared/arguments/plain-values";
+import { resolvePlanned } from "../../shared/access/planned-values";
 import type { DeployedChild, ReadChildren } from "../../shared/state/find-deployment";
 import { inform } from "../../shared/warn";
 import { listGenerations } from "./authority";
@@ -57,12 +57,9 @@ export function reportCredentialChanges(
     });
 }
 
-async function resolve(values: object): Promise<Readonly<Record<string, unknown>>> {
-    const entries = Object.entries(values).map(async ([name, input]: [string, unknown]) => {
-        const known = await valueIfKnown(pulumi.output({ input }));
-        return [name, known === undefined ? UNKNOWN : known.input] as const;
-    });
-    return Object.fromEntries(await Promise.all(entries));
+async function resolve(values: object): Promise<Outputs> {
+    // The cast is safe: the object is plain, so only its properties can be unknown.
+    return (await resolvePlanned(values)).all as Outputs;
 }
 
 async function listKeyChanges({ args }: Setup, deployed: Deployed): Promise<readonly KeyChange[]> {

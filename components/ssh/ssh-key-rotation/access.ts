@@ -5,8 +5,7 @@ import { joinNames } from "../../../provider/shared/text/join-names";
 import { buildLoginEntry, describeRoleGate, TAG_FIX, UNCHECKED_ON_WORKERS, type Roles } from "../access";
 import type { RotationConfig } from "./config";
 import { listPermissions, parseKeyOptions } from "./key-options";
-import type { ListAllowances } from "../../shared/access/gains";
-import { isObject } from "../../shared/arguments/type-guards";
+import { readField, type ListAllowances } from "../../shared/access/gains";
 import { parseRotationSchedule } from "./schedule";
 import {
     BOUNDARY_GAIN,
@@ -133,7 +132,7 @@ export function compareSchedules(planned: string): ListAllowances {
     return (children) => {
         const rules = children.find(({ suffix, outputs }) => suffix === "rotation" && outputs.rotationRules)
             ?.outputs.rotationRules;
-        const deployed = isObject(rules) ? rules.scheduleExpression : undefined;
+        const deployed = readField(rules, "scheduleExpression");
         return [
             {
                 argument: "schedule",
