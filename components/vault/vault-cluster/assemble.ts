@@ -90,7 +90,7 @@ export function createNodeSupport(
         roleArn: role.arn,
         deployedArn: existingCluster.apply(({ sealKeyArn }) => sealKeyArn),
     });
-    const kmsKeyArn = verifySealKey(context, existingCluster, sealKey.arn);
+    const kmsKeyArn = verifySealKey(context, existingCluster, sealKey);
     const tlsSecret = createTlsSecret(context, args, kmsKeyArn);
     const tlsSecretArn = withMockFallback(tlsSecret.secret.arn, MOCK_SECRET_ARN);
     const rolePolicies = createRolePolicies(context, {

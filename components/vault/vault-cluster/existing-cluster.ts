@@ -4,6 +4,8 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { locatePage } from "../../../provider/shared/manual";
+import { formatStateDeleteCommand } from "../../shared/labels";
+import type { SealKey } from "./resources/keys";
 import type { PlannedSettings } from "./node/settings";
 import { readGroup, partitionInstances, type DeployedGroup, type Filters } from "./aws-lookups";
 import type { ClusterContext } from "./context";
@@ -105,14 +107,24 @@ function getReleaseLine(version: string): string {
 export function verifySealKey(
     { name, guard }: ClusterContext,
     existing: pulumi.Output<ExistingCluster>,
-    keyArn: pulumi.Output<string>,
+    key: Pick<SealKey, "arn" | "urn">,
 ): pulumi.Output<string> {
-    return pulumi.all([existing, keyArn]).apply(([{ group }, arn]) =>
+    return pulumi.all([existing, key.arn, key.urn]).apply(([{ group }, arn, urn]) =>
         guard(() => {
             const deployedKeyArn = group?.settings?.kmsKeyArn ?? arn;
             if (deployedKeyArn === arn) return arn;
-            const reason = `The nodes are sealed by ${deployedKeyArn}, but the stack has the key ${arn}. No new node could join with the stack's key. If the nodes' key is scheduled for deletion, cancel the deletion and enable the key. Then remove "${name}-key" from the state (\`pulumi state delete --force --target-dependents\` with its URN), and set \`adopt: true\`.`;
-            throw invalidArgsError("VaultCluster", name, [{ property: "adopt", reason }]);
+            const property = urn === undefined ? "seal.kmsKeyArn" : "adopt";
+            const steps = [
+                "If the nodes' key is scheduled for deletion, cancel that in KMS, and enable the key.",
+                ...(urn === undefined
+                    ? ["Set `seal.kmsKeyArn` to the nodes' key, and deploy."]
+                    : [
+                          `Remove the stack's key from the state: ${formatStateDeleteCommand(urn)}`,
+                          "Set `adopt: true`, and deploy. The stack then takes the nodes' key.",
+                      ]),
+            ].map((step, index) => `\n    ${index + 1}. ${step}`);
+            const reason = `The nodes are sealed by ${deployedKeyArn}, but the stack has the key ${arn}. No new node could join with the stack's key.${steps.join("")}`;
+            throw invalidArgsError("VaultCluster", name, [{ property, reason }]);
         }),
     );
 }

@@ -138,7 +138,7 @@ export function missingPasswordError(purpose: string): PortcullisError {
     return new PortcullisError({
         code: "InvalidInput",
         problem: `CloudHSM needs the user's new password to ${purpose}, and none was given. Nothing has changed.`,
-        remedy: "Set a password for the operation.",
+        remedy: "Put it in `newPasswords`, under the user's name, in the file that PORTCULLIS_CLOUDHSM names.",
     });
 }
 
@@ -147,6 +147,6 @@ export function unexpectedPromptError(purpose: string): PortcullisError {
     return new PortcullisError({
         code: "InvalidInput",
         problem: `The CloudHSM CLI was told to ${purpose}, and asked for a password that was not provided. Nothing has changed.`,
-        remedy: "Set the password of the user who logs in, and the new password of a user who is created or changed.",
+        remedy: "In the file that PORTCULLIS_CLOUDHSM names, set `password` for the user who logs in, and `newPasswords` for a user who is created or changed.",
     });
 }

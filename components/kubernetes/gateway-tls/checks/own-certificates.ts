@@ -23,7 +23,7 @@ export const checkOwnCertificates: PlanRule = (args, { listeners }, refuse) => {
                 "cert-manager issues no certificate for this listener. Set the secret that contains one.";
             refuse(`${tlsPath}.certificateRefs`, reason);
         } else if (certificates === undefined && secretPerListener !== true && !ignoredNames.includes(name)) {
-            const reason = `Because of the Gateway's annotation, cert-manager would overwrite your certificate. Set secretPerListener: true, or declare the certificates of the other listeners in \`certificates\`.`;
+            const reason = `cert-manager would overwrite your certificate: GatewayTls gives this Gateway the annotation cert-manager.io/cluster-issuer or cert-manager.io/issuer, which requests a certificate for every listener. Set secretPerListener: true, or declare the certificates of the other listeners in \`certificates\`.`;
             refuse(`${tlsPath}.ownCertificate`, reason);
         } else if (!isInOtherNamespace && certificates !== undefined && secretName in certificates) {
             const reason = `This certificate would overwrite your own certificate for the listener "${name}". Remove it, or remove that listener's ownCertificate.`;

@@ -18,6 +18,8 @@ const SEAL_KEY_DESCRIPTION =
 
 export interface SealKey {
     readonly arn: pulumi.Output<string>;
+    /** Undefined for a key that the user gives. */
+    readonly urn?: pulumi.Output<string>;
     /** The ARNs of the replicas that the component creates, by region. */
     readonly replicaArns: pulumi.Output<Record<string, string>>;
 }
@@ -75,7 +77,7 @@ export function createSealKey(
         },
         { parent: context.parent, ...context.protection, ...(isRetained && { retainOnDelete: true }) },
     );
-    return { arn: key.arn, replicaArns: createReplicas(context, args, arnScope, key) };
+    return { arn: key.arn, urn: key.urn, replicaArns: createReplicas(context, args, arnScope, key) };
 }
 
 /** Refuses to adopt a key that is not a seal key. Adoption would replace its policy and lock out its users. */

@@ -283,10 +283,9 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
         const forgetKey = () =>
             stack.command(["state", "delete", "--yes", "--force", "--target-dependents", urn]);
         await forgetKey();
-        assert.match(
-            (await failureOf(stack.up())).message,
-            /The nodes are sealed by arn:.*but the stack has/,
-        );
+        const { message } = await failureOf(stack.up());
+        assert.match(message, /The nodes are sealed by arn:.*but the stack has/);
+        assert.ok(message.includes(`pulumi state delete --force --target-dependents '${urn}'\n`), message);
         await forgetKey();
         await stack.up({ program: program({ adopt: true }) });
         assert.deepEqual([await output("kmsKeyArn"), await ids()], [keyArn, before]);

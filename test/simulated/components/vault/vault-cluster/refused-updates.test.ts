@@ -200,7 +200,9 @@ test("keeps a given seal key, and gives nodes no other key than the running ones
     const other = await deploy(declare({ seal: { kmsKeyArn: KEY_ARN } }));
     const aws = scriptProviders(describeRunning(other));
     await expect(other.update(declare(), aws)).rejects.toThrow("would create a new key");
-    await expect(stack.update(declare(), aws)).rejects.toThrow("No new node could join");
+    await expect(stack.update(declare(), aws)).rejects.toThrow(
+        /No new node could join[^]*pulumi state delete --force --target-dependents 'urn:.*:Key::.*-key'\n/,
+    );
     expect(aws.changed).toEqual([]);
 });
 

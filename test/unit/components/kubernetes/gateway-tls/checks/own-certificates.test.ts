@@ -124,7 +124,7 @@ describe("a certificate of one's own", () => {
         [
             "by the annotation",
             { listeners: [SHOP, BOUGHT] },
-            `listeners[1].tls.ownCertificate: Because of the Gateway's annotation, cert-manager would overwrite your certificate. Set secretPerListener: true, or declare the certificates of the other listeners in \`certificates\`.`,
+            `listeners[1].tls.ownCertificate: cert-manager would overwrite your certificate: GatewayTls gives this Gateway the annotation cert-manager.io/cluster-issuer or cert-manager.io/issuer, which requests a certificate for every listener. Set secretPerListener: true, or declare the certificates of the other listeners in \`certificates\`.`,
         ],
         [
             "declared as well",
