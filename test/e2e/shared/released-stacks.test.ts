@@ -13,9 +13,9 @@ import {
     MOVED_IN_CI,
 } from "../../support/shared/releases/released-stacks";
 
-/** Where the stacks of commit 38d4f59 have private keys after an `up`: where they were made, and where they are needed to call. */
+/** Where the stacks of 0.1.0 have private keys after an `up`: where they were made, and where they are needed to call. */
 const KEYS: Readonly<Record<string, readonly string[]>> = {
-    "readme of 38d4f59": [
+    "readme of 0.1.0": [
         "account",
         "account-authority-1",
         "account-client-operator",
@@ -26,7 +26,7 @@ const KEYS: Readonly<Record<string, readonly string[]>> = {
         "account-settled",
         "gatehouse-test",
     ],
-    "session of 38d4f59": [
+    "session of 0.1.0": [
         "account",
         "account-bundle-operator",
         "account-client-operator",

@@ -58,7 +58,7 @@ describe("the components of a release", function () {
             assert.deepEqual([refusal, errors], [undefined, []]);
             // Each release has its own program for VaultBackup's jobs, in a ConfigMap that is named after its digest.
             // Before 0.6.0, its service for the nodes is another version of a secret, which Secrets Manager keeps.
-            const hasOtherService = ["38d4f59", "35dc2186", "0.3.0", "0.4.0", "0.5.0"].includes(name);
+            const hasOtherService = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"].includes(name);
             const removed = steps.filter(
                 ({ operation, resource }) =>
                     /replace|delete/.test(operation) &&

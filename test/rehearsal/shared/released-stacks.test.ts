@@ -49,7 +49,7 @@ describe("a stack of a release that CI leaves out", function () {
     }
 
     it("can be recorded, with its account and its files", async () => {
-        const recorded = { ...findStack("single of 38d4f59"), folder: join(directory, "single") };
+        const recorded = { ...findStack("single of 0.1.0"), folder: join(directory, "single") };
         await recordStack({ ...recorded, accessKey: "OWNKEY00000000000000" });
         await withRecordedStack(recorded, async ({ stack }) => {
             const { changes, stdout } = await stack.preview({ refresh: true, diff: true });

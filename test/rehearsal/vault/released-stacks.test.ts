@@ -36,7 +36,7 @@ describe("a Vault stack of a release", function () {
     const closers: (() => unknown)[] = [];
     const open = awsStacks();
     let directory: string;
-    /** Commit 35dc2186, unless a test names another release. */
+    /** 0.2.0, unless a test names another release. */
     let release: ReleasedPackage;
     let released: typeof current;
 
@@ -60,7 +60,7 @@ describe("a Vault stack of a release", function () {
         this.timeout(OPENING);
         directory = mkdtempSync(join(tmpdir(), "portcullis-released-"));
         closers.push(() => rm(directory, { recursive: true, force: true }));
-        release = foundOrSkip(this, await installRelease("35dc2186", join(directory, "35dc2186")));
+        release = foundOrSkip(this, await installRelease("0.2.0", join(directory, "0.2.0")));
         // Today's classes take all arguments of the released ones.
         released = release.load("vault") as typeof current;
     });

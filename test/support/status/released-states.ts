@@ -17,7 +17,7 @@ export type ExportEntry = z.output<typeof resourceSchema>;
 /** A time shortly after all of these stacks were deployed. */
 export const AFTER_RELEASES = "2027-01-01";
 
-export function readReleasedState(stack: string, release = "35dc2186"): StackExport {
+export function readReleasedState(stack: string, release = "0.2.0"): StackExport {
     const text = readFileSync(join(releaseOf(release).folder, "stacks", stack, "stack.json"), "utf8");
     return z.object({ stack: exportSchema }).parse(JSON.parse(text)).stack;
 }

@@ -25,7 +25,7 @@ describe.each(releasesWith("resources.json"))("of $name", ({ name, folder }) => 
         clock.uninstall();
     });
 
-    if (name === "38d4f59") {
+    if (name === "0.1.0") {
         test("all twenty types are recorded, with all that can be given and with the minimum", () => {
             expect(Object.keys(recorded.resources)).toHaveLength(20);
             for (const given of Object.values(recorded.resources)) expect(given).toHaveLength(2);

@@ -197,10 +197,10 @@ describe("a stack of a release that recorded no account", function () {
     }
 
     const stacks = [
-        ["38d4f59", "readme"],
-        ["35dc2186", "readme"],
-        ["35dc2186", "single"],
-        ["35dc2186", "remote"],
+        ["0.1.0", "readme"],
+        ["0.2.0", "readme"],
+        ["0.2.0", "single"],
+        ["0.2.0", "remote"],
     ] as const;
     for (const [release, name] of stacks) {
         it(`only learns the one that has its objects: ${name} of ${release}`, () =>
@@ -228,7 +228,7 @@ describe("a stack of a release that recorded no account", function () {
     }
 
     it("is set up again on an account that has lost everything, as the error says", () =>
-        within("35dc2186", "readme", async (deployment) => {
+        within("0.2.0", "readme", async (deployment) => {
             const { stack, account, emulator } = deployment;
             account.restore({ ...account.snapshot(), cas: [], rules: new OutscaleAccount().rules() });
             await stack.up({ environment: adoptionIn(await failureOf(stack.up())) });
@@ -236,7 +236,7 @@ describe("a stack of a release that recorded no account", function () {
             assert.deepEqual(changesOf(await stack.preview()), {});
         }));
 
-    for (const release of ["38d4f59", "35dc2186"]) {
+    for (const release of ["0.1.0", "0.2.0"]) {
         it(`admits any holder until a client leaves, and from then on only the clients: ${release}`, () =>
             within(release, "readme", async ({ stack, account }) => {
                 const names = () => account.ruleDescribed("certificate-1").Cns;

@@ -75,7 +75,7 @@ function withDefaults(inputs: Readonly<Bag>): Readonly<Bag> {
 /** More programs, for arguments that exclude those in `programs`, or that would slow the other tests down. */
 function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof programs> {
     const auth = { jwt: { role: "example" } };
-    const caBundle = readFileSync("test/fixtures/released-38d4f59/root.pem", "utf8");
+    const caBundle = readFileSync("test/fixtures/released-0.1.0/root.pem", "utf8");
     const vault = { address: "https://vault.example.org:8200", path: "pki/sign/server", caBundle, auth };
     const issuer = { name: "vault", kind: "ClusterIssuer", limits: { domains: ["example.org"] } };
     return {

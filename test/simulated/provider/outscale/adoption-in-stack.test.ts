@@ -6,7 +6,7 @@ import { AccountMfa, outscale } from "../../../../sdk";
 import { deploy } from "../../../../sdk/testing";
 import { NO_CREDENTIALS, ProviderProcess } from "../../../unit/provider/outscale/provider-process";
 
-const caPem = readFileSync("test/fixtures/released-38d4f59/root.pem", "utf8");
+const caPem = readFileSync("test/fixtures/released-0.1.0/root.pem", "utf8");
 const ipRanges = ["192.0.2.0/24"];
 
 type Args = { adoptId?: string; adopt?: boolean; description?: string };

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { Secret } from "./positions";
 
-const PEM = readFileSync("test/fixtures/released-38d4f59/root.pem", "utf8");
+const PEM = readFileSync("test/fixtures/released-0.1.0/root.pem", "utf8");
 const IAM = "arn:aws:iam::123456789012";
 const KEY_ARN = "arn:aws:kms:eu-west-3:123456789012:key/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e51";
 

@@ -47,13 +47,13 @@ export function chooseStacksForCi(): readonly ReleasedStack[] {
 }
 
 /** The stack that CI moves to the plugin. The rehearsal moves the others. */
-export const MOVED_IN_CI = "readme of 38d4f59";
+export const MOVED_IN_CI = "readme of 0.1.0";
 
 /**
- * How many resources the first `up` updates in the state; all other stacks preview no change. Since commit 38d4f59,
+ * How many resources the first `up` updates in the state; all other stacks preview no change. Since 0.1.0,
  * AccountMfa says whom it protects once, and not in each resource.
  */
-const UPDATES: Readonly<Record<string, number>> = { "readme of 38d4f59": 10, "session of 38d4f59": 14 };
+const UPDATES: Readonly<Record<string, number>> = { "readme of 0.1.0": 10, "session of 0.1.0": 14 };
 
 export function findStack(title: string): ReleasedStack {
     return STACKS.find((stack) => stack.title === title) ?? assert.fail(`There is no stack ${title}.`);

@@ -7,10 +7,9 @@ import type { z } from "zod";
 
 const FIXTURES = resolve(__dirname, "../../../fixtures");
 const PREFIX = "released-";
-const VERSIONS: Readonly<Record<string, string>> = { "38d4f59": "0.1.0", "35dc2186": "0.2.0" };
 
 export interface Release {
-    /** Its version; the first two releases are named by their commits. */
+    /** Its version. */
     readonly name: string;
     readonly folder: string;
 }
@@ -32,17 +31,16 @@ export function releaseOf(name: string): Release {
 
 /** The releases that have this file, the oldest first. */
 export function releasesWith(file: string): readonly Release[] {
-    const versionOf = ({ name }: Release): string => VERSIONS[name] ?? name;
     return readdirSync(FIXTURES)
         .filter((name) => name.startsWith(PREFIX))
         .map((name) => releaseOf(name.slice(PREFIX.length)))
         .filter(({ folder }) => existsSync(join(folder, file)))
-        .sort((one, other) => versionOf(one).localeCompare(versionOf(other), "en", { numeric: true }));
+        .sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
 }
 
 /** Returns the commit whose sources a release was recorded from. */
-export function readCommit({ name, folder }: Release): string {
-    return name in VERSIONS ? name : readFileSync(join(folder, "commit.txt"), "utf8").trim();
+export function readCommit({ folder }: Release): string {
+    return readFileSync(join(folder, "commit.txt"), "utf8").trim();
 }
 
 /** Writes a JSON file of a release, with the present time as `at`. */

@@ -93,9 +93,9 @@ describe("a first deployment that failed", () => {
 
 describe("an OUTSCALE account", () => {
     test.each([
-        ["session", "38d4f59"],
-        ["session", "35dc2186"],
-        ["plugin-session", "35dc2186"],
+        ["session", "0.1.0"],
+        ["session", "0.2.0"],
+        ["plugin-session", "0.2.0"],
         ["session", "0.3.0"],
     ])("%s of %s has each credential once, and only its clients get in", (stack, release) => {
         const report = assess(readReleasedState(stack, release));
@@ -116,7 +116,7 @@ describe("an OUTSCALE account", () => {
         expect([report.state, report.findings]).toEqual(["ok", []]);
     });
 
-    test.each(["38d4f59", "35dc2186", "0.3.0"])(
+    test.each(["0.1.0", "0.2.0", "0.3.0"])(
         "of %s lists the certificates that were issued elsewhere",
         (release) => {
             const state = readReleasedState("session", release);

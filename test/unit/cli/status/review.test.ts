@@ -138,7 +138,7 @@ test("the end of Pulumi's own key is that of the last audit, wherever it is in t
 test("has every address from which an OUTSCALE certificate is accepted, and its end", () => {
     const ipRanges = [1, 2, 3, 4, 5].map((last) => `192.0.2.${last}/32`);
     const { find, report } = review(
-        change("readme", { "account-rule-certificate-1": { ipRanges } }, "35dc2186"),
+        change("readme", { "account-rule-certificate-1": { ipRanges } }, "0.2.0"),
     );
     expect(find("api")?.entries.find(({ who }) => who === "pipeline")).toMatchObject({
         limits: ipRanges.map((range) => `from ${range}`),

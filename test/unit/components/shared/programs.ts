@@ -7,7 +7,7 @@ import { LEAST } from "../vault/vault-pki/fixture";
 
 export type Bag = Record<string, unknown>;
 
-const CA = readFileSync("test/fixtures/released-38d4f59/root.pem", "utf8");
+const CA = readFileSync("test/fixtures/released-0.1.0/root.pem", "utf8");
 const vpc = { subnetIds: ["subnet-0a1b2c3d"], securityGroupIds: ["sg-0a1b2c3d"] };
 const address = "https://vault.example.org:8200";
 const cidrs = { boundCidrs: ["10.0.0.0/16"] };

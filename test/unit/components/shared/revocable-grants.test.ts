@@ -20,7 +20,7 @@ afterEach(() => {
 
 type Program = (opts: pulumi.ComponentResourceOptions) => pulumi.Resource;
 
-const caBundle = readFileSync("test/fixtures/released-38d4f59/root.pem", "utf8");
+const caBundle = readFileSync("test/fixtures/released-0.1.0/root.pem", "utf8");
 const address = "https://vault.example.org:8200";
 const vpc = { subnetIds: ["subnet-0a1b2c3d"], securityGroupIds: ["sg-0a1b2c3d"] };
 const publicKey =
