@@ -1,6 +1,6 @@
 /**
- * A case for each row of lockouts.md's table of Pulumi's options that says "holds" or "refused", on the real engine and
- * AWS provider. After every write, and at the end, IAM is asked whether the pipeline still gets in.
+ * A case for each of Pulumi's options that "holds" or is "refused" in docs/reference/topics/lockouts.md, on the real
+ * engine and AWS provider. After every write, and at the end, IAM is asked whether the pipeline still gets in.
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";

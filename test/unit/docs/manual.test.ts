@@ -130,7 +130,9 @@ test("no page has a heading twice, which links could not tell apart", () => {
 });
 
 test("each of Pulumi's options that holds or is refused has a case on the real engine", () => {
-    const rows = [...read("docs/concepts/lockouts.md").matchAll(/^\| (.+?) +\| (?:holds|refused) +\|/gm)];
+    const rows = [
+        ...read("docs/reference/topics/lockouts.md").matchAll(/^\| (.+?) +\| (?:holds|refused) +\|/gm),
+    ];
     const subjects = rows.map(([, text = ""]) => /^`.+?`|^\w+ \w+ \w+/.exec(text)?.[0]);
     const cases = read("test/e2e/shared/engine-options.test.ts");
     expect(subjects.length).toBeGreaterThan(10);

@@ -1,0 +1,96 @@
+/** Runs the worked example of docs/concepts/lockouts.md, and compares its samples with what is printed. */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { compileFunction } from "node:vm";
+import { expect, test } from "@jest/globals";
+import { transformSync } from "esbuild";
+import { FederatedCredentials } from "../../../sdk/aws";
+import { deploy, type Program, type TestStack } from "../../../sdk/testing";
+import { assertSays } from "../../support/aws/existing-account/page";
+
+const PAGE = "docs/concepts/lockouts.md";
+
+function readBlock(heading: string, language: string, index = 0): string {
+    const section = readFileSync(PAGE, "utf8")
+        .split(/^#+ /m)
+        .find((text) => text.startsWith(`${heading}\n`));
+    const blocks = section?.match(new RegExp(`(?<=^\`{3}${language}\n)[^]*?(?=\n\`{3}$)`, "gm"));
+    return blocks?.[index] ?? assert.fail(`"${heading}" in ${PAGE} lacks a ${language} block.`);
+}
+
+/** Applies one of the page's edits to the program. */
+function applyEdit(source: string, heading: string, index = 0): string {
+    const lines = readBlock(heading, "diff", index).split("\n");
+    const readSide = (otherSign: string) =>
+        lines.flatMap((line) => (line.startsWith(otherSign) ? [] : [`${line.slice(1)}\n`])).join("");
+    expect(source).toContain(readSide("+"));
+    return source.replace(readSide("+"), readSide("-"));
+}
+
+function compileProgram(source: string): Program {
+    const { code } = transformSync(source, { loader: "ts", format: "cjs" });
+    const load = (path: string) => (path === "pulumi-portcullis/aws" ? { FederatedCredentials } : {});
+    return () => {
+        Reflect.apply(compileFunction(code, ["require"]), undefined, [load]);
+    };
+}
+
+/** Previews and deploys a change, as `pulumi up` does. */
+async function runUp(stack: TestStack, source: string) {
+    const { messages, warnings } = await stack.preview(compileProgram(source));
+    await stack.update(compileProgram(source));
+    return { table: messages.join("\n"), warnings: warnings.join("\n") };
+}
+
+const first = readBlock("An example", "ts");
+const passing = applyEdit(first, "A change that passes");
+const refused = applyEdit(passing, "A change that is refused");
+
+test("the change of the unprotected role passes, with its table", async () => {
+    const { table, warnings } = await runUp(await deploy(compileProgram(first)), passing);
+    assertSays(table, readBlock("A change that passes", "text"));
+    expect(warnings).toBe("");
+});
+
+test("the change of the protected role is refused", async () => {
+    const stack = await deploy(compileProgram(passing));
+    const refusal = await stack.update(compileProgram(refused)).then(() => "It was deployed.", String);
+    assertSays(refusal, readBlock("A change that is refused", "text"));
+});
+
+test("two deployments lead to the program that was refused", async () => {
+    const stack = await deploy(compileProgram(passing));
+    let source = passing;
+    for (const step of [0, 1]) {
+        source = applyEdit(source, "The safe way", step);
+        const { table, warnings } = await runUp(stack, source);
+        assertSays(table, readBlock("The safe way", "text", step));
+        expect(warnings).toBe("");
+    }
+    expect(source).toBe(refused);
+});
+
+test("the refusal's value confirms the change, and previews warn until it is removed", async () => {
+    const stack = await deploy(compileProgram(passing));
+    const confirmed = applyEdit(refused, "If you mean it");
+    assertSays((await runUp(stack, confirmed)).warnings, readBlock("If you mean it", "text"));
+    expect((await runUp(stack, confirmed)).warnings).toContain("confirms no lock-out");
+    expect((await runUp(stack, refused)).warnings).toBe("");
+});
+
+test("without `protect`, the refused change passes", async () => {
+    const unprotect = (source: string) => source.replace(/^ *protect: .*\n/m, "");
+    const stack = await deploy(compileProgram(unprotect(passing)));
+    await runUp(stack, unprotect(refused));
+    expect(stack.admits("github", { subject: "repo:example/shop:ref:refs/heads/main" })).toBe(false);
+});
+
+test("a typo that was deployed counts as access", async () => {
+    const misspell = (source: string) => source.replace(":production", ":prodcution");
+    const stack = await deploy(compileProgram(passing));
+    await runUp(stack, misspell(applyEdit(passing, "The safe way")));
+    await runUp(stack, misspell(refused));
+    expect(stack.admits("github", { role: "shop", subject: "repo:example/shop:ref:refs/heads/main" })).toBe(
+        false,
+    );
+});
