@@ -158,6 +158,6 @@ async function warnOfTakeovers(
     const authorities = await listForeignAuthorities(survey, mount).catch(() => []);
     if (authorities.length > 0)
         warn(
-            `The mount "${mount}" also holds ${formatContents(authorities)}, which VaultPki did not create, but this component sets the whole mount's URLs, lifetimes and default issuer. Give it another \`mount\`: see "Give back a PKI mount" in ${locatePage("CHANGELOG.md")}.`,
+            `The mount "${mount}" also holds ${formatContents(authorities)}, which VaultPki did not create, but this component sets the whole mount's URLs, lifetimes and default issuer. Give it another \`mount\`: see "Give back a PKI mount" in ${locatePage("docs/upgrade.md")}.`,
         );
 }
