@@ -11,7 +11,7 @@ import { watchMemory } from "../memory";
 
 const CLIENTS = 1_000;
 /** The memory limit for the Pulumi program, the engine and its plugins together. */
-const MAX_BYTES = 2e9;
+const MAX_BYTES = 1.5e9;
 
 export const accountMemory: Benchmark = {
     name: `account-${CLIENTS}-preview-memory`,

@@ -9,14 +9,12 @@ import type { Scope } from "../scope";
 
 const CLIENTS = 100;
 const ROUNDS = 3;
-/** The target ratio of the component's cost to the cost of the empty resources. */
-const GOAL = { atMost: 3 };
 /** The timeout of one `up`, which allows for a busy machine. */
 const UP_TIMEOUT_MS = 10 * 60_000;
 
 export const accountUp: Benchmark = {
     name: `account-${CLIENTS}-up`,
-    goal: GOAL,
+    goal: { atMost: 1.8 },
     async measure(scope) {
         const pairs: Pair[] = [];
         while (pairs.length < ROUNDS) {
@@ -30,7 +28,7 @@ export const accountUp: Benchmark = {
 
 export const accountState: Benchmark = {
     name: `account-${CLIENTS}-state`,
-    goal: GOAL,
+    goal: { atMost: 3 },
     async measure(scope) {
         const { account, baseline } = await deployBothStacks(scope);
         const accountBytes = await measureStateBytes(account.stack);

@@ -22,8 +22,7 @@ import { setRootResource } from "./root-resource";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
 import { offerDynamicHost } from "../installation/inline-host";
 import { isProgramProcess, getMocks, getUrnEnd } from "./internals";
-import { NO_VALUE_MARKER } from "../resource";
-import { isPlainObject } from "../../shared/text/mask-arguments";
+import { listSecretInputs, markMissingOutputs } from "./nested-outputs";
 
 export { toDynamicType } from "../engine-names";
 export { providerSource, RUNTIME } from "../installation/provider-source";
@@ -42,25 +41,6 @@ const announceStack = oncePerRun((): pulumi.Input<string> => {
     const urn = `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::`;
     return setRootResource(engine.getChannel().getTarget(), urn).then(getFullStackName);
 });
-
-/** Resolves to the names of the inputs that contain a secret. */
-async function listSecretInputs(args: Readonly<Record<string, unknown>>): Promise<string[]> {
-    const names = Object.keys(args).filter((name) => typeof args[name] === "object" && name !== HINTS_INPUT);
-    // An input that fails reports its own error.
-    const flags = await Promise.all(
-        names.map((name) => pulumi.isSecret(pulumi.output(args[name])).catch(() => true)),
-    );
-    return names.filter((_name, index) => flags[index]);
-}
-
-/** Makes each output and promise without a value resolve to a marker, which the provider's check refuses. */
-function markMissingOutputs(value: unknown): unknown {
-    if (pulumi.Output.isInstance(value) || value instanceof Promise)
-        return pulumi.all([value]).apply(([result]: readonly unknown[]) => result ?? NO_VALUE_MARKER);
-    if (Array.isArray(value)) return value.map(markMissingOutputs);
-    if (!isPlainObject(value)) return value;
-    return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, markMissingOutputs(part)]));
-}
 
 export abstract class DynamicResource extends pulumi.CustomResource {
     protected constructor(
