@@ -4,7 +4,7 @@ import { AccountMfa } from "pulumi-portcullis";
 const account = new AccountMfa("account", {
     // Each client gets a certificate, and is protected from lock-out.
     clients: { operator: {}, pipeline: {} },
-    // Emergency access if certificates fail. Do not use the address that you work from.
+    // For emergencies: needs no certificate. Do not work from this address.
     backupIpRanges: ["192.0.2.10/32"],
 });
 

@@ -6,7 +6,7 @@ export const QUICKSTARTS = {
         summary: "people sign in to AWS, without access keys",
         page: "docs/reference/topics/aws-sign-in.md",
     },
-    vault: { summary: "Vault issues under a root CA kept offline", page: "docs/start/vault.md" },
+    vault: { summary: "Vault issues under a root CA kept offline", page: "docs/start/try-vault.md" },
     gateway: { summary: "a Gateway serves a certificate from Vault", page: "docs/start/gateway.md" },
     cloudhsm: { summary: "two people must approve a new HSM user", page: "docs/start/cloudhsm.md" },
 } as const;

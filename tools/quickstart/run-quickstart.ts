@@ -13,7 +13,7 @@ import {
 import { withCleanup } from "./cleanup";
 import { QUICKSTARTS, type QuickstartName } from "./quickstarts";
 import { isFolderInUse } from "./stack";
-import { print, type Quickstart, type SuggestedEdit } from "./steps";
+import { formatProgram, print, type Quickstart, type SuggestedEdit } from "./steps";
 
 /** Each quickstart is loaded on demand, because it imports the test servers that it needs. */
 const LOADERS = {
@@ -43,6 +43,7 @@ export async function runQuickstart(name: QuickstartName, keep: boolean): Promis
         if (keep) reportBackup(resetKeepFolder(readSource(), keepFolder));
         else writeProgram(readSource(), directory);
         const program = getProgramPath(directory);
+        print(formatProgram(readSource()));
         await runSteps({ directory, program, keepsRunning: keep, cli, progress, print });
         print(`\nDone in ${formatElapsed(performance.now() - startTime)}.\n`);
         if (!keep) return;

@@ -37,6 +37,11 @@ export interface QuickstartContext {
 
 export const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
+/** Returns the program's source below a heading. It is not wrapped, so that it can be copied. */
+export function formatProgram(source: string): string {
+    return `\nThe program:\n\n${source.trim().replaceAll(/^(?=.)/gm, "  ")}\n`;
+}
+
 /** Runs one step, and prints its name followed by the summary of its result. */
 export async function runStep<T>(
     { progress }: QuickstartContext,

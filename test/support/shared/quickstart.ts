@@ -10,6 +10,9 @@ import { pollUntil } from "../../../tools/services/shared/poll";
 
 const ROOT = resolve(__dirname, "..", "..", "..");
 
+/** The program that a quickstart prints, up to the next line that is not indented. */
+const PROGRAM = /^The program:\n(?: {2}.*\n|\n)+/m;
+
 export interface QuickstartRun {
     readonly code: number | null;
     readonly printed: string;
@@ -66,12 +69,16 @@ export async function runQuickstart(
     }
 }
 
-/** Passes where it ended like that, left nothing, and fits a terminal of 80 columns. */
+/** Passes where it ended like that, left nothing, and fits a terminal of 80 columns, except for its program. */
 export function assertTidy({ code, printed, left }: QuickstartRun, expected = 0): void {
     assert.equal(code, expected, printed);
     assert.deepEqual(left, []);
+    if (expected === 0) assert.match(PROGRAM.exec(printed)?.[0] ?? "", /from "pulumi-portcullis/, printed);
     assert.deepEqual(
-        printed.split("\n").filter((line) => line.length > 80),
+        printed
+            .replace(PROGRAM, "")
+            .split("\n")
+            .filter((line) => line.length > 80),
         [],
     );
 }

@@ -1,6 +1,6 @@
 /**
- * Runs the default quickstart. It deploys examples/outscale to an emulated account, shows who is admitted before and
- * after, and shows that a change which would lock the operator out is refused.
+ * Runs the default quickstart. It deploys examples/outscale to an emulated account, shows who gains and loses
+ * access, and shows that a change which would lock the operator out is refused.
  */
 import { readFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
@@ -18,7 +18,7 @@ import {
 } from "./keep-folder";
 import { withCleanup } from "../cleanup";
 import { LOCKOUT_EDIT, runPulumiProgram, insertLine } from "../program";
-import { expectRefusal, print } from "../steps";
+import { expectRefusal, formatProgram, print } from "../steps";
 
 const EXAMPLE_PROGRAM = "examples/outscale/index.ts";
 
@@ -56,11 +56,12 @@ export async function runOutscaleQuickstart(keep: boolean): Promise<void> {
 /** Runs the quickstart's steps, and throws at the first unexpected result. */
 async function runSteps({ stack, connection }: Deployment, progress: Progress, program: string) {
     const keyOnlyClient = createAccountClient(connection);
-    const rulesBefore = await describeAccessRules(keyOnlyClient);
+    print(formatProgram(readFileSync(program, "utf8")));
 
     progress.step("pulumi preview");
     const preview = await stack.preview();
     progress.done(`pulumi preview: ${preview.changes.create ?? 0} to create`);
+    print(`\n${preview.diagnostics.map(({ message }) => message).join("\n")}\n`);
     progress.step("pulumi up");
     const { outputs } = await stack.up();
     progress.done("pulumi up");
@@ -69,9 +70,7 @@ async function runSteps({ stack, connection }: Deployment, progress: Progress, p
     const operatorClient = createAccountClient(connection).withOnlyCertificate(certificate);
     const rulesAfter = await describeAccessRules(operatorClient);
 
-    print("\nWho was admitted before:");
-    for (const rule of rulesBefore) print(`  ${rule}`);
-    print("Who is admitted now:");
+    print("\nThe account's rules now admit:");
     for (const rule of rulesAfter) print(`  ${rule}`);
     print("");
     if (await isAdmitted(keyOnlyClient))
