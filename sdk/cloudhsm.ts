@@ -45,7 +45,7 @@ function readPolicyText(path: string): string {
         throw new PortcullisError({
             code: "InvalidInput",
             problem: `The approval policy ${path} cannot be read (${errorCode(error)}).`,
-            remedy: `Write it as ${locatePage("docs/start/cloudhsm.md")} shows, or correct the path.`,
+            remedy: `Write it as ${locatePage("docs/reference/topics/cloudhsm-cluster.md")} shows, or correct the path.`,
             cause: error,
         });
     }

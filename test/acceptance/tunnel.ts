@@ -1,4 +1,4 @@
-/** Keeps "A tunnel" of docs/start/vault.md open while a step runs. */
+/** Keeps "A tunnel" of docs/reference/topics/vault-on-aws.md open while a step runs. */
 import { killTree } from "../../tools/pulumi/processes";
 import { pollUntil } from "../../tools/services/shared/poll";
 import type { Project } from "./project";

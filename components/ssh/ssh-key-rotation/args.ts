@@ -4,7 +4,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { LockoutArgs } from "../../shared/access/args";
 
-/** The Lambda function's network. It must reach the workers, and the AWS endpoints listed in `docs/start/ssh.md`. */
+/** The Lambda function's network. It must reach the workers, and the AWS endpoints listed in `docs/reference/topics/ssh-requirements.md`. */
 export interface RotationVpcArgs {
     /** @remedy In a VPC, the function needs both subnets and security groups. Set it to a list of subnets. */
     subnetIds: pulumi.Input<pulumi.Input<string>[]>;

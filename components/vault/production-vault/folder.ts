@@ -66,7 +66,7 @@ export function readFolder(name: string, args: ProductionSettings): Folder {
         for (const [file, what] of listAwaitedFiles(folder))
             failures.push({
                 property: file,
-                reason: `The file is missing. It must have ${what}. Restore it, or see "3. Cluster" in ${locatePage("docs/start/vault.md")}.`,
+                reason: `The file is missing. It must have ${what}. Restore it, or see "6. Deploy the cluster" in ${locatePage("docs/start/vault.md")}.`,
             });
     throwIfFailures("ProductionVault", name, failures);
     return folder;

@@ -1,4 +1,4 @@
-/** Declares the Vault of "Try it" in docs/start/vault.md, behind a tunnel. */
+/** Declares the Vault of docs/start/try-vault.md, behind a tunnel. */
 import * as pulumi from "@pulumi/pulumi";
 import { DevelopmentVault, type DevelopmentVaultArgs } from "pulumi-portcullis/vault";
 

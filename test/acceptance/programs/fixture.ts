@@ -1,4 +1,4 @@
-/** Declares what docs/start/vault.md expects of an account, and a queue that receives the alarms. */
+/** Declares what docs/reference/topics/vault-on-aws.md expects of an account, and a queue that receives the alarms. */
 import * as aws from "@pulumi/aws";
 import * as pulumi from "@pulumi/pulumi";
 

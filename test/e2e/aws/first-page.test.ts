@@ -4,8 +4,9 @@ import { describe, it } from "mocha";
 import { useAccount } from "../../support/aws/existing-account/account";
 import { followAdoption } from "../../support/aws/existing-account/adoption";
 import { GITHUB, IAM, POWER_USER, readIam, toProviderArn } from "../../support/aws/existing-account/iam";
-import { assertSays, readArgs, readBlock } from "../../support/aws/existing-account/page";
+import { readArgs, readBlock } from "../../support/aws/existing-account/page";
 import { ONE_WORKFLOW } from "../../support/aws/existing-account/policies";
+import { assertShown } from "../../support/shared/pages";
 
 describe("the first AWS page", function () {
     this.timeout(600_000);
@@ -16,9 +17,9 @@ describe("the first AWS page", function () {
         assert.equal(readBlock("create", "sh"), "pulumi up");
         const created = await stack.up(readArgs());
         const refusal = await stack.expectRefusal(readArgs("typo"));
-        assertSays(created.text, readBlock("create", "text"));
+        assertShown(created.text, "aws", "Give GitHub Actions a role");
         assert.deepEqual(created.warnings, []);
-        assertSays(refusal, readBlock("typo", "text"));
+        assertShown(refusal, "aws", "Make a typo");
 
         const { providers, roles } = await readIam(account.aws);
         assert.deepEqual(Object.keys(providers), [toProviderArn(GITHUB)]);

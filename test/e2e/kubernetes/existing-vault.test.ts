@@ -20,7 +20,7 @@ import { CA_ISSUER, openGatewayCluster, type GatewayCluster } from "../../suppor
 import { useKubectl } from "../../support/kubernetes/kubectl";
 import { BUILDING, TEST } from "../../support/kubernetes/kubernetes";
 import { OPENING, skipWherePlain } from "../../support/shared/deployment";
-import { shellBlocks } from "../../support/shared/pages";
+import { assertShown, shellBlocks } from "../../support/shared/pages";
 import { requireProviders } from "../../support/shared/providers";
 import { foundOrSkip } from "../../support/shared/skip";
 import { readVaultPolicy } from "../../support/vault/deployer-token";
@@ -113,8 +113,9 @@ describe("You already have a Vault", function () {
         );
 
         const printed = await vault.run(
-            `${shellBlocks(PAGE, "Write three policies").join("")}echo "$VAULT_TOKEN"`,
+            `${shellBlocks(PAGE, "1. Write three policies").join("")}echo "$VAULT_TOKEN"`,
         );
+        assertShown(printed, "existing-vault", "1. Write three policies");
         const VAULT_TOKEN = printed.trim().split("\n").at(-1) ?? "";
         assert.notEqual(VAULT_TOKEN, vault.environment.VAULT_TOKEN);
         original = await readObjects();
@@ -150,7 +151,7 @@ describe("You already have a Vault", function () {
 
     it("serves the host under the team's root, from at most 30 lines", async () => {
         assert.ok(PROGRAM.split("\n").length <= 30);
-        await stack.up({ outputs: false });
+        assertShown((await stack.up({ outputs: false })).stdout, "existing-vault", "3. Deploy");
         await assertServed("shop.example.org");
         assert.deepEqual(await listAdditions(), ["sys/auth/jwt-apps/"]);
     });
@@ -159,6 +160,7 @@ describe("You already have a Vault", function () {
         for (const name of ["backup-save", "backup-prune"]) {
             const { code, stdout, stderr } = await runJob(await prepareJob(cluster, name, directory), {});
             assert.equal(code, 0, stdout + stderr);
+            if (name === "backup-save") assertShown(stdout, "existing-vault", "4. Save a snapshot");
         }
         assert.deepEqual(await listAdditions(), ["sys/auth/jwt-apps/"]);
     });

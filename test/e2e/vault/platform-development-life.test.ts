@@ -1,4 +1,4 @@
-/** "Try it" in docs/start/vault.md: from `pulumi up` to `destroy` on the real providers, with a node and a balancer built from what it declares. */
+/** Follows docs/start/try-vault.md from `pulumi up` to `destroy` on the real providers, with a node and a balancer built from what it declares. */
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -10,6 +10,7 @@ import { foundOrSkip } from "../../support/shared/skip";
 import { copyExample } from "../../support/vault/rehearsal/deploying";
 import { openGround, type Ground } from "../../support/vault/rehearsal/ground";
 import { block, MINUTES } from "../../support/vault/rehearsal/manual";
+import { assertShown } from "../../support/shared/pages";
 
 const CERTIFICATE = "-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----";
 const KEY = ".vault/dev/dev-vault/administrator-key.pem";
@@ -23,7 +24,7 @@ describe("the development example on OpenBao", function () {
         this.timeout(BUILDING);
         const server = foundOrSkip(this, await findOpenBao());
         ground = await openGround(this, server, "tls");
-        await copyExample(ground, "Try it", server);
+        await copyExample(ground, "try-vault", server);
     });
     afterEach(() => {
         ground.cloud.assertNoFaults();
@@ -33,7 +34,11 @@ describe("the development example on OpenBao", function () {
 
     it("issues a certificate below its root after one `pulumi up`", async () => {
         const { workstation, region } = ground;
-        const printed = await workstation.run(block("start/vault", "Try it", 1));
+        const follow = (heading: string) => workstation.run(block("start/try-vault", heading));
+        assertShown(await follow("3. Deploy"), "try-vault", "3. Deploy");
+        assertShown(await follow("4. Sign in"), "try-vault", "4. Sign in");
+        const printed = await follow("5. Get a certificate");
+        assertShown(printed, "try-vault", "5. Get a certificate");
         assert.equal(region.group.running.length, 1);
         const [, leaf = ""] = new RegExp(`^certificate +(${CERTIFICATE})`, "m").exec(printed) ?? [];
         workstation.write("leaf.pem", leaf);

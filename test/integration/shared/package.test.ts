@@ -311,7 +311,7 @@ describe("the package", function () {
         for (const path of others) assert.doesNotMatch(readFileSync(path, "utf8"), /"@pulumi\/policy"/, path);
     });
 
-    describe("runs the examples of docs/start/unit-tests.md", () => {
+    describe("runs the examples of docs/reference/topics/unit-tests.md", () => {
         const project = join(folder, "unit-tests");
         const run = useUnitTestExamples(project);
 

@@ -19,6 +19,7 @@ import { createAuthority } from "../../support/ssh/ssh-authority";
 import { findSshCluster } from "../../support/ssh/ssh-cluster";
 import { startLambdaApi, type LambdaApi } from "../../support/ssh/ssh-signer";
 import type { Attempted } from "../../support/aws/used-rights";
+import { assertShown } from "../../support/shared/pages";
 
 const TAG = { key: "TrustSSHCertificates", value: "True" };
 const DOCUMENT = "trusted-authorities";
@@ -100,7 +101,7 @@ describe("the policies of SshCertificates, enforced", function () {
     const release = (action: "create" | "delete") =>
         held.lambda.invoke("trust", { action: "release", document: DOCUMENT, tag: TAG, tf: { action } });
     const exec = () =>
-        runPortcullis(["ssh", "exec", SIGNER, "--", "echo in"], {
+        runPortcullis(["ssh", "exec", SIGNER, "--", "echo", "hello"], {
             directory: held.directory,
             environment: { ...held.environmentOf("caller"), ...api.environment },
         });
@@ -108,7 +109,8 @@ describe("the policies of SshCertificates, enforced", function () {
     it("let workers trust an authority, and a caller in by its certificates", async () => {
         await release("create");
         const { out, err } = await exec();
-        assert.equal(out, `${held.cluster.workers[0]?.id ?? ""} | in\n`, err);
+        assert.equal(out, `${held.cluster.workers[0]?.id ?? ""} | hello\n`, err);
+        assertShown(out, "ssh", "3. Log in");
     });
 
     it("let in nobody who may not call the signer", async () => {

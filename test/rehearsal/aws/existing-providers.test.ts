@@ -13,10 +13,11 @@ import {
     TEAM_TAG,
     toProviderArn,
 } from "../../support/aws/existing-account/iam";
-import { assertSays, readArgs } from "../../support/aws/existing-account/page";
+import { readArgs } from "../../support/aws/existing-account/page";
 import { callIam } from "../../support/aws/lives/account";
 import { metadataOf } from "../../support/aws/sign-in/saml-metadata";
 import { makeHolders } from "../../support/shared/holders";
+import { assertSays } from "../../support/shared/pages";
 
 const OTHER_CLIENT = "https://github.com/example";
 const ARN = toProviderArn(GITHUB);

@@ -24,17 +24,12 @@ import {
     toPolicy,
 } from "../../support/aws/existing-account/iam";
 import { toMeaning } from "../../support/aws/existing-account/meaning";
-import {
-    assertSays,
-    readArgs,
-    readBlock,
-    withRole,
-    type Step,
-} from "../../support/aws/existing-account/page";
+import { readArgs, withRole, type Step } from "../../support/aws/existing-account/page";
 import * as policies from "../../support/aws/existing-account/policies";
 import { callIam } from "../../support/aws/lives/account";
 import { openExample, ROOT } from "../../support/shared/languages/project";
 import { foundOrSkip } from "../../support/shared/skip";
+import { assertSays, assertShown } from "../../support/shared/pages";
 
 const ADOPTIONS = [
     ["an immutable subject", policies.IMMUTABLE_SUBJECT, "this stack", "adoptArn"],
@@ -165,9 +160,9 @@ describe("a role that exists already", function () {
             return project.run("pulumi", "up", "--yes");
         };
         try {
-            assertSays(await up("adopt"), readBlock("adopt", "text"));
+            assertShown(await up("adopt"), "aws", "2. Adopt the role");
             assert.deepEqual(await readIam(aws), original);
-            assertSays(await up("adopt", "finish").then(() => "passed", String), readBlock("finish", "text"));
+            assertShown(await up("adopt", "finish").then(() => "passed", String), "aws", "3. Remove `adopt`");
             assert.deepEqual(await readIam(aws), original);
             assert.doesNotMatch(await up("adopt", "finish", "declare"), /warning: (?!using pulumi-)/);
             assert.deepEqual(toMeaning(await readIam(aws)), toMeaning(original));

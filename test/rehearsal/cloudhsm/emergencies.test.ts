@@ -30,7 +30,7 @@ describe("a CloudHSM cluster on a bad day", function () {
     before(async function () {
         foundOrSkip(this, hsmGround);
         workstation = await project.open();
-        const [createCluster = ""] = shellBlocks("docs/start/cloudhsm.md", "Approve a new user");
+        const [createCluster = ""] = shellBlocks("docs/start/cloudhsm.md", "1. Emulate a cluster");
         await workstation.run(createCluster.replace("dave", "dave,erin,frank,grace"));
         await workstation.run(
             'cp hsm/*.key .\nPATH="$PWD/hsm:$PATH"\npulumi config set cluster cluster-likphkxygsn',

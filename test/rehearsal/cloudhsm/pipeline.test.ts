@@ -57,7 +57,7 @@ describe("a CloudHSM pipeline", function () {
     before(async function () {
         foundOrSkip(this, hsmGround);
         workstation = await project.open();
-        await workstation.run(`${shellBlocks("docs/start/cloudhsm.md", "Approve a new user")[0] ?? ""}
+        await workstation.run(`${shellBlocks("docs/start/cloudhsm.md", "1. Emulate a cluster")[0] ?? ""}
             cp hsm/*.key .
             pulumi config set cluster cluster-likphkxygsn
             git init -q -b main && git init -q --bare origin.git && git remote add origin origin.git

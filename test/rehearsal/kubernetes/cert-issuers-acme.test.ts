@@ -1,23 +1,28 @@
 /** Issuers by ACME as cert-manager uses them: Pebble issues, by proofs in Route 53 that the components' role writes. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ComponentResourceOptions } from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
+import type { CertIssuersArgs } from "../../../components/kubernetes/cert-issuers/args";
 import { CertIssuers } from "../../../components/kubernetes/cert-issuers/cert-issuers";
 import { DEFAULT_VERSION } from "../../../components/kubernetes/cert-issuers/cert-manager-settings";
 import type { GatewayTlsArgs } from "../../../components/kubernetes/gateway-tls/args";
 import { GatewayTls } from "../../../components/kubernetes/gateway-tls/gateway-tls";
 import type { Properties } from "../../../tools/pulumi/plugins/values";
 import type { RunningCertManager } from "../../../tools/services/kubernetes/cert-manager";
+import { findKubectl } from "../../../tools/services/kubernetes/kubernetes";
+import { runProgram } from "../../../tools/pulumi/processes";
 import { pollUntil } from "../../../tools/services/shared/poll";
 import { acmeGround, type AcmeGround } from "../../support/kubernetes/acme-ground";
 import { declare, issued, openCertManager } from "../../support/kubernetes/cert-manager";
 import { certificateDefinitions } from "../../support/kubernetes/crds";
 import { BUILDING, openKubernetes, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { foundOrSkip } from "../../support/shared/skip";
+import { assertShown, commandsIn, readBlock, runSource } from "../../support/shared/pages";
 
 const DOMAIN = "cloud.example.org";
 const ACCOUNT = { namespace: "cert-manager", name: "certs-route53" };
@@ -54,7 +59,7 @@ describe("issuers by ACME", function () {
     before(async function () {
         this.timeout(BUILDING);
         directory = mkdtempSync(join(tmpdir(), "portcullis-acme-issuers-"));
-        const namespaces = ["cert-manager", NAMESPACE];
+        const namespaces = ["cert-manager", NAMESPACE, "infrastructure"];
         kubernetes = await openKubernetes(
             ...([this, join(directory, "kubernetes"), [await certificateDefinitions()], namespaces] as const),
         );
@@ -254,5 +259,47 @@ describe("issuers by ACME", function () {
                 ["ok"],
             );
         });
+    });
+
+    it("issue the certificate of docs/start/gateway.md", async function () {
+        const read = (language: string) =>
+            readBlock("docs/start/gateway.md", "2. Deploy", language).replaceAll("example.org", DOMAIN);
+        const { hostedZoneId, roleArn, pebble, authority: caBundle } = at;
+        const ownServer = {
+            hostedZoneId,
+            caBundle,
+            email: "ops@example-corp.internal",
+            environments: ["staging" as const],
+            servers: { staging: pebble.directoryUrl },
+            identity: { type: "irsa" as const, roleArn },
+        };
+        const program = (opts: ComponentResourceOptions) => {
+            let web: GatewayTls | undefined;
+            runSource(read("ts"), {
+                CertIssuers: function (name: string, args: CertIssuersArgs) {
+                    const letsEncrypt = { ...(args.letsEncrypt ?? assert.fail()), ...ownServer };
+                    return new CertIssuers(name, { ...args, letsEncrypt }, opts);
+                },
+                GatewayTls: function (name: string, args: GatewayTlsArgs) {
+                    // With the default, mocks list the Gateway first, and cert-manager would create the Certificate.
+                    web = new GatewayTls(name, { ...args, secretPerListener: true }, opts);
+                    return web;
+                },
+            });
+            return web ?? assert.fail();
+        };
+        await declare(kubernetes.client, program, impatient);
+        const KUBECONFIG = join(directory, "kubeconfig");
+        writeFileSync(KUBECONFIG, kubernetes.kubeconfig);
+        const { path } = foundOrSkip(this, await findKubectl());
+        const list = commandsIn(read("sh")).at(-1)?.split(" ").slice(1) ?? [];
+        const wait = ["wait", "--for=condition=Ready", "--all", "--timeout=150s", ...list.slice(1)];
+        const kubectl = (args: readonly string[]) =>
+            runProgram(path, args, { environment: { KUBECONFIG, HOME: directory }, timeoutMs: 160_000 });
+        await answering(async () => {
+            const { code, stderr } = await kubectl(wait);
+            assert.equal(code, 0, stderr);
+        });
+        assertShown((await kubectl(list)).stdout, "gateway", "2. Deploy");
     });
 });

@@ -26,7 +26,7 @@ import { fetchDebianPackages, findPackagedFile } from "../../../tools/services/s
 import { findPrivateKeys } from "../../support/outscale/private-keys";
 import { makeToken, PIN } from "../../support/pki/token";
 import { OPENING, OUTSIDE } from "../../support/shared/deployment";
-import { shellBlocks } from "../../support/shared/pages";
+import { assertShown, shellBlocks } from "../../support/shared/pages";
 import { MAIN } from "../../support/shared/portcullis";
 import { ensureLanguageHost } from "../../support/shared/sdk/language-host";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -38,7 +38,8 @@ const LIMIT = 300_000;
 
 const readBlocks = (heading: string) => shellBlocks("docs/start/outscale-production.md", heading);
 const [HAND_OUT = "", CARD_CALL = ""] = readBlocks("3. Hand them out");
-const [JOB = "", STATUS = ""] = readBlocks("The pipeline");
+const [JOB = ""] = readBlocks("5. Run the pipeline's job");
+const [STATUS = ""] = readBlocks("6. Watch it");
 /** Saves time where the test reads no preview. */
 const QUICK_JOB = JOB.replace("--yes", "--yes --skip-preview");
 const KEY_ALONE_CALL = CARD_CALL.replace(/--engine .* ada\.pem/, "");
@@ -97,7 +98,8 @@ describe("an account in production, by its guide", function () {
             CURL_CA_BUNDLE: server.caFile,
         });
         // Code 14 is a refusal by the rules. Any other failure is the test's.
-        assert.match(stdout, status === 0 ? /"ApiAccessRules"/ : /"Code": ?"14"/);
+        if (status === 0) assertShown(stdout, "outscale-production", "3. Hand them out");
+        else assert.match(stdout, /"Code": ?"14"/);
         return status === 0;
     }
 
@@ -160,22 +162,21 @@ describe("an account in production, by its guide", function () {
         assert.match(await run(`exec </dev/tty\n${onCard}`, cardEnvironment), /never extractable/);
         await run(onRunner);
         const printed = await runWithAuthority(readBlocks("2. Issue the certificates").join(""));
-        assert.match(printed, /warning: Pulumi has no certificate/);
+        assertShown(printed, "outscale-production", "2. Issue the certificates");
         await run(HAND_OUT);
         assert.equal(await isAdmitted(KEY_ALONE_CALL), true);
     });
 
     it("closes to all but the card, and Pulumi on its runner", async () => {
-        assert.doesNotMatch(
-            await run(readBlocks("4. Close the account").join("") + JOB),
-            /warning: (?!using pulumi-)/,
-        );
+        const printed = await run(readBlocks("4. Close the account").join("") + JOB);
+        assertShown(printed, "outscale-production", "5. Run the pipeline's job");
+        assert.doesNotMatch(printed, /warning: (?!using pulumi-)/);
         assert.equal(await isAdmitted(CARD_CALL), true);
         assert.equal(await isAdmitted(KEY_ALONE_CALL, RUNNER), false);
         assert.equal(await isAdmitted(PULUMI_CALL, RUNNER), true);
         assert.equal(await isAdmitted(PULUMI_CALL), false);
         assert.deepEqual(await findKeysInState(), []);
-        await run(STATUS);
+        assertShown(await run(STATUS), "outscale-production", "6. Watch it");
     });
 
     it("asks for the authority's key when the renewal is due", async () => {

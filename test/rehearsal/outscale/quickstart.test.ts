@@ -9,7 +9,7 @@ import { after, before, describe, it } from "mocha";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { runProgram, type ProgramResult } from "../../../tools/pulumi/processes";
 import { OPENING } from "../../support/shared/deployment";
-import { readReadmeRefusal } from "../../support/shared/pages";
+import { assertSays, assertShown, readBlock, readReadmeRefusal } from "../../support/shared/pages";
 
 const ROOT = resolve(__dirname, "..", "..", "..");
 const LIMIT = 240_000;
@@ -82,11 +82,13 @@ describe("the quickstart, kept", function () {
         await ended();
     });
 
-    it("prints the refusal that README shows, for the line that README adds", () => {
+    it("prints its program, and the table and the refusal that README shows", () => {
         const readme = readFileSync(join(ROOT, "README.md"), "utf8");
         const { 1: line } = /`(rules: [^`]+)`/.exec(readme) ?? [];
         assert.ok(line !== undefined, "README shows the line");
         assert.ok(printed.includes(line), printed);
+        assertSays(printed, readFileSync("examples/outscale/index.ts", "utf8"));
+        assertSays(printed, readBlock("README.md", "What a preview shows", "diff"));
         assert.ok(printed.includes(readReadmeRefusal()), printed);
     });
 
@@ -107,8 +109,7 @@ describe("the quickstart, kept", function () {
     it("explains who gets in", async () => {
         const { code, stdout, stderr } = await run(command("access explain"));
         assert.equal(code, 0, stderr);
-        assert.match(stdout, /operator +admitted/);
-        assert.match(stdout, /pipeline +admitted/);
+        assertShown(stdout, "outscale", "5. See who has access");
     });
 
     it("gets back in from the backup address, even after an `up` that the line made fail", async () => {

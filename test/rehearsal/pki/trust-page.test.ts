@@ -1,4 +1,4 @@
-/** Runs the commands of docs/start/trust.md through a change of root, on trust stores in a temporary folder. */
+/** Runs the commands of the pages on trust through a change of root, on trust stores in a temporary folder. */
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -8,10 +8,11 @@ import { after, before, describe, it } from "mocha";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { findNss } from "../../../tools/services/pki/nss";
 import { alternativeNames, currentAuthority, SERVER_AUTH } from "../../support/pki/certificates";
-import { shellBlocks } from "../../support/shared/pages";
+import { assertShown, shellBlocks } from "../../support/shared/pages";
 import { foundOrSkip, type Skippable } from "../../support/shared/skip";
 
-const PAGE = "docs/start/trust.md";
+const GUIDE = "docs/start/trust.md";
+const PAGE = "docs/reference/topics/trust-stores.md";
 
 interface Shell {
     /** For each path of the machine, the temporary one that hides it in a private mount namespace. */
@@ -51,15 +52,19 @@ describe("the commands of the page on trust", function () {
         return foundOrSkip(test, result).stdout.trim();
     }
 
-    /** Installs the old root, then both, and then removes the old one. */
-    async function changeRoot(heading: string, listTrusted: string, shell: Shell): Promise<void> {
-        const [install = "", remove = ""] = shellBlocks(PAGE, heading);
+    /** Installs the old root, then both, and then removes the old one. Returns what the first step printed. */
+    async function changeRoot(
+        [install = "", remove = ""]: readonly string[],
+        listTrusted: string,
+        shell: Shell,
+    ): Promise<string> {
         const oldId = fingerprints.old.replaceAll(":", "").slice(0, 8);
-        await run(`cd earlier\n${install}`, shell);
+        const first = await run(`cd earlier\n${install}`, shell);
         await run(install, shell);
         assert.equal(await run(listTrusted, shell), "old\nnew\n");
         await run(remove.replaceAll("1A2B3C4D", oldId), shell);
         assert.equal(await run(listTrusted, shell), "new\n");
+        return first;
     }
 
     before(async () => {
@@ -74,7 +79,9 @@ describe("the commands of the page on trust", function () {
             writeFileSync(join(directory, `${age}-server.pem`), server.certificatePem);
             writeFileSync(join(directory, `${age}-key.pem`), server.privateKeyPem);
         }
-        const getRoots = shellBlocks(PAGE, "Get the roots").join("");
+        const getRoots = ["1. Get the roots", "2. Split and check them"]
+            .flatMap((heading) => shellBlocks(GUIDE, heading))
+            .join("");
         await run(`mkdir earlier; cd earlier; pulumi() { cat ../old.pem; echo; }\n${getRoots}`);
         printed = await run(`pulumi() { cat old.pem new.pem; echo; }\n${getRoots}`);
     });
@@ -85,6 +92,7 @@ describe("the commands of the page on trust", function () {
 
     it("show the fingerprint of each root", () => {
         assert.deepEqual(printed.match(/(?<=Fingerprint=).+/g), [fingerprints.old, fingerprints.new]);
+        assertShown(printed, "trust", "2. Split and check them");
     });
 
     it("change the root on Debian", async function () {
@@ -99,7 +107,8 @@ describe("the commands of the page on trust", function () {
             "/etc/ca-certificates/update.d": "hooks",
         };
         const verify = "openssl verify -no-CAfile -CApath /etc/ssl/certs $age-server.pem";
-        await changeRoot("Debian and Ubuntu", forEachRoot(verify), { mounts });
+        const blocks = ["3. Install them", "Remove a root"].flatMap((heading) => shellBlocks(GUIDE, heading));
+        assertShown(await changeRoot(blocks, forEachRoot(verify), { mounts }), "trust", "3. Install them");
     });
 
     it("change the root in Java", async function () {
@@ -109,7 +118,10 @@ describe("the commands of the page on trust", function () {
         const store = join(javaHome, "lib", "security", "cacerts");
         copyFileSync(store, join(directory, "cacerts"));
         const list = `keytool -list -cacerts -storepass changeit > listed\n${forEachRoot('grep "$(printenv $age)" listed')}`;
-        await changeRoot("Java", list, { mounts: { [store]: "cacerts" }, environment: fingerprints });
+        await changeRoot(shellBlocks(PAGE, "Java"), list, {
+            mounts: { [store]: "cacerts" },
+            environment: fingerprints,
+        });
     });
 
     it("change the root in the database of Firefox and Chrome", async function () {
@@ -120,7 +132,7 @@ describe("the commands of the page on trust", function () {
         const shell = { environment: { ...nss.environment, PATH, db } };
         await run('certutil -d "sql:$db" -N --empty-password', shell);
         await changeRoot(
-            "Firefox and Chrome",
+            shellBlocks(PAGE, "Firefox and Chrome"),
             forEachRoot('vfychain -d "sql:$db" -u 1 -a $age-server.pem'),
             shell,
         );

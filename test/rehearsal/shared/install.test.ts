@@ -13,6 +13,7 @@ import { PACKAGE_MANAGERS } from "../../../tools/services/shared/npm-package";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { bringUp, installCommand, installIn } from "../../support/shared/installed-project";
 import { foundOrSkip } from "../../support/shared/skip";
+import { assertShown, readBlock } from "../../support/shared/pages";
 
 const certificates = z.record(
     z.string(),
@@ -71,10 +72,8 @@ describe("the package, installed", function () {
             writeFileSync(join(folder, "index.ts"), program);
             const bin = join(folder, "node_modules", ".bin");
             execFileSync(join(bin, "tsc"), ["--skipDefaultLibCheck"], { cwd: folder, stdio: "pipe" });
-            assert.match(
-                execFileSync(join(bin, "portcullis"), ["--version"], { encoding: "utf8" }),
-                /^\d+\.\d+/,
-            );
+            const help = execFileSync(join(bin, "portcullis"), ["--help"], { encoding: "utf8" });
+            assertShown(help, "install", "2. Check it");
 
             const emulator = await startOutscaleEmulator({
                 directory: join(folder, ".."),
@@ -94,6 +93,11 @@ describe("the package, installed", function () {
             }
         });
     }
+
+    it("is installed by the guide's command, which the table has too", () => {
+        const command = readBlock("docs/start/install.md", "1. Install the package", "sh").trim();
+        assert.equal(installCommand("npm", "Git", "git+https://HOST/PATH.git"), command);
+    });
 
     it("needs no install scripts if it is a release, as in the workflow for pull requests", () => {
         const folder = join(root, "release");

@@ -1,7 +1,7 @@
 /** The manual's wrapper library, installed with pnpm in a stack that disables default providers and lacks the package. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { transformSync } from "esbuild";
@@ -16,6 +16,7 @@ import { OPENING } from "../../support/shared/deployment";
 import { installIn } from "../../support/shared/installed-project";
 import { ensureLanguageHost } from "../../support/shared/sdk/language-host";
 import { foundOrSkip } from "../../support/shared/skip";
+import { readBlock } from "../../support/shared/pages";
 
 /** It has only what 0.2.0 needed. The authority is a resource that cannot be read or deleted without the package. */
 const PROGRAM = `
@@ -44,10 +45,8 @@ const INLINE_GATE = buildInlineProgram(
     'FederatedCredentials("sso", { oidc: { issuer: "https://inline.example.org", clientIds: ["aws"] }, roles: { inline: { subjects: ["ada"] } } })',
 );
 
-function readBlock(language: string): string {
-    const [, section = ""] = readFileSync("docs/start/teams.md", "utf8").split("## In your own library");
-    return section.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? assert.fail(`No ${language} block.`);
-}
+const readExample = (language: string): string =>
+    readBlock("docs/reference/topics/libraries.md", "Portcullis in your own library", language);
 
 describe("a company's library", function () {
     this.timeout(OPENING);
@@ -68,13 +67,13 @@ describe("a company's library", function () {
     function install(project: string, version: string, tarball: string, pnpm: string): void {
         const library = join(root, version);
         mkdirSync(library);
-        const manifest = readBlock("json")
+        const manifest = readExample("json")
             .replace(/git\+[^"]+/, `file:${tarball}`)
             .replace("1.0.0", version);
         writeFileSync(join(library, "package.json"), manifest);
         writeFileSync(
             join(library, "index.js"),
-            transformSync(readBlock("ts"), { loader: "ts", format: "cjs" }).code,
+            transformSync(readExample("ts"), { loader: "ts", format: "cjs" }).code,
         );
         writeFileSync(join(library, "portcullis.js"), 'module.exports = require("pulumi-portcullis");');
         const packages = [pack(library), `link:${resolve("node_modules/@pulumi/aws")}`].map(quoteForShell);

@@ -19,8 +19,8 @@ import { parse } from "yaml";
 import { z } from "zod";
 import { TEMPLATE } from "../../support/shared/installed-project";
 import { checkExamplesIn, EXAMPLES } from "../../support/shared/sdk/examples";
-import { MANUAL, readWrittenText } from "../../support/shared/pages";
-import { readExample } from "../../support/vault/snapshot/backup-pages";
+import { assertShown, MANUAL, readBlock, readWrittenText } from "../../support/shared/pages";
+import { readBackupArgs } from "../../support/vault/snapshot/backup-pages";
 import {
     installPackedPackage,
     UNBUNDLED,
@@ -54,9 +54,8 @@ describe("the installed package", function () {
             mkdirSync(join(project, "node_modules/@pulumi"));
             for (const name of ["@pulumi/pulumi", "@pulumi/kubernetes", "@types", ...UNBUNDLED])
                 symlinkSync(resolve("node_modules", name), join(project, "node_modules", name));
-            const page = "docs/start/snapshots.md";
-            const [, source = ""] =
-                [...readFileSync(page, "utf8").matchAll(/^```ts\n([^]*?)^```$/gm)][1] ?? [];
+            const page = "docs/reference/vault-backup.md";
+            const source = readBlock(page, "With a bucket of your own", "ts");
             writeFileSync(join(project, "index.ts"), source);
             const flags = "--strict --module node16 --target ES2022 --types node --skipDefaultLibCheck";
             run(resolve("node_modules/.bin/tsc"), ...flags.split(" "), "index.ts");
@@ -64,7 +63,7 @@ describe("the installed package", function () {
                 require("node:assert").throws(() => require.resolve("@pulumi/aws"));
                 const { constructComponent } = require("./${installed}/dist/sdk/plugin/construct");
                 const { VaultBackup } = require("pulumi-portcullis/kubernetes");
-                const inputs = { args: ${JSON.stringify(readExample(page, "", 1))}, dependsOn: [], secretTexts: new Map() };
+                const inputs = { args: ${JSON.stringify(readBackupArgs(source, ""))}, dependsOn: [], secretTexts: new Map() };
                 require("pulumi-portcullis/testing").deploy(() => {
                     require("./index");
                     constructComponent(VaultBackup, "plugin", inputs, {});
@@ -168,7 +167,8 @@ describe("the installed package", function () {
         const run = useUnitTestExamples(join(folder, "unit-tests"));
 
         it("runs the examples of docs/start/unit-tests.md in jest's default sandbox", () => {
-            assert.match(run("jest", "-i", "access.test.js", "ssh.test.js"), /^Tests: +5 passed, 5 total$/m);
+            assertShown(run("jest", "--silent", "--verbose", "access.test.js"), "unit-tests", "3. Run them");
+            assert.match(run("jest", "ssh.test.js"), /^Tests: +1 passed, 1 total$/m);
         });
     });
 });

@@ -58,9 +58,13 @@ test(
         symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
         for (const [name, text] of Object.entries(await createExampleFiles()))
             writeFileSync(join(folder, name), text);
-        execFileSync("sh", ["-ec", shellBlocks("docs/start/vault.md", "Without Kubernetes").join("")], {
-            cwd: folder,
-        });
+        execFileSync(
+            "sh",
+            ["-ec", shellBlocks("docs/reference/topics/vault-on-aws.md", "Without Kubernetes").join("")],
+            {
+                cwd: folder,
+            },
+        );
 
         const { people: _people, ...config } = { ...EXAMPLE_CONFIG, folder };
         const { resources } = await deploy(() => runPulumiProgram(join(folder, "index.ts")), { config });

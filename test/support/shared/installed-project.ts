@@ -53,17 +53,17 @@ const outputs = z.record(z.string(), z.object({ value: z.unknown() }));
 type Config = Readonly<Record<string, string | { readonly secret: string }>>;
 type Outputs = Readonly<Record<string, unknown>>;
 
+const PAGE = "docs/reference/topics/installation.md";
 /** The Git URL and the tarball, as the manual writes them. */
 const PLACEHOLDERS = { Git: "git+https://HOST/PATH.git", "a tarball": "./pulumi-portcullis-VERSION.tgz" };
 
 /** The command that the manual's table has for a package manager, with `source` for its placeholder. */
 export function installCommand(manager: string, from: keyof typeof PLACEHOLDERS, source: string): string {
-    const row = readFileSync("docs/start/install.md", "utf8")
+    const row = readFileSync(PAGE, "utf8")
         .split("\n")
         .find((line) => line.startsWith(`| ${manager} `));
     const command = row?.split("`").find((part) => part.includes(PLACEHOLDERS[from]));
-    if (command === undefined)
-        throw new Error(`docs/start/install.md has no command for ${manager} and ${from}.`);
+    if (command === undefined) throw new Error(`${PAGE} has no command for ${manager} and ${from}.`);
     return command.replace(PLACEHOLDERS[from], source);
 }
 

@@ -1,37 +1,19 @@
 /** Runs the worked example of docs/concepts/lockouts.md, and compares its samples with what is printed. */
-import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { compileFunction } from "node:vm";
 import { expect, test } from "@jest/globals";
-import { transformSync } from "esbuild";
 import { FederatedCredentials } from "../../../sdk/aws";
 import { deploy, type Program, type TestStack } from "../../../sdk/testing";
-import { assertSays } from "../../support/aws/existing-account/page";
+import { applyDiff, assertSays, readBlock, runSource } from "../../support/shared/pages";
 
 const PAGE = "docs/concepts/lockouts.md";
 
-function readBlock(heading: string, language: string, index = 0): string {
-    const section = readFileSync(PAGE, "utf8")
-        .split(/^#+ /m)
-        .find((text) => text.startsWith(`${heading}\n`));
-    const blocks = section?.match(new RegExp(`(?<=^\`{3}${language}\n)[^]*?(?=\n\`{3}$)`, "gm"));
-    return blocks?.[index] ?? assert.fail(`"${heading}" in ${PAGE} lacks a ${language} block.`);
-}
-
 /** Applies one of the page's edits to the program. */
 function applyEdit(source: string, heading: string, index = 0): string {
-    const lines = readBlock(heading, "diff", index).split("\n");
-    const readSide = (otherSign: string) =>
-        lines.flatMap((line) => (line.startsWith(otherSign) ? [] : [`${line.slice(1)}\n`])).join("");
-    expect(source).toContain(readSide("+"));
-    return source.replace(readSide("+"), readSide("-"));
+    return applyDiff(source, readBlock(PAGE, heading, "diff", index));
 }
 
 function compileProgram(source: string): Program {
-    const { code } = transformSync(source, { loader: "ts", format: "cjs" });
-    const load = (path: string) => (path === "pulumi-portcullis/aws" ? { FederatedCredentials } : {});
     return () => {
-        Reflect.apply(compileFunction(code, ["require"]), undefined, [load]);
+        runSource(source, { FederatedCredentials });
     };
 }
 
@@ -42,20 +24,20 @@ async function runUp(stack: TestStack, source: string) {
     return { table: messages.join("\n"), warnings: warnings.join("\n") };
 }
 
-const first = readBlock("An example", "ts");
+const first = readBlock(PAGE, "An example", "ts");
 const passing = applyEdit(first, "A change that passes");
 const refused = applyEdit(passing, "A change that is refused");
 
 test("the change of the unprotected role passes, with its table", async () => {
     const { table, warnings } = await runUp(await deploy(compileProgram(first)), passing);
-    assertSays(table, readBlock("A change that passes", "text"));
+    assertSays(table, readBlock(PAGE, "A change that passes", "text"));
     expect(warnings).toBe("");
 });
 
 test("the change of the protected role is refused", async () => {
     const stack = await deploy(compileProgram(passing));
     const refusal = await stack.update(compileProgram(refused)).then(() => "It was deployed.", String);
-    assertSays(refusal, readBlock("A change that is refused", "text"));
+    assertSays(refusal, readBlock(PAGE, "A change that is refused", "text"));
 });
 
 test("two deployments lead to the program that was refused", async () => {
@@ -64,7 +46,7 @@ test("two deployments lead to the program that was refused", async () => {
     for (const step of [0, 1]) {
         source = applyEdit(source, "The safe way", step);
         const { table, warnings } = await runUp(stack, source);
-        assertSays(table, readBlock("The safe way", "text", step));
+        assertSays(table, readBlock(PAGE, "The safe way", "text", step));
         expect(warnings).toBe("");
     }
     expect(source).toBe(refused);
@@ -73,7 +55,7 @@ test("two deployments lead to the program that was refused", async () => {
 test("the refusal's value confirms the change, and previews warn until it is removed", async () => {
     const stack = await deploy(compileProgram(passing));
     const confirmed = applyEdit(refused, "If you mean it");
-    assertSays((await runUp(stack, confirmed)).warnings, readBlock("If you mean it", "text"));
+    assertSays((await runUp(stack, confirmed)).warnings, readBlock(PAGE, "If you mean it", "text"));
     expect((await runUp(stack, confirmed)).warnings).toContain("confirms no lock-out");
     expect((await runUp(stack, refused)).warnings).toBe("");
 });

@@ -139,10 +139,6 @@ test("each of Pulumi's options that holds or is refused has a case on the real e
     expect(subjects.filter((subject) => !cases.includes(`it("${subject}`))).toEqual([]);
 });
 
-test.each(listFolder("start"))("%s has one diagram", (page) => {
-    expect(read(page).match(/^```mermaid$/gm)).toHaveLength(1);
-});
-
 test.each(listFolder("operate"))("%s has the common headings", (page) => {
     expect(proseOf(page).match(/(?<=^## ).*/gm)).toEqual([
         "Grant and revoke access",

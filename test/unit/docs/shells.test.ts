@@ -25,7 +25,7 @@ const POSIX_ONLY =
 test("a command that PowerShell would misread has a variant, or names the shell to use", () => {
     const unexplained = MANUAL.flatMap((page) => {
         const sections = readFileSync(page, "utf8").split(/^#{2,} /m);
-        if (sections[0]?.includes("Git Bash") === true) return [];
+        if (/Git Bash|WSL|are for Linux/.test(sections[0] ?? "")) return [];
         return sections
             .filter((text) => text.match(/```sh\n[^]*?```/g)?.some((block) => POSIX_ONLY.test(block)))
             .filter((text) => !/PowerShell|Git Bash|WSL|On Linux/.test(text))

@@ -119,7 +119,7 @@ function findJobs(children: readonly ExportedResource[]): Jobs {
 
 async function checkNewest({ store, location, saveJob }: Backup, now: Date): Promise<Verdict> {
     const newest = findNewestByName((await listSnapshots(store, location)).good);
-    const remedy = `Run the save job, and read its log: see "Run each job once" in ${locatePage("docs/start/snapshots.md")}.`;
+    const remedy = `Run the save job, and read its log: see "Run each job once" in ${locatePage("docs/start/snapshot-jobs.md")}.`;
     if (newest === undefined) return { state: "attention", text: "The bucket has no snapshot.", remedy };
     const savedAt = getSavedAt(newest);
     const ageMs = now.getTime() - savedAt.getTime();
@@ -132,7 +132,7 @@ async function checkNewest({ store, location, saveJob }: Backup, now: Date): Pro
 /** Checks the copy by its own contents, without the first bucket. */
 async function checkCopy({ store, location, saveJob, copyJob }: Backup, now: Date): Promise<Verdict> {
     const newest = findNewestByName((await listSnapshots(store, location)).good);
-    const remedy = `If the first bucket has a newer snapshot, run the copy job, and read its log: see "Run each job once" in ${locatePage("docs/start/snapshots.md")}.`;
+    const remedy = `If the first bucket has a newer snapshot, run the copy job, and read its log: see "Run each job once" in ${locatePage("docs/start/snapshot-jobs.md")}.`;
     if (newest === undefined) return { state: "attention", text: "The copy has no snapshot.", remedy };
     const savedAt = getSavedAt(newest);
     const ageMs = now.getTime() - savedAt.getTime();
@@ -160,7 +160,7 @@ async function checkLastDrill({ store, location, saveJob, drillJob }: Backup, no
     const remedy =
         drillJob === undefined
             ? withoutJob
-            : `Run the drill job, and read its log: see "Run each job once" in ${locatePage("docs/start/snapshots.md")}.`;
+            : `Run the drill job, and read its log: see "Run each job once" in ${locatePage("docs/start/snapshot-jobs.md")}.`;
     if (receipt === undefined)
         return { state: "unknown", text: "No drill (test restore) is recorded in the bucket.", remedy };
     const getAgeMs = (time: string): number => now.getTime() - Date.parse(time);

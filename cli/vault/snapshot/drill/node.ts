@@ -241,7 +241,7 @@ function restoreFailedError(log: NodeLog): Error {
 function auditFailedError(log: NodeLog): Error {
     return new SnapshotRefused(
         `The snapshot was restored, but none of its audit devices can write from the drill, so the server refuses every request.${quoteLog(log)}`,
-        `Add a device that works anywhere to your cluster: \`vault audit enable -path=stdout file file_path=stdout\`. Then save a new snapshot, and run the drill again. See "Audit devices" in ${locatePage("docs/start/snapshots.md")}.`,
+        `Add a device that works anywhere to your cluster: \`vault audit enable -path=stdout file file_path=stdout\`. Then save a new snapshot, and run the drill again. See "Audit devices" in ${locatePage("docs/reference/vault-backup.md")}.`,
     );
 }
 

@@ -22,7 +22,7 @@ import { buildEngineEnvironment } from "../../../../tools/pulumi/workspace";
 import { startSingleNode } from "../../../../tools/services/vault/single-node";
 import { initialiseVault } from "../../../../tools/services/vault/vault-calls";
 import { OPENING } from "../../../support/shared/deployment";
-import { commandsIn, shellBlocks } from "../../../support/shared/pages";
+import { assertShown, commandsIn, shellBlocks } from "../../../support/shared/pages";
 import { MAIN } from "../../../support/shared/portcullis";
 import { foundOrSkip } from "../../../support/shared/skip";
 import { onTerminal } from "../../../support/shared/terminal";
@@ -60,7 +60,10 @@ describe("the pages' commands", function () {
     });
 
     it("make the keys of approvers, and the policy that names them", async () => {
-        const [keys = "", policy = ""] = shellBlocks("docs/start/cloudhsm.md", "Set up the approvers");
+        const [keys = "", policy = ""] = shellBlocks(
+            "docs/reference/topics/cloudhsm-cluster.md",
+            "Set up the approvers",
+        );
         for (const name of ["alice", "bob", "carol", "dave"]) {
             const answers = [":", "Verifying", "for"].map((question) => [question, "correct horse"] as const);
             const options = { cwd: folder, env: process.env, answers };
@@ -76,7 +79,9 @@ describe("the pages' commands", function () {
     });
 
     it("make a certificate by which an administrator signs in to Vault", async () => {
-        const [command = ""] = shellBlocks("docs/start/vault.md", "3. Cluster").flatMap(commandsIn);
+        const [command = ""] = shellBlocks("docs/start/vault.md", "6. Deploy the cluster").flatMap(
+            commandsIn,
+        );
         await run(command);
         const certificate = new X509Certificate(readFileSync(join(folder, "administrator.pem")));
         assert.equal(certificate.subject, "CN=platform");
@@ -112,9 +117,7 @@ describe("the pages' commands", function () {
         });
 
         it("give its holder a certificate, and a file for the browser", async () => {
-            const blocks = shellBlocks("docs/start/outscale.md", "Open it to certificates");
-            const output = blocks.find((each) => each.includes("stack output")) ?? "";
-            await withCli(output.replace("pulumi up\n", ""));
+            await withCli(shellBlocks("docs/start/outscale.md", "3. Hand them out").join(""));
             assert.equal(readFileSync(join(project, "pipeline.pem"), "utf8"), "the certificate\nthe key\n");
             assert.equal(statSync(join(project, "pipeline.pem")).mode & 0o777, 0o600);
             await withCli(shellBlocks("docs/operate/outscale.md", "A certificate for the browser").join(""));
@@ -162,8 +165,15 @@ describe("the pages' commands", function () {
         after(() => (at as SnapshotGround | undefined)?.close());
 
         it("save, list, verify and prune snapshots", async () => {
-            const blocks = shellBlocks("docs/start/snapshots.md", "Save, check, prune");
-            const printed = await run(localize(blocks.join("")), environment, at.directory);
+            const follow = (heading: string) =>
+                run(
+                    `exec 2>&1\n${localize(shellBlocks("docs/start/snapshots.md", heading).join(""))}`,
+                    environment,
+                    at.directory,
+                );
+            await follow("Save a snapshot");
+            const printed = await follow("Verify and prune");
+            assertShown(printed, "snapshots", "Verify and prune");
             assert.match(printed, /"deleted":\s*\[\]/);
             assert.equal((await at.keys()).length, 2);
         });
@@ -202,20 +212,19 @@ describe("the pages' commands", function () {
                     VAULT_ADDR: url,
                     VAULT_TOKEN: (await initialiseVault(url)).token,
                 };
-                await run(
-                    shellBlocks("docs/start/snapshots.md", "Let it sign in").join(""),
-                    place,
-                    directory,
-                );
-                const [save = ""] = shellBlocks("docs/start/snapshots.md", "Save, check, prune");
+                const commands = shellBlocks("docs/start/snapshots.md", "Let it sign in").join("");
+                assertShown(await run(commands, place, directory), "snapshots", "Let it sign in");
+                const [save = ""] = shellBlocks("docs/start/snapshots.md", "Save a snapshot");
                 const saved = {
                     ...place,
                     PORTCULLIS_SNAPSHOT_ROLE_ID_FILE: join(directory, "role-id"),
                     PORTCULLIS_SNAPSHOT_SECRET_ID_FILE: join(directory, "secret-id"),
                 };
-                assert.match(
-                    await run(localize(save).replace("--cluster main", "--cluster other"), saved, directory),
-                    /"saved"/,
+                const saveOther = localize(save).replace("--cluster main", "--cluster other");
+                assertShown(
+                    await run(`exec 2>&1\n${saveOther}`, saved, directory),
+                    "snapshots",
+                    "Save a snapshot",
                 );
                 const [destroy = ""] = shellBlocks("docs/emergency/leaked.md", "An AppRole's secret id");
                 const signIn = "bao write auth/approle/login role_id=@role-id secret_id=@secret-id";

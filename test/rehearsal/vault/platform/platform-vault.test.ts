@@ -1,5 +1,4 @@
 /** The steps of the rehearsal that differ with HashiCorp's Vault: deployment, snapshot, drill, metrics and recovery. */
-import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { findVault } from "../../../../tools/services/vault/programs";
 import { foundOrSkip } from "../../../support/shared/skip";
@@ -8,6 +7,7 @@ import { runJob } from "../../../support/vault/rehearsal/manual";
 import { scrapeMetrics } from "../../../support/vault/rehearsal/operating";
 import { recoverFromTheft, recoverQuorum } from "../../../support/vault/rehearsal/recovering";
 import { deployExample } from "../../../support/vault/rehearsal/suite";
+import { assertShown } from "../../../support/shared/pages";
 
 describe("the Vault platform on Vault 2.0", function () {
     const scene = deployExample(
@@ -19,8 +19,9 @@ describe("the Vault platform on Vault 2.0", function () {
     );
 
     it("saves a snapshot that passes the drill", async () => {
-        assert.match(await runJob(scene.platform, "save"), /^{"saved":/);
-        await runJob(scene.platform, "drill");
+        let logs = "";
+        for (const job of ["save", "drill", "prune"] as const) logs += await runJob(scene.platform, job);
+        assertShown(logs, "snapshot-jobs", "Run each job once");
     });
 
     it("serves metrics to a scraper", () => scrapeMetrics(scene.platform));

@@ -17,8 +17,9 @@ import {
     toProviderArn,
 } from "./iam";
 import { toMeaning } from "./meaning";
-import { assertSays, readArgs, readBlock, withRole, type PageArgs, type Step } from "./page";
+import { readArgs, readBlock, withRole, type PageArgs, type Step } from "./page";
 import { ONE_WORKFLOW, type ExistingTrust } from "./policies";
+import { assertSays, assertShown } from "../../shared/pages";
 
 export interface Adoption {
     readonly trust: ExistingTrust;
@@ -53,7 +54,7 @@ export async function followAdoption(
     if (isPagesRole)
         assertSays(await stack.runShell(readBlock("adopt", "sh")), "job_workflow_ref", POWER_USER);
     const adopted = await stack.up(adopting);
-    if (isPagesRole) assertSays(adopted.text, readBlock("adopt", "text"));
+    if (isPagesRole) assertShown(adopted.text, "aws", "2. Adopt the role");
     assert.doesNotMatch(adopted.text, /(gains|loses|reduces) access/);
     assert.deepEqual(await readIam(aws), original);
     await stack.assertNoDrift();
@@ -61,7 +62,7 @@ export async function followAdoption(
     let final = write(attempt, "adopt", "finish");
     const refusal = await stack.expectRefusal(final);
     assertSays(refusal.slice(refusal.indexOf("would remove")), ...trust.named);
-    if (isPagesRole) assertSays(refusal, readBlock("finish", "text"));
+    if (isPagesRole) assertShown(refusal, "aws", "3. Remove `adopt`");
 
     if ("lost" in outcome) {
         await stack.up(confirm(final, refusal));

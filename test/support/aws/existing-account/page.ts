@@ -1,9 +1,7 @@
-/** Reads the program, the edits, the commands and the output samples of the first AWS page. */
+/** Reads the program, the edits and the commands of the first AWS page. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { compileFunction } from "node:vm";
-import { transformSync } from "esbuild";
 import type { FederatedCredentialsArgs, FederatedRoleArgs, OidcTrustArgs } from "../../../../sdk/aws";
+import { applyDiff, listBlocks, runSource } from "../../shared/pages";
 
 const PAGE = "docs/start/aws.md";
 
@@ -22,10 +20,10 @@ export type PageArgs = FederatedCredentialsArgs & { oidc: OidcTrustArgs };
 
 /** Returns the last block of this language in a step. */
 export function readBlock(step: Step, language: string): string {
-    const section = readFileSync(PAGE, "utf8")
-        .split(/^#+ /m)
-        .find((text) => text.startsWith(`${STEPS[step]}\n`));
-    const block = section?.match(new RegExp(`(?<=^\`{3}${language}\n)[^]*?(?=\n\`{3}$)`, "gm"))?.at(-1);
+    const block = listBlocks(PAGE)
+        .filter((each) => each.heading === STEPS[step] && each.language === language)
+        .at(-1)
+        ?.code.trimEnd();
     return block ?? assert.fail(`"${STEPS[step]}" in ${PAGE} has no ${language} block.`);
 }
 
@@ -37,30 +35,10 @@ export function readArgs(...steps: readonly Step[]): PageArgs {
         assert.equal(name, "github");
         found = args;
     }
-    const load = (path: string) => (path === "pulumi-portcullis/aws" ? { FederatedCredentials } : {});
-    const { code } = transformSync(source, { loader: "ts", format: "cjs" });
-    Reflect.apply(compileFunction(code, ["require"]), undefined, [load]);
+    runSource(source, { FederatedCredentials });
     return found ?? assert.fail(`${PAGE} declares no FederatedCredentials.`);
 }
 
 export function withRole(args: PageArgs, role: FederatedRoleArgs): PageArgs {
     return { ...args, roles: { deploy: { ...args.roles.deploy, ...role } } };
-}
-
-function applyDiff(source: string, diff: string): string {
-    const readSide = (otherSign: string) =>
-        diff
-            .split("\n")
-            .filter((line) => !line.startsWith(otherSign))
-            .map((line) => `${line.slice(1)}\n`)
-            .join("");
-    assert.ok(source.includes(readSide("+")), `This edit does not fit the program:\n${diff}`);
-    return source.replace(readSide("+"), readSide("-"));
-}
-
-/** Ignores how lines are indented and wrapped. `…` stands for what a text leaves out. */
-export function assertSays(printed: string, ...texts: readonly string[]): void {
-    const squeeze = (text: string) => text.replaceAll(/\s+/g, " ").trim();
-    for (const part of texts.flatMap((text) => text.split("…")))
-        assert.ok(squeeze(printed).includes(squeeze(part)), `"${part}" is not in:\n${printed}`);
 }

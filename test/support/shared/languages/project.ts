@@ -42,7 +42,7 @@ export async function openExample(example: string, options: ProjectOptions): Pro
     const folder = join(directory, "project");
     cpSync(join(ROOT, "examples", example), folder, { recursive: true });
     const environment = await prepareEngine(directory, options);
-    // Pulumi must find the plugin in the way that docs/start/languages.md describes, and not on PATH.
+    // Pulumi must find the plugin in the way that docs/reference/topics/languages.md describes, and not on PATH.
     rmSync(join(directory, "bin", "pulumi-resource-portcullis"));
     appendFileSync(
         join(folder, "Pulumi.yaml"),

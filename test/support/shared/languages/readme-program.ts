@@ -6,7 +6,7 @@ import { z } from "zod";
 import { OUTSIDE } from "../deployment";
 import { assertHidden, filesBelow, linesOf } from "../secrets";
 import type { LanguageProject } from "./project";
-import { readReadmeRefusal } from "../pages";
+import { assertShown, readReadmeRefusal } from "../pages";
 
 interface ReadmeProgram {
     readonly getProject: () => LanguageProject;
@@ -40,6 +40,7 @@ export function testReadmeProgram({
         const project = getProject();
         const { account, secretKey } = project.emulator;
         const printed = await run("up");
+        assertShown(printed, "languages", "3. Preview it");
         assert.match(printed, /\+ 15 created/);
         assert.equal(account.admits({ sourceAddress: OUTSIDE }), false);
         assert.equal(account.admits({ sourceAddress: "192.0.2.10" }), true);

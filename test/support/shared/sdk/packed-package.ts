@@ -33,7 +33,7 @@ export function installPackedPackage(folder: string): readonly string[] {
     return found.files.map(({ path }) => path);
 }
 
-/** Registers a hook that writes the files of docs/start/unit-tests.md. Returns a function that runs a program there. */
+/** Registers a hook that writes the files of the pages on unit tests. Returns a function that runs a program there. */
 export function useUnitTestExamples(project: string) {
     const run = (program: string, ...args: string[]): string => {
         const command = resolve("node_modules/.bin", program);
@@ -45,7 +45,9 @@ export function useUnitTestExamples(project: string) {
     before(() => {
         mkdirSync(project);
         writeFileSync(join(project, "package.json"), "{}");
-        const page = readFileSync("docs/start/unit-tests.md", "utf8");
+        const page = ["docs/start/unit-tests.md", "docs/reference/topics/unit-tests.md"]
+            .map((path) => readFileSync(path, "utf8"))
+            .join("");
         for (const [, text = "", name = ""] of page.matchAll(/^```[jt]s\n(\/\/ (\S+\.[jt]s)\n[^]*?)^```$/gm))
             writeFileSync(join(project, name), text);
     });

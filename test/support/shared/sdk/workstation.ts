@@ -98,8 +98,8 @@ export class Workstation<Where extends Place | undefined = undefined> {
         return stdout;
     }
 
-    /** Runs one command that asks questions. */
-    async answer(command: string, answers: OnTerminal["answers"], cwd = this.project): Promise<void> {
+    /** Runs one command that asks questions, and returns what the terminal showed. */
+    async answer(command: string, answers: OnTerminal["answers"], cwd = this.project): Promise<string> {
         const { status, stdout } = await onTerminal(["/usr/bin/env", ...this.#shell(command)], {
             cwd,
             env: process.env,
@@ -107,6 +107,7 @@ export class Workstation<Where extends Place | undefined = undefined> {
             timeoutMs: LIMIT,
         });
         assert.equal(status, 0, `${command}\n${stdout}`);
+        return stdout;
     }
 
     read(name: string): string {

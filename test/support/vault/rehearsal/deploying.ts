@@ -9,7 +9,8 @@ import type { Ground } from "./ground";
 import { block, commandsOf, MINUTES } from "./manual";
 import type { Platform } from "./platform";
 import type { Release } from "./release";
-import { createArtifactBucket, setServerProgram } from "./server-program";
+import { createArtifactBucket, setServerProgram, type Guide } from "./server-program";
+import { assertShown } from "../../shared/pages";
 
 const ROOT_PASSPHRASE = "correct horse battery staple";
 export const INTERMEDIATE_PASSPHRASE = "purple-monkey-dishwasher";
@@ -25,23 +26,23 @@ export const PASSPHRASE = ["Passphrase of", ROOT_PASSPHRASE] as const;
 export const CONSENT = ["to sign: ", "yes"] as const;
 
 /**
- * Copies the example that the guide has under the heading, and sets the user's own zone and server program. The package
+ * Copies the guide's example, and sets the user's own zone and server program. The package
  * is linked into the project already, so `npm install` is left out.
  */
-export async function copyExample(
-    ground: Ground,
-    heading: "Try it" | "1. CSRs",
-    server: Release,
-): Promise<void> {
+export async function copyExample(ground: Ground, guide: Guide, server: Release): Promise<void> {
     const { workstation, region } = ground;
-    await workstation.run(block("start/vault", heading));
+    await workstation.run(block(`start/${guide}`, "1. Make the project", 1));
     workstation.edit("index.ts", EXAMPLE_ZONE_ID, await region.createPrivateZone("example.org"));
     await createArtifactBucket(ground);
-    await setServerProgram(ground, server);
+    await setServerProgram(ground, server, { guide });
 }
 
 export async function requestSignatures({ workstation }: Platform): Promise<void> {
-    await workstation.run(block("start/vault", "1. CSRs", 1).replace("…", INTERMEDIATE_PASSPHRASE));
+    const commands = block("start/vault", "4. Request the certificates").replace(
+        "…",
+        INTERMEDIATE_PASSPHRASE,
+    );
+    assertShown(await workstation.run(commands), "vault", "4. Request the certificates");
 }
 
 export async function signOffline(platform: Platform): Promise<void> {
@@ -52,8 +53,9 @@ export async function signOffline(platform: Platform): Promise<void> {
         join(project, "node_modules/pulumi-portcullis/dist/sdk/cli/sign/program.js"),
         join(offline, "sign.js"),
     );
-    const [createRoot = "", , signList = ""] = commandsOf(block("start/vault", "2. Signatures"));
-    await platform.workstation.answer(createRoot, [...NEW_PASSPHRASE, CONSENT], offline);
+    const [createRoot = "", , signList = ""] = commandsOf(block("start/vault", "5. Sign them"));
+    const printed = await platform.workstation.answer(createRoot, [...NEW_PASSPHRASE, CONSENT], offline);
+    assertShown(printed, "vault", "5. Sign them");
     await platform.workstation.answer(signList, [PASSPHRASE, CONSENT], offline);
     for (const file of ["root-ca.pem", "root.crl"]) copyFileSync(join(offline, file), join(project, file));
     await signIntermediate(platform);
@@ -70,7 +72,7 @@ export async function followSigning({ workstation }: Ground, commands: string): 
 }
 
 async function signServer({ workstation }: Ground): Promise<void> {
-    for (const command of commandsOf(block("start/vault", "2. Signatures", 1)))
+    for (const command of commandsOf(block("start/vault", "5. Sign them", 1)))
         await workstation.answer(command, [CONSENT]);
 }
 
@@ -78,7 +80,7 @@ export async function signIntermediate({ workstation }: Platform): Promise<void>
     const { project } = workstation;
     const offline = join(project, "..", "offline");
     copyFileSync(join(project, "intermediate.csr"), join(offline, "intermediate.csr"));
-    const [, sign = ""] = commandsOf(block("start/vault", "2. Signatures"));
+    const [, sign = ""] = commandsOf(block("start/vault", "5. Sign them"));
     await workstation.answer(sign, [PASSPHRASE, CONSENT], offline);
     copyFileSync(join(offline, "intermediate-ca.pem"), join(project, "intermediate-ca.pem"));
 }
@@ -88,25 +90,31 @@ export async function deployThroughTunnel({ workstation, holders, home, office }
     for (const [index, { publicKey }] of holders.holders.entries())
         workstation.write(`${HOLDERS[index]}.asc`, publicKey);
     workstation.place = home;
-    await workstation.run(block("start/vault", "A tunnel"));
+    await workstation.run(block("reference/topics/vault-on-aws", "A tunnel"));
     let hasEnded = false;
     const isWaiting = () => workstation.printed.includes("No answer from https://127.0.0.1:8200 yet");
     const openTunnel = async (): Promise<void> => {
         await pollUntil("the update waits for the tunnel", 20 * MINUTES, () => hasEnded || isWaiting());
         // The command fails until a node is running.
-        const open = () => workstation.run(block("start/vault", "A tunnel", 1)).then(() => true);
+        const open = () =>
+            workstation.run(block("reference/topics/vault-on-aws", "A tunnel", 1)).then(() => true);
         await pollUntil("the tunnel opens", 5 * MINUTES, () => hasEnded || open(), 5_000);
     };
-    const update = workstation.run(block("start/vault", "3. Cluster")).finally(() => (hasEnded = true));
+    const update = workstation
+        .run(block("start/vault", "6. Deploy the cluster"))
+        .finally(() => (hasEnded = true));
     const [printed] = await Promise.all([update, openTunnel()]);
     assert.doesNotMatch(printed, /\[secret\]"\s*$/);
+    assertShown(printed, "vault", "6. Deploy the cluster");
     await workstation.run("pulumi config rm address");
     workstation.place = office;
 }
 
 /** The recovery shares, as their holders read them. */
 export async function decryptShares({ workstation, holders }: Platform): Promise<readonly string[]> {
-    const printed = await workstation.run(commandsOf(block("start/vault", "3. Cluster")).at(-1) ?? "");
+    const printed = await workstation.run(
+        commandsOf(block("start/vault", "6. Deploy the cluster")).at(-1) ?? "",
+    );
     const encrypted = z.array(z.string()).parse(JSON.parse(printed));
     return Promise.all(
         holders.holders.map(async ({ decrypt }, index) => (await decrypt(encrypted[index] ?? "")).trim()),
@@ -114,10 +122,10 @@ export async function decryptShares({ workstation, holders }: Platform): Promise
 }
 
 export async function signIssuer({ workstation }: Platform): Promise<void> {
-    const [request = "", sign = "", up = ""] = commandsOf(block("start/vault", "4. The issuer"));
+    const [request = "", sign = "", up = ""] = commandsOf(block("start/vault", "7. Sign the issuer"));
     await workstation.run(request);
     await workstation.answer(sign, [CONSENT]);
-    await workstation.run(up);
+    assertShown(await workstation.run(up), "vault", "7. Sign the issuer");
 }
 
 /** Has cert-manager issue the Gateway's certificate anew, and verifies it against the root with OpenSSL. */

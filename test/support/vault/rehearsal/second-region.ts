@@ -62,7 +62,7 @@ export async function moveToSecondRegion(hook: Context, first: Platform, server:
     await workstation.run(`export AWS_REGION=${SECOND_REGION} AWS_DEFAULT_REGION=${SECOND_REGION}`);
     await workstation.run(step(0));
     await createArtifactBucket(second, SECOND_BUCKET);
-    await setServerProgram(second, server, SECOND_BUCKET);
+    await setServerProgram(second, server, { bucket: SECOND_BUCKET });
     await followSigning(second, step(1));
     await workstation.run("pulumi up");
     await waitForEmptyNodes(second);

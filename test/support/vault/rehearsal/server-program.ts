@@ -6,21 +6,25 @@ import type { Ground } from "./ground";
 import { block } from "./manual";
 import type { Release } from "./release";
 
-/** As the guide names it. */
+export type Guide = "try-vault" | "vault";
+
+/** As the guides name it. */
 const GUIDE_BUCKET = "example-artifacts";
 
 export async function createArtifactBucket({ workstation }: Ground, bucket = GUIDE_BUCKET): Promise<void> {
     await workstation.run(`aws s3 mb s3://${bucket}`);
 }
 
-/** Follows "The server binary" in the guide, for the selected stack. */
+/** Follows step 2 of a guide, for the selected stack. */
 export async function setServerProgram(
     { workstation }: Ground,
     server: Release,
-    bucket = GUIDE_BUCKET,
+    { guide = "vault", bucket = GUIDE_BUCKET }: { guide?: Guide; bucket?: string } = {},
 ): Promise<void> {
     await workstation.run(packArchive(server));
-    await workstation.run(block("start/vault", "The server binary").replaceAll(GUIDE_BUCKET, bucket));
+    await workstation.run(
+        block(`start/${guide}`, "2. Upload the server binary").replaceAll(GUIDE_BUCKET, bucket),
+    );
     if (existsSync(join(workstation.project, "kubernetes.ts"))) {
         const image = `${server.product === "vault" ? "hashicorp/vault" : "openbao/openbao"}:${server.version}`;
         workstation.write(

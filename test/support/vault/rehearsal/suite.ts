@@ -6,6 +6,7 @@ import * as guide from "./deploying";
 import { MINUTES, mountNotes, signIn, waitForFullCluster, block } from "./manual";
 import { openPlatform, type Platform } from "./platform";
 import type { Release } from "./release";
+import { assertShown } from "../../shared/pages";
 
 export interface Scene {
     readonly platform: Platform;
@@ -39,7 +40,7 @@ export function deployExample(
     after(() => (scene as Partial<Scene>).platform?.close());
 
     it("has its requests signed offline", async () => {
-        await guide.copyExample(scene.platform, "1. CSRs", scene.servers[0]);
+        await guide.copyExample(scene.platform, "vault", scene.servers[0]);
         adapt?.(scene.platform);
         await guide.requestSignatures(scene.platform);
         await guide.signOffline(scene.platform);
@@ -61,8 +62,8 @@ export function deployExample(
     it("issues a certificate to its administrator, and leaves Git no private key", async () => {
         const { workstation } = scene.platform;
         const cli = scene.servers[0].product === "vault" ? "vault" : "bao";
-        const commands = block("start/vault", "5. A certificate").replaceAll(/^bao/gm, cli);
-        assert.match(await workstation.run(`(${commands})`), /^certificate +-----BEGIN/m);
+        const commands = block("start/vault", "8. Get a certificate").replaceAll(/^bao/gm, cli);
+        assertShown(await workstation.run(`(${commands})`), "vault", "8. Get a certificate");
         const added = await workstation.run(
             'rm -f "$HOME/.vault-token" && git init -q && git add -An && rm -rf .git',
         );

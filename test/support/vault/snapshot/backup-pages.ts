@@ -1,22 +1,21 @@
 /** Reads the VaultBackup programs that the manual shows. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { compileFunction } from "node:vm";
-import ts from "typescript";
 import type { VaultBackupArgs } from "../../../../sdk/kubernetes";
+import { listBlocks, runSource } from "../../shared/pages";
 
-/** Runs a page's program, and gives the arguments of its VaultBackup. */
-export function readExample(page: string, caBundle: string, index = 0): VaultBackupArgs {
-    const [, source = ""] = [...readFileSync(page, "utf8").matchAll(/^```ts\n([^]*?)^```$/gm)][index] ?? [];
+/** Runs a page's first program, and gives the arguments of its VaultBackup. */
+export function readExample(page: string, caBundle: string): VaultBackupArgs {
+    return readBackupArgs(listBlocks(page).find(({ language }) => language === "ts")?.code ?? "", caBundle);
+}
+
+export function readBackupArgs(source: string, caBundle: string): VaultBackupArgs {
     let found: VaultBackupArgs | undefined;
-    const modules = {
+    runSource(source, {
         readFileSync: () => caBundle,
         VaultBackup: function (_name: string, args: VaultBackupArgs) {
             found = args;
         },
-    };
-    const code = ts.transpile(source, { module: ts.ModuleKind.CommonJS });
-    Reflect.apply(compileFunction(code, ["require", "exports"]), undefined, [() => modules, {}]);
+    });
     assert.ok(found);
     return found;
 }

@@ -127,7 +127,7 @@ export const VAULT_BACKUP: Life<Facts> = {
             async runOwnCase(deployUpdated, stack) {
                 // `POD` has the strings that the type lists.
                 const shown = {
-                    ...readExample("docs/start/snapshots.md", authorities),
+                    ...readExample("docs/start/snapshot-jobs.md", authorities),
                     bucketName: BUCKET,
                     auth: readExample("docs/operate/snapshots.md", authorities).auth,
                     pod: POD,

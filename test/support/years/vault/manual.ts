@@ -18,8 +18,8 @@ export async function createAuthorities(
     platform: Platform,
     waitAfterRoot: () => Promise<void>,
 ): Promise<void> {
-    await platform.run(readCommands(GUIDE, "1. CSRs", 1));
-    const [root = "", ...others] = readCommands(GUIDE, "2. Signatures").split("\n");
+    await platform.run(readCommands(GUIDE, "4. Request the certificates"));
+    const [root = "", ...others] = readCommands(GUIDE, "5. Sign them").split("\n");
     await platform.run(root);
     await waitAfterRoot();
     await platform.run(others.join("\n"));
@@ -32,7 +32,7 @@ export async function deployCluster(platform: Platform, servers: Servers): Promi
     }
     platform.args.servers = servers;
     await platform.up();
-    await platform.run(readCommands(GUIDE, "4. The issuer"));
+    await platform.run(readCommands(GUIDE, "7. Sign the issuer"));
     platform.installRoots();
     platform.renewLeaf();
 }

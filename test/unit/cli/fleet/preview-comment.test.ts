@@ -56,10 +56,12 @@ test("a component's refusal is one too where an argument was an output", () => {
     expect(comment).not.toContain("refusal.js");
 });
 
-test("README shows the comment for its refusal", () => {
+test("the guide shows the comment for README's refusal", () => {
     const output = `Diagnostics:\n  ${TYPE} (account-plan):\n    error: ${FIRST}\n${readReadmeRefusal().replaceAll(/^/gm, "    ")}\n`;
     const comment = formatPreviewComment({ stack: "prod", outcome: "failure", output });
-    expect(readFileSync("README.md", "utf8")).toContain(comment.slice(comment.indexOf("###")));
+    expect(readFileSync("docs/start/pull-requests.md", "utf8")).toContain(
+        comment.slice(comment.indexOf("###")),
+    );
 });
 
 describe("of a refused preview", () => {

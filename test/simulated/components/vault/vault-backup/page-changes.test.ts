@@ -14,7 +14,7 @@ let adapted: VaultBackupArgs;
 beforeAll(async () => {
     const { authorities } = await tlsFiles();
     first = {
-        ...readExample("docs/start/snapshots.md", authorities),
+        ...readExample("docs/start/snapshot-jobs.md", authorities),
         auth: APP_ROLE,
         objectLock: { mode: "GOVERNANCE", days: 1 },
     };

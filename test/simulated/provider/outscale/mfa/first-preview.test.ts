@@ -1,10 +1,9 @@
 /** A preview refuses a lock-out before any certificate exists, and prints the tables that the guide shows. */
-import { readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import type { AccountMfaArgs } from "../../../../../sdk";
 import { deploy, preview } from "../../../../../sdk/testing";
 import { EC } from "../../../../support/outscale/account-program";
-import { readReadmeRefusal } from "../../../../support/shared/pages";
+import { assertSays, assertShown, readBlock, readReadmeRefusal } from "../../../../support/shared/pages";
 import { AccountStack, mfa } from "../../../../unit/provider/outscale/account-stack";
 
 const readme = (change: Partial<AccountMfaArgs> = {}) =>
@@ -15,6 +14,11 @@ const FROM_OFFICE = { rules: { certificate: { ipRanges: ["198.51.100.0/24"] } } 
 describe("before the certificates are issued", () => {
     it("README's mistake is refused in README's words", async () => {
         await expect(preview(readme(MISTAKE))).rejects.toThrow(readReadmeRefusal());
+    });
+
+    it("README's program prints README's table", async () => {
+        const { printed } = await new AccountStack().preview(readme());
+        assertSays(printed, readBlock("README.md", "What a preview shows", "diff"));
     });
 
     it.each<[Partial<AccountMfaArgs>, boolean]>([
@@ -38,9 +42,6 @@ describe("before the certificates are issued", () => {
 });
 
 describe("the guide's tables", () => {
-    const samples = [...readFileSync("docs/start/outscale.md", "utf8").matchAll(/^```text\n([^]*?)^```/gm)];
-    const hideAccount = (text = "") => text.replace(/\(account \d{12}, region eu-west-2.*\)/, "(account)");
-
     it("are what steps 2 and 4 print", async () => {
         const stack = new AccountStack();
         const first = await stack.preview(readme({ keepDefaultRule: true }));
@@ -48,9 +49,8 @@ describe("the guide's tables", () => {
             /grants access|restores access|\+ everybody/,
         );
         const second = await stack.preview(readme());
-        expect([first, second].map(({ printed }) => hideAccount(printed))).toEqual(
-            samples.map(([, text]) => hideAccount(text)),
-        );
+        assertShown(first.printed, "outscale", "2. Issue the certificates");
+        assertShown(second.printed, "outscale", "4. Close the account");
         expect(second.printed).toMatch(/^- .*Cockpit/m);
     });
 
