@@ -1,6 +1,6 @@
-/** Follows docs/start/fleet.md with README's program and two emulated accounts, and holds the page's output samples. */
+/** Follows docs/start/fleet.md with the OUTSCALE guide's program and two emulated accounts, and holds the page's output samples. */
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
 import { after, before, describe, it } from "mocha";
@@ -25,7 +25,8 @@ describe("the first page on fleets", function () {
             readBlock(PAGE, "1. List the accounts", "yaml"),
         ) as FleetDescription;
         place = await openFleet(fleet.accounts.map(({ name }) => name));
-        const { code } = transformSync(readFileSync("examples/outscale/index.ts", "utf8"), {
+        const source = readBlock("docs/start/outscale.md", "2. Issue the certificates", "ts");
+        const { code } = transformSync(source, {
             loader: "ts",
             format: "cjs",
         });
@@ -58,10 +59,10 @@ describe("the first page on fleets", function () {
         return out;
     }
 
-    it("previews both accounts, and closes them", async () => {
+    it("previews both accounts, and gives each a CA without closing it", async () => {
         assertShown(await follow("2. Preview"), "fleet", "2. Preview");
         assertShown(await follow("3. Deploy"), "fleet", "3. Deploy");
         for (const { account } of place.emulators.values())
-            assert.equal(account.admits({ sourceAddress: OUTSIDE }), false);
+            assert.deepEqual([account.cas().length, account.admits({ sourceAddress: OUTSIDE })], [1, true]);
     });
 });

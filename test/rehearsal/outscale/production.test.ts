@@ -168,7 +168,7 @@ describe("an account in production, by its guide", function () {
     });
 
     it("closes to all but the card, and Pulumi on its runner", async () => {
-        const printed = await run(readBlocks("4. Close the account").join("") + JOB);
+        const printed = await run(readBlocks("4. Drop the default rule").join("") + JOB);
         assertShown(printed, "outscale-production", "5. Run the pipeline's job");
         assert.doesNotMatch(printed, /warning: (?!using pulumi-)/);
         assert.equal(await isAdmitted(CARD_CALL), true);

@@ -150,12 +150,11 @@ describe("the pages' commands", function () {
         this.timeout(2 * LIMIT);
         let at: SnapshotGround;
         let environment: Readonly<Record<string, string>>;
-        /** Replaces the manual's address, bucket and key with the test's. */
+        /** Replaces the manual's address, region and bucket with the test's. */
         const localize = (text: string): string =>
             text
-                .replaceAll(/^export VAULT_ADDR=.*$/gm, "")
-                .replaceAll(/--bucket \S+ --cluster \S+/g, `--bucket ${at.bucket} --cluster main`)
-                .replaceAll("alias/backups", at.kmsKeyId);
+                .replaceAll(/^export (VAULT_ADDR|AWS_REGION)=.*$/gm, "")
+                .replaceAll(/--bucket \S+ --cluster \S+/g, `--bucket ${at.bucket} --cluster main`);
 
         before(async function () {
             at = foundOrSkip(this, await snapshotGround());
@@ -212,7 +211,7 @@ describe("the pages' commands", function () {
                     VAULT_ADDR: url,
                     VAULT_TOKEN: (await initialiseVault(url)).token,
                 };
-                const commands = shellBlocks("docs/start/snapshots.md", "Let it sign in").join("");
+                const commands = localize(shellBlocks("docs/start/snapshots.md", "Let it sign in").join(""));
                 assertShown(await run(commands, place, directory), "snapshots", "Let it sign in");
                 const [save = ""] = shellBlocks("docs/start/snapshots.md", "Save a snapshot");
                 const saved = {
