@@ -292,12 +292,14 @@ describe("the shipper of the audit log", function () {
             );
         });
 
-        it("sends a torn line, and more short lines than a batch takes", async () => {
+        it("sends a torn line and reports it, and sends more short lines than a batch takes", async () => {
             const lines = Array.from({ length: 12_000 }, (_, index) => `${index}\n`).join("");
             appendFileSync(node.file, Buffer.concat([Buffer.from(`\n${lines}{"torn`), Buffer.of(0xc3)]));
             await waitUntil("the torn line arrives", () => node.messages().includes('{"torn\uFFFD'));
             assert.equal(node.messages().filter((message) => /^\d+$/.test(message)).length, 12_000);
-            assert.deepEqual(listNotes(node.messages(), "loss"), []);
+            const listReasons = () => listNotes(node.messages(), "loss").map(({ reason }) => reason);
+            await waitUntil("the loss is reported", () => listReasons().length > 0);
+            assert.deepEqual(listReasons(), ["an entry was only written in part"]);
         });
 
         it("reports that another program emptied the log, and goes on", async () => {
@@ -307,7 +309,13 @@ describe("the shipper of the audit log", function () {
             await node.write(3);
             await node.waitUntilSent();
             await waitUntil("the loss is reported", () =>
-                node.messages().some((text) => matchesFilter(LOG_FILTERS["audit-lost"], text)),
+                node
+                    .messages()
+                    .some(
+                        (text) =>
+                            text.includes("another program") &&
+                            matchesFilter(LOG_FILTERS["audit-lost"], text),
+                    ),
             );
         });
 
