@@ -1,4 +1,5 @@
 /** What a program registers under Pulumi's mocks: each resource's type, parent, options, and which inputs are secret. */
+import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 
 /** A resource as it was registered. */
@@ -50,8 +51,7 @@ export async function childrenWith(
     { outputs = {}, functions = {}, onCall = () => undefined }: Answers,
 ): Promise<readonly Child[]> {
     const inputs = new Map<string, Readonly<Record<string, unknown>>>();
-    // What was refused before may still be on its way to the mocks.
-    await pulumi.runtime.disconnect();
+    await drainEarlierRuns();
     await pulumi.runtime.setMocks(
         {
             newResource: ({ name, type, inputs: given }) => {
@@ -113,4 +113,12 @@ export function settled<T>(output: pulumi.Output<T>): Promise<T> {
     return new Promise((resolve) => {
         output.apply(resolve);
     });
+}
+
+/**
+ * Waits for what was refused before, which may still be on its way to the mocks. The wait has a limit: if an earlier
+ * file of this process has made a component without mocks, its registration may never end.
+ */
+export async function drainEarlierRuns(): Promise<void> {
+    await Promise.race([pulumi.runtime.disconnect(), sleep(5_000, undefined, { ref: false })]);
 }

@@ -1,6 +1,7 @@
 /** The dependency graph of a Pulumi program, captured under mocks: resources whose inputs refer to one another. */
 import * as pulumi from "@pulumi/pulumi";
 import { RESOURCE_TYPES, type TypeDeclaration } from "../../../../provider/catalogue";
+import { drainEarlierRuns } from "./children";
 
 /** One custom resource of a program. */
 export interface Node {
@@ -24,8 +25,7 @@ const declarations: Readonly<Record<string, TypeDeclaration>> = RESOURCE_TYPES;
 /** Runs the program under mocks and returns its custom resources, in the order of their registration. */
 export async function captureGraph(program: () => void): Promise<Graph> {
     const nodes: Node[] = [];
-    // What was refused before may still be on its way to the mocks.
-    await pulumi.runtime.disconnect();
+    await drainEarlierRuns();
     await pulumi.runtime.setMocks(
         {
             newResource: ({ type, name, custom, ...resource }) => {
