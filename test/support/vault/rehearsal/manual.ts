@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { z } from "zod";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { callVaultApi } from "../../../../tools/services/vault/vault-calls";
-import { shellBlocks } from "../../shared/pages";
+import { readBlock } from "../../shared/pages";
 import type { Instance } from "./cloud/auto-scaling-group";
 import { NODE_SETTINGS } from "./cloud/endpoints";
 import { API_PORT, SERVER_NAME, type Ground } from "./ground";
@@ -18,9 +18,7 @@ const raftSchema = z.object({ data: z.object({ config: z.object({ servers: z.arr
 
 /** One block of shell commands below a heading of a page in docs/. */
 export function block(page: string, heading: string, index = 0): string {
-    const text = shellBlocks(`docs/${page}.md`, heading)[index];
-    assert.ok(text !== undefined, `${page}.md has ${index + 1} blocks below "${heading}"`);
-    return text;
+    return readBlock(`docs/${page}.md`, heading, "sh", index);
 }
 
 /** The commands of a block, each on one line. */

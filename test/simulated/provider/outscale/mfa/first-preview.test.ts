@@ -3,7 +3,13 @@ import { describe, expect, it } from "@jest/globals";
 import type { AccountMfaArgs } from "../../../../../sdk";
 import { deploy, preview } from "../../../../../sdk/testing";
 import { EC } from "../../../../support/outscale/account-program";
-import { assertSays, assertShown, readBlock, readReadmeRefusal } from "../../../../support/shared/pages";
+import {
+    assertSays,
+    assertShown,
+    listBlocks,
+    readBlock,
+    readReadmeRefusal,
+} from "../../../../support/shared/pages";
 import { AccountStack, mfa } from "../../../../unit/provider/outscale/account-stack";
 
 const readme = (change: Partial<AccountMfaArgs> = {}) =>
@@ -51,6 +57,12 @@ describe("the guide's tables", () => {
         const second = await stack.preview(readme());
         assertShown(first.printed, "outscale", "2. Issue the certificates");
         assertShown(second.printed, "outscale", "4. Close the account");
+        // These two samples leave no line out.
+        const samples = listBlocks("docs/start/outscale.md").filter(({ language }) => language === "text");
+        const countLines = (text: string) => text.trim().split("\n").length;
+        expect([first, second].map(({ printed }) => countLines(printed))).toEqual(
+            samples.slice(0, 2).map(({ code }) => countLines(code)),
+        );
         expect(second.printed).toMatch(/^- .*Cockpit/m);
     });
 
