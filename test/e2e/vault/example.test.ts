@@ -159,7 +159,7 @@ describe("the Vault example on the real engine", function () {
 
     it("names the file that the second run lacks", async () => {
         const { message } = await failureOf(platform.stack.preview());
-        assert.match(message, /administrator\.pem: The file is missing\. .*"3\. Cluster"/);
+        assert.match(message, /administrator\.pem: The file is missing\. .*"6\. Deploy the cluster"/);
     });
 
     it("refuses a certificate for another key, also without a preview, and creates nothing", async () => {
