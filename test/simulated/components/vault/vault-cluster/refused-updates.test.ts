@@ -206,6 +206,14 @@ test("keeps a given seal key, and gives nodes no other key than the running ones
     expect(aws.changed).toEqual([]);
 });
 
+test("tells the user to give the running nodes' key, if the given one is another", async () => {
+    const program = declare({ seal: { kmsKeyArn: KEY_ARN } });
+    const other = await deploy(program);
+    const aws = scriptProviders(running);
+    await expect(other.update(program, aws)).rejects.toThrow("Set `seal.kmsKeyArn` to the nodes' key");
+    expect(aws.changed).toEqual([]);
+});
+
 test("refuses to drop a replica of the seal key", async () => {
     const replicated = await deploy(declare({ seal: { replicaRegions: ["eu-west-1"] } }));
     const aws = scriptProviders();
