@@ -310,6 +310,8 @@ describe("SSH certificates by OpenBao on the real engine", function () {
     });
 
     it("stays as it is under another name, which has to say where its authorities are", async () => {
+        // The update after the failed one read the state. The next one discards that read.
+        assert.deepEqual(Object.keys((await stack.up()).changes).sort(), ["discard", "same"]);
         name = "fleet";
         const { message } = await failureOf(stack.preview());
         assert.match(message, /The component was called "cluster".* argument to "ssh-cluster"/);
