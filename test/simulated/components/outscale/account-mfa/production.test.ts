@@ -246,6 +246,30 @@ describe("a preview in which the stack has no key for Pulumi", () => {
         },
     );
 
+    test.each<[string, AccountMfaArgs["clients"]]>([
+        ["HTTP 401", {}],
+        ["The rule was restored", { ada: request("ada") }],
+    ])(
+        "is followed by an update that fails with %s away from the backup address, and keeps the old access",
+        async (message, clients) => {
+            const backupIpRanges = [`${BACKUP}/32`];
+            const stack = new ProductionStack();
+            const program = (args: AccountMfaArgs["clients"]) => () => {
+                const { certificates } = cardsOnly({ backupIpRanges, clients: args })();
+                return { certificates };
+            };
+            await stack.deploy(program({ ci: EC }));
+            const certificate = stack.readCertificate("ci");
+            expect(String((await stack.up(program(clients))).error)).toContain(message);
+            expect(stack.admits(certificate)).toBe(true);
+            await stack.deploy(program({ bob: EC }));
+            expect([certificate, stack.readCertificate("bob")].map((pem) => stack.admits(pem))).toEqual([
+                false,
+                true,
+            ]);
+        },
+    );
+
     test("only warns without credentials, as for a pull request", () => {
         const own = { hasSettings: false, certificates: [], mayBeRenewed: false };
         expect(checkOwnAccess(own, { rules: [], protect: [] }, [], new Date())).toEqual({
