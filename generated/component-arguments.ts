@@ -472,6 +472,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         readyTimeout: { plain: true, kind: "text" },
         permissionsBoundary: { kind: "text" },
         tags: { kind: "table", each: { kind: "text" } },
+        deletionProtection: { plain: true, kind: "boolean" },
     },
     DevelopmentVault: {
         serverName: {
@@ -921,6 +922,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         annotations: { kind: "table", each: { kind: "text" } },
         labels: { kind: "table", each: { kind: "text" } },
+        deletionProtection: { plain: true, kind: "boolean" },
         waitForReady: { plain: true, kind: "boolean" },
         readyTimeout: { plain: true, kind: "text" },
     },
@@ -1075,6 +1077,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         trustedRoots: { plain: true, kind: "list", each: { kind: "text", plain: true } },
         allowOutage: { plain: true, kind: "list", each: { kind: "text", plain: true } },
         inUse: { plain: true, kind: "list", each: { kind: "text", plain: true } },
+        deletionProtection: { plain: true, kind: "boolean" },
         organization: { plain: true, kind: "text" },
         country: { plain: true, kind: "text" },
     },
@@ -1808,6 +1811,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         includePublicRoots: { plain: true, kind: "boolean" },
         namespaces: { kind: "list", each: { kind: "text" } },
         namespaceLabels: { plain: true, kind: "table", each: { kind: "text" } },
+        deletionProtection: { plain: true, kind: "boolean" },
     },
     VaultAccess: {
         address: {
@@ -2550,6 +2554,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             },
         },
         dashboardLabels: { plain: true, kind: "table", each: { kind: "text", plain: true } },
+        deletionProtection: { plain: true, kind: "boolean" },
     },
     VaultPki: {
         address: {

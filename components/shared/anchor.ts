@@ -1,5 +1,7 @@
-/** Protects a component's children from `destroy`, but still lets the program remove them (docs/adr/0030). */
+/** Protects a whole component from deletion, but still lets the program remove single children (docs/adr/0030). */
 import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders } from "../../provider/engine/classes/engine";
+import { inspectOutput, toDependency } from "../../provider/engine/classes/internals";
 import { mayGoWithoutState } from "../../provider/engine/engine-names";
 import { wasSkipped } from "./access/completion";
 import { listDependencies } from "./chain";
@@ -9,28 +11,29 @@ import type { ReadChildren } from "./state/find-deployment";
 const ANCHOR_TYPE = "portcullis:index:Anchor";
 
 /**
- * An empty, protected resource that depends on the given children. `destroy` cannot delete anything that a protected
- * resource depends on. The children are not protected themselves, so a program can still remove them. A component must
- * declare its anchor even if there are no children, because Pulumi refuses to remove a protected resource.
- * @param record a gate's record, which protects the grants. The anchors of older releases did that, so this one waits.
+ * Once a component has left the program, none of its code runs, and Pulumi's refusal only quotes the protected
+ * resource's name. So the name carries the remedy. It is stored in the state: another wording needs an alias.
+ */
+const PROTECTED_SUFFIX = "is-protected: to remove it, first deploy it with deletionProtection: false";
+
+type AnchorContext = Omit<ComponentContext, "tags"> & { readonly readChildren: ReadChildren };
+
+/**
+ * An empty, protected resource that depends on all other children. Pulumi goes on after it has refused a deletion, but
+ * spares what the refused resource depends on, and reports nothing more of those. A component without protection
+ * declares its anchor too, because Pulumi refuses to remove one that is still protected in the state.
+ * @param children may still grow, as outputs resolve
  */
 export class ProtectionAnchor extends pulumi.ComponentResource {
-    constructor(
-        {
-            name,
-            parent,
-            protection,
-            readChildren,
-        }: Omit<ComponentContext, "tags"> & { readonly readChildren: ReadChildren },
-        children: readonly pulumi.Resource[],
-        record?: pulumi.CustomResource,
-    ) {
-        const dependsOn = listDependencies([
-            ...children,
-            ...(record ? [awaitRecord(record, readChildren)] : []),
-        ]);
-        const opts = { parent, ...protection, dependsOn };
-        super(ANCHOR_TYPE, `${name}-anchor`, {}, opts);
+    constructor(context: AnchorContext, children: readonly pulumi.Resource[]) {
+        const { name, parent, protection } = context;
+        const [off, on] = [`${name}-anchor`, `${name}-${PROTECTED_SUFFIX}`];
+        const [current, other] = protection.protect === true ? [on, off] : [off, on];
+        // By the time that this runs, the anchor is among the children itself.
+        const listOthers = () => children.filter((child) => child !== this);
+        const anchored = current === on && Promise.resolve().then(() => listAnchored(context, listOthers));
+        const dependsOn = listDependencies(anchored === false ? [] : [anchored]);
+        super(ANCHOR_TYPE, current, {}, { parent, ...protection, aliases: [{ name: other }], dependsOn });
     }
 
     /** In `refresh --run-program`, the engine fails on the outputs of a component that depends on a new resource. */
@@ -40,14 +43,24 @@ export class ProtectionAnchor extends pulumi.ComponentResource {
 }
 
 /**
- * Has a new anchor depend on a record that Pulumi has skipped, so that a failed first deployment leaves it out too. A
- * deployed anchor must not be skipped: it would still depend on children that the update deletes, which corrupts the state.
+ * Waits for the children. With `--continue-on-error`, Pulumi skips what depends on a failed one. That leaves a new
+ * anchor out, so that a failed first deployment can be destroyed. A deployed anchor must not be skipped: it would still
+ * depend on children that the update deletes, which corrupts the state.
  */
-async function awaitRecord(
-    record: pulumi.CustomResource,
-    readChildren: ReadChildren,
+async function listAnchored(
+    { readChildren }: AnchorContext,
+    listChildren: () => readonly pulumi.Resource[],
 ): Promise<readonly pulumi.Resource[]> {
+    let urns: readonly (string | undefined)[] = [];
+    while (urns.length < listChildren().length)
+        urns = await Promise.all(listChildren().map(({ urn }) => inspectOutput(urn).promise()));
+    const mayFail = canRunProviders() && !pulumi.runtime.isDryRun();
+    const skipped = mayFail ? await Promise.all(listChildren().map(wasSkipped)) : [];
     // Without the state, a deployed anchor would look new.
-    if (!(await wasSkipped(record)) || mayGoWithoutState()) return [];
-    return (await readChildren(true)).some(({ type }) => type === ANCHOR_TYPE) ? [] : [record];
+    const isDeployed =
+        skipped.includes(true) &&
+        (mayGoWithoutState() || (await readChildren(true)).some(({ type }) => type === ANCHOR_TYPE));
+    return urns.flatMap((urn, index) =>
+        urn === undefined || (isDeployed && skipped[index] === true) ? [] : toDependency(urn),
+    );
 }

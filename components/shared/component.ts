@@ -4,6 +4,7 @@ import type { z } from "zod";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { readStackState } from "../../provider/engine/classes/stack-state";
 import { IDENTITY_OUTPUT, parseUrn } from "../../provider/engine/engine-names";
+import { ProtectionAnchor } from "./anchor";
 import { waitForCheck } from "./chain";
 import { createClusterCheck } from "./cluster/existing-objects";
 import type { ComponentContext } from "./component-context";
@@ -17,7 +18,7 @@ import { resolveUrn } from "./state/read-state";
 import { withTransformation } from "./transformations";
 import { parseArgs } from "./arguments/parse-args";
 import type { WithDefaults } from "./arguments/schema";
-import { warnAboutNames } from "./arguments/validate-args";
+import { warnAboutFormerNames } from "./arguments/validate-args";
 import { watchSecrets } from "./arguments/secret-values";
 
 export interface ComponentKind {
@@ -25,8 +26,6 @@ export interface ComponentKind {
     readonly type: string;
     /** Completes the warning "With `retainOnDelete`, …" about access that stays in place. */
     readonly retainWarning?: string;
-    /** The default of the argument `deletionProtection`. Default: true. */
-    readonly isProtectedByDefault?: boolean;
     /** Whether the component compares changes with its deployed children. Default: true. */
     readonly readsChildren?: boolean;
 }
@@ -38,9 +37,12 @@ export type Context<Tags = ComponentContext["tags"]> = DeployedContext &
         readonly tags: Tags | Record<string, never>;
     };
 
-interface Internals extends ComponentKind {
+interface Internals {
     readonly deployed: DeployedContext;
     readonly readRenamed: DeploymentReader["readRenamed"];
+    /** What the anchor depends on: all resources below the component, except reads. */
+    readonly children: readonly pulumi.Resource[];
+    protection: ComponentContext["protection"];
 }
 
 export abstract class Component extends pulumi.ComponentResource {
@@ -59,9 +61,11 @@ export abstract class Component extends pulumi.ComponentResource {
         const state = readsChildren && canRunProviders() ? readStackState() : undefined;
         const dependsOn = state && waitForCheck(state, opts.dependsOn);
         let aliasChild: pulumi.ResourceTransformation | undefined = undefined;
-        const options = withTransformation({ ...opts, ...(dependsOn && { dependsOn }) }, (child) =>
-            aliasChild?.(child),
-        );
+        let children: pulumi.Resource[] | undefined = undefined;
+        const options = withTransformation({ ...opts, ...(dependsOn && { dependsOn }) }, (child) => {
+            if (child.opts.id === undefined) children?.push(child.resource);
+            return aliasChild?.(child);
+        });
         let checkChild: pulumi.ResourceTransformation | undefined = undefined;
         let checkOwner: pulumi.ResourceTransformation | undefined = undefined;
         // This one comes after the program's own, which may rename or import a child.
@@ -70,13 +74,11 @@ export abstract class Component extends pulumi.ComponentResource {
         const guard = createGuard(name, this);
         const { readRenamed, ...readers } = createDeploymentReader(this, opts, guard, state);
         aliasChild = canRunProviders() ? createChildAliases(name, readRenamed) : undefined;
-        this.__portcullis = {
-            ...componentKind,
-            deployed: { kind, name, guard, ...readers },
-            readRenamed,
-        };
-        checkChild = canRunProviders() ? createClusterCheck(this, this.__portcullis.deployed) : undefined;
-        checkOwner = state && createOwnerCheck(this, this.__portcullis.deployed);
+        children = [];
+        const deployed = { kind, name, guard, ...readers };
+        this.__portcullis = { deployed, readRenamed, children, protection: { protect: true } };
+        checkChild = canRunProviders() ? createClusterCheck(this, deployed) : undefined;
+        checkOwner = state && createOwnerCheck(this, deployed);
     }
 
     /**
@@ -87,36 +89,36 @@ export abstract class Component extends pulumi.ComponentResource {
     protected parseArgs<Args, Values>(args: Args, schema: z.ZodType<Values>): WithDefaults<Args, Values> {
         const { deployed } = this.__portcullis;
         watchSecrets(this, args);
-        warnAboutNames(this, deployed.kind, args);
+        warnAboutFormerNames(this, deployed.kind, args);
         return parseArgs(deployed, args, schema);
     }
 
     /**
-     * Returns what the functions that declare children need. The arguments must have been validated.
+     * Returns what the functions that declare children need, and sets the component's protection. The arguments must
+     * have been validated.
      * @internal
      */
     protected createChildContext<Tags = never>(
         args: { readonly tags?: Tags; readonly deletionProtection?: boolean } = {},
     ): Context<Tags> {
-        const { deployed, isProtectedByDefault = true } = this.__portcullis;
-        const protection =
-            (args.deletionProtection ?? isProtectedByDefault) ? ({ protect: true } as const) : {};
+        if (args.deletionProtection === false) this.__portcullis.protection = {};
+        const { deployed, protection } = this.__portcullis;
         return { ...deployed, parent: this, tags: args.tags ?? {}, protection };
     }
 
-    /** Also stores what the component and its children are called, by which the next run finds them. */
+    /** Also declares the anchor, and stores the names by which the next run finds the component and its children. */
     protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
         // The SDK calls this without outputs even after a constructor has thrown, which would erase the last ones.
         if (outputs === undefined) return;
+        const { deployed, protection, children } = this.__portcullis;
+        new ProtectionAnchor({ ...deployed, parent: this, protection }, children);
         if (!canRunProviders()) {
             super.registerOutputs(outputs);
             return;
         }
-        const identity = this.__portcullis.readRenamed().then(async (children) => ({
+        const identity = this.__portcullis.readRenamed().then(async (renamed) => ({
             urn: await resolveUrn(this.urn),
-            formerNames: [
-                ...new Set(children.map(({ formerName }) => formerName ?? this.__portcullis.deployed.name)),
-            ].sort(),
+            formerNames: [...new Set(renamed.map(({ formerName }) => formerName ?? deployed.name))].sort(),
         }));
         super.registerOutputs(
             Promise.resolve(outputs).then((own) => ({ ...own, [IDENTITY_OUTPUT]: identity })),

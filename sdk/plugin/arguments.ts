@@ -41,7 +41,7 @@ interface Position {
     readonly path: string;
     /** The component and the path, with `*` for an item or an entry. */
     readonly key: string;
-    /** The type in the package schema. Undefined for an unknown name, which the component rejects or ignores. */
+    /** The type in the package schema. Undefined for an unknown name, which the component rejects. */
     readonly schemaType: TypeSpec | undefined;
     /** The component's own validation rules for the value. They may be partial, or differ from `schemaType`. */
     readonly argumentSpec: ArgumentSpec | undefined;

@@ -1,7 +1,6 @@
 /** Implements the FederatedCredentials component: an identity provider that AWS trusts, and IAM roles for its users. */
 import * as pulumi from "@pulumi/pulumi";
 import { cleanMetadata, findExpiredValidUntil, withFormerKeys } from "./saml-metadata";
-import { ProtectionAnchor } from "../../shared/anchor";
 import type { Children } from "../../shared/chain";
 import { createInputGate } from "../../shared/guard";
 import { createLabelAliases } from "../../shared/labels";
@@ -95,16 +94,11 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
             const arn = declaredRoles[0]?.role.arn ?? pulumi.output("");
             return [roleName, { arn, samlAttribute: pulumi.interpolate`${arn},${providerArn}` }] as const;
         });
-        const record = this.recordAccess({ after: [provider, ...children] });
+        this.recordAccess({ after: [provider, ...children] });
         const guardPolicy = pulumi
             .output(settings.guard?.breakGlass)
             .apply((arns) => JSON.stringify(buildGuardPolicy(listKnownTexts(arns))));
-        // The record protects the roles against `destroy`, and the anchor the guard. An update can still remove them.
-        new ProtectionAnchor(
-            context,
-            attachLongLivedKeysGuard(context, guardPolicy, settings.guard?.targets ?? {}),
-            record,
-        );
+        attachLongLivedKeysGuard(context, guardPolicy, settings.guard?.targets ?? {});
         this.providerArn = providerArn;
         // The cast is safe: there is an entry for each name in `args.roles`.
         this.roles = Object.fromEntries(roles) as Record<RoleName, FederatedRole>;
@@ -156,10 +150,10 @@ function attachLongLivedKeysGuard(
     context: FederationContext,
     content: pulumi.Output<string>,
     targets: Readonly<Record<string, pulumi.Input<string>>>,
-): readonly pulumi.Resource[] {
+): void {
     const { name, parent, tags, gate } = context;
     const targetsBySuffix = Object.entries(targets).map(([label, id]) => [`guard-${label}`, id] as const);
-    if (targetsBySuffix.length === 0) return [];
+    if (targetsBySuffix.length === 0) return;
     const policy = new (aws("organizations/policy").Policy)(
         `${name}-guard`,
         {
@@ -176,12 +170,10 @@ function attachLongLivedKeysGuard(
         values: Object.fromEntries(targetsBySuffix),
         readValue: ({ outputs }) => outputs.targetId,
     });
-    return targetsBySuffix.map(
-        ([suffix, targetId]) =>
-            new (aws("organizations/policyAttachment").PolicyAttachment)(
-                `${name}-${suffix}`,
-                { policyId: policy.id, targetId },
-                { parent, aliases: findAliases(suffix) },
-            ),
-    );
+    for (const [suffix, targetId] of targetsBySuffix)
+        new (aws("organizations/policyAttachment").PolicyAttachment)(
+            `${name}-${suffix}`,
+            { policyId: policy.id, targetId },
+            { parent, aliases: findAliases(suffix) },
+        );
 }

@@ -40,7 +40,7 @@ export function createActiveResources(
     { gate, getHsmSubnet }: CheckedInputs,
     { state, firstHsm, clientRules, signed: { authority: issuer }, ...base }: BaseCluster,
     customKeyStore: CustomKeyStoreArgs | undefined,
-): { active: ActiveCluster; hsms: readonly Hsm[]; keyStoreId: pulumi.Output<string> | undefined } {
+): { active: ActiveCluster; keyStoreId: pulumi.Output<string> | undefined } {
     // This ID resolves only if the cluster is active. Otherwise `guard` fails the deployment.
     const clusterId = pulumi
         .all([base.clusterId, state])
@@ -63,7 +63,7 @@ export function createActiveResources(
     const keyStore = storeArgs && createKeyStore(context, storeArgs, { clusterId, issuer }, hsms);
     // If the cluster is inactive, `keyStore.id` never resolves. Including `clusterId` makes this output fail instead.
     const keyStoreId = keyStore && pulumi.all([clusterId, keyStore.id]).apply(([, id]) => id);
-    return { active, hsms, keyStoreId };
+    return { active, keyStoreId };
 }
 
 /** Returns the cluster ID, or throws `InvalidInput` if the cluster was not activated. */

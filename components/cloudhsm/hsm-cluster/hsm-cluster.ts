@@ -2,7 +2,6 @@
 import type { GetClusterResult } from "@pulumi/aws/cloudhsmv2/getCluster";
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { ProtectionAnchor } from "../../shared/anchor";
 import { HSM_UNCHECKED, compareKeyStore, describeClusterAccess, readDeployedClients } from "./access";
 import { createActiveResources, type BaseCluster, type ActiveCluster } from "./active";
 import type { HsmClusterArgs } from "./args";
@@ -86,7 +85,7 @@ export class HsmCluster extends GateComponent {
         const cluster = createCluster(context, inputs.subnetIds);
         const { id: clusterId, region } = cluster;
         const securityGroupRules = createClientRules(context, settings, cluster);
-        const record = this.recordAccess({ after: [cluster, ...securityGroupRules] });
+        this.recordAccess({ after: [cluster, ...securityGroupRules] });
         const firstHsm = createHsm(context, { number: 1, clusterId, subnetId: inputs.getHsmSubnet(1) });
         // The certificate request exists only once the first HSM does, so during setup the lookup waits for that HSM.
         // Later it must not: the other HSMs depend on the lookup, so replacing the first HSM would show changes to all.
@@ -109,8 +108,6 @@ export class HsmCluster extends GateComponent {
             stage === "active" && base
                 ? createActiveResources(context, plan, inputs, base, settings.customKeyStore)
                 : undefined;
-        // The Anchor keeps `pulumi destroy` from deleting the HSMs. The program can still remove them.
-        new ProtectionAnchor(context, activeResources?.hsms ?? [], record);
 
         this.stage = stage;
         this.active = activeResources?.active;

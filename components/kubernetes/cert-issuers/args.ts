@@ -260,4 +260,6 @@ export interface CertIssuersArgs<VaultIssuer extends string = string> {
     permissionsBoundary?: pulumi.Input<string>;
     /** Tags for the resources on AWS. Default: none. */
     tags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /** Whether `destroy` and removing the component are refused. Either would end all renewals. Default: true. */
+    deletionProtection?: boolean;
 }

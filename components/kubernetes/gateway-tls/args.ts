@@ -285,4 +285,6 @@ export interface GatewayTlsArgs extends ReadinessArgs {
     annotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /** Labels for all objects. cert-manager copies the Gateway's labels to the Certificates that it creates. */
     labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /** Whether `destroy` and removing the component are refused. Either would take its hosts offline. Default: true. */
+    deletionProtection?: boolean;
 }

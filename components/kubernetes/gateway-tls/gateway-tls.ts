@@ -64,7 +64,7 @@ export class GatewayTls extends Component {
         super({ type: "portcullis:index:GatewayTls", retainWarning: RETAINED_ROUTES_WARNING }, name, opts);
         const settings = this.parseArgs(args, createGatewaySchema(name));
         const owner = { component: this, name, args: settings };
-        const { readChildren, ...childContext } = this.createChildContext();
+        const { readChildren, ...childContext } = this.createChildContext(settings);
         const deployed = {
             ...childContext,
             readChildren: async () => (await readChildren()).filter((child) => !isStatusRead(child)),

@@ -34,4 +34,6 @@ export interface TrustBundleArgs {
      * Default: none.
      */
     namespaceLabels?: Record<string, pulumi.Input<string>>;
+    /** Whether `destroy` and removing the component are refused. Either would delete the pods' roots. Default: true. */
+    deletionProtection?: boolean;
 }

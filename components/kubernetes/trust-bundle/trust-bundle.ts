@@ -43,7 +43,7 @@ export class TrustBundle extends Component {
             return parsed.pem;
         });
         warnAboutRenderedSize(this, "roots", pem);
-        const context = this.createChildContext();
+        const context = this.createChildContext(settings);
         const gate = createInputGate(rejectBundleRename(context, settings));
         const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-bundle`,

@@ -21,7 +21,6 @@ import {
     warnAboutSettings,
 } from "./warnings";
 import { Component } from "../../shared/component";
-import { isObject } from "../../shared/arguments/type-guards";
 import { accountSchema } from "./schema";
 import { listValidCertificates, type ValidClientCertificate } from "./outputs/valid-certificates";
 
@@ -73,14 +72,12 @@ export class AccountMfa extends Component {
     public readonly bundles: pulumi.Output<Record<string, string>>;
 
     constructor(name: string, args: AccountMfaArgs, opts: pulumi.ComponentResourceOptions = {}) {
-        // The children inherit the option, except those that a change of the arguments may remove.
-        if (isObject(args) && args.deletionProtection === true) opts = { ...opts, protect: true };
         super({ type: "portcullis:index:AccountMfa" }, name, withMaskedSecrets(name, args, opts));
         validateComponentOptions(this, name, opts);
         const settings = this.parseArgs(args, accountSchema);
         // Hints are extra inputs of the child resources. They give the provider the last finished deployment's outputs.
         const savedOutputs = readSavedOutputs(this);
-        const context = this.createChildContext();
+        const context = this.createChildContext(settings);
         const hints = buildSavedOutputHints(this, context, Object.keys(settings.clients), opts, savedOutputs);
 
         const setup = createCertificates({ name, args: settings, parent: this }, savedOutputs, hints);

@@ -257,9 +257,6 @@ export interface AccountMfaArgs {
      * @eventual
      */
     trustedSession?: TrustedSessionArgs;
-    /**
-     * Whether `destroy` and removing the component are refused. Either would open the account to every address again.
-     * Set it in production. Default: false.
-     */
+    /** Whether `destroy` and removing the component are refused. Either would open the account again. Default: true. */
     deletionProtection?: boolean;
 }

@@ -167,4 +167,6 @@ export interface OfflineAuthorityArgs extends SubjectArgs {
      * development mode. Default: none.
      */
     inUse?: string[];
+    /** Whether `destroy` and removing the component are refused. Either would lose its keys and CRLs. Default: true. */
+    deletionProtection?: boolean;
 }

@@ -68,7 +68,7 @@ export class OfflineAuthority extends Component {
         const isDevelopment = args.mode === "development";
         const certificates = isDevelopment ? {} : this.normaliseSigned(args.signed ?? {});
         this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";
-        const deployed = this.createChildContext();
+        const deployed = this.createChildContext(args);
         const stillSigned = checkStillSigned(deployed, "signed", { ...args, files }, () => {
             if (this.stage === "requests") warn(formatSigningSteps(args, certificates, files?.handIn), this);
         });

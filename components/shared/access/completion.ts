@@ -35,8 +35,8 @@ export function stopIfIncomplete(
  * A new record also has no id in a preview, in a refresh, and if `--target` leaves it out. But the engine then knows it.
  * An existing record that `--target` leaves out keeps the grants that it depends on from being deleted.
  */
-export async function wasSkipped(record: pulumi.CustomResource): Promise<boolean> {
-    if ((await valueIfKnown(record.id)) !== undefined || !canRunProviders()) return false;
+export async function wasSkipped(record: pulumi.Resource & Partial<pulumi.CustomResource>): Promise<boolean> {
+    if ((record.id && (await valueIfKnown(record.id))) !== undefined || !canRunProviders()) return false;
     return fetchResource(await resolveUrn(record.urn)).then(
         () => false,
         () => true,

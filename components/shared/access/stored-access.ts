@@ -92,6 +92,6 @@ function parseRecord({ urn, outputs }: DeployedChild): z.output<typeof recordSch
     throw new PortcullisError({
         code: "InvalidConfiguration",
         problem: `The resource "${parseUrn(urn).name}", which stores who has access, cannot be read, so this change cannot be checked for lock-outs. Nothing was changed.`,
-        remedy: `If a newer release of Portcullis wrote it, use that release. Otherwise restore the state from a backup, or run \`pulumi state delete --force ${shellQuote(urn)}\` and deploy the unchanged program.`,
+        remedy: `If a newer release of Portcullis wrote it, use that release. Otherwise restore the state from a backup, or run \`pulumi state delete --force --target-dependents ${shellQuote(urn)}\` and deploy the unchanged program.`,
     });
 }

@@ -29,7 +29,7 @@ const LIMITS = [
     // What verifies a server. The `caBundle`s that 0.3.0 deployed without a value only get a warning.
     "vault.caBundle vault.*.caBundle caBundleSecretRef publicKeys",
     // Guards
-    "protect protect.*.client sourceIp authorityPems AccountMfa.deletionProtection VaultPki.deletionProtection",
+    "protect protect.*.client sourceIp authorityPems",
 ];
 
 /** Arguments whose presence decides what is declared. Without a value, 0.3.0 failed or deployed something wrong. */

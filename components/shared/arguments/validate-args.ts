@@ -8,19 +8,9 @@ import { normalizeValue, type RenameReport } from "./normalize-args";
 import { isDeferred, isObject } from "./type-guards";
 import { warn } from "../warn";
 
-interface Problems {
-    readonly failures: CheckFailure[];
-    /** Unknown names with no close match. They only cause a warning, since a spread object may have extra keys. */
-    readonly unknownNames: string[];
-}
-
-/** Warns about unknown and deprecated names. */
-export function warnAboutNames(component: pulumi.Resource, type: string, args: unknown): void {
-    const { unknownNames, renamed } = inspectArgs(type, args);
-    for (const [path, currentName] of renamed)
+export function warnAboutFormerNames(component: pulumi.Resource, type: string, args: unknown): void {
+    for (const [path, currentName] of inspectArgs(type, args).renamed)
         warn(`${type}: ${path} is now called \`${currentName}\`. The old name still works.`, component);
-    if (unknownNames.length > 0)
-        warn(`${type} ignores unknown arguments: ${unknownNames.join(", ")}.`, component);
 }
 
 export function describeArgs(type: string): ValueSpec & { readonly of: ArgumentSpecs } {
@@ -29,34 +19,31 @@ export function describeArgs(type: string): ValueSpec & { readonly of: ArgumentS
     return { kind: "object", of: specs };
 }
 
-/** Finds missing, misspelt and wrongly typed arguments, and returns all arguments under their current names. */
-export function inspectArgs(
-    type: string,
-    args: unknown,
-): Problems & RenameReport & { readonly normalized: unknown } {
+/** Finds missing, unknown and wrongly typed arguments, and returns all arguments under their current names. */
+export function inspectArgs(type: string, args: unknown): RenameReport & { readonly normalized: unknown } {
     const { of: specs } = describeArgs(type);
     const renaming: RenameReport = { renamed: new Map(), failures: [] };
     const normalized = normalizeValue(args, { kind: "object", of: specs }, "", renaming);
-    const problems: Problems = { failures: renaming.failures, unknownNames: [] };
+    const { failures } = renaming;
     const reason = `${args === undefined ? "They are missing. " : ""}Give the arguments as one object.`;
-    if (isObject(normalized)) checkObject(normalized, specs, "", problems);
-    else problems.failures.push({ property: "args", reason });
-    return { ...problems, ...renaming, normalized };
+    if (isObject(normalized)) checkObject(normalized, specs, "", failures);
+    else failures.push({ property: "args", reason });
+    return { ...renaming, normalized };
 }
 
 function checkObject(
     value: Readonly<Record<string, unknown>>,
     specs: ArgumentSpecs,
     prefix: string,
-    problems: Problems,
+    failures: CheckFailure[],
 ): void {
     const currentNames = Object.keys(specs).filter((name) => specs[name]?.renamed === undefined);
     for (const [name, argument] of Object.entries(specs)) {
         const item = value[name];
         const property = `${prefix}${name}`;
-        if (item !== undefined) checkArgument(item, argument, property, problems);
+        if (item !== undefined) checkArgument(item, argument, property, failures);
         else if (argument.required)
-            problems.failures.push({ property, reason: `It is missing. ${argument.remedy ?? ""}`.trim() });
+            failures.push({ property, reason: `It is missing. ${argument.remedy ?? ""}`.trim() });
     }
     // Only suggest arguments that are unset. An argument that is already set was probably not misspelt.
     const unsetNames = currentNames.filter((name) => value[name] === undefined);
@@ -64,21 +51,22 @@ function checkObject(
         if (item === undefined || currentNames.includes(name)) continue;
         // Unknown names from Python programs stay in snake case, so compare them without underscores.
         const suggestion = suggestName(name.replaceAll("_", ""), unsetNames);
-        const property = `${prefix}${name}`;
-        if (suggestion === undefined) problems.unknownNames.push(property);
-        else
-            problems.failures.push({ property, reason: `Unknown argument. Did you mean \`${suggestion}\`?` });
+        const advice =
+            suggestion === undefined
+                ? `Remove it, or use one of: ${currentNames.join(", ")}.`
+                : `Did you mean \`${suggestion}\`?`;
+        failures.push({ property: `${prefix}${name}`, reason: `Unknown argument. ${advice}` });
     }
 }
 
-function checkArgument(value: unknown, argument: ArgumentSpec, path: string, problems: Problems): void {
+function checkArgument(value: unknown, argument: ArgumentSpec, path: string, failures: CheckFailure[]): void {
     if (!isDeferred(value)) {
-        checkValue(value, argument, path, problems);
+        checkValue(value, argument, path, failures);
     } else if (argument.plain === true) {
         const hasInputs = Object.values(argument.of ?? {}).some(({ plain }) => plain !== true);
         const advice = hasInputs ? "Give a plain object, with outputs as its properties." : argument.remedy;
         const reason = `It is an output, which may be unknown during a preview. ${advice ?? "Give it as a plain value."}`;
-        problems.failures.push({ property: path, reason });
+        failures.push({ property: path, reason });
     }
 }
 
@@ -94,25 +82,25 @@ export function formatUnquoteHint(value: unknown): string {
     return typeof value === "string" ? ", without quotes" : "";
 }
 
-function checkValue(value: unknown, spec: ArgumentSpec, path: string, problems: Problems): void {
+function checkValue(value: unknown, spec: ArgumentSpec, path: string, failures: CheckFailure[]): void {
     const { kind, of: properties, each: itemSpec = {}, remedy } = spec;
     if (kind === undefined || isDeferred(value)) return;
     if (!matchesKind(value, spec)) {
         const isDisallowedString = typeof value === "string" && kind === "text";
         const problem = isDisallowedString ? "" : "It has the wrong type. ";
         const reason = remedy === undefined ? formatTypeAdvice(spec, value) : `${problem}${remedy}`;
-        problems.failures.push({ property: path, reason });
+        failures.push({ property: path, reason });
     } else if (Array.isArray(value)) {
         for (const [index, item] of value.entries())
-            checkArgument(item, itemSpec, `${path}[${index}]`, problems);
+            checkArgument(item, itemSpec, `${path}[${index}]`, failures);
     } else if (kind === "table") {
         for (const [key, item] of Object.entries(value as object))
             if (itemSpec.kind !== "text" || (item ?? undefined) !== undefined)
-                checkArgument(item, itemSpec, `${path}["${key}"]`, problems);
+                checkArgument(item, itemSpec, `${path}["${key}"]`, failures);
     } else if (properties !== undefined && isObject(value)) {
-        const failureCount = problems.failures.length;
-        checkObject(value, properties, `${path}.`, problems);
-        if (problems.failures.length === failureCount) checkVariants(value, spec, path, problems);
+        const failureCount = failures.length;
+        checkObject(value, properties, `${path}.`, failures);
+        if (failures.length === failureCount) checkVariants(value, spec, path, failures);
     }
 }
 
@@ -151,7 +139,7 @@ function checkVariants(
     value: Readonly<Record<string, unknown>>,
     { either: variants = [], remedy }: ArgumentSpec,
     path: string,
-    { failures }: Problems,
+    failures: CheckFailure[],
 ): void {
     if (variants.length === 0 || variants.some((variant) => matchesVariant(value, variant))) return;
     const isSet = (name: string): boolean => value[name] !== undefined;

@@ -55,7 +55,7 @@ export class DevelopmentVault extends Component {
         const cluster = new VaultCluster(name, buildClusterArgs(parsed, tls), { parent: this });
         const address = pulumi.output(parsed.address ?? cluster.url);
         const administrator = createAdministrator(name, this);
-        const context = this.createChildContext();
+        const context = this.createChildContext({ deletionProtection: false });
         const files = writeSignInFiles(
             resolve(folder, pulumi.getStack(), name),
             tls.authorities,

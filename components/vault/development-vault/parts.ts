@@ -18,5 +18,5 @@ export function buildPkiArgs(
 ): VaultPkiArgs {
     // VaultPki requires an organization and a country, which mean nothing here.
     const subject = { commonName: "Development Issuer", organization: "Development", country: "US" };
-    return { ...subject, address, domains, allowImpersonationOf, workloads: {} };
+    return { ...subject, address, domains, allowImpersonationOf, workloads: {}, deletionProtection: false };
 }

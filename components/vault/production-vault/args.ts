@@ -56,7 +56,15 @@ export interface ProductionServerArgs extends Omit<ServerArgs, "dnsNames"> {
 
 export interface ProductionAuthorityArgs extends Omit<
     OfflineAuthorityArgs,
-    "mode" | "organization" | "country" | "intermediate" | "server" | "signed" | "revocation" | "trustedRoots"
+    | "mode"
+    | "organization"
+    | "country"
+    | "intermediate"
+    | "server"
+    | "signed"
+    | "revocation"
+    | "trustedRoots"
+    | "deletionProtection"
 > {
     /** The intermediate CA. Default: each property's own default. */
     intermediate?: ProductionIntermediateArgs;
@@ -186,7 +194,7 @@ export interface ProductionVaultArgs
      */
     rebuild?: "nodes" | "adopt";
     /**
-     * Whether the cluster, the issuer and the sign-in are protected against deletion. To take them down, set it to
+     * Whether the CAs, the cluster, the issuer and the sign-in are protected against deletion. To take them down, set it to
      * false, run `pulumi up`, and then destroy. Default: true.
      */
     deletionProtection?: boolean;

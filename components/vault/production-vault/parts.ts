@@ -30,7 +30,7 @@ export function buildAuthorityArgs(
     args: ProductionSettings,
     { path, signed, lists, trustedRoots }: Folder,
 ): OfflineAuthorityArgs {
-    const { organization, country, domains } = args;
+    const { organization, country, domains, deletionProtection } = args;
     const { intermediate = {}, server, revocation, ...others } = args.authority ?? {};
     const dnsNames = listServerNames(args);
     const permitted = intermediate.permittedDnsDomains ?? reduceDomains([...domains, ...dnsNames]);
@@ -43,6 +43,7 @@ export function buildAuthorityArgs(
         ...others,
         organization,
         country,
+        deletionProtection,
         intermediate: {
             commonName: `${organization} Intermediate CA`,
             ...(intermediate.request === undefined && { privateKeyFile }),

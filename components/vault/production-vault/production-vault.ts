@@ -86,9 +86,9 @@ export class ProductionVault extends Component {
     /** @throws PortcullisError `InvalidInput` that lists the invalid arguments and files, each with its remedy */
     constructor(name: string, args: ProductionVaultArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:ProductionVault" }, name, opts);
-        const context = this.createChildContext();
-        throwIfFailures(context.kind, name, findMisplaced(args));
+        throwIfFailures("ProductionVault", name, findMisplaced(args));
         const typed: ProductionSettings = this.parseArgs(args, productionSchema);
+        const context = this.createChildContext(typed);
         const folder = readFolder(name, typed);
         throwIfFailures(context.kind, name, findSwappedFiles(folder, new Date()));
         const parsed = parseArgs(context, typed, productionSchema.check(createPartsRule(name, folder)));

@@ -25,9 +25,9 @@ export function createBackupAlarms(
     context: ComponentContext,
     topicArn: pulumi.Output<string>,
     { region, location, keyArn, copy, permissionsBoundary }: BackupKeys,
-): readonly pulumi.Resource[] {
+): void {
     const name = shortenName(context.name);
-    return createKeyAlarms(
+    createKeyAlarms(
         createRuleContext({ ...context, name, aws, region, topicArn, scope: location, permissionsBoundary }),
         "A key of Vault's snapshots",
         {

@@ -366,10 +366,7 @@ export interface VaultBackupArgs {
      * grant. It needs a CloudTrail trail, but no Prometheus. Default: no alarms.
      */
     alarms?: VaultAlarmsArgs;
-    /**
-     * Whether the bucket, its KMS key and the jobs are protected against `destroy`. With `existingBucket`, `destroy`
-     * deletes no snapshot, so the jobs are only protected if you set this. Default: on without `existingBucket`.
-     */
+    /** Whether `destroy` and removing the component are refused. Either would end the snapshots. Default: true. */
     deletionProtection?: boolean;
     /**
      * Imports the existing bucket, its key and the drill's role after the stack's state was lost, or the copy that a

@@ -77,8 +77,8 @@ export function createAwsBackup(
         copy,
         permissionsBoundary: parsed.permissionsBoundary,
     };
-    const alarms = parsed.alarms ? createBackupAlarms(context, gate(parsed.alarms.topicArn), keys) : [];
-    return { bucket, key, copy, roles: { ...roles, copy: copyRole, drill: drillRole }, alarms };
+    if (parsed.alarms) createBackupAlarms(context, gate(parsed.alarms.topicArn), keys);
+    return { bucket, key, copy, roles: { ...roles, copy: copyRole, drill: drillRole } };
 }
 
 /** Looks up the AWS account and partition, which the policies need for their ARNs. */

@@ -4,7 +4,6 @@ import { reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { withPolicyCheck } from "../../shared/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
-import { ProtectionAnchor } from "../../shared/anchor";
 import { createInputGate } from "../../shared/guard";
 import { isObject } from "../../shared/arguments/type-guards";
 import { warn } from "../../shared/warn";
@@ -87,10 +86,7 @@ export class VaultBackup extends Component {
             if (namespace !== undefined) warn(`auth: ${NAMESPACE_WARNING}`, this);
         });
         const isOnAws = parsed.existingBucket === undefined;
-        const context = this.createChildContext({
-            ...parsed,
-            deletionProtection: parsed.deletionProtection ?? isOnAws,
-        });
+        const context = this.createChildContext(parsed);
         const settings = resolveBackupSettings(name, parsed, inheritNamespace([args.auth, args.drill?.auth]));
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
         const gate = createInputGate(
@@ -113,9 +109,6 @@ export class VaultBackup extends Component {
         }
         workloads.createAlerts();
         reportGains(context, compareBackup(parsed, settings, onAws?.roles ?? {}));
-        // An Anchor is an empty resource that depends on the jobs. With deletion protection, it is protected, which
-        // keeps `destroy` from deleting the jobs and their dependencies.
-        new ProtectionAnchor(context, [...workloads.finalResources, ...(onAws?.alarms ?? [])]);
 
         // Programs rely on the type of the next four ARNs, so they are empty rather than undefined.
         const none = pulumi.output("");

@@ -43,4 +43,6 @@ export interface VaultMonitoringArgs {
     alerts?: AlertRuleArgs;
     /** Labels with which Grafana's sidecar finds the dashboard. Default: { grafana_dashboard: "1" }. */
     dashboardLabels?: Record<string, string>;
+    /** Whether `destroy` and removing the component are refused. Either would end the alerts. Default: true. */
+    deletionProtection?: boolean;
 }

@@ -47,7 +47,7 @@ export class VaultMonitoring extends Component {
             });
         const names = Object.keys({ ...certificates, ...revocationLists, ...secretIds });
         const fluxScanInput = { ...alerts, selector, names };
-        const options = { parent: this };
+        const options = { parent: this.createChildContext(parsed).parent };
         new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-alerts`,
             {

@@ -214,10 +214,7 @@ export interface VaultPkiArgs extends LockoutArgs {
      * true.
      */
     keepOnDestroy?: boolean;
-    /**
-     * Whether the CA and its clients' roles are protected against `destroy`, and against removing the component.
-     * Set it in production. Default: false.
-     */
+    /** Whether `destroy` and removing the component are refused. Either would cut off its clients. Default: true. */
     deletionProtection?: boolean;
     /**
      * Whether to take over what a VaultPki of another stack, or of version 0.2.0 or earlier, has at this component's

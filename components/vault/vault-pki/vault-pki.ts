@@ -87,11 +87,7 @@ export class VaultPki extends GateComponent {
         signIssuer?: SignIssuer,
         files?: SignedFiles,
     ) {
-        super(
-            { type: "portcullis:index:VaultPki", isProtectedByDefault: false },
-            name,
-            tieToCluster(args, opts),
-        );
+        super({ type: "portcullis:index:VaultPki" }, name, tieToCluster(args, opts));
         const parsed = this.parseArgs(args, pkiSchema);
         const { pkisecret } = loadVault();
         const settings = resolvePkiSettings(parsed);

@@ -118,7 +118,7 @@ describe("a program in another language", function () {
         assert.deepEqual([...new Set(names.filter((name) => name.startsWith("account")))], ["account"]);
     });
 
-    it("deploys with outputs within arguments, keeps their secrecy and sources, and is warned in its spelling", async () => {
+    it("deploys with outputs within arguments, and keeps their secrecy and sources", async () => {
         const stack = stackIn("python", () => {
             const source = new RemoteResource("portcullis:pki:CertificateAuthority", "source", {
                 ...ec,
@@ -127,12 +127,9 @@ describe("a program in another language", function () {
             account({
                 authority: { ...ec, generation: source.urn.apply(() => 2) },
                 clients: { operator: ec, pipeline: pulumi.secret({ ...ec, commonName: "hush-hush" }) },
-                // Of another component, as in a spread object.
-                secretPerListener: true,
             });
         });
-        const { stdout } = await stack.up();
-        assert.match(stdout, /ignores unknown arguments: secret_per_listener/);
+        await stack.up();
         const state = await stack.exportState();
         // Pulumi's type leaves the content of a state open.
         const { resources } = state.deployment as { resources: { urn: string; dependencies?: string[] }[] };

@@ -99,6 +99,6 @@ export function checkSealChange(deployed: DeployedSeal, planned: PlannedSeal): r
         .filter(({ region }) => replicaRegions?.includes(region) !== true)
         .map(({ region, urn }) => ({
             property: "seal.replicaRegions",
-            reason: `The replica in ${region} would be deleted from the stack, and a cluster or a drill there may need it. List "${region}" again. To give the replica up, run \`pulumi state delete --force ${shellQuote(urn)}\`, which leaves it in KMS for you to delete.`,
+            reason: `The replica in ${region} would be deleted from the stack, and a cluster or a drill there may need it. List "${region}" again. To give the replica up, run \`pulumi state delete --force --target-dependents ${shellQuote(urn)}\`, which leaves it in KMS for you to delete.`,
         }));
 }

@@ -10,7 +10,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         defaultRule.cns defaultRule.ipRanges knownRules accessKeys accessKeys.*.rotateBefore
         accessKeys.*.overlap accessKeys.*.tag accessKeys.*.adoptId profiles profiles.*.client
         profiles.*.path profiles.*.region profiles.*.endpoint profiles.*.adopt bundles bundles.*.encryption
-        bundles.*.friendlyName bundles.*.iterations trustedSession.expire trustedSession.remove`,
+        bundles.*.friendlyName bundles.*.iterations trustedSession.expire trustedSession.remove deletionProtection`,
     CertIssuers: `certManager certManager.version certManager.namespace certManager.repository certManager.values
         certManager.retainRelease certManager.existingVersion certManager.clusterResourceNamespace
         enableGatewayApi enableListenerSets letsEncrypt letsEncrypt.identity.oidcProviderArn
@@ -30,7 +30,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         vault.*.certificateDefaults vault.*.certificateDefaults.keyAlgorithm
         vault.*.certificateDefaults.commonName vault.*.certificateDefaults.renewBeforePercentage alerts
         alerts.ruleLabels alerts.labels alerts.severity alerts.warningSeverity waitForReady readyTimeout
-        tags letsEncrypt.caBundle`,
+        tags letsEncrypt.caBundle deletionProtection`,
     DevelopmentVault: `folder product binary.path binary.version binary.sealPlugin binary.sealPlugin.path
         binary.sealPlugin.url binary.url binary.sha256 image image.owner image.name image.architecture
         image.ubuntu image.serial instanceTypes ui clusterName clients.cidrs clients.securityGroups
@@ -64,18 +64,18 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         certificates.*.validity certificates.*.renewBefore certificates.*.renewBeforePercentage
         certificates.*.keyAlgorithm secretPerListener routes routes.*.namespace redirectHttp alerts
         alerts.ruleLabels alerts.labels alerts.severity alerts.warningSeverity infrastructure.labels
-        addresses.*.type labels waitForReady readyTimeout`,
+        addresses.*.type labels waitForReady readyTimeout deletionProtection`,
     HsmCluster: `hsmCount clientSecurityGroupIds signed activated customKeyStore customKeyStore.name
         backupRetentionDays deletionProtection tags allowLockout`,
     OfflineAuthority: `mode intermediate.commonName intermediate.permittedIpRanges intermediate.keyAlgorithm
         server.ipAddresses server.commonName server.keyAlgorithm signed signed.root signed.intermediate
         signed.server keepSigned revocation.bucketName revocation.region revocation.adopt trustedRoots
-        allowOutage inUse organization country`,
+        allowOutage inUse organization country deletionProtection`,
     SshCertificates: `vault vault.mounts callers reconcileEvery address vpc assumeReachable logRetentionDays
         deletionProtection tags allowLockout`,
     SshKeyRotation: `window rotateImmediately reconcileEvery keyType address vpc assumeReachable readers alarms
         logRetentionDays deletionProtection tags allowLockout`,
-    TrustBundle: `configMapName key pkcs12Key includePublicRoots`,
+    TrustBundle: `configMapName key pkcs12Key includePublicRoots deletionProtection`,
     VaultAccess: `oidc oidc.scopes oidc.mount groups groups.*.administrators groups.*.policies workloads
         workloads.*.mount deletionProtection adopt allowLockout oidc.caBundle workloads.*.caBundle`,
     VaultBackup: `allowLockout
@@ -114,11 +114,11 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         autopilot.minQuorum seal.replicaRegions seal.recoveryAccounts sealUsers audit alarms enableSsm
         deletionProtection adopt tags allowLockout`,
     VaultMonitoring: `clusterName certificates revocationLists secretIds alerts alerts.ruleLabels alerts.labels
-        alerts.severity alerts.warningSeverity dashboardLabels`,
+        alerts.severity alerts.warningSeverity dashboardLabels deletionProtection`,
     VaultPki: `revocationUrl allowImpersonationOf mount keyAlgorithm signed signed.intermediate keepSigned role
         allowClientAuth allowWildcards allowBareDomains workloads workloads.backup
         workloads.backup.canaryMount authMount enableAuthMount certManager certManager.name snapshot
-        snapshot.canaryMount snapshot.name drill drill.name keepOnDestroy adopt allowLockout`,
+        snapshot.canaryMount snapshot.name drill drill.name keepOnDestroy adopt allowLockout deletionProtection`,
     "outscale:Ca": `adopt adoptId clientCertificates description`,
     "outscale:ApiAccessRule": `adopt adoptId clientCertificates description replaceToNarrow widen`,
     "outscale:ApiAccessRuleRecord": `caIds clientCertificates cns description ipRanges knownRules plan ruleId`,

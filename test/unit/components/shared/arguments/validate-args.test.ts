@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from "@jest/globals";
 import { z } from "zod";
-import { warnAboutNames } from "../../../../../components/shared/arguments/validate-args";
+import { warnAboutFormerNames } from "../../../../../components/shared/arguments/validate-args";
 import { parseArgs } from "../../../../../components/shared/arguments/parse-args";
 import { createGuard } from "../../../../../components/shared/guard";
 
@@ -22,7 +22,7 @@ afterEach(async () => void (await readWarnings()).splice(0));
 const judge = (args: unknown, type = "AccountMfa"): unknown => {
     // Only the log gets it.
     const component = Object.create(pulumi.ComponentResource.prototype) as pulumi.ComponentResource;
-    warnAboutNames(component, type, args);
+    warnAboutFormerNames(component, type, args);
     return parseArgs(
         { kind: type, name: "account", guard: createGuard("account", component) },
         args,
@@ -146,13 +146,6 @@ describe("lets pass", () => {
         expect(await readWarnings()).toEqual([]);
     });
 
-    test("names of another component in a spread object, where what they are like is given", async () => {
-        judge({ vpcId: "vpc-1", subnet: [], subnets: [], alerts: {}, clients: {} });
-        expect(await readWarnings()).toHaveLength(1);
-        judge({ clients: {}, client: "ada" });
-        expect((await readWarnings())[1]).toContain("ignores unknown arguments: client.");
-    });
-
     test("outputs that work, though the types do not have them", async () => {
         judge({ clients: {}, operator: pulumi.secret({}), knownRules: pulumi.output([]) });
         expect(await readWarnings()).toEqual([]);
@@ -163,9 +156,12 @@ describe("lets pass", () => {
         expect(judge(given)).toEqual({ clients: { ada: {} } });
         expect(() => judge({ clients: null })).toThrow("clients: It is missing.");
     });
+});
 
-    test("names that are nobody's, with a warning: a spread object may hold more", async () => {
-        judge({ clients: {}, region: "eu-west-2", team: undefined });
-        expect(await readWarnings()).toEqual(["AccountMfa ignores unknown arguments: region."]);
-    });
+test("an unknown name is refused with the known ones, unless it has no value", () => {
+    expect(() => judge({ clients: {}, region: "eu-west-2" })).toThrow(
+        "region: Unknown argument. Remove it, or use one of: authority, clients, rules,",
+    );
+    expect(() => judge({ clients: {}, client: "ada" })).toThrow("client: Unknown argument. Remove it");
+    expect(judge({ clients: {}, team: undefined })).toEqual({ clients: {} });
 });
