@@ -41,7 +41,7 @@ const LAYER = `^(?:${[...PRODUCT, ...TEST_SUPPORT, ...TESTS.map((kind) => `test/
 const ACROSS = [
     "deployment.ts", // each stack of the tests has an emulated OUTSCALE account
     "releases/recorded-stack.ts", // and so has each recorded one
-    "releases/contract.ts", // lists the flags of all commands
+    "releases/names.ts", // lists the flags of all commands
     "releases/(receipts|shares|sign-ins|ssh-table|vault-example).ts", // record what each capability stores
     "releases/(gate-servers|released-stacks).ts", // start the servers of recorded stacks
     "releases/reference/(inputs|record).ts", // record what each capability declares

@@ -1,16 +1,15 @@
-/** Records this version's public API, stored formats and Pulumi stacks in test/fixtures/, as the input of upgrade tests. */
+/** Records this version's documented names, stored formats and Pulumi stacks in test/fixtures/, as the input of upgrade tests. */
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readPackageVersion } from "../cli/shared/version";
-import { readGeneratedSchema } from "../sdk/plugin/schema";
-import { listPropertyTypes } from "../test/support/shared/releases/property-types";
-import { contract, declared, textOf } from "../test/support/shared/releases/contract";
 import { runPortcullis, startPortcullis } from "../test/support/shared/portcullis";
+import { listDeclaredNames } from "../test/support/shared/releases/declared-names";
 import { listGateStacks, recordGateStack } from "../test/support/shared/releases/gate-stacks";
 import { recordStack } from "../test/support/shared/releases/recorded-stack";
 import { recordReferencePrograms } from "../test/support/shared/releases/reference/record";
 import { programsOf, releaseOf, releasesWith, type Release } from "../test/support/shared/releases/releases";
+import { NAMES_FILE, recordShownNames } from "../test/support/shared/releases/shown-names";
 import { recordStoredFormats } from "../test/support/shared/releases/stored-formats";
 
 /** Copies the previous release's test programs to the new release, unless it already has programs. */
@@ -20,8 +19,8 @@ function copyPrograms({ folder, name: releaseName }: Release): void {
     mkdirSync(folder, { recursive: true });
     for (const fileName of ["programs.ts", "gates.ts", "components.ts", "root.pem"]) {
         const text = readFileSync(join(previous.folder, fileName), "utf8");
-        // Update the release name in the file's header comment: "written for <release> and never changed".
-        writeFileSync(join(folder, fileName), text.replace(/(?<=written for ).*(?= and never)/, releaseName));
+        // Only the first line names the release.
+        writeFileSync(join(folder, fileName), text.replace(previous.name, releaseName));
     }
 }
 
@@ -64,13 +63,9 @@ async function main(): Promise<void> {
     const { folder } = release;
     copyPrograms(release);
     writeFileSync(join(folder, "commit.txt"), execFileSync("git", ["rev-parse", "HEAD"]));
-    writeFileSync(join(folder, "contract.txt"), textOf(await contract()));
-    writeFileSync(
-        join(folder, "property-types.txt"),
-        `${listPropertyTypes(readGeneratedSchema()).join("\n")}\n`,
-    );
+    await recordShownNames(release);
     // Each line names a resource. Lines that start with "was " are aliases (former names), and are not recorded.
-    const names = declared(release).filter((line) => !line.startsWith("was "));
+    const names = listDeclaredNames(release).filter((line) => !line.startsWith("was "));
     writeFileSync(join(folder, "declared.txt"), `${names.join("\n")}\n`);
     // OWN_KEY is the test accounts' first access key. ON_PLUGIN names the stacks that use the native plugin.
     const { PROGRAMS, ENVIRONMENT, OWN_KEY, ON_PLUGIN = [] } = programsOf(release);
@@ -91,6 +86,9 @@ async function main(): Promise<void> {
     }
     await recordStoredFormats(release);
     await recordReferencePrograms(release);
+    // Only the last release's programs must keep working.
+    for (const earlier of releasesWith(NAMES_FILE).slice(0, -1))
+        for (const name of [NAMES_FILE, "reference"]) rmSync(join(earlier.folder, name), { recursive: true });
     console.log(`Everything is in ${folder}.`);
 }
 

@@ -62,9 +62,9 @@ describe("what a release wrote", () => {
             });
     }
 
-    for (const { name: release, folder } of releasesWith("programs/fleet.yaml")) {
+    for (const { name: release, folder } of releasesWith("fleet.yaml")) {
         it(`is a fleet: ${release}`, async () => {
-            const file = join(folder, "programs", "fleet.yaml");
+            const file = join(folder, "fleet.yaml");
             const { code, out, err } = await runPortcullis(["fleet", "manifests", file], { directory });
             assert.equal(code, 0, err);
             assert.match(out, /shop-production/);

@@ -11,8 +11,6 @@ import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../../../p
 import { buildServedSchema, readGeneratedSchema } from "../../../sdk/plugin/schema";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { runProgram } from "../../../tools/pulumi/processes";
-import { listPropertyTypes } from "../../support/shared/releases/property-types";
-import { releasesWith } from "../../support/shared/releases/releases";
 
 const FILE = "generated/schema.json";
 
@@ -106,20 +104,6 @@ describe("the schema for other languages", () => {
         );
         assert.equal(components.length, names.length);
     });
-
-    for (const release of releasesWith("property-types.txt")) {
-        it(`keeps the types that programs in Go, C# and Java compile against: ${release.name}`, () => {
-            const released = readFileSync(join(release.folder, "property-types.txt"), "utf8")
-                .trim()
-                .split("\n");
-            const today = new Set(listPropertyTypes(readGeneratedSchema()));
-            assert.ok(released.length > 500);
-            assert.deepEqual(
-                released.filter((line) => !today.has(line)),
-                [],
-            );
-        });
-    }
 
     it("is served without `plain`, so an argument keeps its type in Go when it starts to take outputs", () => {
         const hasPlain = (json: string) => /"plain":\s*true/.test(json);

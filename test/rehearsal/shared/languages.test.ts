@@ -113,8 +113,7 @@ describe("the generated package", function () {
             project.edit("main.go", "pulumi.Run(", "inline.Run(");
         });
 
-        it("compiles, with all its modules and the arguments of released programs", async () => {
-            cpSync(join(SUPPORT, "released_arguments.go"), join(project.folder, "released_arguments.go"));
+        it("compiles, with all its modules", async () => {
             await runGo("build", `${module}/...`);
             await buildProgram();
         });

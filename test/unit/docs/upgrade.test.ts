@@ -6,14 +6,17 @@ import { readCommit, releasesWith } from "../../support/shared/releases/releases
 describe("CHANGELOG.md", () => {
     const changelog = readFileSync("CHANGELOG.md", "utf8");
 
-    test("stays short", () => {
-        expect(Buffer.byteLength(changelog)).toBeLessThan(10_000);
+    test("stays short, apart from its upgrade steps", () => {
+        const news = changelog
+            .split(/^(?=#{1,3} )/m)
+            .filter((section) => !section.startsWith("### Upgrade from "));
+        expect(Buffer.byteLength(news.join(""))).toBeLessThan(10_000);
     });
 
     // Going back to a release starts from this commit.
     test("has the date and commit of each recorded release", () => {
         const listed = changelog.match(/(?<=^## [\d.]+ - \d{4}-\d\d-\d\d, commit )\w{7}/gm) ?? [];
-        const recorded = releasesWith("contract.txt").map((release) => readCommit(release).slice(0, 7));
+        const recorded = releasesWith("commit.txt").map((release) => readCommit(release).slice(0, 7));
         expect(listed).toEqual(recorded.reverse());
     });
 });

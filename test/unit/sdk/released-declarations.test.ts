@@ -1,4 +1,4 @@
-/** An unchanged program declares today what it did in its release, so that an upgrade is no event (ADR 73). */
+/** An unchanged program declares what it did in its release, apart from the intended differences (ADR 73). */
 import { basename } from "node:path";
 import { afterEach, beforeEach, describe, jest, test } from "@jest/globals";
 import {
@@ -6,7 +6,10 @@ import {
     readDeclarations,
     surroundingsSchema,
 } from "../../support/shared/releases/reference/declarations";
-import { explainDifferences } from "../../support/shared/releases/reference/differences";
+import {
+    explainDifferences,
+    type IntendedDifference,
+} from "../../support/shared/releases/reference/differences";
 import {
     listRecordedPrograms,
     readRecord,
@@ -15,19 +18,11 @@ import {
 import { readRecordings } from "../../support/shared/releases/releases";
 
 const LIMIT = 120_000;
-/** What 0.6.0 has changed, as its upgrade notes say. Its own record holds the new values. */
-const CHANGED_IN_0_6 = [
-    /:LaunchTemplate \S+ inputs (tagSpecifications|userData packedDigest)/,
-    /:LaunchTemplate \S+ inputs userData files \S+\/((portcullis-boot|openbao|vault)\.service|aws\.py|server\.hcl) /,
-    /:SecretVersion \S+-service-version inputs secretString/,
-    /:NodeRelease \S+ inputs content$/,
-    /:CronJob \S+ inputs .* (activeDeadlineSeconds|containers 0 image)$/,
-    /:PrometheusRule (?!vault-monitoring)\S+ inputs .* rules \d+ (expr|for)$/,
-];
-const EXCUSED: Readonly<Record<string, readonly RegExp[]>> = {
-    "0.4.0": CHANGED_IN_0_6,
-    "0.5.0": CHANGED_IN_0_6,
-};
+/**
+ * What differs on purpose. Each has an upgrade step in CHANGELOG.md. A path is "<type> <name> <option>", or
+ * "<type> <name> inputs <property>". Nothing here excuses new Vault nodes, or a deleted or renamed resource.
+ */
+const INTENDED: readonly IntendedDifference[] = [];
 
 beforeEach(() => {
     for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();
@@ -48,7 +43,7 @@ describe.each(readRecordings(SURROUNDINGS_FILE, surroundingsSchema))("release $n
             const message = explainDifferences(
                 readRecord(file),
                 await readDeclarations(file, release, from),
-                EXCUSED[release.name],
+                INTENDED,
             );
             if (message !== undefined) throw new Error(message);
         },

@@ -1,6 +1,9 @@
 /** Lists what a program declares, by the parts of each URN that decide whether a resource is replaced. */
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
 import { runtime, type Resource } from "@pulumi/pulumi";
 import { z } from "zod";
+import type { Release } from "./releases";
 
 const aliasSchema = z.object({ type: z.string().optional(), name: z.string().optional() });
 
@@ -24,4 +27,20 @@ export function collectDeclaredNames(declared: Set<string>): void {
         }
         return undefined;
     });
+}
+
+/** Lists what a release's `components.ts` declares with today's code, and the former names after "was". */
+export function listDeclaredNames({ folder }: Release): string[] {
+    // Mocks would stay in this process.
+    const args = [
+        "--require",
+        require.resolve("tsx/cjs"),
+        join(__dirname, "../components/declared.ts"),
+        join(folder, "components.ts"),
+    ];
+    // It ends before what waits for the mocks does, which its exit code complains about.
+    const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+    const lines = stdout.split("\n").filter((line) => /^(was )?portcullis:/.test(line));
+    if (lines.length === 0) throw new Error(stderr);
+    return lines;
 }

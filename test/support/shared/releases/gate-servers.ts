@@ -2,12 +2,17 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { OutputMap } from "@pulumi/pulumi/automation";
+import { z } from "zod";
 import type { Plugins } from "../../../../tools/pulumi/plugins";
 import { findTerraformProvider } from "../../../../tools/pulumi/plugins/programs";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { findOpenBao } from "../../../../tools/services/vault/programs";
 import { startSingleNode } from "../../../../tools/services/vault/single-node";
-import { initialiseVault, sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
+import {
+    callVaultApi,
+    initialiseVault,
+    sendVaultRequest,
+} from "../../../../tools/services/vault/vault-calls";
 import { certified, makeTiers } from "../../pki/tiers";
 import { HOLDER_FILES, writeFiles } from "../../vault/production-files";
 import { createSigningKey, startIssuer } from "../../vault/vault-access-program";
@@ -30,12 +35,13 @@ interface Prepared {
     readonly environment?: Readonly<Record<string, string>>;
     /** Addresses that only the recording needs. Opening a stack leaves their placeholders, which do not resolve. */
     readonly placeholders?: Placeholders;
-    readonly afterFirstUp?: (outputs: OutputMap) => Promise<void>;
+    readonly afterUp?: (outputs: OutputMap, index: number) => Promise<void>;
 }
 
 export interface GateServers {
     readonly plugins: Plugins;
     readonly placeholders: Placeholders;
+    readonly environment?: Readonly<Record<string, string>>;
     /** Writes the program's files, for a recording. */
     readonly prepare: () => Promise<Prepared>;
     readonly save?: () => Promise<void>;
@@ -43,11 +49,42 @@ export interface GateServers {
     readonly restore?: () => Promise<void>;
 }
 
+const EXISTING_FILE = "aws-objects.json";
+const GITLAB_ARN = "arn:aws:iam::123456789012:oidc-provider/gitlab.com";
+
+/** Lists what the program adopts, by id. */
+function listExistingObjects(): Record<string, object> {
+    const statement = {
+        Effect: "Allow",
+        Principal: { Federated: GITLAB_ARN },
+        Action: "sts:AssumeRoleWithWebIdentity",
+        Condition: {
+            StringEquals: {
+                "gitlab.com:aud": "https://gitlab.com",
+                "gitlab.com:sub": "project_path:example/infra:ref_type:branch:ref:main",
+            },
+        },
+    };
+    const describeRole = (name: string) => ({
+        name,
+        arn: `arn:aws:iam::123456789012:role/${name}`,
+        path: "/",
+        maxSessionDuration: 3600,
+        assumeRolePolicy: JSON.stringify({ Version: "2012-10-17", Statement: [statement] }),
+    });
+    return {
+        [GITLAB_ARN]: { arn: GITLAB_ARN, url: "https://gitlab.com", clientIdLists: ["https://gitlab.com"] },
+        builder: describeRole("builder"),
+        publisher: describeRole("publisher"),
+    };
+}
+
 /** The stand-in for AWS keeps nothing but the stack's state. */
 function startAws({ home }: GateFolders): Promise<GateServers> {
     return Promise.resolve({
         plugins: { standIns: ["aws"] },
         placeholders: [],
+        environment: { PORTCULLIS_AWS_EXISTING: join(home, EXISTING_FILE) },
         async prepare() {
             const { root, intermediate, server } = await makeTiers();
             writeFiles(home, {
@@ -55,6 +92,7 @@ function startAws({ home }: GateFolders): Promise<GateServers> {
                 "intermediate.pem": intermediate.pem,
                 "vault.pem": server.pem,
                 "vault.key": server.key,
+                [EXISTING_FILE]: JSON.stringify(listExistingObjects()),
             });
             return {};
         },
@@ -80,7 +118,7 @@ async function startVault(folders: GateFolders): Promise<GateServers | Missing> 
         placeholders: [[server.url, "http://vault.invalid"]],
         prepare() {
             writeFiles(folders.home, { "vault-address": server.url, "vault-token": token });
-            return prepareVault(folders);
+            return prepareVault(folders, server.url);
         },
         async save() {
             const { status, bytes } = await sendVaultRequest(snapshots, "GET", { token });
@@ -102,8 +140,14 @@ async function startVault(folders: GateFolders): Promise<GateServers | Missing> 
     };
 }
 
-/** Starts an identity provider for VaultAccess and an empty node for VaultInitialization, and signs VaultPki's issuer. */
-async function prepareVault({ home, onClose }: GateFolders): Promise<Prepared> {
+const appRoleSchema = z.object({ roleId: z.string(), wrappingToken: z.string() });
+const unwrappedSchema = z.object({ data: z.object({ secret_id: z.string() }) });
+
+/**
+ * Starts an identity provider for VaultAccess and an empty node for VaultInitialization. After the first deployment, it
+ * signs VaultPki's issuer. After each, it unwraps the new secret id, and saves the body of a sign-in with it.
+ */
+async function prepareVault({ home, onClose }: GateFolders, url: string): Promise<Prepared> {
     const scene = await VaultScene.set(0);
     if ("missing" in scene) throw new Error(scene.missing);
     onClose(() => scene.close());
@@ -129,7 +173,13 @@ async function prepareVault({ home, onClose }: GateFolders): Promise<Prepared> {
         environment: { VAULT_CLIENT_CERT: scene.alice.certificate, VAULT_CLIENT_KEY: scene.alice.privateKey },
         // The identity provider's address stays, because the state has it in a secret. Only a sign-in would call it.
         placeholders: [[node.url, "https://node.invalid"]],
-        async afterFirstUp({ request }) {
+        async afterUp({ request, certManager }, index) {
+            const { roleId, wrappingToken: token } = appRoleSchema.parse(certManager?.value);
+            const { data } = unwrappedSchema.parse(
+                await callVaultApi(url, "POST", "sys/wrapping/unwrap", { token }),
+            );
+            writeFiles(home, { [`sign-in-${index + 1}.json`]: JSON.stringify({ role_id: roleId, ...data }) });
+            if (index > 0) return;
             writeFiles(home, {
                 "issuer.pem": await certified("issuer", String(request?.value), intermediate),
             });

@@ -21,8 +21,8 @@ type Changes = Readonly<Record<string, object>>;
 /** An entry of `STACKS` in a release's `gates.ts`. */
 interface GateProgram {
     readonly program: (home: string, changes: Changes) => Record<string, unknown>;
-    /** How the first deployment differs. */
-    readonly first: Changes;
+    /** How the deployments before the last one differ. Only a recording needs them. */
+    readonly earlier?: readonly Changes[];
     readonly listLockouts: (home: string) => Changes;
 }
 
@@ -53,20 +53,22 @@ export function buildProgram({ program }: GateProgram, home: string, changes: Ch
     return () => Promise.resolve(program(home, changes));
 }
 
-/** Deploys the program twice, first with its `first` changes, and writes the record. */
+/** Deploys the program with each of its `earlier` changes, then as it is, and writes the record. */
 export async function recordGateStack(recorded: GateStack): Promise<void> {
-    const { folder, first } = recorded;
+    const { folder, earlier = [] } = recorded;
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder, { recursive: true });
     const skip = (): never => {
         throw new Error(`The stack ${recorded.name} cannot be recorded on this machine.`);
     };
     await withServers({ skip }, recorded, async ({ home, servers, open }) => {
-        const { environment, placeholders = [], afterFirstUp } = await servers.prepare();
+        const { environment, placeholders = [], afterUp } = await servers.prepare();
         const stack = await open(environment);
-        const { outputs } = await stack.up({ program: buildProgram(recorded, home, first) });
-        await afterFirstUp?.(outputs);
-        await stack.up({ refresh: true, outputs: false });
+        for (const [index, changes] of [...earlier, {}].entries()) {
+            const program = buildProgram(recorded, home, changes);
+            const { outputs } = await stack.up({ program, refresh: index === earlier.length });
+            await afterUp?.(outputs, index);
+        }
         await servers.save?.();
         await writeStackRecord(folder, { stack, home }, [
             KEY_HEADER,
@@ -119,6 +121,7 @@ async function withServers(
                 environment: {
                     ...Object.fromEntries(foreign.map((name) => [name, ""])),
                     HOME: home,
+                    ...servers.environment,
                     ...environment,
                 },
                 timeoutMs: 400_000,

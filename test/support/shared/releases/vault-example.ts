@@ -1,8 +1,7 @@
-/** Records a copy of examples/vault with the files of its last run, and deploys such a copy under the package's mocks. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+/** Provides the settings and files of the last run of examples/vault, and deploys it under the package's mocks. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { z } from "zod";
 import { buildListTemplate, createList } from "../../../../cli/pki/sign/list-template";
 import { createCsr } from "../../../../provider/pki/offline/create-csr";
 import { getListAddress } from "../../../../provider/pki/offline/list-address";
@@ -12,8 +11,6 @@ import { runPulumiProgram } from "../../../../tools/quickstart/program";
 import { currentAuthority, DAY } from "../../pki/certificates";
 import { HOLDER_A, HOLDER_B, HOLDER_C } from "../../pki/pgp-keys";
 import { certified, makeTiers, signerOf, type Rung } from "../../pki/tiers";
-import { collectDeclaredNames } from "./declared-names";
-import { writeRecording, type Release } from "./releases";
 
 const EXAMPLE = resolve(__dirname, "../../../../examples/vault");
 const LISTS_URL = "http://example-revocation-lists.s3.eu-west-3.amazonaws.com/";
@@ -35,40 +32,16 @@ export const EXAMPLE_CONFIG = {
     },
 };
 
-export const vaultExampleSchema = z.object({
-    at: z.string(),
-    config: z.record(z.string(), z.unknown()),
-    /** The certificates, revocation lists and PGP keys that the program reads, by file name. */
-    files: z.record(z.string(), z.string()),
-    declared: z.array(z.string()),
-});
-type ExampleInputs = Pick<z.output<typeof vaultExampleSchema>, "config" | "files">;
-
-export async function deployVaultExample(release: Release, { config, files }: ExampleInputs) {
+export async function deployVaultExample(): Promise<readonly DeployedResource[]> {
     const folder = mkdtempSync(join(tmpdir(), "portcullis-example-"));
     try {
-        for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-        const declared = new Set<string>();
-        const program = () => {
-            collectDeclaredNames(declared);
-            return runPulumiProgram(join(release.folder, "programs", "vault", "index.ts"));
-        };
-        const { resources } = await deploy(program, { config: { ...config, folder } });
-        return { declared, resources };
+        for (const [name, text] of Object.entries(await createExampleFiles()))
+            writeFileSync(join(folder, name), text);
+        const program = () => runPulumiProgram(join(EXAMPLE, "index.ts"));
+        return (await deploy(program, { config: { ...EXAMPLE_CONFIG, folder } })).resources;
     } finally {
         rmSync(folder, { recursive: true });
     }
-}
-
-/** Writes `programs/vault/` and `vault-example.json`, and returns what the example deployed. */
-export async function recordVaultExample(release: Release): Promise<readonly DeployedResource[]> {
-    for (const name of ["index.ts", "kubernetes.ts", "Pulumi.yaml"])
-        cpSync(join(EXAMPLE, name), join(release.folder, "programs", "vault", name));
-    const inputs = { config: EXAMPLE_CONFIG, files: await createExampleFiles() };
-    const { declared, resources } = await deployVaultExample(release, inputs);
-    const names = [...declared].filter((name) => !name.startsWith("was ")).sort();
-    writeRecording(release, "vault-example.json", { ...inputs, declared: names });
-    return resources;
 }
 
 /** Creates the public files of the third run, by name. */

@@ -10,6 +10,7 @@ import * as provider from "./provider";
 import { TakenNames } from "./taken-names";
 
 const { AWS_REGION: region = "eu-west-3", PORTCULLIS_AWS_RECORD: logFile } = process.env;
+const { PORTCULLIS_AWS_EXISTING: existingFile } = process.env;
 const log = logFile === undefined ? () => undefined : provider.createFileLog(logFile);
 const takenNames = new TakenNames(join(process.env.PULUMI_HOME ?? ".", "aws-names"), region);
 
@@ -35,7 +36,10 @@ servePlugin(() => ({
         );
         return { id: String(finalId), outs: { ...outs, ...overrides } };
     },
-    read: (_urn, _id, outs, inputs) => Promise.resolve({ outs, inputs }),
+    read: (urn, id, outs, inputs) =>
+        Promise.resolve(
+            (outs.arn === undefined && provider.findExisting(urn, id, existingFile)) || { outs, inputs },
+        ),
     async update(urn, id, olds, news) {
         const { outs } = provider.update(id, urn, olds, news, log);
         // After a failed update, the real provider still returns the new values, and the engine saves them.

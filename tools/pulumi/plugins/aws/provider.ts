@@ -1,6 +1,6 @@
 /** Implements the fake `aws` plugin that tests use. It computes outputs without calling AWS, and logs each change. */
 import { createECDH, createHash, createPublicKey } from "node:crypto";
-import { appendFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { parseUrnType } from "../server";
 import {
     asProperties,
@@ -100,6 +100,19 @@ export function create(urn: string, properties: unknown, region: string, log: Op
 
 function simulateCreate(urn: string, inputs: Properties, region: string) {
     return getResourceType(urn).create({ urn, region, inputs: asProperties(unwrapSecrets(inputs)) });
+}
+
+/** Finds an object to import or read in `file`, a JSON object that has each one's outputs under its id. */
+export function findExisting(urn: string, id: string, file: string | undefined) {
+    if (file === undefined || !existsSync(file)) return undefined;
+    const found = asProperties(JSON.parse(readFileSync(file, "utf8")))[id];
+    if (found === undefined) return undefined;
+    const outs = asProperties(found);
+    const { inputs } = getResourceType(urn);
+    return {
+        outs,
+        inputs: Object.fromEntries(Object.entries(outs).filter(([name]) => inputs.includes(name))),
+    };
 }
 
 export function update(id: string, urn: string, olds: unknown, news: unknown, log: OperationLog) {

@@ -10,6 +10,11 @@ interface Difference {
 }
 
 const NEW_NODES = "This replaces every user's Vault nodes.";
+const DELETED = "This deletes a resource from every user's stack.";
+const MOVED = "This deletes a resource of every user, and creates it under another URN.";
+const UNPROTECTED = "This lets Pulumi delete a resource that it protected in every user's stack.";
+const LEAKED = "This puts a secret into every user's state in plaintext.";
+const NEVER_INTENDED = [NEW_NODES, DELETED, MOVED, UNPROTECTED, LEAKED];
 /** The inputs that a node only gets when it starts. */
 const NODE_INPUTS =
     /:LaunchTemplate \S+ inputs|:NodeRelease \S+ inputs (content|image|program)|:SecretVersion \S+-service-version inputs secretString/;
@@ -17,17 +22,23 @@ const MAX_DIFFERENCES = 6;
 const MAX_LINES = 5;
 const MAX_WIDTH = 150;
 
-/**
- * Returns undefined if nothing differs.
- * @param excused matches the paths that a later release has changed on purpose
- */
+export interface IntendedDifference {
+    /** Matches the path, with a space between its parts. */
+    readonly path: RegExp;
+    readonly reason: string;
+}
+
+/** Returns undefined if nothing differs but what is intended. */
 export function explainDifferences(
     released: Declarations,
     today: Declarations,
-    excused: readonly RegExp[] = [],
+    intended: readonly IntendedDifference[] = [],
 ): string | undefined {
+    const isIntended = (each: Difference): boolean =>
+        !NEVER_INTENDED.includes(describeEffect(each)) &&
+        intended.some(({ path }) => path.test(each.path.join(" ")));
     const differences = listDifferences({ path: [], released, today }).filter(
-        (each) => !addsSecrets(each) && !excused.some((path) => path.test(each.path.join(" "))),
+        (each) => !addsSecrets(each) && !isIntended(each),
     );
     if (differences.length === 0) return undefined;
     const effects = [...new Set(differences.map(describeEffect))].sort(
@@ -43,7 +54,7 @@ export function explainDifferences(
         return [effect, ...shown, ...(more > 0 ? [`  and ${more} more`] : [])].join("\n");
     });
     const advice =
-        "Mend the code, not the record: users have deployed it. See docs/adr/0073-an-upgrade-is-no-event.md.";
+        "Never change the record. If a new default means this, and nothing is replaced, list it in INTENDED of released-declarations.test.ts. Otherwise mend the code. See docs/adr/0073-what-an-upgrade-keeps.md.";
     return [...sections, advice].join("\n\n");
 }
 
@@ -78,9 +89,10 @@ function describeEffect({ path, released, today }: Difference): string {
     const [resource = "", part] = path;
     if (NODE_INPUTS.test(path.join(" "))) return NEW_NODES;
     if (part === undefined && released === undefined) return "This creates a resource in every user's stack.";
-    if (part === undefined && today === undefined) return "This deletes a resource from every user's stack.";
-    if (part === "parents") return "This deletes a resource of every user, and creates it under another URN.";
-    if (part === "additionalSecretOutputs") return "This puts a secret into every user's state in plaintext.";
+    if (part === undefined && today === undefined) return DELETED;
+    if (part === "parents") return MOVED;
+    if (part === "protect" && today === undefined) return UNPROTECTED;
+    if (part === "additionalSecretOutputs") return LEAKED;
     if (part !== "inputs")
         return "This changes what Pulumi may delete, replace or overwrite in every user's stack.";
     if (resource.startsWith("aws:"))
