@@ -25,7 +25,7 @@ const OPERATION_HELP: Readonly<Record<FleetOperation, { summary: string; descrip
     destroy: {
         summary: "destroy the stacks, and restore the accounts",
         description:
-            "Destroy the stack of every account, and restore the access rules that were there before.",
+            "Destroy the stack of every account, and restore the access rules that were there before. It lifts the deletion protection that components have by default, but refuses a stack that sets deletionProtection to true, or that protects keys, data or a sign-in.",
     },
 };
 

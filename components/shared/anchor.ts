@@ -2,13 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { inspectOutput, toDependency } from "../../provider/engine/classes/internals";
-import { mayGoWithoutState } from "../../provider/engine/engine-names";
+import { ANCHOR_TYPE, mayGoWithoutState } from "../../provider/engine/engine-names";
 import { wasSkipped } from "./access/completion";
 import { listDependencies } from "./chain";
-import type { ComponentContext } from "./component-context";
 import type { ReadChildren } from "./state/find-deployment";
-
-const ANCHOR_TYPE = "portcullis:index:Anchor";
 
 /**
  * Once a component has left the program, none of its code runs, and Pulumi's refusal only quotes the protected
@@ -16,7 +13,12 @@ const ANCHOR_TYPE = "portcullis:index:Anchor";
  */
 const PROTECTED_SUFFIX = "is-protected: to remove it, first deploy it with deletionProtection: false";
 
-type AnchorContext = Omit<ComponentContext, "tags"> & { readonly readChildren: ReadChildren };
+interface AnchorContext {
+    readonly name: string;
+    readonly parent: pulumi.Resource;
+    readonly deletionProtection: boolean | undefined;
+    readonly readChildren: ReadChildren;
+}
 
 /**
  * An empty, protected resource that depends on all other children. Pulumi goes on after it has refused a deletion, but
@@ -26,14 +28,20 @@ type AnchorContext = Omit<ComponentContext, "tags"> & { readonly readChildren: R
  */
 export class ProtectionAnchor extends pulumi.ComponentResource {
     constructor(context: AnchorContext, children: readonly pulumi.Resource[]) {
-        const { name, parent, protection } = context;
+        const { name, parent, deletionProtection } = context;
+        const isProtected = deletionProtection !== false;
         const [off, on] = [`${name}-anchor`, `${name}-${PROTECTED_SUFFIX}`];
-        const [current, other] = protection.protect === true ? [on, off] : [off, on];
         // By the time that this runs, the anchor is among the children itself.
         const listOthers = () => children.filter((child) => child !== this);
-        const anchored = current === on && Promise.resolve().then(() => listAnchored(context, listOthers));
-        const dependsOn = listDependencies(anchored === false ? [] : [anchored]);
-        super(ANCHOR_TYPE, current, {}, { parent, ...protection, aliases: [{ name: other }], dependsOn });
+        const anchored = Promise.resolve().then(() => (isProtected ? listAnchored(context, listOthers) : []));
+        // `fleet destroy` only lifts a protection that the program has not asked for.
+        const inputs = deletionProtection === undefined ? { isDefault: true } : {};
+        super(ANCHOR_TYPE, isProtected ? on : off, inputs, {
+            parent,
+            ...(isProtected && { protect: true }),
+            aliases: [{ name: isProtected ? off : on }],
+            dependsOn: listDependencies([anchored]),
+        });
     }
 
     /** In `refresh --run-program`, the engine fails on the outputs of a component that depends on a new resource. */

@@ -42,7 +42,7 @@ interface Internals {
     readonly readRenamed: DeploymentReader["readRenamed"];
     /** What the anchor depends on: all resources below the component, except reads. */
     readonly children: readonly pulumi.Resource[];
-    protection: ComponentContext["protection"];
+    deletionProtection?: boolean | undefined;
 }
 
 export abstract class Component extends pulumi.ComponentResource {
@@ -76,7 +76,7 @@ export abstract class Component extends pulumi.ComponentResource {
         aliasChild = canRunProviders() ? createChildAliases(name, readRenamed) : undefined;
         children = [];
         const deployed = { kind, name, guard, ...readers };
-        this.__portcullis = { deployed, readRenamed, children, protection: { protect: true } };
+        this.__portcullis = { deployed, readRenamed, children };
         checkChild = canRunProviders() ? createClusterCheck(this, deployed) : undefined;
         checkOwner = state && createOwnerCheck(this, deployed);
     }
@@ -101,17 +101,17 @@ export abstract class Component extends pulumi.ComponentResource {
     protected createChildContext<Tags = never>(
         args: { readonly tags?: Tags; readonly deletionProtection?: boolean } = {},
     ): Context<Tags> {
-        if (args.deletionProtection === false) this.__portcullis.protection = {};
-        const { deployed, protection } = this.__portcullis;
-        return { ...deployed, parent: this, tags: args.tags ?? {}, protection };
+        this.__portcullis.deletionProtection = args.deletionProtection;
+        const protection = args.deletionProtection === false ? {} : ({ protect: true } as const);
+        return { ...this.__portcullis.deployed, parent: this, tags: args.tags ?? {}, protection };
     }
 
     /** Also declares the anchor, and stores the names by which the next run finds the component and its children. */
     protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
         // The SDK calls this without outputs even after a constructor has thrown, which would erase the last ones.
         if (outputs === undefined) return;
-        const { deployed, protection, children } = this.__portcullis;
-        new ProtectionAnchor({ ...deployed, parent: this, protection }, children);
+        const { deployed, deletionProtection, children } = this.__portcullis;
+        new ProtectionAnchor({ ...deployed, parent: this, deletionProtection }, children);
         if (!canRunProviders()) {
             super.registerOutputs(outputs);
             return;

@@ -71,6 +71,9 @@ export function parseUrn(urn: string): { readonly types: string; readonly name: 
 /** The output in which a component stores what it was called (docs/adr/0052). */
 export const IDENTITY_OUTPUT = "deployedAs";
 
+/** The type of the child that protects a component from deletion. */
+export const ANCHOR_TYPE = `${PACKAGE}:index:Anchor`;
+
 /** The type of the child in which a component stores a change of who gets in, before it makes that change. */
 export const ATTEMPT_TYPE = `${PACKAGE}:index:AccessAttempt`;
 

@@ -11,6 +11,7 @@ import type {
     Stack,
 } from "@pulumi/pulumi/automation";
 import { readFileBytes } from "../../provider/shared/input/file-text";
+import { liftDefaultProtection } from "./protection";
 import { createPulumiRunner } from "./pulumi-command";
 import { readStackFile, writeRunConfig } from "./stack-config";
 import { isTransient, collectFailureReasons, describeViolation, maskSecrets } from "./failures";
@@ -150,6 +151,7 @@ export async function runAccount(
             [notes.length, resourcesDone, changes] = [noteCount, 0, {}];
         }
         signal.throwIfAborted();
+        if (operation === "destroy") await liftDefaultProtection(runPulumi);
         await stack[operation](runOptions);
         const accessTables = findAccessTables(notes).map((table) => maskSecrets(table, account.secrets));
         return {

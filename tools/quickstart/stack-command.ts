@@ -6,7 +6,7 @@ import { findPulumi } from "../pulumi/cli";
 import { withLock } from "../pulumi/lock";
 import type { StackCommand } from "./arguments";
 import { getKeepFolder, getProgramPath } from "./outscale/keep-folder";
-import { runAndPrint } from "./outscale/commands";
+import { runAndPrint, unprotectAndDestroy } from "./outscale/commands";
 import type { QuickstartName } from "./quickstarts";
 import { reopenStack } from "./stack";
 
@@ -22,7 +22,8 @@ export async function runStackCommand(name: QuickstartName, command: StackComman
     const runCommand = async (): Promise<void> => {
         const stack = await reopenStack({ directory, program: programPath, cli, progress });
         if (stack === undefined) throw notRunningError;
-        await runAndPrint(progress, `pulumi ${command}`, () => stack[command]());
+        if (command === "destroy") await unprotectAndDestroy(progress, stack);
+        else await runAndPrint(progress, `pulumi ${command}`, () => stack[command]());
     };
     // Only one command at a time may use the stack.
     const onWait = (): void => {

@@ -153,6 +153,22 @@ describe("fleets on the real engine", function () {
         );
     });
 
+    it("destroys an AccountMfa that is protected by default, but not one that asks for protection", async () => {
+        const write = (config: Record<string, string>) =>
+            place.write({
+                source: { workDir: "." },
+                accounts: [place.account("whole", { mfa: "true", ...config })],
+            });
+        const isOpen = () => place.emulators.get("whole")?.account.admits({ sourceAddress: OUTSIDE });
+        assert.ok((await drive(write({ deletionProtection: "true" }), "up")).succeeded);
+        const refused = await drive(write({}), "destroy");
+        assert.match(refused.accounts[0]?.reasons.join() ?? "", /it protects account\. Nothing was changed/);
+        assert.equal(isOpen(), false);
+        assert.ok((await drive(write({}), "up")).succeeded);
+        assert.deepEqual(outcomes(await drive(write({}), "destroy")), { whole: "succeeded" });
+        assert.equal(isOpen(), true);
+    });
+
     it("says that there is no stack to destroy, and makes none", async () => {
         const account = { ...place.account("p2"), stack: "another" };
         const file = place.write({ source: { workDir: "." }, accounts: [account] });

@@ -8,7 +8,8 @@ export default function program(): Promise<Record<string, unknown>> {
     const config = new pulumi.Config();
     const office = config.require("office");
     if (config.getBoolean("mfa") === true) {
-        const { certificates } = new AccountMfa("account", ACCOUNT);
+        const deletionProtection = config.getBoolean("deletionProtection");
+        const { certificates } = new AccountMfa("account", { ...ACCOUNT, deletionProtection });
         return Promise.resolve({ certificates });
     }
     const protect = [{ name: "watch", sourceIp: config.get("watch") ?? office }];

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { createProgress, type Progress } from "../../progress";
 import { findPulumi } from "../../pulumi/cli";
 import { EngineError } from "../../pulumi/engine-error";
-import type { RunResult } from "../../pulumi/engine";
+import type { EngineStack, RunResult } from "../../pulumi/engine";
 import { withLock } from "../../pulumi/lock";
 import type { OutscaleCommand } from "../arguments";
 import { describeFailure, describeRun } from "../changes";
@@ -23,7 +23,7 @@ const COMMANDS: Readonly<
             saveDeployedProgram();
             return result;
         }),
-    destroy: ({ stack }, progress) => runAndPrint(progress, "pulumi destroy", () => stack.destroy()),
+    destroy: ({ stack }, progress) => unprotectAndDestroy(progress, stack),
     recover,
     account: async () => {
         print(`The account runs until Ctrl-C. For \`pulumi\` itself, in another terminal:
@@ -52,6 +52,14 @@ export async function runOutscaleCommand(command: OutscaleCommand): Promise<void
         progress.step("waiting for another command of the quickstart");
     };
     await withLock(resolve(OUTSCALE_FOLDER, "lock"), runCommand, onWait);
+}
+
+/** Nothing in a quickstart is real, so this needs no deployment with `deletionProtection: false`. */
+export function unprotectAndDestroy(progress: Progress, stack: EngineStack): Promise<void> {
+    return runAndPrint(progress, "pulumi state unprotect --all && pulumi destroy", async () => {
+        await stack.command(["state", "unprotect", "--all", "--yes"]);
+        return stack.destroy();
+    });
 }
 
 /** Runs a Pulumi operation, and prints its changes or its errors. */
