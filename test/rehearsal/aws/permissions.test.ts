@@ -53,7 +53,7 @@ describe("the printed IAM policies", function () {
         declare: (isChanged: boolean, tags: Record<string, string>) => unknown,
     ) {
         // There is no Kubernetes cluster here. The backup's anchor depends on its objects.
-        const exclude = ["**$kubernetes:**", "**::backup-anchor"];
+        const exclude = ["**$kubernetes:**", "**VaultBackup$portcullis:index:Anchor::**"];
         const program = (isChanged: boolean) => () => {
             declare(isChanged, isChanged ? { owner: "platform" } : { team: "platform" });
             return Promise.resolve();

@@ -36,7 +36,7 @@ const SECOND_REGION = "eu-central-1";
 const COPY = "example-backup-copy";
 const alarms = { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" };
 /** There is no Kubernetes cluster here. The backup's anchor depends on its objects. */
-const exclude = ["**VaultBackup$kubernetes:**", "**::backup-anchor"];
+const exclude = ["**VaultBackup$kubernetes:**", "**VaultBackup$portcullis:index:Anchor::**"];
 
 describe("what outlives a stack, on the real AWS provider", function () {
     this.timeout(900_000);

@@ -172,7 +172,7 @@ export function describeSweep(gateCase: GateCase): void {
                     "`--continue-on-error`": () => ({ continueOnError: true }),
                     "`--continue-on-error` and `--target`": () => ({
                         continueOnError: true,
-                        target: [...targets, "**-access", "**-anchor", "**-plan"],
+                        target: [...targets, "**-access", "**:Anchor::**", "**-plan"],
                     }),
                     // One step at a time, so that the interrupted create is the one that was struck.
                     "a kill": () => ({ parallel: 1 }),

@@ -7,6 +7,7 @@ import { ARGUMENTS } from "../../../../generated/component-arguments";
 import { COMPONENTS } from "../../../../provider/catalogue";
 import { ANCHOR_TYPE } from "../../../../provider/engine/engine-names";
 import { deploy, type TestStack } from "../../../../sdk/testing";
+import { getAnchorName } from "../../../support/shared/components/anchor";
 import { withOutputs } from "../../../support/shared/ordinary/positions";
 import { simulate, type State } from "../../../support/shared/ordinary/simulate";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
@@ -16,32 +17,67 @@ import { removeMaterial } from "../../../unit/components/vault/vault-pki/fixture
 import { createSubjects, type Subject } from "./ordinary-subjects";
 
 interface Answer {
-    /** The optional arguments of which the component needs one. */
-    readonly needs?: readonly string[];
-    /** The types of children whose name is the same in every stack, by what keeps the second stack from the object. */
-    readonly shared?: Partial<Record<"awsRefuses" | "previewRefuses" | "belowOwnName", readonly string[]>>;
+    /** The optional arguments that the component's smallest program needs. */
+    readonly needs?: string;
+    /**
+     * The types of children whose name is the same in every stack, by what keeps the second stack from the first's
+     * object. The providers for AWS and Kubernetes refuse a name that is taken. Vault would overwrite, so a preview asks
+     * it first. Other children are within such an object.
+     */
+    readonly shared?: Partial<Record<"providerRefuses" | "previewRefuses" | "within", string>>;
 }
 
 const ANSWERS: Readonly<Record<string, Answer>> = {
     AccountMfa: {},
-    CertIssuers: { needs: ["vault"] },
-    DevelopmentVault: {},
-    FederatedCredentials: { needs: ["oidc"] },
-    GatewayTls: { needs: ["gatewayClassName"] },
+    CertIssuers: {
+        needs: "vault",
+        shared: { providerRefuses: "ClusterIssuer Release Role RoleBinding ServiceAccount" },
+    },
+    DevelopmentVault: {
+        shared: {
+            providerRefuses: "Group Secret",
+            within: "BackendConfigCluster LifecycleHook Mount Policy SecretBackendRole",
+        },
+    },
+    FederatedCredentials: { needs: "oidc", shared: { providerRefuses: "Role" } },
+    GatewayTls: { needs: "gatewayClassName", shared: { providerRefuses: "Certificate Gateway" } },
     HsmCluster: {},
-    OfflineAuthority: { needs: ["organization", "country"] },
-    ProductionVault: {},
-    SshCertificates: { needs: ["callers", "vpc"] },
-    SshKeyRotation: { needs: ["vpc"] },
-    TrustBundle: {},
-    VaultAccess: { needs: ["workloads"] },
-    VaultBackup: { needs: ["oidcProviderArn", "region"] },
-    VaultCluster: { needs: ["subnets", "vpcId"] },
-    VaultMonitoring: {},
-    VaultPki: { needs: ["certManager"] },
+    OfflineAuthority: { needs: "organization country" },
+    ProductionVault: { needs: "subnetIds shareHolders" },
+    SshCertificates: { needs: "callers vpc" },
+    SshKeyRotation: { needs: "vpc" },
+    TrustBundle: { shared: { providerRefuses: "Bundle" } },
+    VaultAccess: {
+        needs: "workloads",
+        shared: { previewRefuses: "AuthBackend", within: "AuthBackendRole Endpoint" },
+    },
+    VaultBackup: {
+        needs: "oidcProviderArn region",
+        shared: {
+            providerRefuses: "Bucket ConfigMap CronJob ExternalSecret ServiceAccount",
+            within: `BucketLifecycleConfiguration BucketOwnershipControls BucketPolicy BucketPublicAccessBlock
+                BucketServerSideEncryptionConfiguration BucketVersioning`,
+        },
+    },
+    VaultCluster: {
+        needs: "subnets vpcId image",
+        shared: { providerRefuses: "Group Secret", within: "LifecycleHook" },
+    },
+    VaultMonitoring: { shared: { providerRefuses: "ConfigMap PrometheusRule" } },
+    VaultPki: {
+        needs: "certManager",
+        shared: {
+            previewRefuses: "AuthBackend AuthBackendRole Mount Policy",
+            within: "AuthBackendRoleSecretId BackendConfigCluster SecretBackendRole",
+        },
+    },
 };
 
-const REFUSAL = "example-is-protected: to remove it, first deploy it with deletionProtection: false";
+/** The default keys take seconds to generate. */
+const EC = { keyAlgorithm: "EC-P256" };
+const QUICK_KEYS: Readonly<Record<string, Bag>> = { AccountMfa: { authority: EC, clients: { ada: EC } } };
+
+const REFUSAL = getAnchorName("example");
 const PAGE = readFileSync("docs/operate/stacks.md", "utf8");
 const NAME_INPUTS = ["name", "bucket", "path", "roleName", "functionName", "customKeyStoreName", "metadata"];
 
@@ -94,9 +130,14 @@ describe.each([...COMPONENTS.keys()])("%s", (kind) => {
     const answer = (): Answer => ANSWERS[kind] ?? assert.fail(`Add ${kind} to ANSWERS.`);
     const smallest = (more: Bag = {}) => {
         const isNeeded = (name: string) =>
-            ARGUMENTS[kind]?.[name]?.required ?? answer().needs?.includes(name);
+            ARGUMENTS[kind]?.[name]?.required ?? answer().needs?.split(" ").includes(name);
         const args = Object.entries(all[kind]?.[0] ?? {}).filter(([name]) => isNeeded(name));
-        return () => void new (classOf(kind))("example", { ...Object.fromEntries(args), ...more }, {});
+        return () =>
+            void new (classOf(kind))(
+                "example",
+                { ...Object.fromEntries(args), ...QUICK_KEYS[kind], ...more },
+                {},
+            );
     };
 
     test("as two stacks shares no machine and no object, and is only removed on purpose", async () => {
@@ -107,7 +148,9 @@ describe.each([...COMPONENTS.keys()])("%s", (kind) => {
         expect(listSelectors(staging).filter((each) => listSelectors(production).includes(each))).toEqual([]);
         const others = listNames(production).map(String);
         const shared = listNames(staging).flatMap((name) => (others.includes(String(name)) ? name[0] : []));
-        expect(new Set(shared)).toEqual(new Set(Object.values(answer().shared ?? {}).flat()));
+        expect(new Set(shared)).toEqual(
+            new Set(Object.values(answer().shared ?? {}).flatMap((types) => types.split(/\s+/))),
+        );
 
         if (row === "yes") {
             await expect(production.preview(rest)).rejects.toThrow(REFUSAL);

@@ -1,4 +1,4 @@
-/** What every component leaves in the state: no secret in plaintext, and records and anchors that stop `destroy`. */
+/** What every component leaves in the state: no secret in plaintext, and records that stop `destroy`. */
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
@@ -64,7 +64,6 @@ test.each(Object.keys(ARGUMENTS))(
 
 test.each([
     ["FederatedCredentials", "access"],
-    ["FederatedCredentials", "anchor"],
     ["HsmCluster", "access"],
     ["SshCertificates", "access"],
     ["SshKeyRotation", "access"],

@@ -1,6 +1,7 @@
 /** What waits for what in a gate's run, and what a run leaves that fails. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, jest, test } from "@jest/globals";
+import { getAnchorName } from "../../../../support/shared/components/anchor";
 import * as pulumi from "@pulumi/pulumi";
 import type { RegisterResourceResponse } from "@pulumi/pulumi/proto/resource_pb";
 import { GateComponent } from "../../../../../components/shared/access/gate-component";
@@ -197,14 +198,16 @@ describe("a record that comes back without an id", () => {
                 dropRecordId(isKnown);
                 declare();
             };
-            return (await run(program, { before })).listDependencies("example-anchor");
+            return (await run(program, { before })).listDependencies(getAnchorName("example"));
         };
-        expect(await listAwaited(false)).toEqual(["example-access"]);
-        expect(await listAwaited(true)).toEqual([]);
-        expect(await listAwaited(false, (await run(declare)).state)).toEqual([]);
+        const deployed = (await run(declare)).state;
+        expect(await listAwaited(false)).toContain("example-access");
+        expect(await listAwaited(true, deployed)).toContain("example-access");
+        expect(await listAwaited(false, deployed)).not.toContain("example-access");
+        expect(await listAwaited(false, deployed)).toContain("example-provider");
         process.env.PORTCULLIS_WITHOUT_STATE = "1";
         const withoutState = listAwaited(false).finally(() => delete process.env.PORTCULLIS_WITHOUT_STATE);
-        expect(await withoutState).toEqual([]);
+        expect(await withoutState).not.toContain("example-access");
     });
 
     test("lets a run go on that only adds, or that has only left the record out", async () => {
@@ -277,10 +280,10 @@ test("a component that the engine has skipped says why the update stops", async 
 test("an anchor registers no outputs, on which `refresh --run-program` would fail", async () => {
     const { state } = await run(declareGate("FederatedCredentials"));
     const resources = state.resources.map((each) =>
-        each.name === "gate-anchor" ? { ...each, outputs: { isOld: true } } : each,
+        each.name === getAnchorName("gate") ? { ...each, outputs: { isOld: true } } : each,
     );
     const { find } = await run(declareGate("FederatedCredentials"), { before: { ...state, resources } });
-    expect(find("gate-anchor")?.outputs).toEqual({ isOld: true });
+    expect(find(getAnchorName("gate"))?.outputs).toEqual({ isOld: true });
 });
 
 test("a further objection stops a change that has passed, but not a confirmed lock-out", async () => {

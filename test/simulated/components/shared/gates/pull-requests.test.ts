@@ -209,15 +209,12 @@ describe("a lock-out", () => {
 });
 
 describe.each(["FederatedCredentials", "VaultPki", "AccountMfa"] as const)("the removal of %s", (kind) => {
-    const protectedGate = declare(kind, { deletionProtection: true });
+    const protectedGate = declare(kind, {});
     test(
-        "is refused with `deletionProtection`, until that is lifted",
+        "is refused, until `deletionProtection` is lifted",
         async () => {
             expect((await tryPullRequest(protectedGate, nothing)).text).toContain("It is protected");
-            const lifted = declare(
-                kind,
-                kind === "FederatedCredentials" ? { deletionProtection: false } : {},
-            );
+            const lifted = declare(kind, { deletionProtection: false });
             expect((await tryPullRequest(protectedGate, lifted, nothing)).verdict).toBe("passed");
         },
         TIMEOUT_MS,
