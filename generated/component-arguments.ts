@@ -43,7 +43,19 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 issuer: { plain: true, kind: "text" },
                 privateKeyPem: { kind: "text" },
             },
-            either: [{}, { certificates: true }],
+            either: [
+                {
+                    commonName: false,
+                    organization: false,
+                    keyAlgorithm: false,
+                    validity: false,
+                    renewBefore: false,
+                    privateKeyFile: false,
+                    generation: false,
+                    keepPrevious: false,
+                },
+                { certificates: true, issuer: false, privateKeyPem: false, privateKeyFile: false },
+            ],
         },
         clients: {
             required: true,
@@ -64,7 +76,16 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     certificatePem: { kind: "text" },
                     privateKeyPem: { kind: "text" },
                 },
-                either: [{}, { certificatePem: true }],
+                either: [
+                    {
+                        commonName: false,
+                        csrPem: false,
+                        keyAlgorithm: false,
+                        validity: false,
+                        renewBefore: false,
+                    },
+                    { certificatePem: true, privateKeyPem: false },
+                ],
                 plain: true,
             },
         },
@@ -95,7 +116,10 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     certificatePem: { kind: "text" },
                     authorityPems: { kind: "list", each: { kind: "text" } },
                 },
-                either: [{ client: true }, { name: true }],
+                either: [
+                    { client: true, sourceIp: false },
+                    { name: true, sourceIp: false, certificatePem: false, authorityPems: false },
+                ],
                 plain: true,
             },
         },
@@ -205,7 +229,15 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 clusterResourceNamespace: { plain: true, kind: "text" },
                 serviceAccount: { plain: true, kind: "text" },
             },
-            either: [{}, { existingVersion: true }],
+            either: [
+                { version: false, namespace: false, repository: false, values: false, retainRelease: false },
+                {
+                    existingVersion: true,
+                    namespace: false,
+                    clusterResourceNamespace: false,
+                    serviceAccount: false,
+                },
+            ],
         },
         enableGatewayApi: { plain: true, kind: "boolean" },
         enableListenerSets: { plain: true, kind: "boolean" },
@@ -520,7 +552,10 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 url: { plain: true, kind: "text" },
                 sha256: { plain: true, kind: "text" },
             },
-            either: [{ path: true }, { url: true, sha256: true }],
+            either: [
+                { path: true, version: false, sealPlugin: false },
+                { url: true, sha256: true, version: false, sealPlugin: false },
+            ],
         },
         image: {
             plain: true,
@@ -534,7 +569,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 ubuntu: { plain: true, kind: "text" },
                 serial: { plain: true, kind: "text" },
             },
-            either: [{ owner: true, name: true }, { id: true }, { ubuntu: true }],
+            either: [
+                { owner: true, name: true, architecture: false },
+                { id: true },
+                { ubuntu: true, serial: false },
+            ],
         },
         instanceTypes: {
             plain: true,
@@ -1228,7 +1267,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         ubuntu: { plain: true, kind: "text" },
                         serial: { plain: true, kind: "text" },
                     },
-                    either: [{ owner: true, name: true }, { id: true }, { ubuntu: true }],
+                    either: [
+                        { owner: true, name: true, architecture: false },
+                        { id: true },
+                        { ubuntu: true, serial: false },
+                    ],
                 },
                 instanceTypes: {
                     plain: true,
@@ -1621,7 +1664,10 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 url: { plain: true, kind: "text" },
                 sha256: { plain: true, kind: "text" },
             },
-            either: [{ path: true }, { url: true, sha256: true }],
+            either: [
+                { path: true, version: false, sealPlugin: false },
+                { url: true, sha256: true, version: false, sealPlugin: false },
+            ],
         },
         clients: {
             required: true,
@@ -2370,7 +2416,10 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 url: { plain: true, kind: "text" },
                 sha256: { plain: true, kind: "text" },
             },
-            either: [{ path: true }, { url: true, sha256: true }],
+            either: [
+                { path: true, version: false, sealPlugin: false },
+                { url: true, sha256: true, version: false, sealPlugin: false },
+            ],
         },
         clusterName: { plain: true, kind: "text" },
         serverName: {
@@ -2445,7 +2494,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 ubuntu: { plain: true, kind: "text" },
                 serial: { plain: true, kind: "text" },
             },
-            either: [{ owner: true, name: true }, { id: true }, { ubuntu: true }],
+            either: [
+                { owner: true, name: true, architecture: false },
+                { id: true },
+                { ubuntu: true, serial: false },
+            ],
         },
         upgrades: {
             plain: true,

@@ -16,7 +16,7 @@ export type Shape =
           readonly kind: "object";
           readonly properties: Readonly<Record<string, Argument>>;
           /** One entry per union variant. It maps each required property to its string literal, or else to `true`. */
-          readonly either: readonly Readonly<Record<string, string | true>>[];
+          readonly either: readonly Readonly<Record<string, string | boolean>>[];
           readonly text: string;
       };
 
@@ -78,14 +78,14 @@ export class ShapeReader {
             )
         )
             return { kind: "other", text };
-        const either = members.length === 1 ? [] : members.map((part) => this.#readRequiredProperties(part));
+        const either = members.length === 1 ? [] : members.map((part) => this.#readVariant(part));
         return { kind: "object", properties: this.#mergeProperties(members, depth), either, text };
     }
 
-    #readRequiredProperties(variant: ts.Type): Readonly<Record<string, string | true>> {
-        const required = variant.getApparentProperties().filter((property) => !isOptional(property));
+    #readVariant(variant: ts.Type): Readonly<Record<string, string | boolean>> {
         return Object.fromEntries(
-            required.map((property) => {
+            variant.getApparentProperties().map((property): [string, string | boolean] => {
+                if (isOptional(property)) return [property.name, false];
                 const type = this.#checker.getTypeOfSymbol(property);
                 return [property.name, type.isStringLiteral() ? type.value : true];
             }),

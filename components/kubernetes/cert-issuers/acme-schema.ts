@@ -9,7 +9,6 @@ import { durationField, eksClusterField, namespaceField, serviceAccountField } f
 import { isHostName, isWildcard } from "../api/names";
 import type { DnsIdentityArgs, LetsEncryptArgs } from "./args";
 import { findProfileProblem, isLetsEncrypt } from "./profiles";
-import { checkVariant } from "../api/variant-fields";
 
 /** Matches reserved domains, which receive no email (RFC 2606, RFC 6761). */
 const RESERVED_DOMAIN = /(^|\.)(example\.(com|net|org)|example|invalid|localhost|local|test)$/;
@@ -32,17 +31,11 @@ const serverField = textField(
     "Invalid directory URL. Use a URL that begins with https://.",
 );
 
-const identitySchema = schemaFor<DnsIdentityArgs>()
-    .fields({})
-    .check(
-        rule((identity, refuse) => {
-            if (identity.type === "podIdentity")
-                checkVariant(identity, { clusterName: eksClusterField }, refuse);
-            if (identity.type !== "irsa") return;
-            if ("roleArn" in identity) checkVariant(identity, { roleArn: roleArnField }, refuse);
-            else checkVariant(identity, { oidcProviderArn: oidcProviderArnField }, refuse);
-        }),
-    );
+const identitySchema = schemaFor<DnsIdentityArgs>().fields({
+    clusterName: eksClusterField,
+    roleArn: roleArnField,
+    oidcProviderArn: oidcProviderArnField,
+});
 
 export function createAcmeSchema(now: Date) {
     return schemaFor<LetsEncryptArgs>()

@@ -6,7 +6,6 @@ import { ifKnown, isGiven, knownEntries, rule } from "../../shared/arguments/rul
 import { allowNoValue, schemaFor, type Settings } from "../../shared/arguments/schema";
 import { namespaceField, serviceAccountField } from "../api/fields";
 import type { CertManagerChartArgs, ExistingCertManagerArgs } from "./args";
-import { checkVariant } from "../api/variant-fields";
 
 export const DEFAULT_VERSION = "v1.21.3";
 const CHART_ACCOUNT = "cert-manager";
@@ -39,28 +38,20 @@ const existingVersionField = textField(
     `Not a version of cert-manager 1. Use the tag of its controller's image, such as "${DEFAULT_VERSION}".`,
 );
 
-const chartFields = {
-    version: versionField,
-    repository: textField(/^(https|oci):\/\/[^\s@]+$/, "Use a URL that begins with https:// or oci://."),
-};
-const existingFields = {
-    existingVersion: existingVersionField,
-    clusterResourceNamespace: namespaceField,
-    serviceAccount: serviceAccountField,
-};
-
 export const certManagerSchema = schemaFor<CertManagerArgs>()
     .fields({
-        version: z.string().default(DEFAULT_VERSION),
+        version: versionField.default(DEFAULT_VERSION),
         namespace: namespaceField.default("cert-manager"),
-        serviceAccount: z.string().default(CHART_ACCOUNT),
-        repository: z.string().default("https://charts.jetstack.io"),
+        existingVersion: existingVersionField,
+        clusterResourceNamespace: namespaceField,
+        serviceAccount: serviceAccountField.default(CHART_ACCOUNT),
+        repository: textField(
+            /^(https|oci):\/\/[^\s@]+$/,
+            "Use a URL that begins with https:// or oci://.",
+        ).default("https://charts.jetstack.io"),
         values: allowNoValue(z.record(z.string(), z.unknown())).default({}),
     })
     .check(
-        rule((manager, refuse) => {
-            checkVariant(manager, isGiven(manager, "existingVersion") ? existingFields : chartFields, refuse);
-        }),
         rule(({ existingVersion, values: { extraArgs } }, refuse) => {
             if (existingVersion !== undefined || !Array.isArray(extraArgs)) return;
             const reason = `With ${RESOURCE_NAMESPACE_FLAG}, ClusterIssuers do not find the secrets in the component's namespace. Remove that flag.`;

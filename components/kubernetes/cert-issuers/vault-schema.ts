@@ -55,15 +55,7 @@ const methods = {
     }),
 };
 
-const authSchema = schemaFor<VaultAuthArgs>()
-    .fields(methods)
-    .check(
-        refuseIf(
-            (auth) => Object.keys(methods).filter((method) => method in auth).length > 1,
-            "",
-            "Set exactly one of jwt, appRole, kubernetes and aws: cert-manager silently uses only the first.",
-        ),
-    );
+const authSchema = schemaFor<VaultAuthArgs>().fields(methods);
 
 export function createVaultIssuerSchema(now: Date) {
     return schemaFor<VaultIssuerArgs>()

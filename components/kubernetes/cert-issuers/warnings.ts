@@ -3,25 +3,15 @@ import type * as pulumi from "@pulumi/pulumi";
 import { warnAboutBundle, warnIfBundleHasNoValue } from "../../pki/certificate-warnings";
 import { warn } from "../../shared/warn";
 import { findSignPathRisk } from "../api/vault-paths";
-import { warnAboutRenderedSize } from "../bundle-size";
 import { AMBIENT_FLAG } from "./cert-manager-settings";
-import { encodeCaBundle, mapInput } from "./inputs";
+import { mapInput } from "./inputs";
 import { listAmbientIssuers, type ParsedIssuersArgs } from "./schema";
 
 export function warnAboutIssuers(component: pulumi.ComponentResource, args: ParsedIssuersArgs): void {
-    const checkBundle = (property: string, bundle: pulumi.Input<string> | undefined): void => {
-        if (bundle === undefined) return;
-        warnAboutBundle(component, property, bundle);
-        warnAboutRenderedSize(
-            component,
-            property,
-            mapInput(bundle, (pem) => encodeCaBundle(pem) ?? ""),
-        );
-    };
-    checkBundle("letsEncrypt.caBundle", args.letsEncrypt?.caBundle);
+    warnAboutBundle(component, "letsEncrypt.caBundle", args.letsEncrypt?.caBundle);
     warnIfBundleHasNoValue(component, "letsEncrypt.caBundle", args.letsEncrypt?.caBundle);
     for (const [label, { caBundle, path }] of Object.entries(args.vault)) {
-        checkBundle(`vault["${label}"].caBundle`, caBundle);
+        warnAboutBundle(component, `vault["${label}"].caBundle`, caBundle);
         mapInput(path, (text) => {
             const risk = findSignPathRisk(text);
             if (risk !== undefined)

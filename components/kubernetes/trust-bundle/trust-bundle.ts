@@ -4,7 +4,6 @@ import { reportGains } from "../../shared/access/gains";
 import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
-import { warnAboutRenderedSize } from "../bundle-size";
 import { noteUnverified } from "../unverified";
 import type { TrustBundleArgs } from "./args";
 import { compareBundle } from "./gains";
@@ -42,7 +41,6 @@ export class TrustBundle extends Component {
             warnAboutCertificates(this, "roots", parsed.warnings);
             return parsed.pem;
         });
-        warnAboutRenderedSize(this, "roots", pem);
         const context = this.createChildContext(settings);
         const gate = createInputGate(rejectBundleRename(context, settings));
         const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(

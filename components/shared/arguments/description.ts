@@ -7,8 +7,8 @@ export interface ValueSpec {
     readonly values?: readonly string[];
     /** The properties of an object. */
     readonly of?: ArgumentSpecs;
-    /** The variants of a union of objects. Each maps its required properties to a fixed value, or `true` for any. */
-    readonly either?: readonly Readonly<Record<string, string | true>>[];
+    /** The variants of a union of objects. Each maps its properties to a fixed value, or to whether they are required. */
+    readonly either?: readonly Readonly<Record<string, string | boolean>>[];
     /** The type of each entry of a list or a table. `plain` means that an entry cannot be an output or a promise. */
     readonly each?: ValueSpec & { readonly plain?: true };
 }

@@ -131,33 +131,53 @@ function matchesKind(value: unknown, { kind, values, plain }: ArgumentSpec): boo
     }
 }
 
-/** The required properties of one variant of a union, each with its fixed value, or `true` for any value. */
-type Variant = Readonly<Record<string, string | true>>;
+type Variant = NonNullable<ValueSpec["either"]>[number];
 
-/** Checks that an object of a union type has all required properties of at least one variant. */
+/** Checks that an object of a union type has all required properties of one variant, and none that this one lacks. */
 function checkVariants(
     value: Readonly<Record<string, unknown>>,
     { either: variants = [], remedy }: ArgumentSpec,
     path: string,
     failures: CheckFailure[],
 ): void {
-    if (variants.length === 0 || variants.some((variant) => matchesVariant(value, variant))) return;
     const isSet = (name: string): boolean => value[name] !== undefined;
-    const [closest = {}, ...otherCandidates] = variants.filter((variant) => Object.keys(variant).some(isSet));
-    const missing = otherCandidates.length === 0 ? Object.keys(closest).filter((name) => !isSet(name)) : [];
+    const listForeign = (variant: Variant) => Object.keys(value).filter((name) => !(name in variant));
+    const matching = variants.filter((variant) => matchesVariant(value, variant));
+    if (variants.length === 0 || matching.some((variant) => listForeign(variant).length === 0)) return;
+    const chosen = matching.at(-1);
+    if (chosen !== undefined) {
+        const own = listRequired(chosen).at(-1);
+        for (const name of listForeign(chosen)) {
+            const [needed] = listRequired(variants.find((variant) => name in variant) ?? {});
+            const reason =
+                own === undefined
+                    ? `Only valid with \`${needed}\`. Set that too, or remove \`${name}\`.`
+                    : `Cannot be combined with the given \`${own}\`. Remove or change one of them.`;
+            failures.push({ property: `${path}.${name}`, reason });
+        }
+        return;
+    }
+    const [closest = [], ...otherCandidates] = variants
+        .map(listRequired)
+        .filter((names) => names.some(isSet));
+    const missing = otherCandidates.length === 0 ? closest.filter((name) => !isSet(name)) : [];
     for (const name of missing) failures.push({ property: `${path}.${name}`, reason: "It is missing." });
     if (missing.length > 0) return;
     const advice = remedy ?? `Give ${formatVariants(variants)}.`;
     failures.push({ property: path, reason: `It is incomplete. ${advice}` });
 }
 
+function listRequired(variant: Variant): readonly string[] {
+    return Object.keys(variant).filter((name) => variant[name] !== false);
+}
+
 function formatVariants(variants: readonly Variant[]): string {
-    return variants.map((variant) => `{ ${Object.keys(variant).join(", ")} }`).join(" or ");
+    return variants.map((variant) => `{ ${listRequired(variant).join(", ")} }`).join(" or ");
 }
 
 function matchesVariant(value: Readonly<Record<string, unknown>>, variant: Variant): boolean {
-    return Object.entries(variant).every(([name, expected]) => {
-        const actual = value[name];
+    return listRequired(variant).every((name) => {
+        const [actual, expected] = [value[name], variant[name]];
         return actual !== undefined && (expected === true || actual === expected || isDeferred(actual));
     });
 }

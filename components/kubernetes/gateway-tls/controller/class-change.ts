@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { isRenderingYaml } from "../../../shared/rendering";
-import { warn } from "../../../shared/warn";
+import { inform, warn } from "../../../shared/warn";
 import { getReadyTimeoutMs } from "../../readiness";
 import type { CertificateContext } from "../certificate-resources";
 import { buildGateway } from "../inputs";
@@ -44,7 +44,7 @@ export async function checkClassChange(context: CertificateContext): Promise<voi
     }
     const remedy = `Check the name with \`kubectl get ${next.kind.toLowerCase()} -A\`. If this program creates it, add it to the component's \`dependsOn\`. To move without this check, set \`waitForReady: false\`.`;
     // If the object is missing, the engine ends the run with an error of its own, so the remedy comes first.
-    warn(
+    inform(
         `${move} The update stops before the move if "${next.name}" does not exist or is not accepted. ${remedy}`,
         component,
     );

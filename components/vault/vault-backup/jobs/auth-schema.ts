@@ -81,14 +81,7 @@ const methods = {
     }),
 };
 
-function allowOneOf(names: readonly string[]) {
-    const reason = `More than one Vault auth method is set. Give exactly one of ${new Intl.ListFormat("en-GB").format(names)}.`;
-    return refuseIf<object>((auth) => names.filter((name) => name in auth).length > 1, "", reason);
-}
-
-const loginSchema = schemaFor<BackupAuthArgs>().fields(methods);
-export const authSchema = loginSchema.check(allowOneOf(Object.keys(methods)));
-export const drillAuthSchema = loginSchema.check(allowOneOf(["jwt", "appRole"]));
+export const authSchema = schemaFor<BackupAuthArgs>().fields(methods);
 
 /** Returns the save job's service account. A JWT role only chooses an existing one: it may be another workload's role. */
 export function resolveSaveAccount(

@@ -6,7 +6,6 @@ import { refuseAll, rule } from "../../../shared/arguments/rules";
 import { schemaFor } from "../../../shared/arguments/schema";
 import type { VaultClusterArgs } from "../args";
 import { validateDownloadArchitecture } from "../node/download-names";
-import { checkFieldsUnless } from "../schema-rules";
 import { isStockImage, LTS_RELEASES } from "./ubuntu";
 
 type Values = pulumi.Unwrap<Pick<VaultClusterArgs, "image" | "binary" | "instanceTypes">>;
@@ -14,35 +13,24 @@ type Values = pulumi.Unwrap<Pick<VaultClusterArgs, "image" | "binary" | "instanc
 /** Not a default of the schema, because only a search may have `architecture`. */
 export const DEFAULT_ARCHITECTURE = "x86_64";
 
-export const imageSchema = schemaFor<NonNullable<VaultClusterArgs["image"]>>()
-    .fields({
-        ubuntu: textField(
-            /^(?:2[468]|[3-9][02468])\.04$/,
-            `Give an LTS release from 24.04 on, as a string, for example "${LTS_RELEASES[0]}".`,
-        ),
-        serial: textField(
-            /^\d{8}(?:\.\d+)?$/,
-            'Give the date at the end of the image\'s name, for example "20250804".',
-        ),
-    })
-    .check(
-        checkFieldsUnless("id", {
-            owner: textField(
-                /^(?:[0-9]{12}|self|amazon)$/,
-                'Anyone can publish an image under any name, so the owner is required. Give the account id of 12 digits, "self" or "amazon".',
-            ),
-            name: textField(
-                /[^*?]/,
-                "This pattern matches every image of the owner. Give the image's name, or the part of the name that stays the same.",
-            ),
-        }),
-        rule((image, refuse) => {
-            if (!("ubuntu" in image) && "serial" in image)
-                refuse("serial", "Only valid with `ubuntu`. Set that too, or remove `serial`.");
-            if ("ubuntu" in image && ["id", "owner", "name", "architecture"].some((key) => key in image))
-                refuse("", "Give only one of { ubuntu, serial }, { owner, name, architecture } and { id }.");
-        }),
-    );
+export const imageSchema = schemaFor<NonNullable<VaultClusterArgs["image"]>>().fields({
+    ubuntu: textField(
+        /^(?:2[468]|[3-9][02468])\.04$/,
+        `Give an LTS release from 24.04 on, as a string, for example "${LTS_RELEASES[0]}".`,
+    ),
+    serial: textField(
+        /^\d{8}(?:\.\d+)?$/,
+        'Give the date at the end of the image\'s name, for example "20250804".',
+    ),
+    owner: textField(
+        /^(?:[0-9]{12}|self|amazon)$/,
+        'Anyone can publish an image under any name, so the owner is required. Give the account id of 12 digits, "self" or "amazon".',
+    ),
+    name: textField(
+        /[^*?]/,
+        "This pattern matches every image of the owner. Give the image's name, or the part of the name that stays the same.",
+    ),
+});
 
 export const imageRules = [
     rule<Values>(({ image, binary }, refuse) => {

@@ -6,7 +6,6 @@ import { joinPath } from "../../../shared/arguments/positions";
 import { refuseAll, rule } from "../../../shared/arguments/rules";
 import { schemaFor } from "../../../shared/arguments/schema";
 import { S3_URL_HINT, S3_URL_PATTERN } from "../../s3-downloads";
-import { checkFieldsUnless } from "../schema-rules";
 import { UNSUPPORTED_ARCHIVE, validateServerRelease } from "../upgrade/server-versions";
 import { validateDownloadKind } from "./download-names";
 import type { NodeSettings, SealPlugin } from "./settings";
@@ -34,15 +33,17 @@ export const nodeFields = {
         /^(?=.{1,253}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)+$/,
         'a DNS name in lower case, without scheme and port, for example "vault.priv.example.org"',
     ),
-    binary: schemaFor<NodeSettings["binary"]>()
-        .fields({
+    binary: schemaFor<NodeSettings["binary"]>().fields({
+        path: pathField,
+        version: settingField(/^\d+\.\d+\.\d+$/, 'the version of the binary, for example "2.7.2"'),
+        url: urlField,
+        sha256: digestField("the file at binary.url"),
+        sealPlugin: schemaFor<SealPlugin>().fields({
             path: pathField,
-            version: settingField(/^\d+\.\d+\.\d+$/, 'the version of the binary, for example "2.7.2"'),
-            sealPlugin: schemaFor<SealPlugin>()
-                .fields({ path: pathField, sha256: digestField("the plugin's binary") })
-                .check(checkFieldsUnless("path", { url: urlField })),
-        })
-        .check(checkFieldsUnless("path", { url: urlField, sha256: digestField("the file at binary.url") })),
+            url: urlField,
+            sha256: digestField("the plugin's binary"),
+        }),
+    }),
 };
 
 /** The program's digest and actual version can only be checked by a booting node. */

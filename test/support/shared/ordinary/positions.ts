@@ -53,7 +53,7 @@ function createValue(
     if (kind === "table") return { added: createValue(`${key}.*`, each, sample) };
     if (of === undefined) return kind === "text" ? "other" : 2;
     const needed = Object.entries(of).filter(
-        ([name, part]) => part.required === true || name in (either?.[0] ?? {}),
+        ([name, part]) => part.required === true || Boolean(either?.[0]?.[name]),
     );
     return Object.fromEntries(
         needed.map(([name, part]) => [name, createValue(`${key}.${name}`, part, sample)]),

@@ -119,15 +119,6 @@ describe("a bundle", () => {
         expect(listInputs(planned, "Bundle")).toHaveLength(1);
     });
 
-    test("gets a warning if it is rendered, and too large for an annotation", async () => {
-        const program = declare(trusting(`${"# padding\n".repeat(20_000)}${ANY_CA}`));
-        const config = { "kubernetes:renderYamlToDirectory": "manifests" };
-        expect((await preview(program)).warnings).toEqual([]);
-        expect((await preview(program, { config })).warnings).toEqual([
-            expect.stringContaining("--server-side"),
-        ]);
-    });
-
     test("may be the server's own certificate", async () => {
         const { certificatePem } = await (await currentAuthority()).issue("vault");
         const { warnings } = await preview(declare(trusting(certificatePem)));

@@ -146,7 +146,11 @@ test.each<[string, Changes, Lookups]>([
         { getAmiIds: new Error("AccessDenied") },
     ],
     ["Throttling", { volumeSize: 30 }, { getAmiIds: new Error("Throttling") }],
-    ["Give only one of", { ...stockImage, image: { ubuntu: "24.04", id: "ami-0123456789abcdef0" } }, {}],
+    [
+        "image.id: Cannot be combined with the given `ubuntu`",
+        { ...stockImage, image: { ubuntu: "24.04", id: "ami-0123456789abcdef0" } },
+        {},
+    ],
     ["is no longer available", stockImage, { getAmi: NOT_FOUND }],
     ["image is for arm64", stockImage, { getAmi: { architecture: "arm64" } }],
     ["has no hosted zone", dns, { getZone: NOT_FOUND }],

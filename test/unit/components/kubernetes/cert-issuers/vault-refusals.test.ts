@@ -95,7 +95,7 @@ describe("refused, with what to do", () => {
         [
             "two ways to sign in",
             vault({ auth: { ...VAULT.auth, kubernetes: { role: "a", serviceAccount: "b" } } }),
-            'vault["vault"].auth: Set exactly one of jwt, appRole, kubernetes and aws: cert-manager silently uses only the first.',
+            'vault["vault"].auth.appRole: Cannot be combined with the given `kubernetes`.',
         ],
         [
             "no way to sign in",

@@ -165,3 +165,15 @@ test("an unknown name is refused with the known ones, unless it has no value", (
     expect(() => judge({ clients: {}, client: "ada" })).toThrow("client: Unknown argument. Remove it");
     expect(judge({ clients: {}, team: undefined })).toEqual({ clients: {} });
 });
+
+test.each([
+    [
+        { certificates: { a: "pem" }, generation: 2 },
+        "generation: Cannot be combined with the given `certificates`",
+    ],
+    [{ privateKeyPem: "key" }, "privateKeyPem: Only valid with `certificates`"],
+])("an argument of another variant, which would be ignored, is refused: %j", (authority, reason) => {
+    expect(() => judge({ clients: {}, authority })).toThrow(`authority.${reason}`);
+    judge({ clients: {}, authority: { certificates: { a: "pem" }, privateKeyPem: "key" } });
+    judge({ clients: {}, authority: { generation: 2, certificates: undefined, issuer: null } });
+});

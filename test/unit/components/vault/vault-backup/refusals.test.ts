@@ -74,7 +74,7 @@ describe("VaultBackup", () => {
         [
             "two ways to sign in",
             { auth: { ...APP_ROLE, kubernetes: { role: "snapshot" } } },
-            "auth: More than one Vault auth method is set. Give exactly one of jwt, appRole and kubernetes.",
+            "auth.appRole: Cannot be combined with the given `kubernetes`.",
         ],
         [
             "a mount with auth before it",
