@@ -246,6 +246,7 @@ export interface DrillArgs {
     /**
      * How the job signs in to the restored server: with a role that is in the snapshot, such as VaultPki's `drill`. With
      * `jwt`, that server fetches the keys of the cluster's token issuer, unless the auth method has its own copy.
+     * There is no `kubernetes`, because a restored server cannot reach a cluster to verify tokens.
      *
      * @remedy Give the login for a restored server: { jwt } or { appRole }, with a role such as VaultPki's drill.
      */

@@ -83,11 +83,6 @@ export const drillSchema = schemaFor<DrillArgs>()
             "isolated",
             'The drill\'s NetworkPolicy allows HTTPS to every address, so the restored server could still revoke leases at clouds. Set egressCidrs to the networks of the S3, STS and KMS endpoints, or to ["0.0.0.0/0"] if something else restricts the drill to those.',
         ),
-        refuseIf(
-            ({ auth }) => "kubernetes" in auth,
-            "auth",
-            "A restored server cannot reach a Kubernetes cluster to verify tokens. Use jwt or appRole.",
-        ),
         rule((drill, refuse) => {
             const problem = findSealPluginProblem(drill.image ?? "", isGiven(drill, "sealPlugin"));
             if (problem !== undefined) refuse("sealPlugin", problem);

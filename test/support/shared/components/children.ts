@@ -1,6 +1,7 @@
 /** What a program registers under Pulumi's mocks: each resource's type, parent, options, and which inputs are secret. */
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { ANCHOR_TYPE } from "../../../../provider/engine/engine-names";
 
 /** A resource as it was registered. */
 export interface Child {
@@ -45,7 +46,7 @@ export async function children(
     return childrenWith(program, { outputs });
 }
 
-/** The same, where providers answer more than one set of outputs. */
+/** The same, where providers answer more than one set of outputs. Anchors are left to removal.test.ts. */
 export async function childrenWith(
     program: (opts: pulumi.ComponentResourceOptions) => pulumi.Resource,
     { outputs = {}, functions = {}, onCall = () => undefined }: Answers,
@@ -73,7 +74,7 @@ export async function childrenWith(
         false,
     );
     const seen: pulumi.ResourceTransformationArgs[] = [];
-    program({ transformations: [(args) => void seen.push(args)] });
+    program({ transformations: [(args) => void (args.type !== ANCHOR_TYPE && seen.push(args))] });
     const urns = await Promise.all(seen.map(({ resource }) => settled(resource.urn)));
     await pulumi.runtime.disconnect();
     const names = new Map(seen.map(({ resource, name }) => [resource, name]));

@@ -134,24 +134,3 @@ test("refuses a new provider name that follows from a renamed parent", async () 
     };
     await (await deployWatched(declareIn("old"))).expectRefusal(declareIn("new"), 'argument to "old-sso"');
 });
-
-test("holds every role and attachment with something protected, so that `destroy` deletes none", async () => {
-    const children: pulumi.ResourceTransformationArgs[] = [];
-    await deployWatched(() => {
-        pulumi.runtime.registerStackTransformation((child) => void children.push(child));
-        declare()();
-    });
-    const holders = children.filter(({ name }) => ["sso-anchor", "sso-access"].includes(name));
-    const dependencies = holders.flatMap(({ opts }) => [opts.dependsOn].flat());
-    const held: unknown[] = (await Promise.all(dependencies.map(async (item) => item))).flat();
-    expect(holders.map(({ opts }) => opts.protect)).toEqual([true, true]);
-    expect(children.filter(({ resource }) => held.includes(resource)).map(({ name }) => name)).toEqual([
-        "sso-provider",
-        "sso-admin",
-        "sso-reader",
-        "sso-guard-dev",
-        "sso-guard-prod",
-        "sso-reader-read",
-        "sso-reader-bills",
-    ]);
-});

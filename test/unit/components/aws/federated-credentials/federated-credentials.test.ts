@@ -76,7 +76,6 @@ test("is a provider by SAML, roles with their rights, a guard, and an anchor tha
         ["keycloak-access", "AccessRecord", "keycloak", true],
         ["keycloak-guard", "Policy", "keycloak", false],
         ["keycloak-guard-workloads", "PolicyAttachment", "keycloak", false],
-        ["keycloak-anchor", "Anchor", "keycloak", true],
     ]);
     expect(inputsOf(found, "keycloak-provider")).toEqual({
         name: "keycloak",
@@ -114,7 +113,6 @@ test("is an issuer of OpenID Connect, whose roles are for named subjects", async
         ["keycloak-provider", "OpenIdConnectProvider", "keycloak", false],
         ["keycloak-deployer", "Role", "keycloak", false],
         ["keycloak-access", "AccessRecord", "keycloak", false],
-        ["keycloak-anchor", "Anchor", "keycloak", false],
     ]);
     expect(trustOf(found, "keycloak-deployer")).toEqual({
         Version: "2012-10-17",

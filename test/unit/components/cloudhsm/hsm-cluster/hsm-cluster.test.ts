@@ -34,7 +34,6 @@ test("before its request is signed, it is the cluster, one HSM and the rules of 
     expect(found.map(({ name, type, isProtected }) => [name, type, isProtected]).sort()).toEqual([
         ["keys", "portcullis:index:HsmCluster", false],
         ["keys-access", expect.stringMatching(/:AccessRecord$/), true],
-        ["keys-anchor", "portcullis:index:Anchor", true],
         ["keys-client-runner", "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule", false],
         ["keys-cluster", "aws:cloudhsmv2/cluster:Cluster", true],
         ["keys-hsm-1", "aws:cloudhsmv2/hsm:Hsm", true],
@@ -61,7 +60,7 @@ test("before its request is signed, it is the cluster, one HSM and the rules of 
 
 test("with certificates that are right, it gives the command that uploads these and no others", async () => {
     const { made, found } = await declare({ signed }, "UNINITIALIZED", { clusterCsr: requests[0] });
-    expect(found).toHaveLength(5);
+    expect(found).toHaveLength(4);
     expect(made.initializeCommand && (await settled(made.initializeCommand))).toBe(
         `aws cloudhsmv2 initialize-cluster --region eu-west-3 --cluster-id keys-cluster-id --signed-cert='${cluster.trim()}' --trust-anchor='${issuer.trim()}'`,
     );
@@ -77,7 +76,6 @@ test("once active, it has all HSMs, then the key store, whose password is secret
         "keys-hsm-2": true,
         "keys-hsm-3": false,
     });
-    expect(found.find(({ name }) => name === "keys-anchor")?.dependsOn).toContain("keys-hsm-3");
     expect(inputsOf(found, "keys-hsm-3")).toEqual({ clusterId: "keys-cluster-id", subnetId: "subnet-0a" });
     const store = found.find(({ name }) => name === "keys-key-store");
     expect(store).toMatchObject({

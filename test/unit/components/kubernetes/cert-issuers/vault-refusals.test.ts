@@ -95,7 +95,7 @@ describe("refused, with what to do", () => {
         [
             "two ways to sign in",
             vault({ auth: { ...VAULT.auth, kubernetes: { role: "a", serviceAccount: "b" } } }),
-            'vault["vault"].auth.appRole: Cannot be combined with the given `kubernetes`.',
+            'vault["vault"].auth.appRole: Cannot be combined with the given `kubernetes`. Remove or change one of them.',
         ],
         [
             "no way to sign in",

@@ -74,7 +74,7 @@ describe("VaultBackup", () => {
         [
             "two ways to sign in",
             { auth: { ...APP_ROLE, kubernetes: { role: "snapshot" } } },
-            "auth.appRole: Cannot be combined with the given `kubernetes`.",
+            "auth.appRole: Cannot be combined with the given `kubernetes`. Remove or change one of them.",
         ],
         [
             "a mount with auth before it",
@@ -201,8 +201,8 @@ describe("VaultBackup", () => {
             }),
         );
         expect(said.map((one) => one.slice(0, one.indexOf(":")))).toEqual([
+            "auth.appRole",
             "bucketName",
-            "auth",
             "schedule",
             "image",
         ]);

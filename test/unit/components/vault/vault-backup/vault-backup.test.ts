@@ -55,13 +55,11 @@ describe("VaultBackup", () => {
             ...KUBERNETES,
             ["backup-save-job", "kubernetes:batch/v1:CronJob", before],
             ["backup-prune-job", "kubernetes:batch/v1:CronJob", before],
-            ["backup-anchor", "portcullis:index:Anchor", JOBS],
         ]);
         expect(found.slice(1).every(({ parent }) => parent === "backup")).toBe(true);
         expect(found.filter(({ isProtected }) => isProtected).map(({ name }) => name)).toEqual([
             ...["backup-key", "backup-bucket"],
             ...BEFORE_JOBS,
-            "backup-anchor",
         ]);
         expect(await settled(made.bucketName)).toBe("example-vault-backup");
         expect(await settled(made.kmsKeyArn)).toBe(KEY);
@@ -232,7 +230,6 @@ describe("VaultBackup", () => {
             ["backup-save-job", "kubernetes:batch/v1:CronJob", before],
             ["backup-prune-job", "kubernetes:batch/v1:CronJob", before],
             ["backup-alerts", "kubernetes:monitoring.coreos.com/v1:PrometheusRule", []],
-            ["backup-anchor", "portcullis:index:Anchor", [...JOBS, "backup-alerts"]],
         ]);
         expect(found.some(({ isProtected }) => isProtected)).toBe(false);
         // The bucket of a backup without a lock is the same: it takes one later, and is not replaced.

@@ -16,8 +16,7 @@ const SEAL =
 const TIME = 'drill.timeout: Give a duration from "1m" to "1d", for example "3h".';
 const MEMORY = 'drill.memory: Give a whole number of Mi or Gi, at least 512Mi, for example "1Gi".';
 const STORAGE = 'drill.storage: Give a whole number of Mi or Gi, at least 1024Mi, for example "8Gi".';
-const WAY =
-    "drill.auth: A restored server cannot reach a Kubernetes cluster to verify tokens. Use jwt or appRole.";
+const WAY = "drill.auth.kubernetes: Unknown argument. Remove it, or use one of: jwt, appRole.";
 const network = (text: unknown): string =>
     `drill.egressCidrs[0]: Invalid network ${JSON.stringify(text)}. Use the form "10.0.0.0/16", with the network's first address before the slash.`;
 
@@ -38,11 +37,7 @@ describe("a drill", () => {
         ["a key by its id", { seal: { kmsKeyArn: "11111111-2222-3333-4444-555555555555" } }, SEAL],
         ["every key", { seal: { kmsKeyArn: "arn:aws:kms:eu-west-3:123456789012:key/*" } }, SEAL],
         ["more than a key", { seal: { kmsKeyArn: `${SEAL_KEY}"\n}\nlistener "tcp" {` } }, SEAL],
-        [
-            "a token of Kubernetes",
-            { auth: { kubernetes: { role: "drill" } } },
-            "drill.auth: It is incomplete. Give the login for a restored server: { jwt } or { appRole }, with a role such as VaultPki's drill.",
-        ],
+        ["a token of Kubernetes", { auth: { kubernetes: { role: "drill" } } }, WAY],
         ["two ways", { auth: { ...DRILL.auth, kubernetes: { role: "drill" } } }, WAY],
         [
             "no secret",
