@@ -89,10 +89,12 @@ export function applyDiff(source: string, diff: string): string {
     return source.replace(readSide("+"), readSide("-"));
 }
 
-/** Runs a page's program, which finds `exported` in whatever it imports. */
-export function runSource(source: string, exported: object): void {
+/** Runs a page's program, which finds `exported` in whatever it imports. Returns its exports. */
+export function runSource(source: string, exported: object): object {
     const { code } = transformSync(source, { loader: "ts", format: "cjs" });
-    Reflect.apply(compileFunction(code, ["require", "module"]), undefined, [() => exported, {}]);
+    const loaded = { exports: {} };
+    Reflect.apply(compileFunction(code, ["require", "module"]), undefined, [() => exported, loaded]);
+    return loaded.exports;
 }
 
 /** Ignores colours, and how lines are indented and wrapped. `…` stands for what a text leaves out. */

@@ -74,7 +74,7 @@ export async function childrenWith(
         false,
     );
     const seen: pulumi.ResourceTransformationArgs[] = [];
-    program({ transformations: [(args) => void (args.type !== ANCHOR_TYPE && seen.push(args))] });
+    program({ transformations: [(args) => void seen.push(...(args.type === ANCHOR_TYPE ? [] : [args]))] });
     const urns = await Promise.all(seen.map(({ resource }) => settled(resource.urn)));
     await pulumi.runtime.disconnect();
     const names = new Map(seen.map(({ resource, name }) => [resource, name]));

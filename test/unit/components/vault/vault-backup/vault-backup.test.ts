@@ -37,7 +37,6 @@ const KUBERNETES = [
     ["backup-program", "kubernetes:core/v1:ConfigMap", []],
     ["backup-vault-ca", "kubernetes:core/v1:ConfigMap", []],
 ];
-const JOBS = ["backup-save-job", "backup-prune-job"];
 
 describe("VaultBackup", () => {
     let authorities: string;

@@ -1,0 +1,86 @@
+/** Every program of README and of a start page deploys, and then previews without a warning. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { afterAll, beforeAll, expect, jest, test } from "@jest/globals";
+import * as root from "../../../sdk";
+import * as aws from "../../../sdk/aws";
+import * as kubernetes from "../../../sdk/kubernetes";
+import { deploy, type Program } from "../../../sdk/testing";
+import * as vault from "../../../sdk/vault";
+import { listBlocks, MANUAL, runSource } from "../../support/shared/pages";
+import { createExampleFiles, EXAMPLE_CONFIG } from "../../support/shared/releases/vault-example";
+import { CONFIG, loadExample, RUNNER } from "../components/outscale/account-mfa/production-fixture";
+
+const LIMIT = 120_000;
+/** CloudHSM's program needs approvals, so test/rehearsal/cloudhsm/first-page.test.ts follows its page. */
+const PAGES = ["README.md", ...MANUAL.filter((page) => /^docs\/start\/(?!cloudhsm)/.test(page))];
+const PROGRAMS = PAGES.flatMap((page) =>
+    listBlocks(page)
+        .filter(({ language }) => language === "ts")
+        .map(({ heading, code }) => [`${page}, ${heading}`, code] as const),
+);
+
+let folder: string;
+let files: Readonly<Record<string, string>>;
+beforeAll(async () => {
+    for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();
+    [folder, files] = [mkdtempSync(join(tmpdir(), "portcullis-start-")), await createExampleFiles()];
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+}, LIMIT);
+afterAll(() => {
+    jest.restoreAllMocks();
+    rmSync(folder, { recursive: true });
+});
+
+function load(source: string, more: object = {}): Program {
+    // Each file that a page's program reads holds a certificate or a public key.
+    const exported = { ...pulumi, ...root, ...aws, ...kubernetes, ...vault, ...more };
+    return () => {
+        runSource(source, { ...exported, readFileSync: () => files["root-ca.pem"] });
+    };
+}
+
+async function listWarnings(
+    program: Program,
+    options: Parameters<typeof deploy>[1],
+): Promise<readonly string[]> {
+    const { warnings, changes } = await (await deploy(program, options)).preview(program);
+    expect(changes).toEqual([]);
+    return warnings;
+}
+
+test.each(PROGRAMS)(
+    "%s",
+    async (_title, source) => {
+        // The page asks for the reader's own address.
+        const program = load(source.replace("platform@example.org", "platform@example-corp.fr"));
+        expect(await listWarnings(program, { config: { backupAddress: "192.0.2.10/32" } })).toEqual([]);
+    },
+    LIMIT,
+);
+
+test(
+    "examples/outscale-production",
+    async () => {
+        const program = loadExample("people/ada.csr", "runners/pulumi.csr");
+        const config = { ...CONFIG, keepDefaultRule: true };
+        expect(await listWarnings(program, { config, sourceAddress: RUNNER })).toEqual([]);
+    },
+    LIMIT,
+);
+
+test.each(["vault-development", "vault"])(
+    "examples/%s",
+    async (name) => {
+        const read = (file: string) => readFileSync(`examples/${name}/${file}`, "utf8");
+        const program = () => {
+            const parts =
+                name === "vault" ? runSource(read("kubernetes.ts"), { ...pulumi, ...kubernetes }) : {};
+            load(read("index.ts"), parts)();
+        };
+        expect(await listWarnings(program, { config: { ...EXAMPLE_CONFIG, folder } })).toEqual([]);
+    },
+    LIMIT,
+);
