@@ -505,6 +505,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         permissionsBoundary: { kind: "text" },
         tags: { kind: "table", each: { kind: "text" } },
         deletionProtection: { plain: true, kind: "boolean" },
+        allowLockout: { plain: true, kind: "text" },
     },
     DevelopmentVault: {
         serverName: {
@@ -1858,6 +1859,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         namespaces: { kind: "list", each: { kind: "text" } },
         namespaceLabels: { plain: true, kind: "table", each: { kind: "text" } },
         deletionProtection: { plain: true, kind: "boolean" },
+        allowLockout: { plain: true, kind: "text" },
     },
     VaultAccess: {
         address: {

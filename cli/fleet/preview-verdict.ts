@@ -23,7 +23,7 @@ export interface Verdict {
 }
 
 /** How tables and warnings say that a value is missing until the deployment. */
-const NOT_KNOWN = /not known yet|does not know (its value )?yet/i;
+const NOT_KNOWN = /not known yet|does not know yet/i;
 
 /** @param outcome how the command ended. Default: read from its output */
 export function decideVerdict(preview: PreviewOutput, outcome?: Outcome): Verdict {

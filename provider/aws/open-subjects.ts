@@ -2,7 +2,11 @@
  * Finds the subjects of AWS roles that strangers can meet, at issuers that give tokens to anyone with an account.
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/id_roles_providers_oidc_secure-by-default.html
  */
+import { canonicalJson } from "../shared/canonical-json";
+import { createCoverageCheck } from "../shared/access/coverage";
 import { APPLIES, readCondition, type Entry, type Gate } from "../shared/access/gate";
+import type { Removal } from "../shared/access/removals";
+import type { AccessChange } from "../shared/access/review";
 import { OPEN_TO_STRANGERS } from "../shared/access/table";
 import { formatItems } from "../shared/access/text";
 import { locatePage } from "../shared/manual";
@@ -75,8 +79,40 @@ export function findOpenSubjects({
     if (subjects.length === 0) return undefined;
     return {
         text: `${OPEN_TO_STRANGERS} at ${title}: anyone can get a token from the issuer, and the owner is left open in ${formatItems(subjects)}.`,
-        remedy: `Put the owner's whole name in each subject, as in GitHub's "repo:example/*", or require the owner in \`claims\`: see "Public issuers" in ${locatePage("docs/reference/federated-credentials.md")}.`,
+        remedy: `Put ${formatPinning()}.`,
     };
+}
+
+function formatPinning(): string {
+    return `the owner's whole name in each subject, as in GitHub's "repo:example/*", or require the owner in \`claims\`: see "Public issuers" in ${locatePage("docs/reference/federated-credentials.md")}`;
+}
+
+/** A stranger chooses these freely, or they are not in the token. */
+const CHOSEN_ATTRIBUTES = ["clientId", "sessionName", "sourceIdentity", "hasSessionTags", "rolePath"];
+
+/** Lists the open subjects that admit a stranger whom their role does not admit today. Each is confirmed by itself. */
+export function listOpenings({ deployed, planned, secretRevision = 0 }: AccessChange): readonly Removal[] {
+    const listOpen = (gates: readonly Gate[]): Entry[] =>
+        gates
+            .flatMap(({ entries }) => entries.filter(isOpen))
+            .map((entry) => {
+                const own = Object.entries(entry.conditions).filter(
+                    ([name]) => !CHOSEN_ATTRIBUTES.includes(name),
+                );
+                return { ...entry, conditions: Object.fromEntries(own) };
+            });
+    const before = listOpen(deployed);
+    const coverage = createCoverageCheck(before);
+    const opened = listOpen(planned).filter(({ conditions }) => coverage(conditions) !== "all");
+    const distinct = new Map(opened.map((entry) => [canonicalJson(entry.conditions), entry]));
+    return [...distinct.values()].map(({ who, conditions, isSecret = false }, index) => ({
+        kind: "opening",
+        from: `the role "${readCondition(conditions.role) ?? ""}"`,
+        items: [isSecret ? "[secret]" : who],
+        // A short digest of a secret subject could be reversed by trying names, so its position stands for it.
+        identity: isSecret ? [secretRevision, before.length, index] : conditions,
+        fix: `put ${formatPinning()}`,
+    }));
 }
 
 function isOpen({ conditions }: Entry): boolean {

@@ -35,7 +35,7 @@ export function describeQuorumAccess(name: string, state: unknown): Access | und
 
 /**
  * Compares valid inputs with those of the last finished deployment. Approvers may come and go, because the quorum
- * approves each creation and deletion. Only the loss of a protected approver, or of all at once, is refused.
+ * approves each creation and deletion. Another key for one who stays is refused, as is losing a protected one, or all.
  */
 export function reviewApprovers(
     inputs: PlannedInputs<QuorumAccessInputs>,
@@ -51,15 +51,24 @@ export function reviewApprovers(
     const planned = [describeGate(title, approvers)];
     const review = (change: AccessChange) =>
         reviewAccess(hideSecretInputs(change, () => "approvers", inputs, lastInputs));
-    const { tables } = review({ deployed, planned, protect: [], allowLockout: undefined, now });
+    const hasUnknownItem = hasUnknown(protect);
+    const { tables } = review({
+        deployed,
+        planned,
+        protect: [],
+        hasUnknownItem,
+        allowLockout: undefined,
+        now,
+    });
     // An SSH key cannot sign the HSMs' tokens, so it does not keep an approver in.
     const [before, after] = [deployed.map(keepQuorumKeys), planned.map(keepQuorumKeys)];
     const { refusal, warnings } = review({
         deployed: before,
         planned: after,
+        listPeople: ({ who }) => [who],
         // The HSMs ignore the case of user names.
         protect: listKnown<string>(protect).map((username) => username.toLowerCase()),
-        hasUnknownItem: hasUnknown(protect),
+        hasUnknownItem,
         lastProtect: (last?.protect ?? []).map((username) => username.toLowerCase()),
         allowLockout: allowLockout === UNKNOWN ? undefined : allowLockout,
         now,
@@ -104,7 +113,7 @@ function describeGate(title: string, approvers: Planned<readonly Approver[]>): G
         entries: listKnown<Approver>(approvers).flatMap(listEntries),
         unknown: hasUnknown(approvers) ? ["approvers"] : [],
         unchecked: ["which keys are registered in the HSMs"],
-        fix: "keep today's approvers and their keys in the policy, and deploy the new approvers first. Remove the old ones, or change their keys, once the new ones have approved an operation",
+        fix: "keep today's approvers and their keys in the policy, and deploy the new approvers first. Remove the old ones once the new ones have approved an operation. An approver has only one quorum key, so confirm another once it is registered in the HSMs",
         briefRecovery: "Restore the last policy that worked.",
         recovery:
             "Restore the last policy that worked: changing it deletes nobody in the HSMs. If too few of the registered keys are left, only a new cluster from an earlier backup helps.",

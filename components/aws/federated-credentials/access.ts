@@ -12,9 +12,7 @@ import { matchesAny, parsePattern, patternsOverlap } from "../../../provider/sha
 import type { FederatedRoleArgs } from "./args";
 import type { SamlConditions, TrustConditions } from "./policies";
 import { summarizeMetadata } from "./saml-metadata";
-import { readDuration, readList, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
-import type { Setting } from "../../../provider/shared/access/unchecked";
-import { isObject } from "../../shared/arguments/type-guards";
+import { readList, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
 
 /** The identity provider in IAM. */
 export type TrustedProvider =
@@ -325,20 +323,10 @@ export function listExpiries(name: string, metadata: string, formerMetadata: str
 }
 
 export const FEDERATION_UNCHECKED: UncheckedArguments = {
-    "roles.*.maxSessionDuration": [
-        readDuration(),
-        "whether a profile or the identity provider asks for a longer session, which AWS refuses",
-    ],
-    guard: [readGuardTargets, "whether anyone in these accounts still needs to create long-lived keys"],
-    "guard.breakGlass": [
-        readList(),
-        "whether the remaining break-glass identities exist and can sign in",
-        { may: "create long-lived keys in spite of the guard" },
-    ],
+    "guard.breakGlass": [readList(), { may: "create long-lived keys in spite of the guard" }],
 };
 
-/** A further target takes rights away, and one fewer gives them back, so every change counts. */
-function readGuardTargets(guard: unknown): Setting {
-    const targets = isObject(guard) && isObject(guard.targets) ? Object.values(guard.targets) : [];
-    return { value: targets.map(String).sort().join(", ") };
+/** People sign in by SAML. With OpenID Connect, a subject may be a pipeline's. */
+export function listSamlRoles({ conditions, groups = [], isAuxiliary }: Entry): readonly string[] {
+    return readCondition(conditions.protocol) === "saml" && isAuxiliary !== true ? groups : [];
 }

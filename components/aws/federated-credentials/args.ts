@@ -149,7 +149,8 @@ export interface FederatedCredentialsArgs extends LockoutArgs {
     roles: Record<string, FederatedRoleArgs>;
     /**
      * Role names and OpenID Connect subjects that no change may lock out. A role keeps access if someone who can assume
-     * it today still can. The role that deploys is always protected. Default: no others.
+     * it today still can. The role that deploys is always protected, and so is each SAML role that stays in the
+     * program. Default: no others.
      */
     protect?: pulumi.Input<pulumi.Input<string>[]>;
     /** A service control policy that denies the creation of long-lived keys. Default: no guard. */

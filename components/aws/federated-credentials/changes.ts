@@ -1,6 +1,6 @@
 /** Refuses changes to a deployed FederatedCredentials that would lock users out. */
 import * as pulumi from "@pulumi/pulumi";
-import { findOpenSubjects } from "../../../provider/aws/open-subjects";
+import { findOpenSubjects, listOpenings } from "../../../provider/aws/open-subjects";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import type { Expiry } from "../../../provider/shared/access/gate";
@@ -10,7 +10,7 @@ import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
-import { FEDERATION_UNCHECKED, listExpiries } from "./access";
+import { FEDERATION_UNCHECKED, listExpiries, listSamlRoles } from "./access";
 import { listRoleAllowances } from "./role";
 import type { Allowance } from "../../shared/access/gains";
 import { readList } from "../../shared/access/unchecked-arguments";
@@ -123,9 +123,8 @@ export function declareSignIn(
     const { name } = context;
     const { saml } = args;
     const roles = listRoles(args.roles);
-    // The unchecked arguments of an adopted role have no effect.
+    // Most arguments of an adopted role have no effect.
     const managed = new Map(roles.filter(({ adopt }) => !adopt).map((role) => [role.name, role]));
-    const withManagedRoles = { ...args, roles: Object.fromEntries(managed) };
     const documents = { metadata: saml?.metadata ?? "", formerMetadata: saml?.formerMetadata };
     // The dates are public even if the metadata is a secret, so that `portcullis status` can read them.
     const dates = pulumi.unsecret(
@@ -137,7 +136,7 @@ export function declareSignIn(
         (found) => void (existing = found),
     );
     return {
-        args: withManagedRoles,
+        args,
         inputs: { ...inputs, dates, earlierChecks },
         rights: Object.fromEntries(
             roles.map((role) => [
@@ -146,6 +145,20 @@ export function declareSignIn(
             ]),
         ),
         unchecked: FEDERATION_UNCHECKED,
+        listPeople: listSamlRoles,
+        peopleFix:
+            "keep the role's old name in `formerNames`, and its old session names or source identities beside the new ones, until people have signed in with those. For another `path`, or a first source identity, add a role with another name",
+        listOpenings,
+        listReliances: ({ settings }) => [
+            {
+                argument: "guard.breakGlass",
+                last: args.guard && settings["guard.breakGlass"],
+                planned: args.guard?.breakGlass,
+                read: readList(),
+                fix: "keep today's identity in `guard.breakGlass`, add the new one, and deploy. Remove the old one in a later deployment, once the new one has signed in",
+                isLate: true,
+            },
+        ],
         listAllowances: (children) => [
             ...listRoleAllowances([...managed.values()], args.tags, children),
             compareGuard(args, children),

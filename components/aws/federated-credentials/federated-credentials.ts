@@ -151,7 +151,7 @@ function attachLongLivedKeysGuard(
     content: pulumi.Output<string>,
     targets: Readonly<Record<string, pulumi.Input<string>>>,
 ): void {
-    const { name, parent, tags, gate } = context;
+    const { name, parent, tags, policyGate } = context;
     const targetsBySuffix = Object.entries(targets).map(([label, id]) => [`guard-${label}`, id] as const);
     if (targetsBySuffix.length === 0) return;
     const policy = new (aws("organizations/policy").Policy)(
@@ -159,7 +159,7 @@ function attachLongLivedKeysGuard(
         {
             type: "SERVICE_CONTROL_POLICY",
             description: "No long-lived keys, but for break-glass",
-            content: gate(content),
+            content: policyGate(content),
             tags,
         },
         { parent },

@@ -6,7 +6,6 @@ import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { SignedCluster } from "./args";
 import { parseAuthorityChain } from "./authority-chain";
 import type { ListAllowances } from "../../shared/access/gains";
-import { readSecret, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
 import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
 
 /** What precedes a client's label in the name of its rule. */
@@ -87,10 +86,6 @@ function listExpiries(name: string, { cluster, authority }: SignedCluster<Planne
         ),
     ];
 }
-
-export const HSM_UNCHECKED: UncheckedArguments = {
-    "customKeyStore.password": [readSecret, "whether the user kmsuser has this password in the HSMs"],
-};
 
 export function compareKeyStore(isPlanned: boolean): ListAllowances {
     return (children) => [

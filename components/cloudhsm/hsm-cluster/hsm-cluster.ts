@@ -2,7 +2,7 @@
 import type { GetClusterResult } from "@pulumi/aws/cloudhsmv2/getCluster";
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { HSM_UNCHECKED, compareKeyStore, describeClusterAccess, readDeployedClients } from "./access";
+import { compareKeyStore, describeClusterAccess, readDeployedClients } from "./access";
 import { createActiveResources, type BaseCluster, type ActiveCluster } from "./active";
 import type { HsmClusterArgs } from "./args";
 import { aws } from "./aws";
@@ -75,7 +75,7 @@ export class HsmCluster extends GateComponent {
                 certificate: signed?.cluster ?? "",
                 isValid: inputs.gate(true),
             },
-            unchecked: HSM_UNCHECKED,
+            unchecked: {},
             listAllowances: compareKeyStore(stage === "active" && settings.customKeyStore !== undefined),
             describe: ({ clients, certificate }) =>
                 describeClusterAccess(name, clients, signed && { ...signed, cluster: certificate }),

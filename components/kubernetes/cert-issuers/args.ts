@@ -1,5 +1,6 @@
 /** Declares the arguments of the CertIssuers component. */
 import type * as pulumi from "@pulumi/pulumi";
+import type { LockoutArgs } from "../../shared/access/args";
 import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
 import type { AlertRuleArgs } from "../alerts";
 import type { JwtAuthArgs } from "../../vault/jwt-auth";
@@ -227,7 +228,7 @@ export interface VaultIssuerArgs {
 }
 
 /** The type parameter `VaultIssuer` is the union of the keys of `vault`. It types the output `issuers`. */
-export interface CertIssuersArgs<VaultIssuer extends string = string> {
+export interface CertIssuersArgs<VaultIssuer extends string = string> extends LockoutArgs {
     /** cert-manager. It is installed with its chart, unless `existingVersion` is set. */
     certManager?: CertManagerChartArgs | ExistingCertManagerArgs;
     /** Whether the chart enables certificates for Gateways. The CRDs of Gateway API must be installed first. Default: true. */

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { CertificateDefaults } from "../api/issuer";
 import { reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/access/planned-values";
+import { refuseSwaps } from "../../shared/access/swaps";
 import { createInputGate } from "../../shared/guard";
 import { isRenderingYaml } from "../../shared/rendering";
 import { buildPrometheusRule, type AlertRuleArgs } from "../alerts";
@@ -10,7 +11,7 @@ import { buildAcmeIssuer, type Environment } from "./acme";
 import { buildIssuerAlerts, type MonitoredIssuer } from "./alerts";
 import type { CertIssuersArgs, VaultIssuerArgs } from "./args";
 import { dependOnInstallation, type BaseContext, type Installation, type IssuersContext } from "./context";
-import { compareIssuers } from "./gains";
+import { compareIssuers, listCaBundles } from "./gains";
 import {
     DNS_ACCOUNT_SUFFIX,
     createDnsIdentity,
@@ -72,7 +73,10 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         const { letsEncrypt } = parsed;
         warnAboutIssuers(this, parsed);
         const deployedContext = this.createChildContext(parsed);
-        const validation = resolvePlanned({ ...parsed, tags: undefined });
+        const swaps = refuseSwaps(deployedContext, parsed.allowLockout, (read) =>
+            listCaBundles(parsed, read),
+        );
+        const validation = Promise.all([resolvePlanned({ ...parsed, tags: undefined }), swaps]);
         const manager = resolveCertManager(parsed.certManager);
         const rejectUnsafeChanges = async (): Promise<void> => {
             await warnAboutZones(this, parsed);
@@ -97,7 +101,7 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         };
         this.installation = context.installation;
         const definitions = defineIssuers(context, parsed, given, identity);
-        reportGains(context, compareIssuers(parsed, definitions, identity?.own));
+        reportGains(context, compareIssuers(parsed, definitions, identity?.own), swaps);
         const issuers = definitions.map(
             (definition) =>
                 [definition.object.metadata.name, declareIssuer(context, parsed, definition)] as const,

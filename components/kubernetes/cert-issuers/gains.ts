@@ -7,8 +7,11 @@ import {
     readList,
     readText,
 } from "../../shared/access/unchecked-arguments";
+import { relyOnAuthorities, type Reliance } from "../../shared/access/swaps";
 import { isObject } from "../../shared/arguments/type-guards";
+import { isReady, WAIT_ANNOTATIONS } from "../readiness";
 import { compareRole, type WorkloadRole } from "../role-gains";
+import { getAcmeIssuerName } from "./acme";
 import { resolveCertManager, setsAmbientFlag } from "./cert-manager-settings";
 import type { IssuerDefinition } from "./issuer";
 import { getAcmeLimits } from "./profiles";
@@ -60,6 +63,36 @@ export function compareIssuers(
             chart && ["certManager.values", values, certManager.values, AMBIENT],
         ];
     };
+}
+
+/** An issuer with a `caBundleSecretRef`, whose CAs cannot be read, is not compared. Nor is one whose wait has failed. */
+export function listCaBundles({ vault, letsEncrypt }: ParsedIssuersArgs, readChild: ReadChild): Reliance[] {
+    const read: ReadChild = (name, ...rest) => {
+        const [annotations, status] = ["metadata.annotations", "status"].map(
+            (path) => readChild(name, path)?.deployed,
+        );
+        const wasAwaited = Object.keys(WAIT_ANNOTATIONS).every((key) => key in Object(annotations));
+        return wasAwaited && status !== undefined && !isReady(status) ? undefined : readChild(name, ...rest);
+    };
+    const decode = (text: unknown) =>
+        typeof text === "string" ? Buffer.from(text, "base64").toString() : undefined;
+    const ofVault = Object.entries(vault).flatMap(([name, { caBundle, caBundleSecretRef }]) =>
+        (caBundleSecretRef ?? read(name, "spec.vault.caBundleSecretRef")?.deployed) === undefined
+            ? relyOnAuthorities(
+                  `vault["${name}"].caBundle`,
+                  read(name, "spec.vault.caBundle", decode),
+                  caBundle,
+              )
+            : [],
+    );
+    const ofAcme = letsEncrypt?.environments.map((environment) =>
+        relyOnAuthorities(
+            "letsEncrypt.caBundle",
+            read(getAcmeIssuerName(environment), "spec.acme.caBundle", decode),
+            letsEncrypt.servers[environment] === undefined ? undefined : letsEncrypt.caBundle,
+        ),
+    );
+    return [...ofVault, ...(ofAcme ?? [])];
 }
 
 function compareIssuer(read: ReadChild, { object }: IssuerDefinition, hasOwnRole: boolean): Row[] {

@@ -1,7 +1,8 @@
 /** Defines the arguments of the TrustBundle component. */
 import type * as pulumi from "@pulumi/pulumi";
+import type { LockoutArgs } from "../../shared/access/args";
 
-export interface TrustBundleArgs {
+export interface TrustBundleArgs extends LockoutArgs {
     /**
      * One or more root certificates, PEM. Text around them is dropped. A private key is refused.
      * An intermediate, a server's certificate or an expired root causes a warning. At least one certificate must be a CA's

@@ -1,6 +1,7 @@
 /** Defines the TrustBundle component, which distributes root certificates in Kubernetes through trust-manager. */
 import * as pulumi from "@pulumi/pulumi";
 import { reportGains } from "../../shared/access/gains";
+import { refuseSwaps, relyOnAuthorities } from "../../shared/access/swaps";
 import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
@@ -42,7 +43,10 @@ export class TrustBundle extends Component {
             return parsed.pem;
         });
         const context = this.createChildContext(settings);
-        const gate = createInputGate(rejectBundleRename(context, settings));
+        const swaps = refuseSwaps(context, settings.allowLockout, (read) => [
+            relyOnAuthorities("roots", read("bundle", "spec.sources.0.inLine"), pem),
+        ]);
+        const gate = createInputGate(Promise.all([rejectBundleRename(context, settings), swaps]));
         const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-bundle`,
             {
@@ -53,7 +57,7 @@ export class TrustBundle extends Component {
             },
             { parent: this },
         );
-        reportGains(context, compareBundle({ ...settings, roots: pem }));
+        reportGains(context, compareBundle({ ...settings, roots: pem }), swaps);
         noteUnverified(context, bundle, { kind: "Bundle", name: configMapName });
         // Unlike the Bundle's metadata, its URN is known in every preview.
         this.configMapName = bundle.urn.apply(() => configMapName);

@@ -19,7 +19,6 @@ import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provid
 import { takesAway } from "../../../provider/shared/access/compare";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
 import { formatParagraph } from "../../../provider/shared/access/table";
-import { reviewSettings } from "../../../provider/shared/access/unchecked";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
@@ -36,6 +35,7 @@ import { examineGrants, listDropped, storeApplied } from "./outcome";
 import { resolvePlanned } from "./planned-values";
 import { declareRecord, type Completion } from "./record";
 import type { History, RecordContent } from "./stored-access";
+import { findSwaps } from "./swaps";
 import { readSettings } from "./unchecked-arguments";
 
 export interface AccessCheck {
@@ -138,9 +138,10 @@ async function reportChange<Inputs extends object, Rights extends object>(
 ): Promise<RecordContent> {
     const { parent } = context;
     const unwrapped = getUnwrappedSecrets(parent);
-    const [rights, settings] = await Promise.all([
+    const [rights, settings, swaps] = await Promise.all([
         resolvePlanned<object>(declaration.rights ?? {}),
         readSettings(declaration.unchecked, declaration.args, unwrapped),
+        findSwaps(declaration.listReliances?.(stored) ?? [], parent),
     ]);
     const description = describe(rights);
     const planned = (description.secretAccess ?? description.access).gates;
@@ -149,7 +150,12 @@ async function reportChange<Inputs extends object, Rights extends object>(
         ...change,
         planned,
         unsettled,
-        removals: description.removals,
+        removals: [
+            ...(description.removals ?? []),
+            ...swaps.removals,
+            ...(declaration.listOpenings?.(change) ?? []),
+        ],
+        isPartial: change.isPartial === true || swaps.unknown.length > 0,
         wasConfirmed: isConfirmed,
         ...(change.isUpdate === true && { outcome: "Its policies are unchanged" }),
     });
@@ -162,11 +168,14 @@ async function reportChange<Inputs extends object, Rights extends object>(
             ...[...notes].filter((note) => !quotesSecret(note, unwrapped)).flatMap(formatParagraph),
         ].join("\n");
     });
-    const unchecked = reviewSettings(stored.settings, settings);
+    const changes = settings.flatMap((setting) => {
+        const last = stored.settings[setting.argument];
+        return last && setting.gain ? { ...setting, last } : [];
+    });
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
     for (const text of canRunProviders() ? tables : []) inform(text, parent);
-    await printGains(context, declaration.listAllowances, unchecked.changes);
-    for (const text of [...warnings, ...unchecked.warnings]) warn(text, parent);
+    await printGains(context, declaration.listAllowances, [...changes, ...swaps.unknown]);
+    for (const text of warnings) warn(text, parent);
     if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
     for (const text of planned.flatMap((gate) => declaration.findWarning?.(gate) ?? [])) warn(text, parent);
 

@@ -3,9 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Planned, PlannedInputs } from "../../../provider/engine/resource";
+import type { ListPeople } from "../../../provider/shared/access/compare";
 import { markSecretEntries, type Access, type Gate } from "../../../provider/shared/access/gate";
 import type { Removal } from "../../../provider/shared/access/removals";
 import type { AccessChange } from "../../../provider/shared/access/review";
+import { isPlain } from "../arguments/plain-values";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import type { DeployedChild } from "../state/find-deployment";
@@ -16,6 +18,7 @@ import type { ListAllowances } from "./gains";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
 import { inheritSecrecy, markSecrets } from "./secret-entries";
 import { readStoredAccess, type StoredAccess } from "./stored-access";
+import { findSwaps, type Reliance } from "./swaps";
 import type { UncheckedArguments } from "./unchecked-arguments";
 
 type Values<Inputs> = PlannedInputs<pulumi.Unwrap<Inputs>>;
@@ -36,6 +39,14 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly deployer?: DeployerLookup;
     /** The other arguments that can affect who gets in. */
     readonly unchecked: UncheckedArguments;
+    /** Names those who are protected without an item in `protect`. Default: nobody. */
+    readonly listPeople?: ListPeople;
+    /** Completes "To fix it:" if some of them are locked out. Default: the gate's own advice. */
+    readonly peopleFix?: string;
+    /** Lists the arguments that must keep one of their deployed values. Default: none. */
+    readonly listReliances?: (stored: StoredAccess & Baseline) => readonly Reliance[];
+    /** Lists what the change opens to strangers. Default: nothing. */
+    readonly listOpenings?: (change: AccessChange) => readonly Removal[];
     /** Pairs further arguments that can give more, such as lifetimes, with the deployed children. Default: none. */
     readonly listAllowances?: ListAllowances;
     /**
@@ -128,6 +139,7 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
         const deployed = recorded
             ? inheritSecrecy(found, recorded)
             : markSecretEntries(found, () => values.hasSecrets || unwrapped.length > 0);
+        const baseline = { ...stored, deployed };
         const [protect, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
         const isPreview = pulumi.runtime.isDryRun();
         const change: AccessChange = {
@@ -135,6 +147,8 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             deployed,
             planned,
             removals,
+            listPeople: declaration.listPeople,
+            peopleFix: declaration.peopleFix,
             isPartial: declaration.isPartial,
             unsettled: stored.unsettled ?? [],
             secretRevision: stored.secretRevision,
@@ -145,9 +159,14 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             allowLockout: args.allowLockout,
             now: new Date(),
         };
+        const early = (declaration.listReliances?.(baseline) ?? []).filter(
+            ({ isLate = false, planned: value }) => !isLate || isPlain(value),
+        );
+        const swaps = await findSwaps(early, context.parent);
+        const openings = declaration.listOpenings?.(change) ?? [];
         return {
-            change,
-            stored: { ...stored, deployed },
+            change: { ...change, removals: [...(removals ?? []), ...swaps.removals, ...openings] },
+            stored: baseline,
             describe,
             isKnown: !isPreview || !hasUnknown(inputs),
         };

@@ -26,7 +26,7 @@ export interface Allowance {
 export type ListAllowances = (children: readonly DeployedChild[]) => readonly Allowance[];
 
 export type Rule = readonly [read: ReadSetting, gain: Gain];
-type Deployed = Pick<Allowance, "deployed" | "wasSecret">;
+export type Deployed = Pick<Allowance, "deployed" | "wasSecret">;
 
 /** An allowance in short. Without `last`, nothing is compared. */
 export type Row = readonly [argument: string, last: Deployed | undefined, planned: unknown, rule: Rule];
@@ -41,26 +41,33 @@ export type ListRows = (read: ReadChild, children: readonly DeployedChild[]) => 
 
 type GainsContext = Pick<Context, "kind" | "name" | "parent" | "readChildren">;
 
-/** Prints the gains of a component that is no gate. */
-export function reportGains(context: GainsContext, listRows: ListRows): void {
-    const list: ListAllowances = (children) => {
-        const readChild: ReadChild = (suffix, path, convert = (part) => part) => {
-            const child = children.find((each) => each.suffix === suffix);
-            const wasSecret = child?.secretNames?.includes(path.replace(/\..*/, "")) ?? false;
-            return child && { deployed: convert(readField(child.outputs, path)), wasSecret };
-        };
-        return listRows(readChild, children).flatMap((row) => {
+export function createChildReader(children: readonly DeployedChild[]): ReadChild {
+    return (suffix, path, convert = (part) => part) => {
+        const child = children.find((each) => each.suffix === suffix);
+        const wasSecret = child?.secretNames?.includes(path.replace(/\..*/, "")) ?? false;
+        return child && { deployed: convert(readField(child.outputs, path)), wasSecret };
+    };
+}
+
+/** Prints the gains of a component that is no gate, and the arguments that `refuseSwaps` does not know yet. */
+export function reportGains(
+    context: GainsContext,
+    listRows: ListRows,
+    unknown: Promise<readonly SettingChange[]> = Promise.resolve([]),
+): void {
+    const list: ListAllowances = (children) =>
+        listRows(createChildReader(children), children).flatMap((row) => {
             if (row === false || row?.[1] === undefined) return [];
             const [argument, last, planned, [read, gain]] = row;
             return { argument, read, gain, planned, ...last };
         });
-    };
     // A failed comparison refuses nothing, but must not pass for one that found no gain.
     const reportFailure = (error: unknown): void => {
         const doubt = `every gain, because the comparison failed (${String(error)})`;
         inform(formatGains(`${context.kind} "${context.name}"`, [], [doubt]) ?? "", context.parent);
     };
-    keepRunning(() => printGains(context, list).catch(reportFailure));
+    // The children that wait for a refusal report it.
+    keepRunning(async () => printGains(context, list, await unknown.catch(() => [])).catch(reportFailure));
 }
 
 /** Returns the value at a path such as "spec.sources.0". It does not look into outputs. */
@@ -86,7 +93,9 @@ export async function printGains(
     const changes = [...stored, ...(await Promise.all(found)).flat()];
     // Where nothing limits, no value can lift a limit.
     const unknown = changes
-        .filter(({ setting, gain, last }) => !setting && !("lifted" in gain && String(last.value) === ""))
+        .filter(
+            ({ setting, gain, last }) => !setting && !(gain && "lifted" in gain && String(last.value) === ""),
+        )
         .map(({ argument }) => argument);
     const table = formatGains(`${kind} "${name}"`, changes.flatMap(listGains), [...new Set(unknown)]);
     if (table !== undefined) inform(table, parent);

@@ -1,4 +1,4 @@
-/** Reads the arguments that can affect who gets in, but are in no entry of a gate. A preview names those that change. */
+/** Reads the arguments that can affect who gets in, but are in no entry of a gate. */
 import * as pulumi from "@pulumi/pulumi";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { type ParsedCertificate, parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
@@ -14,10 +14,8 @@ import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
 /** Converts an argument's value, which is undefined if the program omits it. Returns undefined to skip it. */
 export type ReadSetting = (value: unknown) => Setting | undefined;
 
-/** By the argument's path, with `*` for a label: how to read it, what completes "cannot check", and what it allows. */
-export type UncheckedArguments = Readonly<
-    Record<string, readonly [read: ReadSetting, risk: string, gain?: Gain]>
->;
+/** By the argument's path, with `*` for a label: how to read it, and what it allows. */
+export type UncheckedArguments = Readonly<Record<string, readonly [read: ReadSetting, gain?: Gain]>>;
 
 export const BOUNDARY_GAIN: Gain = { lifted: "the component's IAM roles may have more rights" };
 
@@ -26,10 +24,10 @@ export async function readSettings(
     args: object,
     unwrappedSecrets: readonly string[],
 ): Promise<readonly PlannedSetting[]> {
-    const settings = Object.entries(table).flatMap(([path, [read, risk, gain]]) =>
+    const settings = Object.entries(table).flatMap(([path, [read, gain]]) =>
         selectValues(args, path.split("."), "").map(async ([argument, input]) => {
             const resolved = await resolveSetting(read, input, unwrappedSecrets);
-            return resolved ? [{ argument, risk, gain, ...resolved }] : [];
+            return resolved ? [{ argument, gain, ...resolved }] : [];
         }),
     );
     return (await Promise.all(settings)).flat();
@@ -67,12 +65,10 @@ function selectValues(
     );
 }
 
-/** Any other value may lock somebody out. */
 export function readText(fallback = ""): ReadSetting {
     return (value = fallback) => ({ value: typeof value === "string" ? value : canonicalJson(value) });
 }
 
-/** A shorter one may. */
 export function readDuration(fallback = ""): ReadSetting {
     return (value = fallback) => ({ value: tryParseDuration(String(value)) ?? 0, text: String(value) });
 }
@@ -86,7 +82,7 @@ export const readLifetime: ReadSetting = (value) => {
         : { value: seconds, text: formatWholeSeconds(seconds) };
 };
 
-/** Dropping an item may. The items are the strings in the value, at any depth, whatever their labels. */
+/** The items are the strings in the value, at any depth, whatever their labels. */
 export function readList(): ReadSetting {
     const flatten = (value: unknown): string[] => {
         if (typeof value === "string") return [value];
@@ -112,7 +108,6 @@ export function readPairs(only = /./): ReadSetting {
     return (map) => ({ value: listPairs(map).filter((pair) => only.test(pair)) });
 }
 
-/** Switching it off may. */
 export const readFlag: ReadSetting = (value) => ({
     value: Number(value === true),
     text: String(value === true),
@@ -121,21 +116,23 @@ export const readFlag: ReadSetting = (value) => ({
 /** Only a digest is stored, and nothing is printed. */
 export const readSecret: ReadSetting = (value) => ({ value: digestValue(value), isSecret: true });
 
-/** Dropping an authority may. One that is renewed with its key stays the same. */
-export const readAuthorities: ReadSetting = (pem) => {
+/** A CA that is renewed with its name and key stays the same. */
+export function readAuthorities(pem: unknown, now = new Date(0)): Setting {
     if (pem === undefined) return { value: ["the system's"] };
-    const names = parseCertificates(pem).map(({ commonNames: [name = ""], publicKey }) => {
+    const valid = parseCertificates(pem).filter(({ notAfter }) => notAfter > now);
+    const names = valid.map(({ commonNames: [name = ""], publicKey }) => {
         const key = digestValue(publicKey.export({ type: "spki", format: "pem" })).slice(0, 8);
         return `"${name}" (key ${key})`;
     });
     return { value: names.sort() };
-};
+}
 
-/** Dropping one of a server's names may. */
+export const readValidAuthorities = (pem: unknown): Setting => readAuthorities(pem, new Date());
+
 export const readServerNames: ReadSetting = (pem) => ({
     value: parseCertificates(pem)
-        .flatMap(({ x509 }) => x509.subjectAltName?.split(", ") ?? [])
-        .sort(),
+        .flatMap(({ x509 }) => x509.subjectAltName?.toLowerCase().split(", ") ?? [])
+        .map((name) => name.replace(/^dns:/, "")),
 });
 
 /** The component's validation reports what cannot be parsed. */

@@ -161,22 +161,10 @@ function readVaultRole({ suffix, outputs }: DeployedChild): readonly Issuance[] 
 }
 
 export const CERTIFICATES_UNCHECKED: UncheckedArguments = {
-    validity: [
-        readDuration(),
-        "whether the workers' clocks are accurate enough for this validity",
-        { so: "certificates last longer" },
-    ],
-    extensions: [readList(), "which extensions clients need", { so: "sessions may do more" }],
-    command: [
-        readCommand,
-        "whether the workers have this command, or clients need another",
-        { lifted: "sessions run another command" },
-    ],
-    permissionsBoundary: [
-        readText(),
-        "whether the Lambda functions may still sign and reach the workers",
-        BOUNDARY_GAIN,
-    ],
+    validity: [readDuration(), { so: "certificates last longer" }],
+    extensions: [readList(), { so: "sessions may do more" }],
+    command: [readCommand, { lifted: "sessions run another command" }],
+    permissionsBoundary: [readText(), BOUNDARY_GAIN],
 };
 
 /** Without a forced command, every command is allowed. The entries show when one comes or goes. */

@@ -108,19 +108,9 @@ export function buildEntries({ user, tag, keyOptions, isSecret = false }: Instal
 }
 
 export const ROTATION_UNCHECKED: UncheckedArguments = {
-    keyOptions: [
-        readPermissions,
-        "whether clients need a feature that these options forbid",
-        { so: "sessions may do more" },
-    ],
-    keyType: [readText(), "whether every client supports this key type"],
-    overlap: [readDuration("1d"), "how long clients cache the key", { so: "a replaced key works longer" }],
-    kmsKeyArn: [readText(), "whether the KMS key's policy lets readers decrypt the secret"],
-    permissionsBoundary: [
-        readText(),
-        "whether the Lambda function may still put the key on new workers",
-        BOUNDARY_GAIN,
-    ],
+    keyOptions: [readPermissions, { so: "sessions may do more" }],
+    overlap: [readDuration("1d"), { so: "a replaced key works longer" }],
+    permissionsBoundary: [readText(), BOUNDARY_GAIN],
 };
 
 /** The entries have the other options: where the key works from, until when, and whether it has a forced command. */

@@ -148,8 +148,8 @@ export interface VaultAccessArgs<Workloads extends WorkloadsByLabel = WorkloadsB
     workloads?: Workloads;
     /**
      * Who must keep signing in: labels of groups and clusters, names of roles and policies, service accounts as
-     * "namespace/name", and addresses of workloads. Default: none, and only a change that locks out all people or all
-     * workloads is refused.
+     * "namespace/name", and addresses of workloads. Default: none. Groups of administrators are always
+     * protected.
      */
     protect?: pulumi.Input<pulumi.Input<string>[]>;
     /** Whether the auth methods are protected against `destroy`, and against removing the component. Default: true. */

@@ -12,7 +12,14 @@ import { VaultReader } from "../ownership/reader";
 import { lookUpNamespace } from "../vault-pki/namespace";
 import { loadVault } from "../vault-pki/vault";
 import { tieToCluster } from "../cluster-contents";
-import { SIGN_IN_UNCHECKED, alignPeople, describeGates, listLifetimes } from "./access";
+import {
+    SIGN_IN_UNCHECKED,
+    alignPeople,
+    describeGates,
+    listAdministratorGroups,
+    listIssuerReliances,
+    listLifetimes,
+} from "./access";
 import type { VaultAccessArgs, WorkloadsByLabel } from "./args";
 import type { AccessContext } from "./auth-mount";
 import { warnOfFixedKeys } from "./eks";
@@ -66,6 +73,8 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             // The advice for a renamed label is better than the refusal of the lock-out that it would cause.
             inputs: { settings, namespace, removals: takeover.then(({ removals }) => removals) },
             unchecked: SIGN_IN_UNCHECKED,
+            listPeople: listAdministratorGroups,
+            listReliances: (stored) => listIssuerReliances(settings, parsed.oidc?.clientSecret, stored),
             listAllowances: (children) => listLifetimes(settings, children),
             describe: (inputs) => {
                 // The cast is safe: only the settings' inputs can be unknown.

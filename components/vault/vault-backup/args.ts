@@ -375,7 +375,10 @@ export interface VaultBackupArgs {
      * Only what a VaultBackup made is imported. Default: false.
      */
     adopt?: boolean;
-    /** Confirms what `adopt` removes from a key or a role. The refusal prints the value. Default: none. */
+    /**
+     * Confirms what `adopt` removes from a key or a role, or a `caBundle` that keeps none of its CAs. The refusal prints
+     * the value. Default: none.
+     */
     allowLockout?: string;
     /** Tags for the resources on AWS. Default: none. */
     tags?: pulumi.Input<Record<string, pulumi.Input<string>>>;

@@ -1,7 +1,9 @@
 /** Pairs the arguments of VaultBackup that can let somebody new get at snapshots with their deployed values. */
 import { compareRole, type WorkloadRole } from "../../kubernetes/role-gains";
-import { readField, type ListRows, type Row, type Rule } from "../../shared/access/gains";
+import { readField, type ListRows, type ReadChild, type Row, type Rule } from "../../shared/access/gains";
+import { relyOnAuthorities, type Reliance } from "../../shared/access/swaps";
 import { readFlag, readList, readText, type ReadSetting } from "../../shared/access/unchecked-arguments";
+import { isObject } from "../../shared/arguments/type-guards";
 import type { ParsedBackupArgs } from "./schema";
 import type { BackupSettings } from "./settings";
 
@@ -27,6 +29,23 @@ const PLACE: Rule = [readText("none"), MOVED];
 const PLAIN_HTTP: Rule = [readIsHttp, { so: "the network can read the job's token and the snapshots" }];
 const SEAL: Rule = [readText(), { lifted: "the drill's role may use another key" }];
 const EGRESS: Rule = [readEgress, { so: "the restored server can connect there" }];
+
+/** Without its ConfigMap, a deployed job trusts the public CAs. The store's CAs only add to those. */
+export function listCaBundles({ vault, existingBucket }: ParsedBackupArgs): (read: ReadChild) => Reliance[] {
+    return (read) => {
+        const readBundle = (suffix: string) =>
+            read(suffix, "data", (data) => Object.values(isObject(data) ? data : {})[0]);
+        const lastOfVault = readBundle("vault-ca") ?? read("save-job", "kind", () => undefined);
+        return [
+            relyOnAuthorities("vault.caBundle", lastOfVault, vault.caBundle),
+            relyOnAuthorities(
+                "existingBucket.caBundle",
+                existingBucket && readBundle("bucket-ca"),
+                existingBucket?.caBundle,
+            ),
+        ];
+    };
+}
 
 export function compareBackup(
     { existingBucket, copyTo, drill, podIdentity, vault, permissionsBoundary, ...args }: ParsedBackupArgs,

@@ -4,12 +4,13 @@ import { reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { withPolicyCheck } from "../../shared/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
+import { refuseSwaps } from "../../shared/access/swaps";
 import { createInputGate } from "../../shared/guard";
 import { isObject } from "../../shared/arguments/type-guards";
 import { warn } from "../../shared/warn";
 import { inheritNamespace } from "../namespaces";
 import { createAwsBackup } from "./aws-backup";
-import { compareBackup } from "./gains";
+import { compareBackup, listCaBundles } from "./gains";
 import { createBackupIdFinder, refuseRetainedCopy } from "./storage/adoption";
 import type { VaultBackupArgs } from "./args";
 import { checkAgainstDeployed } from "./update-checks";
@@ -88,9 +89,10 @@ export class VaultBackup extends Component {
         const isOnAws = parsed.existingBucket === undefined;
         const context = this.createChildContext(parsed);
         const settings = resolveBackupSettings(name, parsed, inheritNamespace([args.auth, args.drill?.auth]));
+        const swaps = refuseSwaps(context, parsed.allowLockout, listCaBundles(parsed), parsed.adopt);
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
         const gate = createInputGate(
-            resolvePlanned(parsed)
+            Promise.all([resolvePlanned(parsed), swaps])
                 .then(() => checkAgainstDeployed(context, parsed, settings.copy))
                 .then(() => context.guard(() => refuseRetainedCopy(context, parsed, settings))),
         );
@@ -108,7 +110,7 @@ export class VaultBackup extends Component {
             workloads.createPruneJob(prerequisites);
         }
         workloads.createAlerts();
-        reportGains(context, compareBackup(parsed, settings, onAws?.roles ?? {}));
+        reportGains(context, compareBackup(parsed, settings, onAws?.roles ?? {}), swaps);
 
         // Programs rely on the type of the next four ARNs, so they are empty rather than undefined.
         const none = pulumi.output("");

@@ -10,12 +10,15 @@ import type { DeployedChild } from "../../shared/state/find-deployment";
 import {
     BOUNDARY_GAIN,
     readAuthorities,
-    readFlag,
     readList,
     readServerNames,
     readText,
+    type ReadSetting,
     type UncheckedArguments,
 } from "../../shared/access/unchecked-arguments";
+import type { StoredAccess } from "../../shared/access/stored-access";
+import type { Reliance } from "../../shared/access/swaps";
+import type { VaultClusterArgs } from "./args";
 
 export interface AccessInputs {
     readonly cidrs: readonly string[];
@@ -149,22 +152,46 @@ function listExpiries(name: string, chain: readonly string[]): Expiry[] {
 const SEAL_GAIN = { may: "use the seal key, which decrypts the snapshots" };
 
 export const CLUSTER_UNCHECKED: UncheckedArguments = {
-    serverName: [readText(), "whether clients use the new name"],
-    privateZoneId: [readList(), "in which zone clients look the name up"],
-    "tls.certificate": [readServerNames, "which of the certificate's names clients use"],
-    "tls.authorities": [readAuthorities, "which roots clients trust", { so: "the nodes trust another CA" }],
-    egressCidrs: [
-        readList(),
-        "whether the nodes still reach the issuers of those who sign in",
-        { so: "the nodes reach more networks" },
-    ],
-    permissionsBoundary: [readText(), "whether the nodes may still use the seal key", BOUNDARY_GAIN],
-    telemetry: [readList(), "from where the metrics are read", { may: "reach the nodes' port for metrics" }],
-    ui: [readFlag, "who signs in with a browser"],
-    sealUsers: [readList(), "who needs the seal key to restore a snapshot", SEAL_GAIN],
-    "seal.recoveryAccounts": [
-        readList(),
-        "which accounts need the seal key to restore a snapshot",
-        SEAL_GAIN,
-    ],
+    serverName: [readText()],
+    "tls.authorities": [readAuthorities, { so: "the nodes trust another CA" }],
+    egressCidrs: [readList(), { so: "the nodes reach more networks" }],
+    permissionsBoundary: [readText(), BOUNDARY_GAIN],
+    telemetry: [readList(), { may: "reach the nodes' port for metrics" }],
+    sealUsers: [readList(), SEAL_GAIN],
+    "seal.recoveryAccounts": [readList(), SEAL_GAIN],
+};
+
+/** Clients only accept a certificate for the name that they use, from a root that they have been given. */
+export function listTlsReliances(
+    { serverName, tls }: Pick<VaultClusterArgs, "serverName" | "tls">,
+    { settings, record }: StoredAccess,
+): Reliance[] {
+    const rootEnd = record?.access.expiries.at(-1)?.at;
+    return [
+        {
+            argument: "tls.authorities",
+            last:
+                rootEnd !== undefined && new Date(rootEnd) <= new Date()
+                    ? undefined
+                    : settings["tls.authorities"],
+            planned: [tls.certificate, tls.authorities],
+            read: readServerRoot,
+            fix: "keep today's certificate, add the new root to `tls.authorities`, and deploy. Change `tls.certificate` in a later deployment, once every client trusts both roots",
+            hasKeys: true,
+        },
+        {
+            argument: "serverName",
+            last: settings.serverName?.value === serverName ? undefined : settings.serverName,
+            planned: tls.certificate,
+            read: readServerNames,
+            fix: "give `tls.certificate` both names, and deploy. Drop the old one in a later deployment, once clients use the new one",
+        },
+    ];
+}
+
+const readServerRoot: ReadSetting = (files) => {
+    const [certificate = "", authorities = ""] = [files].flat().map(String);
+    const [, ...issuers] = listChainToRoot(certificate, authorities);
+    // `TlsFilesCheck` reports files without a chain.
+    return issuers.length === 0 ? undefined : readAuthorities(issuers.at(-1));
 };

@@ -1,6 +1,12 @@
 /** Defines the VaultCluster component: OpenBao or Vault nodes on spot instances, behind an internal load balancer. */
 import * as pulumi from "@pulumi/pulumi";
-import { CLUSTER_UNCHECKED, createTunnelLookup, describeClusterAccess, readDeployedNetwork } from "./access";
+import {
+    CLUSTER_UNCHECKED,
+    createTunnelLookup,
+    describeClusterAccess,
+    listTlsReliances,
+    readDeployedNetwork,
+} from "./access";
 import { registerClusterUrl } from "../cluster-contents";
 import { createIdFinder } from "./adoption";
 import type { VaultClusterArgs } from "./args";
@@ -17,6 +23,7 @@ import { withImports, type FindId } from "../../shared/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { createClusterSchema, type ClusterSettings } from "./schema";
+import { createInputGate } from "../../shared/guard";
 import { warn } from "../../shared/warn";
 import { GateComponent } from "../../shared/access/gate-component";
 import { createNodes, createNodeSupport, surveySite } from "./assemble";
@@ -80,14 +87,18 @@ export class VaultCluster extends GateComponent {
         const context = this.createChildContext(parsed);
 
         const site = surveySite(context, parsed, plan);
-        void this.startAccessCheck(context, { ...declareClients(name, parsed), isPartial: isAdopting });
+        const passed = this.startAccessCheck(context, {
+            ...declareClients(name, parsed),
+            isPartial: isAdopting,
+        });
         const securityGroups = createNetwork(
             context,
             { ...parsed, vpcId: site.vpcId },
             plan,
             this.declareLater.bind(this),
         );
-        const support = createNodeSupport(context, parsed, plan, site);
+        const tls = { ...parsed.tls, certificate: createInputGate(passed)(parsed.tls.certificate) };
+        const support = createNodeSupport(context, { ...parsed, tls }, plan, site);
         const { role, sealKey, tlsSecret, tlsSecretArn, evidence } = support;
         const lookUpId = createIdFinder(context, parsed, site.inspection, role);
         // The nodes of a rebuilt cluster have a new role.
@@ -165,6 +176,7 @@ function declareClients(name: string, args: ClusterSettings): AccessDeclaration<
         },
         deployer: createTunnelLookup(args.upgrades.address),
         unchecked: CLUSTER_UNCHECKED,
+        listReliances: (stored) => listTlsReliances(args, stored),
         describe: (inputs) => describeClusterAccess(name, inputs),
         readDeployed: ({ recorded, children }) => recorded ?? readDeployedNetwork(name, children),
     };

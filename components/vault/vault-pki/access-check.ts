@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { mergeGates } from "../../../provider/shared/access/attempt";
 import { resolvePlanned } from "../../shared/access/planned-values";
+import { readText } from "../../shared/access/unchecked-arguments";
 import type { VaultObjects } from "../ownership/reader";
 import { listPkiRemovals } from "./existing/overwritten";
 import {
@@ -55,6 +56,16 @@ export function declareAppRoleAccess(
             isSecret: resolvePlanned([args.certManager, args.snapshot]).then((all) => all.hasSecrets),
         },
         unchecked: PKI_UNCHECKED,
+        listReliances: ({ settings: { role: last }, record }) => [
+            {
+                argument: "role",
+                // Without an issuer, which has an expiry, no client has used the role.
+                last: issuer && record?.access.expiries.length ? last : undefined,
+                planned: args.role,
+                read: readText(),
+                fix: "keep `role`. Clients in other stacks cannot renew until they have the new `signPath`, so confirm another name only if you then deploy those",
+            },
+        ],
         listAllowances: (children) => listLifetimes(settings, children),
         describe: (inputs) => {
             const gate = describeAppRoles(name, settings, String(inputs.namespace), { ...inputs, drill });

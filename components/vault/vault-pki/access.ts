@@ -26,7 +26,6 @@ import {
 } from "../../shared/access/unchecked-arguments";
 import type { Allowance } from "../../shared/access/gains";
 import type { Setting } from "../../../provider/shared/access/unchecked";
-import { isObject } from "../../shared/arguments/type-guards";
 import { APP_ROLE_PROPERTIES } from "./schema";
 
 export type AppRoleProperty = (typeof APP_ROLE_PROPERTIES)[number];
@@ -199,26 +198,13 @@ export function describeSecretIdExpiry(
     };
 }
 
-const SIGN_PATH_RISK =
-    "whether clients in other stacks have the new `signPath`. Their renewals fail until they do";
-const REQUEST_RISK =
-    "which certificates clients request. Deploy the new `limits` in other stacks that use this role, or their next renewal may fail";
-
 export const PKI_UNCHECKED: UncheckedArguments = {
-    mount: [readText(), SIGN_PATH_RISK],
-    role: [readText(), SIGN_PATH_RISK],
-    domains: [readDomains, REQUEST_RISK, { so: "clients get certificates for more names" }],
-    leafKeyType: [readKeyTypes, REQUEST_RISK],
-    leafLifetime: [readDuration("90d"), REQUEST_RISK, { so: "certificates last longer" }],
-    allowClientAuth: [readFlag, REQUEST_RISK, { so: "certificates can sign in as TLS clients" }],
-    allowWildcards: [readFlag, REQUEST_RISK, { so: "clients get wildcard certificates" }],
-    allowBareDomains: [readFlag, REQUEST_RISK, { so: "clients get certificates for the domains themselves" }],
-    workloads: [readWorkloadRoles, "whether a VaultAccess in another stack has these roles"],
-    "snapshot.canaryMount": [readText("portcullis-canary"), "where the snapshot job writes its canary"],
-    "workloads.backup.canaryMount": [
-        readText("portcullis-canary"),
-        "where the snapshot job writes its canary",
-    ],
+    role: [readText()],
+    domains: [readDomains, { so: "clients get certificates for more names" }],
+    leafLifetime: [readDuration("90d"), { so: "certificates last longer" }],
+    allowClientAuth: [readFlag, { so: "certificates can sign in as TLS clients" }],
+    allowWildcards: [readFlag, { so: "clients get wildcard certificates" }],
+    allowBareDomains: [readFlag, { so: "clients get certificates for the domains themselves" }],
 };
 
 const LIFETIMES = [
@@ -248,14 +234,4 @@ function readDomains(domains: unknown): Setting {
             .map((domain) => `*.${String(domain).toLowerCase()}`)
             .sort(),
     };
-}
-
-function readKeyTypes(type: unknown = "any"): Setting {
-    return { value: type === "any" ? ["ec", "ed25519", "rsa"] : [String(type)] };
-}
-
-/** VaultAccess checks who has these roles. This component only decides whether their policies exist. */
-function readWorkloadRoles(workloads: unknown): Setting {
-    if (!isObject(workloads)) return { value: [] };
-    return { value: workloads.backup === undefined ? ["sign"] : ["sign", "snapshot", "drill"] };
 }

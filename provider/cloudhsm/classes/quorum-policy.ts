@@ -41,8 +41,8 @@ export interface QuorumPolicyArgs {
     /** Whether the requester of an operation may also approve it, as CloudHSM allows. Default: true. */
     requesterMayApprove?: pulumi.Input<boolean>;
     /**
-     * The user names of approvers whom no change may lock out: a preview fails if one is removed from `approvers`, or
-     * gets another `quorumKey`. Default: none, and only replacing all approvers at once is refused.
+     * The user names of approvers whom no change may lock out: a preview fails if one is removed from `approvers`.
+     * Default: none. Another `quorumKey`, and replacing all approvers at once, are always refused.
      */
     protect?: pulumi.Input<readonly pulumi.Input<string>[]>;
     /**

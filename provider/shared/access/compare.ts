@@ -98,6 +98,21 @@ export function losesEverybody({ before, lost }: GateChange): boolean {
     return countRegular(before) > 0 && countRegular(lost) === countRegular(before);
 }
 
+/** Returns the names of the administrators or other people whom an entry admits. A pipeline has none. */
+export type ListPeople = (entry: Entry) => readonly string[];
+
+/** Lists the people who stay in the program but lose every way in, and those with all rights if none of them keeps one. */
+export function listLockedOutPeople({ gate, before, lost }: GateChange, list: ListPeople): readonly string[] {
+    const kept = before.filter((entry) => !lost.includes(entry) && list(entry).length > 0);
+    const [admitted, declared] = [new Set(kept.flatMap(list)), new Set(gate.entries.flatMap(list))];
+    const keepsAllRights = kept.some(({ hasAllRights }) => hasAllRights === true);
+    return lost.flatMap((entry) => {
+        const isLast = entry.hasAllRights === true && !keepsAllRights;
+        const name = list(entry).find((each) => isLast || (declared.has(each) && !admitted.has(each)));
+        return name !== undefined && entry.isSecret === true ? "[secret]" : (name ?? []);
+    });
+}
+
 /** Lists the entries that still admit somebody, but fewer callers or with fewer rights. */
 export function listReduced({ narrowed, rights }: GateChange): readonly Entry[] {
     return [

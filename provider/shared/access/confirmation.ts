@@ -35,7 +35,8 @@ export function confirmsLosses(
 }
 
 function digestLosses(change: GateChange | Removal, secretRevision: number): string {
-    if ("items" in change) return digestValue([change.from, change.items.toSorted()]).slice(0, PART_LENGTH);
+    if ("items" in change)
+        return digestValue([change.from, change.identity ?? change.items.toSorted()]).slice(0, PART_LENGTH);
     const { gate, before, after, lost, narrowed } = change;
     // A short digest of a secret address could be reversed by trying all addresses, so its position stands for it.
     const identify = (entry: Entry): string =>

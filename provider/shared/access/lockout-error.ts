@@ -7,7 +7,7 @@ import { wrapText } from "../text/wrap";
 import type { GateChange } from "./compare";
 import type { AffectedDeployer } from "./deployer";
 import type { Entry, Gate } from "./gate";
-import { formatRemoval, type Removal } from "./removals";
+import { formatRefusedRemovals, type Removal } from "./removals";
 import { formatField, formatManualLine, LINE_WIDTH } from "./table";
 import { formatItems, formatNames, toRow } from "./text";
 import { formatDiff, listRows } from "./rows";
@@ -17,12 +17,14 @@ export interface Lockout {
     readonly change: GateChange;
     /** Whether nobody who gets in today would still get in. */
     readonly isTotal: boolean;
-    /** The items of `protect` that would be admitted, but not in any way that works today. */
+    /** The people and items of `protect` that would be admitted, but not in any way that works today. */
     readonly replaced: readonly string[];
     /** The items of `protect` that would not be admitted at all. */
     readonly removed: readonly string[];
     /** Those who deploy, and would lose every way in that works today. */
     readonly deployers: readonly AffectedDeployer[];
+    /** Takes the place of the gate's advice, unless the lock-out is total. */
+    readonly fix: string | undefined;
 }
 
 interface RefusedAccess {
@@ -80,13 +82,7 @@ export function lockoutError({
                 ...formatChanges(lockout),
             ];
         }),
-        ...(removals.length === 0
-            ? []
-            : wrapText(
-                  `This change would remove what the program does not declare. ${outcome}.`,
-                  LINE_WIDTH,
-              )),
-        ...removals.flatMap(formatRemoval),
+        ...formatRefusedRemovals(removals, outcome),
         ...(unmatched.length === 0
             ? []
             : [
@@ -100,8 +96,10 @@ export function lockoutError({
                   ),
               ]),
     ];
+    // What an adoption removes is also the cause of its lock-outs.
+    const isAdoption = removals.some(({ kind = "adoption" }) => kind === "adoption");
     const fixes = [
-        ...new Set(removals.length > 0 ? removals.flatMap(({ fix }) => fix) : lockouts.map(chooseFix)),
+        ...new Set([...(isAdoption ? [] : lockouts.map(chooseFix)), ...removals.flatMap(({ fix }) => fix)]),
         ...unmatched.slice(0, MAX_ENTRIES).map((item) => suggestItem(item, entries)),
     ];
     const toUnprotect = [...new Set([...lockouts.flatMap(({ removed }) => removed), ...unmatched])];
@@ -121,11 +119,11 @@ export function lockoutError({
 }
 
 /** A caller whose way in is lost, although they can still sign in, has lost all rights. */
-function chooseFix({ change: { gate, lost, after }, deployers, isTotal }: Lockout): string {
+function chooseFix({ change: { gate, lost, after }, deployers, isTotal, fix }: Lockout): string {
     const coverage = createCoverageCheck(after);
     return lost.length > 0 && lost.every(({ conditions }) => coverage(conditions) === "all")
         ? RIGHTS_FIX
-        : ((isTotal ? undefined : deployers[0]?.fix) ?? gate.fix);
+        : ((isTotal ? undefined : (deployers[0]?.fix ?? fix)) ?? gate.fix);
 }
 
 /** Formats one line for each way in, with everyone who has it. */

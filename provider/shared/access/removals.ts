@@ -1,21 +1,52 @@
-/** Describes what an update would remove from objects that it takes over, which needs a confirmation (docs/adr/0082). */
+/** Describes what `allowLockout` must confirm besides a gate's losses, such as what an adoption removes (docs/adr/0082). */
 import { toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
-import { LINE_WIDTH } from "./table";
+import { CONFIRMED_LOCKOUT, CONFIRMED_REMOVAL, LINE_WIDTH } from "./table";
 
 export interface Removal {
+    /** "swap" removes all that clients rely on, and "opening" what keeps strangers out. Default: "adoption". */
+    readonly kind?: keyof typeof PROBLEMS;
     /** The object, such as `the role "deploy"`. */
     readonly from: string;
-    /** What it has, and the program does not declare. It may be empty. */
+    /** What it has, and the program does not declare. It may be empty. For an opening, whom it newly admits. */
     readonly items: readonly string[];
+    /** What the confirmation is bound to. Default: `items`. */
+    readonly identity?: unknown;
     /** Completes "To fix it:". */
     readonly fix: string | readonly string[];
 }
 
-/** Names every item, however many there are: the confirmation covers them all. */
-export function formatRemoval({ from, items }: Removal): readonly string[] {
-    const lines = items.flatMap((item) =>
-        wrapText(item, LINE_WIDTH - 6).map((line, index) => `  ${index === 0 ? "-" : " "} ${line}`),
+const PROBLEMS = {
+    adoption: "This change would remove what the program does not declare",
+    swap: "This change would lock out whoever relies on today's values, because none of them stays",
+    opening:
+        "This change would let strangers in: anyone can get a token from the issuer, and these subjects leave the owner open",
+};
+
+export function formatRefusedRemovals(removals: readonly Removal[], outcome: string): readonly string[] {
+    return Object.entries(PROBLEMS).flatMap(([kind, problem]) => {
+        const lines = formatRemovals(removals, kind);
+        return lines.length === 0 ? [] : [...wrapText(`${problem}. ${outcome}.`, LINE_WIDTH), ...lines];
+    });
+}
+
+/** An opening needs no warning here: its gate has one for as long as it is open. */
+export function formatConfirmedRemovals(removals: readonly Removal[]): readonly string[] {
+    return Object.entries({ adoption: CONFIRMED_REMOVAL, swap: CONFIRMED_LOCKOUT }).flatMap(
+        ([kind, start]) => {
+            const lines = formatRemovals(removals, kind);
+            const heading = `${start}. Remove \`allowLockout\` after this deployment.`;
+            return lines.length === 0 ? [] : [heading, ...lines].join("\n");
+        },
     );
-    return [`  From ${toShortLine(from)}:`, ...lines];
+}
+
+/** Names every item, however many there are: the confirmation covers them all. */
+function formatRemovals(removals: readonly Removal[], wanted: string): readonly string[] {
+    const [word, sign] = wanted === "opening" ? ["To", "+"] : ["From", "-"];
+    const formatItem = (item: string): string[] =>
+        wrapText(item, LINE_WIDTH - 6).map((line, index) => `  ${index === 0 ? sign : " "} ${line}`);
+    return removals
+        .filter(({ kind = "adoption" }) => kind === wanted)
+        .flatMap(({ from, items }) => [`  ${word} ${toShortLine(from)}:`, ...items.flatMap(formatItem)]);
 }

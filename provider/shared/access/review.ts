@@ -5,10 +5,12 @@ import { joinNames } from "../text/join-names";
 import {
     compareGates,
     countRegular,
+    listLockedOutPeople,
     listReduced,
     losesEverybody,
     takesAway,
     type GateChange,
+    type ListPeople,
 } from "./compare";
 import { findAffectedDeployers, type Deployer, type LastDeployer } from "./deployer";
 import { type Entry, listValidEntries, isFullyKnown, type Gate } from "./gate";
@@ -16,10 +18,10 @@ import { formatVictims, lockoutError, undecidedError, type Lockout } from "./loc
 import { keepsWholeWay, type GateEntries, checkProtection, type Protection } from "./protect";
 import { formatItems, formatGateChange, formatNames, formatUnprotectedWarning } from "./text";
 import { computeLockoutToken, confirmsLosses } from "./confirmation";
-import { formatRemoval, type Removal } from "./removals";
+import { formatConfirmedRemovals, type Removal } from "./removals";
 import { toCaller, toRule } from "./rights";
 import { isRange } from "../ranges";
-import { CONFIRMED_LOCKOUT, CONFIRMED_REMOVAL } from "./table";
+import { CONFIRMED_LOCKOUT, formatParagraph } from "./table";
 
 export interface AccessChange {
     /** The gates of the last finished deployment. Empty if there was none. */
@@ -27,7 +29,11 @@ export interface AccessChange {
     readonly planned: readonly Gate[];
     /** Who may get in besides `deployed`, after a deployment that did not finish. They never count as survivors. */
     readonly unsettled?: readonly Gate[];
-    /** What the update removes from the objects that it takes over. Default: nothing. */
+    /** Names those who are protected without an item in `protect`. Default: nobody. */
+    readonly listPeople?: ListPeople | undefined;
+    /** Completes "To fix it:" if some of them are locked out. Default: the gate's own advice. */
+    readonly peopleFix?: string | undefined;
+    /** What else needs a confirmation, such as what an adoption removes. Default: nothing. */
     readonly removals?: readonly Removal[] | undefined;
     /** Whether `allowLockout` may also confirm another review of the same run. Default: false. */
     readonly isPartial?: boolean;
@@ -85,18 +91,18 @@ export function reviewAccess(change: AccessChange): AccessReview {
         allowLockout !== undefined &&
         planned.every(isFullyKnown) &&
         !verdicts.some(({ isConfirmed }) => isConfirmed);
+    const doubt =
+        change.hasUnknownItem === true ? formatParagraph("Not known yet: an item of `protect`.") : [];
     return {
         tables: changes.flatMap((gateChange) => {
             const uncertain = unsettled.find(({ id }) => id === gateChange.gate.id);
-            return formatGateChange(gateChange, listValidEntries(uncertain, now)) ?? [];
+            const table = formatGateChange(gateChange, listValidEntries(uncertain, now));
+            return table === undefined ? [] : [table, ...doubt].join("\n");
         }),
         warnings: [
             ...verdicts.flatMap(({ warnings }) => warnings),
-            ...(confirmed.length > 0
-                ? [[REMOVAL_WARNING, ...confirmed.flatMap(formatRemoval)].join("\n")]
-                : []),
+            ...formatConfirmedRemovals(confirmed),
             ...(isTokenUnused ? [UNUSED_TOKEN_WARNING] : []),
-            ...(change.hasUnknownItem === true ? [UNKNOWN_ITEM_WARNING] : []),
         ],
         refusal:
             lockouts.length + unmatched.length + unconfirmed.length === 0
@@ -132,9 +138,7 @@ export function passesUnconfirmed(change: AccessChange): boolean {
     return refusal === undefined && !isConfirmed;
 }
 
-const UNKNOWN_ITEM_WARNING =
-    "An item of `protect` is an output that the preview does not know yet. `pulumi up` checks it before it changes any access.";
-const REMOVAL_WARNING = `${CONFIRMED_REMOVAL}. Remove \`allowLockout\` after this deployment.`;
+/** A leftover value would confirm the same loss again, once that access has come back. */
 const UNUSED_TOKEN_WARNING = "`allowLockout` is set, but confirms no lock-out in this change. Remove it.";
 
 interface Verdict {
@@ -163,12 +167,14 @@ function decideGate(change: GateChange, request: AccessChange): Verdict {
     const affected = request.deployer
         ? findAffectedDeployers(change, request.deployer, request.lastDeployer)
         : [];
+    const people = request.listPeople ? listLockedOutPeople(change, request.listPeople) : [];
     const found = {
         change,
         deployers: affected.filter(({ isLockedOut }) => isLockedOut),
         isTotal: losesEverybody(change),
-        replaced: listItems("replaced"),
+        replaced: [...listItems("replaced"), ...people],
         removed: listItems("removed"),
+        fix: people.length > 0 ? request.peopleFix : undefined,
     };
     const isConfirmable = found.isTotal || found.replaced.length + found.deployers.length > 0;
     const { allowLockout, secretRevision = 0, wasConfirmed = false } = request;

@@ -148,7 +148,7 @@ export interface VaultInitializationArgs {
     /**
      * Who must keep access through every change: names of `administrators`, common names of their certificates, or
      * "nodes". The administrator `<name>-next` counts as `<name>`, so that a certificate can be renewed. The
-     * administrator who deploys is always protected. Default: no others.
+     * administrator who deploys is always protected, and so is each who stays in the program. Default: no others.
      */
     protect?: pulumi.Input<pulumi.Input<string>[]>;
     /**

@@ -13,7 +13,12 @@ import { reviewAccess, type AccessChange, type AccessReview } from "../../shared
 import { markWarnings } from "../../shared/access/text";
 import { PortcullisError } from "../../shared/errors";
 import { RECOVERY_TOKEN_VARIABLE, type VaultAccess } from "../client/connect";
-import { ADMINISTRATORS_GATE, describeDeployer, describeInitializationAccess } from "./access";
+import {
+    ADMINISTRATORS_GATE,
+    describeDeployer,
+    describeInitializationAccess,
+    listAdministratorNames,
+} from "./access";
 import {
     findRemoved,
     formatHandover,
@@ -126,6 +131,7 @@ function reviewGates(
     const items: readonly unknown[] = Array.isArray(protect) ? protect : [];
     const change = {
         ...gates,
+        listPeople: listAdministratorNames,
         lastDeployer: state?.lastDeployer,
         hasUnknownItem: hasUnknown(protect),
         lastProtect: state?.protect ?? [],

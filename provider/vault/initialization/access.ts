@@ -9,7 +9,7 @@ import { parseBundle, isIssuedBy } from "../../pki/x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
 import { digestValue } from "../../shared/access/confirmation";
 import type { Deployer } from "../../shared/access/deployer";
-import type { Access, Entry, Expiry, Gate } from "../../shared/access/gate";
+import { readCondition, type Access, type Entry, type Expiry, type Gate } from "../../shared/access/gate";
 import { locatePage } from "../../shared/manual";
 import {
     administratorSchema,
@@ -105,6 +105,11 @@ function listEntries(
     };
     const how = `with the certificate ${fingerprint.slice(0, 8)}, until ${shared.notAfter.slice(0, 10)}`;
     return [{ ...shared, who: name, isNamedAfterGroup: true, how, conditions }];
+}
+
+/** An administrator stays the same person under the name of their entry, with or without `-next`, or their common name. */
+export function listAdministratorNames({ groups = [], conditions: { subject } }: Entry): readonly string[] {
+    return subject ? [groups.at(-1), readCondition(subject)].flatMap((name) => name || []) : [];
 }
 
 /** @param chainPem the client certificate with which Pulumi signs in, if it has one */

@@ -238,14 +238,21 @@ describe("the policy pack on the real engine", function () {
         });
 
     for (const plugin of [false, true])
-        it(`only reports subjects that admit all of GitHub, ${plugin ? "with" : "without"} the plugin`, async () => {
+        it(`only reports confirmed subjects that admit all of GitHub, ${plugin ? "with" : "without"} the plugin`, async () => {
             const oidc = { issuer: "https://token.actions.githubusercontent.com", clientIds: ["sts"] };
+            const confirmation: { allowLockout?: string } = {};
             const program = declares(() => {
                 const subjects = ["repo:*", "repo:example/*", pulumi.secret("repo:hidden*")];
-                return new FederatedCredentials("ci", { oidc, roles: { deploy: { subjects } } });
+                return new FederatedCredentials("ci", {
+                    oidc,
+                    roles: { deploy: { subjects } },
+                    ...confirmation,
+                });
             });
             const other = await openWithHost({ program, plugin, plugins: { standIns: ["aws"] } });
             try {
+                const { message } = await failureOf(other.stack.preview());
+                confirmation.allowLockout = /from-\w+/.exec(message)?.[0] ?? assert.fail(message);
                 const { violations } = await other.stack.preview({ policyPacks });
                 assert.deepEqual(briefly(violations), ["ci-access: no-open-subject"]);
                 assert.match(

@@ -54,16 +54,20 @@ describe("VaultPki through ordinary changes", function () {
             keepOnDestroy: false,
             adopt: true,
         };
-        await update(all);
+        const confirm = async (args: Partial<VaultPkiArgs>) =>
+            update({ ...args, allowLockout: await readLockoutToken(pki.stack.preview(withArgs(args))) });
+        await confirm(all);
         assert.deepEqual(await list("auth/approle/role"), ["cert-manager", "drill", "saver"]);
         await assertClean(all);
 
         const { message } = await failureOf(
-            pki.stack.preview(withArgs({ snapshot: { boundCidrs: BOUND_CIDRS, name: "drill" } })),
+            pki.stack.preview(
+                withArgs({ role: "leaf", snapshot: { boundCidrs: BOUND_CIDRS, name: "drill" } }),
+            ),
         );
         assert.match(message, /snapshot\.name: Another AppRole of this component has that name/);
 
-        await update();
+        await confirm({});
         assert.deepEqual(await readVault(), first);
         await assertClean();
     });

@@ -165,9 +165,19 @@ describe("people's sign-in through VaultAccess", function () {
             if (product === "OpenBao")
                 addEndedAccessCases(() => ({
                     ...{ keycloak, vault, stack, signIn, deployerToken: deployer.token },
-                    deploy({ withoutPlatform, refresh = false } = {}) {
+                    async deploy({ withoutPlatform, refresh = false } = {}) {
                         const groups = withoutPlatform ? { developers: GROUPS.developers } : GROUPS;
-                        return stack.up({ ...declare({}, { groups }), refresh, outputs: false });
+                        const up = (allowLockout?: string) =>
+                            stack.up({ ...declare({}, { groups, allowLockout }), refresh, outputs: false });
+                        // Removing the last group of administrators needs a confirmation.
+                        return up().catch(async (error: unknown) => {
+                            if (
+                                !(error instanceof Error) ||
+                                !error.message.includes("would lock out platform")
+                            )
+                                throw error;
+                            return up(await readLockoutToken(Promise.reject(error)));
+                        });
                     },
                 }));
 
@@ -199,7 +209,7 @@ describe("people's sign-in through VaultAccess", function () {
                 });
                 assert.match(
                     (await failureOf(stack.up(change))).message,
-                    /would lock out portcullis-administrator/,
+                    /would lock out platform and portcullis-administrator/,
                 );
                 assert.deepEqual(await signInForPolicies("ada"), [ADMINISTRATOR_POLICY, "reader"]);
             });

@@ -75,7 +75,9 @@ for (const [product, findProgram] of [
         });
 
         it("does not take a failed change of the configuration for done", async () => {
-            const change = declare({ workloads: { main: { ...main, caBundle: undefined }, edge: edge() } });
+            const workloads = { main: { ...main, caBundle: undefined }, edge: edge() };
+            const allowLockout = await readLockoutToken(stack.preview(declare({ workloads })));
+            const change = declare({ workloads, allowLockout });
             for (let run = 0; run < 2; run++)
                 assert.match(await refusalOf(stack.up(change)), /error checking oidc discovery URL/);
             await stack.up(declare());
@@ -124,6 +126,7 @@ for (const [product, findProgram] of [
             assert.deepEqual(await tryKeys(), [true, true]);
             await stack.up(withKeys(nextKey.pem));
             assert.deepEqual(await tryKeys(), [false, true]);
+            await stack.up(withKeys(privateClusterKey.pem, nextKey.pem));
             await stack.up(declare());
         });
 

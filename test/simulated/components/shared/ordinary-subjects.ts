@@ -81,7 +81,8 @@ export const LOCKOUTS: Readonly<Record<string, string>> = {
     "^HsmCluster\\.clientSecurityGroupIds$": "Without it, no client reaches the HSMs.",
     "^VaultAccess\\.(oidc|groups|workloads)\\b":
         "They decide where people and workloads sign in, and with what.",
-    "^VaultPki\\.(authMount|certManager)": "Every client must be set up again.",
+    "^(CertIssuers|VaultBackup)\\..*\\.(caBundle|servers)\\b": "They decide which CAs verify the server.",
+    "^VaultPki\\.(authMount|certManager|role)": "Every client must be set up again.",
 };
 
 /** Inputs that an argument does decide, though only in states that the simulation does not reach: by a pattern of the fault. */

@@ -88,7 +88,7 @@ function testChanges<Args>(declare: (change: Partial<Args>) => Program, rows: re
         const upgrade = await run(dropRecord(state), declare(change), { isPreview: true });
         // Only the record has the unchecked arguments.
         const unchecked =
-            /\w+: \S+ (`\w+` changes .*?Portcullis cannot check [^.]+\. ?|Who gets in at Ssh\w+ .*?,[ +]+so [a-z +]+?(longer|more|rights|command)\b ?)/g;
+            /\w+: \S+ Who gets in at Ssh\w+ .*?,[ +]+so [a-z +]+?(longer|more|rights|command)\b ?/g;
         expect(upgrade.said).toBe(result.said.replaceAll(unchecked, "").trim());
         const allowLockout = findToken(result.said);
         if (allowLockout === "") return;
@@ -236,7 +236,7 @@ describe("SshKeyRotation", () => {
             "the key's type and schedule change",
             { keyType: "rsa-4096", schedule: "rate(7 days)" },
             "passes",
-            /^warning: \S+ `keyType` changes from ed25519 to rsa-4096[^:]*$/,
+            /^$/,
         ],
         [
             "all readers are replaced",

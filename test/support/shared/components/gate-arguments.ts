@@ -13,8 +13,11 @@ async function createFiles() {
         await currentAuthority("Root", { notAfter }),
         await currentAuthority("Other root"),
     ];
-    const issueTls = async (name = SERVER, authority = root) => {
-        const wishes = { extendedKeyUsage: [SERVER_AUTH, CLIENT_AUTH], extra: [alternativeNames(name)] };
+    const issueTls = async (name = SERVER, authority = root, ...otherNames: string[]) => {
+        const wishes = {
+            extendedKeyUsage: [SERVER_AUTH, CLIENT_AUTH],
+            extra: [alternativeNames(name, ...otherNames)],
+        };
         const { certificatePem, privateKeyPem } = await authority.issue(name, wishes);
         return {
             certificate: certificatePem,
@@ -30,6 +33,7 @@ async function createFiles() {
         tls: await issueTls(),
         renewedTls: await issueTls(),
         otherNameTls: await issueTls("bao.example.org"),
+        bothNamesTls: await issueTls("bao.example.org", root, SERVER),
         otherRootTls: await issueTls(SERVER, other),
         root: root.certificatePem,
         otherRoot: other.certificatePem,

@@ -508,7 +508,7 @@ test.each([
 test.each([
     [["Who gets in at AWS: not known yet"]],
     [["Who gets in at AWS: 2 unchanged", "  Not known yet: subjects."]],
-    [["warning: `ui` may change: the preview does not know its value yet."]],
+    [["warning: It depends on `ui`, which the preview does not know yet."]],
 ])("what is not known yet is not counted as zero: %j", (lines) => {
     const preview = { stack: "prod", output: printMessages(...lines) };
     expect(judgePreview(preview)).toMatchObject({

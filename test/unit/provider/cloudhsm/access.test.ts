@@ -39,11 +39,6 @@ describe("a change of the approvers", () => {
             /- alice: for manifests/,
         ],
         [
-            "a new key",
-            { approvers: [aliceWithNewKey, bob, carol], protect: ["BOB"] },
-            /- alice: as approvers/,
-        ],
-        [
             "too few who stay",
             { approvers: [bob, dave, erin] },
             /keeps 1 with the same key, and changing a user takes 2/,
@@ -59,12 +54,17 @@ describe("a change of the approvers", () => {
             { approvers: [{ ...alice, quorumKey: UNKNOWN }, bob, carol], protect: ["alice"] },
             /might lock alice out/,
         ],
-        ["an unknown item of protect", { protect: [UNKNOWN] }, /An item of `protect` is an output/],
+        [
+            "an unknown item of protect",
+            { approvers: [bob, carol], protect: [UNKNOWN] },
+            /Not known yet: an item of `protect`/,
+        ],
     ])("passes with %s", (_name, change, note) => {
         expect(check(change)).toEqual({ refusal: "", note: expect.stringMatching(note) });
     });
 
     it.each<[string, object, RegExp]>([
+        ["one gets another key", { approvers: [aliceWithNewKey, bob, carol] }, /would lock out alice/],
         ["all are replaced", { approvers: [dave, erin] }, /would lock out everybody/],
         [
             "a protected one is removed",

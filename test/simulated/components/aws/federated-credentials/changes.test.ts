@@ -48,7 +48,7 @@ test.each<[string, Change, string]>([
         "`formerNames`",
     ],
     ["renaming every role", { roles: { viewer: reader } }, "lock out everybody"],
-    ["a new path", { roles: { admin: { path: "/staff/" }, reader } }, "recreate the role"],
+    ["a new path", { roles: { admin: { path: "/staff/" }, reader } }, "would lock out admin"],
     [
         "another protocol",
         {

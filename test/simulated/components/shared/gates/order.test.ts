@@ -48,7 +48,7 @@ class Example extends GateComponent {
         void this.startAccessCheck(this.createChildContext(), {
             args,
             inputs: { who },
-            unchecked: { hint: [readText(), "who needs it"] },
+            unchecked: { hint: [readText(), { lifted: "it may be guessed" }] },
             describe({ who: name }) {
                 const entries =
                     typeof name === "string"
@@ -336,14 +336,18 @@ test.each([
     ]);
 });
 
-test("a preview warns of each value that it does not know, and plans no attempt from it", async () => {
+test("a preview names each value that it does not know, and plans no attempt from it", async () => {
     const [first, unknown] = [await deployFirst(), pulumi.output(pulumi.unknown) as pulumi.Output<string>];
     const { error, find } = await run(
         () => new Example({ who: unknown, protect: [unknown], hint: unknown }),
         { ...first, isPreview: true },
     );
     expect([error, find("example-attempt")?.outputs.number]).toEqual(["", pulumi.runtime.unknownValue]);
-    for (const text of ["might lock everybody out", "An item of `protect`", "`hint` may change"])
+    for (const text of [
+        "might lock everybody out",
+        "Not known yet: an item of `protect`",
+        "Not known yet: hint.",
+    ])
         expect(readPrinted()).toContain(text);
 });
 
@@ -361,6 +365,6 @@ test("secrets in `protect` and in an unchecked argument are neither printed nor 
         expect.not.stringContaining("hush"),
     ]);
     await run(() => hide("quiet-2"), { before: state });
-    expect(readPrinted()).toContain("`hint` changes");
+    expect(readPrinted()).toContain("`hint`: changes");
     expect(readPrinted()).not.toMatch(/hush|quiet/);
 });

@@ -73,7 +73,21 @@ test.each<[string, Kind, object, object, string]>([
         "- [secret]",
     ],
     ["a replaced user", "SshKeyRotation", { user: hush }, {}, "would lock out"],
-    ["an unchecked argument", "VaultPki", { mount: hush }, {}, "`mount` changes."],
+    ["a forced command", "SshCertificates", { command: hush }, { command: "/bin/b" }, "`command`: changes"],
+    [
+        "a swapped break-glass role",
+        "FederatedCredentials",
+        { guard: { breakGlass: [pulumi.secret("arn:aws:iam::123456789012:role/hush")] } },
+        { guard: { breakGlass: ["arn:aws:iam::123456789012:role/other"] } },
+        "would lock out",
+    ],
+    [
+        "an open subject",
+        "FederatedCredentials",
+        {},
+        subjects(MAIN, pulumi.secret("repo:hush*")),
+        "would let strangers in",
+    ],
 ])(
     "%s",
     async (_title, kind, before, after, expected) => {

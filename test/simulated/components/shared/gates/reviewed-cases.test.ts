@@ -31,9 +31,7 @@ const TOLD_BELOW = /IfExists/;
 const NOT_QUIET: readonly (readonly [title: RegExp, said: RegExp])[] = [
     [/SAML provider's signing key/, /1 gains access/],
     [/next year's SSH CA/, /1 gains access/],
-    [/halve its sessions/, /asks for a longer session/],
     [/Rotate cert-manager's secret id/, /the old secret id still signs in/],
-    [/Rotate the OIDC client's secret/, /whether the identity provider has this secret/],
 ];
 
 for (const { title, before, after, telling } of WIDENING)

@@ -338,10 +338,9 @@ export const HARMLESS: readonly Change[] = [
         after: certManagerRole({ secretIdTtl: "90d", secretIdGeneration: 2 }, { leafLifetime: "45d" }),
     },
     {
-        title: "Rotate the OIDC client's secret, and relabel a group and a cluster without changing their names",
+        title: "Relabel a group and a cluster without changing their names",
         before: declare("VaultAccess"),
         after: declare("VaultAccess", {
-            oidc: { ...OIDC, clientSecret: "another-unreal-secret" },
             groups: { developers: GROUPS.developers, sre: GROUPS.platform },
             workloads: { production: withWorkloads({}, { mount: "jwt-eks" }).workloads.eks },
         }),

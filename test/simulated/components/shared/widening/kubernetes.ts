@@ -178,6 +178,7 @@ const CertIssuers: Sweep = {
         "vault.*.auth.jwt.vaultNamespace": [login(), login("team"), "to team"],
     },
     cannot: {
+        allowLockout: "It only decides what is refused.",
         ...ALERTS,
         "vault.*.auth.** vault.*.createServiceAccount letsEncrypt.createServiceAccount":
             "Vault and IAM decide who may sign in, and an issuer only ever calls its `path`.",
@@ -247,7 +248,10 @@ const TrustBundle: Sweep = {
         namespaces: [{ namespaces: ["shop"] }, {}, "now allows any"],
         namespaceLabels: [{ namespaceLabels: { team: "shop" } }, {}, "drops team=shop"],
     },
-    cannot: { "configMapName key pkcs12Key": "The same roots reach the same namespaces." },
+    cannot: {
+        allowLockout: "It only decides what is refused.",
+        "configMapName key pkcs12Key": "The same roots reach the same namespaces.",
+    },
 };
 
 const privateKeyFile = { path: "key.pem", passphraseVariable: "PASSPHRASE" };

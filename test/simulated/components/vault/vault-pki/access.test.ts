@@ -39,7 +39,7 @@ async function run(state: State, change: () => Change = () => ({}), isPreview = 
     };
     const result = await simulate(state, program, {
         isPreview,
-        outputs: () => ({ csr: made.csr, wrappingAccessor: "accessor" }),
+        outputs: () => ({ csr: made.csr, wrappingAccessor: "accessor", answered: {} }),
         functions: {
             "vault:index/getNamespace:getNamespace": namespace === null ? {} : { id: `${namespace}/` },
         },
@@ -238,4 +238,12 @@ test("the issuer ends one leaf lifetime before its certificate, and a secret id 
             expect.stringContaining("`certManager.secretIdGeneration: 2`"),
         ],
     ]);
+});
+
+test("another name for the role of a signed issuer must be confirmed", async () => {
+    const { state } = await run((await run(new Map())).state, () => signed);
+    const { refusal = "" } = await run(state, () => ({ ...signed, role: "apps" }), true);
+    expect(refusal).toMatch(/would lock out .* From `role`: - server/);
+    const allowLockout = /allowLockout: "(.+?)"/.exec(refusal)?.[1];
+    expect((await run(state, () => ({ ...signed, role: "apps", allowLockout }))).refusal).toBeUndefined();
 });

@@ -11,7 +11,16 @@ import { deploy } from "../../../../../sdk/testing";
 import { readReleasedState } from "../../../../support/status/released-states";
 import { review } from "../../../../support/status/review";
 import { SimulatedStack } from "../../../../support/years/simulated-stack";
-import { declare, GITHUB, MAIN, useGates, withDeployRole } from "../../shared/gates/programs";
+import {
+    declare,
+    findToken,
+    GITHUB,
+    MAIN,
+    ROLES,
+    tryChange,
+    useGates,
+    withDeployRole,
+} from "../../shared/gates/programs";
 
 useGates();
 
@@ -95,6 +104,79 @@ test.each([
     expect(findOpenSubjects(describeGate("it", { oidc: GITHUB }, ways)) !== undefined).toBe(expected);
 });
 
+/** Deploys the arguments, with the confirmation if they are refused. */
+function deployConfirmed(changes: () => object) {
+    return deploy(declare("FederatedCredentials", changes)).catch((error: unknown) => {
+        const allowLockout = findToken({ text: String(error) });
+        return deploy(declare("FederatedCredentials", () => ({ ...changes(), allowLockout })));
+    });
+}
+
+const OPENED = "would let strangers in";
+const withRole = (role: object, more = {}) => ({
+    roles: { ...ROLES, ci: { subjects: ["repo:*"], ...role } },
+    ...more,
+});
+const OWNED = { claims: { repository_owner_id: ["12"] } };
+
+test("a first deployment with an open subject is refused", async () => {
+    await expect(deploy(declare("FederatedCredentials", withRole({})))).rejects.toThrow(OPENED);
+});
+
+test.each<[string, object, () => object]>([
+    ["a new role", {}, () => withRole({})],
+    ["a lost slash", withRole({ subjects: ["repo:acme/*"] }), () => withRole({ subjects: ["repo:acme*"] })],
+    ["a wider open subject", withRole({ subjects: ["repo:acme*"] }), () => withRole({})],
+    ["an open subject at a second role", withRole({}), () => withRole({ formerNames: ["old"] })],
+    ["a dropped claim", withRole(OWNED), () => withRole({})],
+    ["a loosened claim", withRole(OWNED), () => withRole({ claims: { repository_owner_id: ["12*"] } })],
+    ["an open subject's dropped claim", withRole({ claims: { environment: ["a"] } }), () => withRole({})],
+    ["a dropped exclusion", withRole({ excludedClaims: { sub: ["repo:evil/*"] } }), () => withRole({})],
+    ["an output", {}, () => withRole({ subjects: pulumi.output(["repo:*"]) })],
+    ["a secret", {}, () => withRole({ subjects: [pulumi.secret("repo:*")] })],
+])("%s is refused until it is confirmed, and then deploys without that", async (_title, before, after) => {
+    const stack = await deployConfirmed(() => before);
+    const refusal = await tryChange(stack, declare("FederatedCredentials", after));
+    expect(refusal.text).toContain(OPENED);
+    await stack.update(
+        declare("FederatedCredentials", () => ({ ...after(), allowLockout: findToken(refusal) })),
+    );
+    await stack.update(declare("FederatedCredentials", after));
+});
+
+test("a public issuer in place of a private one is refused", async () => {
+    const oidc = { ...GITHUB, issuer: `${GITHUB.issuer}/acme` };
+    const stack = await deploy(
+        declare("FederatedCredentials", withRole({}, { oidc, deletionProtection: false })),
+    );
+    const { text } = await tryChange(
+        stack,
+        declare("FederatedCredentials", withRole({}, { deletionProtection: false })),
+    );
+    expect(text).toContain(OPENED);
+});
+
+test.each<[string, object]>([
+    ["pinning its owner", withRole({ subjects: ["repo:acme/*"] })],
+    ["narrowing it", withRole({ subjects: ["repo:acme*"] })],
+    ["another client ID", withRole({}, { oidc: { ...GITHUB, clientIds: [...GITHUB.clientIds, "b"] } })],
+    ["a further subject with an owner", withRole({ subjects: ["repo:*", "repository_owner_id:12:*"] })],
+])("beside a deployed open subject, %s passes", async (_title, after) => {
+    await (await deployConfirmed(() => withRole({}))).update(declare("FederatedCredentials", after));
+});
+
+test.each([(text: string) => text, pulumi.secret<string>])(
+    "a leftover confirmation opens no other subject",
+    async (wrap) => {
+        const open = (subject: string, allowLockout?: string) =>
+            declare("FederatedCredentials", () => withRole({ subjects: [wrap(subject)] }, { allowLockout }));
+        const stack = await deploy(declare("FederatedCredentials"));
+        const token = findToken(await tryChange(stack, open("repo:acme*")));
+        await stack.update(open("repo:acme*", token));
+        expect((await tryChange(stack, open("repo:*", token))).text).toContain(OPENED);
+    },
+);
+
 test.each<[string, () => object, string?]>([
     ["a plain subject", () => ({ subjects: [MAIN, "repo:acme*"] }), "open in repo:acme* (role deploy)."],
     ["an output", () => ({ subjects: pulumi.output(["repo:acme*"]) }), "open in repo:acme* (role deploy)."],
@@ -103,7 +185,7 @@ test.each<[string, () => object, string?]>([
     ["a secret owner", () => ({ subjects: ["repo:*"], claims: { repository: pulumi.secret(["acme/a"]) } })],
 ])("an unchanged preview and the policy pack agree on %s", async (_title, role, expected) => {
     const program = declare("FederatedCredentials", () => withDeployRole(role()));
-    const stack = await deploy(program);
+    const stack = await deployConfirmed(() => withDeployRole(role()));
     const { warnings } = await stack.preview(program);
     expect(warnings).toEqual(expected === undefined ? [] : [expect.stringMatching(WARNING)]);
     expect(warnings.join()).toContain(expected ?? "");
@@ -128,7 +210,11 @@ test.each<[AccessPolicyOptions, string]>([
 
 test("`status` needs attention until the owner is pinned", async () => {
     const stack = new SimulatedStack();
-    await stack.up(declare("FederatedCredentials", withDeployRole({ subjects: [MAIN, "repo:*"] })));
+    const open = withDeployRole({ subjects: [MAIN, "repo:*"] });
+    const allowLockout = findToken({
+        text: await deploy(declare("FederatedCredentials", open)).then(String, String),
+    });
+    await stack.up(declare("FederatedCredentials", { ...open, allowLockout }));
     expect(stack.status()).toMatchObject({
         exitCode: 20,
         screen: expect.stringContaining("Strangers can get in"),

@@ -11,7 +11,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         accessKeys.*.overlap accessKeys.*.tag accessKeys.*.adoptId profiles profiles.*.client
         profiles.*.path profiles.*.region profiles.*.endpoint profiles.*.adopt bundles bundles.*.encryption
         bundles.*.friendlyName bundles.*.iterations trustedSession.expire trustedSession.remove deletionProtection`,
-    CertIssuers: `certManager certManager.version certManager.namespace certManager.repository certManager.values
+    CertIssuers: `allowLockout certManager certManager.version certManager.namespace certManager.repository certManager.values
         certManager.retainRelease certManager.existingVersion certManager.clusterResourceNamespace
         enableGatewayApi enableListenerSets letsEncrypt letsEncrypt.identity.oidcProviderArn
         letsEncrypt.identity.clusterName letsEncrypt.followCnames letsEncrypt.environments
@@ -75,7 +75,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         deletionProtection tags allowLockout`,
     SshKeyRotation: `window rotateImmediately reconcileEvery keyType address vpc assumeReachable readers alarms
         logRetentionDays deletionProtection tags allowLockout`,
-    TrustBundle: `configMapName key pkcs12Key includePublicRoots deletionProtection`,
+    TrustBundle: `configMapName key pkcs12Key includePublicRoots deletionProtection allowLockout`,
     VaultAccess: `oidc oidc.scopes oidc.mount groups groups.*.administrators groups.*.policies workloads
         workloads.*.mount deletionProtection adopt allowLockout oidc.caBundle workloads.*.caBundle`,
     VaultBackup: `allowLockout

@@ -434,8 +434,7 @@ describe("a replacement", () => {
             {
                 groups: {
                     ...GROUPS,
-                    platform: { ...GROUPS.platform, name: "other" },
-                    second: { administrators: true },
+                    developers: { ...GROUPS.developers, name: "other" },
                 },
                 protect: [],
             },

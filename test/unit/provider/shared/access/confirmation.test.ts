@@ -2,7 +2,6 @@
 import { expect, test } from "@jest/globals";
 import type { Entry, Gate } from "../../../../../provider/shared/access/gate";
 import { reviewAccess, type AccessChange } from "../../../../../provider/shared/access/review";
-import { listGains, reviewSettings, type Setting } from "../../../../../provider/shared/access/unchecked";
 
 const toGate = (entries: Entry[], id = "main"): Gate => ({
     id,
@@ -84,30 +83,4 @@ test.each<[Partial<Entry>, Partial<Entry>, boolean]>([
 ])("from %j to %j, the only way in is reduced: %p", (before, after, isReduced) => {
     const { warnings } = review([{ ...office, ...before }], [{ ...office, ...after }]);
     expect(warnings).toEqual(isReduced ? [expect.stringContaining("reduces access for")] : []);
-});
-
-test.each<[Setting["value"], Setting["value"] | undefined, "warnings" | "gains"]>([
-    [2, 1, "warnings"],
-    [1, 2, "gains"],
-    [1, undefined, "warnings"],
-    [1, "2", "warnings"],
-    [["a", "b"], ["a"], "warnings"],
-    [["a.example.org"], ["*.example.org"], "gains"],
-    [["10.0.0.0/24"], ["10.0.0.0/16"], "gains"],
-    [["10.0.0.0/16"], ["10.0.0.0/24"], "warnings"],
-])("an unchecked argument that goes from %j to %j is among the %s", (before, value, kind) => {
-    const setting = value === undefined ? undefined : { value };
-    const planned = { argument: "ttl", risk: "", gain: { so: "" }, setting };
-    const { warnings, changes } = reviewSettings({ ttl: { value: before } }, [planned]);
-    const gains = changes.flatMap(listGains).map(({ who }) => who);
-    expect({ warnings, gains }[kind]).toEqual([expect.stringContaining("`ttl`")]);
-    expect(warnings).toHaveLength(kind === "gains" ? 0 : 1);
-});
-
-test.each([true, false])("an unchecked argument's values are hidden if only one was secret", (isSecret) => {
-    const setting = { value: "hush-2", isSecret: !isSecret };
-    const { warnings } = reviewSettings({ id: { value: "hush-1", isSecret } }, [
-        { argument: "id", risk: "", setting },
-    ]);
-    expect(warnings).toEqual([expect.not.stringContaining("hush")]);
 });
