@@ -48,7 +48,7 @@ class Example extends GateComponent {
         void this.startAccessCheck(this.createChildContext(), {
             args,
             inputs: { who },
-            unchecked: { hint: [readText(), { lifted: "it may be guessed" }] },
+            unchecked: { hint: [readText(), { so: "it may be guessed" }] },
             describe({ who: name }) {
                 const entries =
                     typeof name === "string"

@@ -7,6 +7,7 @@ import { readGeneratedSchema } from "../../../../../sdk/plugin/schema";
 import { classOf } from "../../../../unit/components/shared/declare";
 import {
     BASE_ARGS,
+    findToken,
     MAIN,
     tryPullRequest,
     useGates,
@@ -105,4 +106,19 @@ test("any other warning", async () => {
         "It quotes hush.",
     );
     expect((await tryPullRequest(program)).text).toBe("It quotes [secret].");
+});
+
+test("the value that confirms a secret open subject works", async () => {
+    const open = subjects(MAIN, pulumi.secret("repo:hush*"));
+    const allowLockout = findToken(
+        await tryPullRequest(
+            await construct("FederatedCredentials", {}),
+            await construct("FederatedCredentials", open),
+        ),
+    );
+    const { verdict } = await tryPullRequest(
+        await construct("FederatedCredentials", {}),
+        await construct("FederatedCredentials", { ...open, allowLockout }),
+    );
+    expect(verdict).toBe("warned");
 });

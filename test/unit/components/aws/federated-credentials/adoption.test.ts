@@ -433,3 +433,13 @@ test.each<[string, object, object]>([
 ])("an argument is refused: %s", async (reason, role, oidc) => {
     expect((await up(NONE, role, oidc)).printed).toContain(reason);
 });
+
+test("an adoption may keep an open subject, but must confirm a wider one", async () => {
+    account.role.assumeRolePolicy = trust({ StringLike: { [`${HOST}:sub`]: "repo:acme*" } });
+    const first = await up(NONE, { subjects: ["repo:acme*"], adopt: true });
+    expect(first.refusal).toBeUndefined();
+    expect((await up(first.state, { subjects: ["repo:acme*"] })).refusal).toBeUndefined();
+    const { printed, allowLockout } = await up(first.state, { subjects: ["repo:*"] });
+    expect(printed).toContain("would let strangers in");
+    expect((await up(first.state, { subjects: ["repo:*"] }, {}, { allowLockout })).refusal).toBeUndefined();
+});

@@ -1,5 +1,6 @@
 /** Subjects that strangers can meet at a public issuer, as the preview, `status` and the policy pack report them. */
 import { expect, test } from "@jest/globals";
+import { SecurityGroup } from "@pulumi/aws/ec2/securityGroup";
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import * as pulumi from "@pulumi/pulumi";
 import { describeGate } from "../../../../../components/aws/federated-credentials/access";
@@ -142,6 +143,18 @@ test.each<[string, object, () => object]>([
         declare("FederatedCredentials", () => ({ ...after(), allowLockout: findToken(refusal) })),
     );
     await stack.update(declare("FederatedCredentials", after));
+});
+
+test("a subject that the preview does not know is refused by the update", async () => {
+    const stack = await deploy(declare("FederatedCredentials"));
+    const open = (allowLockout?: string) =>
+        declare("FederatedCredentials", () =>
+            withRole({ subjects: [new SecurityGroup("new").id.apply(() => "repo:*")] }, { allowLockout }),
+        );
+    expect((await tryChange(stack, open())).text).toContain("Not known yet");
+    const text = await stack.update(open()).then(() => "", String);
+    expect(text).toContain(OPENED);
+    await stack.update(open(findToken({ text })));
 });
 
 test("a public issuer in place of a private one is refused", async () => {
