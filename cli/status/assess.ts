@@ -3,6 +3,7 @@ import type { ExportedState, StateDetails } from "../../provider/engine/exported
 import { closeExpiredServers } from "./expired-servers";
 import { listExpiries } from "./expiries";
 import { checkSubjects, listFindings } from "./findings";
+import { findFormerSecretIds } from "./former-secret-ids";
 import { reportGate } from "./gates";
 import { groupBy, sortBy } from "./group-by";
 import { listOtherAccess } from "./other-access";
@@ -34,8 +35,9 @@ export function assessStack(
             ...reportUnsettled(unsettled),
             ...checkSubjects(details, owners, listChildren),
             ...listFindings(details, components, period.now),
+            ...findFormerSecretIds(details, listChildren, liveFindings, period.now),
             ...sortBy(liveFindings, ({ component, topic, text }) => [component, topic, text]).map(
-                (finding) => ({
+                ({ secretIds: _listed, ...finding }) => ({
                     ...finding,
                     differences: finding.differences?.toSorted(),
                     additions: finding.additions?.toSorted(),

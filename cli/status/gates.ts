@@ -46,7 +46,7 @@ const UNCHECKED: Readonly<Record<string, readonly string[]>> = {
     nodes: ["who has a key of the server or of a CA above it, and which CRLs Vault has"],
     people: IN_VAULT,
     workloads: IN_VAULT,
-    approles: ["earlier secret ids, which work until they expire or are destroyed", ...IN_VAULT],
+    approles: ["secret ids that were issued by hand, or that a restore has brought back", ...IN_VAULT],
     readers: [SESSIONS],
     callers: [SESSIONS],
     "SshKeyRotation logins": ["copies of the key that readers, also former ones, have kept", ...ON_WORKERS],

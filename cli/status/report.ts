@@ -72,6 +72,8 @@ export interface Finding {
     readonly additions?: readonly string[] | undefined;
     /** The parts that were left out, each with the right that it needs. They do not affect `state`. */
     readonly unchecked?: readonly string[] | undefined;
+    /** The accessors that Vault lists, by the AppRole's path. No report has them. */
+    readonly secretIds?: Readonly<Record<string, readonly string[]>>;
 }
 
 export interface StackReport {

@@ -1,4 +1,4 @@
-/** Implements the argument `keepSigned`, which refuses to drop a certificate that is already deployed. */
+/** Refuses to drop a certificate that is already deployed, unless `keepSigned` is false. */
 import { getMocks } from "../../provider/engine/classes/internals";
 import { mayGoWithoutState } from "../../provider/engine/engine-names";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
@@ -8,6 +8,7 @@ import { locatePage } from "../../provider/shared/manual";
 
 interface SignedArgs {
     readonly keepSigned?: boolean;
+    readonly mode?: string;
     readonly signed?: object;
     readonly files?: SignedFiles;
 }
@@ -29,22 +30,19 @@ export function knowsStackKeys(): boolean {
 }
 
 /**
- * Calls `onPass` unless `keepSigned` refuses the deployment. Without `keepSigned`, the call is synchronous.
+ * Resolves once the check has passed.
  * @param suffix the name suffix of the component's SignedCertificates, which has the deployed certificates
- * @returns a promise that resolves once the check has passed
  */
 export function checkStillSigned(
     { kind, name, guard, readChildren }: DeployedContext,
     suffix: string,
-    { keepSigned = false, signed, files }: SignedArgs,
-    onPass: () => void,
+    { keepSigned = true, mode, signed, files }: SignedArgs,
 ): Promise<void> {
-    if (!keepSigned) {
-        onPass();
-        return Promise.resolve();
-    }
     return guard(async () => {
-        const deployed = (await readChildren()).find((child) => child.suffix === suffix)?.outputs.signed;
+        const children = keepSigned ? await readChildren() : [];
+        // Development mode signs its certificates again, unless those that are deployed were signed offline.
+        if (mode === "development" && children.some((child) => child.suffix === "root-key")) return;
+        const deployed = children.find((child) => child.suffix === suffix)?.outputs.signed;
         const declared = listTiers(signed);
         const reason = `The certificate is missing, but the last deployment had it. Every resource that needs it would be deleted. Restore the certificate or its file. To remove it on purpose, set \`${files?.keepArgument ?? "keepSigned"}: false\` for one deployment.`;
         const failures = listTiers(deployed)
@@ -54,7 +52,6 @@ export function checkStillSigned(
             .filter((tier) => files === undefined || tier in files.byTier)
             .map((tier) => ({ property: files?.byTier[tier]?.path ?? `signed.${tier}`, reason }));
         throwIfFailures(kind, name, failures);
-        onPass();
     });
 }
 

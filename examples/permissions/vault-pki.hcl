@@ -24,3 +24,6 @@ path "sys/auth/approle"             { capabilities = ["create", "read", "update"
 path "sys/mounts/auth/approle"      { capabilities = ["read"] }
 path "sys/mounts/auth/approle/tune" { capabilities = ["read", "update"] }
 path "auth/approle/*"               { capabilities = ["create", "read", "update", "delete", "list"] }
+
+# To see whether a secret id is still wrapped, before the one that it replaces is destroyed.
+path "sys/leases/lookup/auth/approle/role/*" { capabilities = ["list", "sudo"] }

@@ -23,7 +23,7 @@ const USED_KEYS = new Set([
 const PORTCULLIS_TYPES = new Set(Object.keys(RESOURCE_TYPES).map(toDynamicType));
 /** The children of other packages whose outputs say who gets in, or for how long. */
 const ACCESS_TYPE =
-    /^"(aws|vault):.*:(Role|RolePolicyAttachment|Key|ReplicaKey|Function|SecretRotation|SecurityGroupIngressRule|AuthBackendRole|SecretBackendRole)"$/;
+    /^"(aws|vault):.*:(Role|RolePolicyAttachment|Key|ReplicaKey|Function|SecretRotation|SecurityGroupIngressRule|AuthBackendRole(SecretId)?|SecretBackendRole)"$/;
 /** What a stack may declare beside a component. `status --live` would otherwise take it for a change by hand. */
 const NEIGHBOUR_TYPE =
     /^"(aws(-native)?:.*:(RolePolic\w+|(Managed|Secret)Policy|PolicyAttachment|Permission|SecurityGroup\w+Rule)|vault:.*(Role|Group|GroupAlias|AuthBackend)|pulumi:providers:vault)"$/;

@@ -6,7 +6,7 @@ import type { Finding } from "../report";
 
 export type LiveTopic = "drift" | "health" | "version" | "workers" | "snapshot" | "copy" | "restore";
 
-export interface Verdict extends Pick<Finding, "differences" | "additions" | "unchecked"> {
+export interface Verdict extends Pick<Finding, "differences" | "additions" | "unchecked" | "secretIds"> {
     readonly state: "ok" | "attention" | "unknown";
     /** One or more sentences. If the state is unknown, they give the reason. */
     readonly text: string;

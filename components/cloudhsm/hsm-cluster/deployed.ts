@@ -52,11 +52,13 @@ const UNPROTECT_HINT =
 /**
  * Finds argument changes that would delete a protected resource. Pulumi would refuse them too, but its error advises
  * removing the protection, which could lose keys.
+ * @param lastStage the output `stage` of the last finished update
  */
 export function findDestructiveChanges(
     { stage, signed, hsmCount, keyStoreName }: ClusterPlan,
     subnetIds: readonly (string | undefined)[],
     children: readonly Child[],
+    lastStage?: unknown,
 ): readonly CheckFailure[] {
     const failures: CheckFailure[] = [];
     const deployedSubnets = readDeployedSubnets(children);
@@ -68,7 +70,7 @@ export function findDestructiveChanges(
     const hasSecondHsm = findOutputs(children, `hsm-${PROTECTED_HSMS}`) !== undefined;
     // Only an active cluster gets a second HSM or a key store, so either one shows that it was deployed as active.
     if (stage !== "active") {
-        if (!hasSecondHsm && keyStore === undefined) return failures;
+        if (lastStage !== "active" && !hasSecondHsm && keyStore === undefined) return failures;
         const reason = `The cluster is deployed as active. Without this argument, every HSM but the first, any key store, and all that whenActive declares would be deleted. Keep signed and activated: true. If you do mean to delete them, ${UNPROTECT_HINT}.`;
         return [...failures, { property: signed === undefined ? "signed" : "activated", reason }];
     }

@@ -5,6 +5,7 @@ import { resolvePlanned } from "../../shared/access/planned-values";
 import { createInputGate, type InputGate } from "../../shared/guard";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { assertSafeRename, type DeployedContext } from "../../shared/labels";
+import { readLastOutputs } from "../../shared/state/read-state";
 import { assumeDeployedSubnets, findDestructiveChanges, placeHsms, readDeployedSubnets } from "./deployed";
 import type { ClusterPlan } from "./plan";
 import { defaultKeyStoreName, PASSWORD_REMEDY, type ClusterSettings } from "./schema";
@@ -20,7 +21,7 @@ export interface CheckedInputs {
 
 /** Starts the checks that need outputs or the stack's state. */
 export function checkClusterInputs(
-    context: DeployedContext,
+    context: DeployedContext & { readonly parent: pulumi.Resource },
     args: ClusterSettings,
     plan: ClusterPlan,
 ): CheckedInputs {
@@ -28,8 +29,9 @@ export function checkClusterInputs(
     const keyStore = plan.stage === "active" ? args.customKeyStore : undefined;
     const isProtected = args.deletionProtection !== false;
     const check = async () => {
-        const [deployedChildren] = await Promise.all([
+        const [deployedChildren, last] = await Promise.all([
             readChildren(),
+            guard(() => readLastOutputs(context.parent)),
             resolvePlanned([args.subnetIds, args.clientSecurityGroupIds, plan.signed, keyStore]),
         ]);
         const items = await listSubnets(args, readDeployedSubnets(deployedChildren)?.length ?? plan.hsmCount);
@@ -41,7 +43,7 @@ export function checkClusterInputs(
         const failures = [
             ...(isExposed ? [{ property: "customKeyStore.password", reason }] : []),
             ...findUnsentPassword(password, deployedChildren),
-            ...(isProtected ? findDestructiveChanges(plan, knownIds, deployedChildren) : []),
+            ...(isProtected ? findDestructiveChanges(plan, knownIds, deployedChildren, last.stage) : []),
         ];
         await guard(() => {
             throwIfFailures("HsmCluster", name, failures);

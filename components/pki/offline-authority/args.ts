@@ -140,13 +140,12 @@ export interface OfflineAuthorityArgs extends SubjectArgs {
      */
     server: ServerArgs;
     /**
-     * The certificates that the operator has signed so far. Removing a certificate also removes the resources that
-     * depend on it, unless `keepSigned` refuses that. Not allowed in development mode.
+     * The certificates that the operator has signed so far. Not allowed in development mode.
      */
     signed?: SignedArgs;
     /**
-     * Whether to refuse a deployment in which `signed` lacks a certificate that the last deployment had. Set it if the
-     * program treats a missing file as "not signed yet". Not allowed in development mode. Default: false.
+     * Whether to refuse a deployment in which `signed` lacks a certificate that the last deployment had. With false, it
+     * deletes all that needs the certificate, such as what `whenSigned` declares. Default: true.
      */
     keepSigned?: boolean;
     /** CRLs for the root and the intermediate. Not allowed in development mode. Default: none. */

@@ -22,7 +22,7 @@ import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issua
 import { registerTrust } from "../stack-trust";
 import { checkStillSigned, type SignedFiles } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
-import { warn } from "../../shared/warn";
+import { inform, warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { Component } from "../../shared/component";
 import { findExhaustedAuthority } from "../../../provider/pki/chains/rules";
@@ -69,8 +69,9 @@ export class OfflineAuthority extends Component {
         const certificates = isDevelopment ? {} : this.normaliseSigned(args.signed ?? {});
         this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";
         const deployed = this.createChildContext(args);
-        const stillSigned = checkStillSigned(deployed, "signed", { ...args, files }, () => {
-            if (this.stage === "requests") warn(formatSigningSteps(args, certificates, files?.handIn), this);
+        const stillSigned = checkStillSigned(deployed, "signed", { ...args, files }).then(() => {
+            if (this.stage === "requests")
+                inform(formatSigningSteps(args, certificates, files?.handIn), this);
         });
         const trust = parseDeclaredTrust(args, certificates);
         registerTrust({ name, roots: trust.roots, lists: trust.lists, allowOutage: args.allowOutage ?? [] });
@@ -171,16 +172,15 @@ export class OfflineAuthority extends Component {
     }
 
     private createForDevelopment(name: string, args: OfflineAuthorityArgs): Hierarchy {
-        const hasConstraints = args.intermediate.permittedDnsDomains !== undefined;
-        const constraintsNote = hasConstraints
-            ? " permittedDnsDomains is not applied: @pulumi/tls does not support name constraints."
-            : "";
-        const hierarchy = createDevelopmentHierarchy(name, args, {
+        if (args.intermediate.permittedDnsDomains !== undefined)
+            inform(
+                "permittedDnsDomains is not applied: @pulumi/tls does not support name constraints.",
+                this,
+            );
+        return createDevelopmentHierarchy(name, args, {
             parent: this,
             kind: "OfflineAuthority in development",
             subjectPrefix: `${pulumi.getProject()} ${pulumi.getStack()} ${name}`,
         });
-        warn(`For development only: the root's key is in the state.${constraintsNote}`, this);
-        return hierarchy;
     }
 }

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { createDevelopmentHierarchy } from "../../pki/offline-authority/development";
 import { buildAuthorityFiles, buildAuthorityTls } from "../../pki/offline-authority/files";
-import { warn } from "../../shared/warn";
+import { inform } from "../../shared/warn";
 import { initializeVault } from "../initialized-vault";
 import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { loadVault } from "../vault-pki/vault";
@@ -87,7 +87,7 @@ export class DevelopmentVault extends Component {
             { parent: this, provider, dependsOn: initialization, deletedWith: this },
             hierarchy.signIssuer,
         );
-        warn(
+        inform(
             "For development only: the keys of the root CA and of the administrator are in the state, and one node has the only copy of the data. To sign in, run the output `environment` in your shell, then `bao login -method=cert`.",
             this,
         );

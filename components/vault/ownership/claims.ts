@@ -82,6 +82,6 @@ function describeFailures(decided: readonly { claim: Claim; ownership: Ownership
     return `These objects could not be looked up in Vault, and may be somebody else's:\n${lines.join("\n")}`;
 }
 
-function toError(error: unknown): Error {
+export function toError(error: unknown): Error {
     return error instanceof Error ? error : new Error(String(error));
 }

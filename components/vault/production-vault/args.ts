@@ -72,8 +72,6 @@ export interface ProductionAuthorityArgs extends Omit<
     server?: ProductionServerArgs;
     /** Where the *.crl files in `folder` are published. Choose it before you sign. Default: certificates name no CRL. */
     revocation?: Omit<RevocationArgs, "lists">;
-    /** Whether to refuse a run that lacks the file of a deployed certificate. Default: true. */
-    keepSigned?: boolean;
 }
 
 export interface ProductionClusterArgs extends Omit<
@@ -125,8 +123,6 @@ export interface ProductionIssuerArgs extends Omit<
     commonName?: string;
     /** The service accounts of cert-manager and VaultBackup, for `access.workloads`. Default: cert-manager's usual one. */
     workloads?: VaultPkiArgs["workloads"];
-    /** Whether to refuse a run without issuer.pem once the issuer is deployed. Default: true. */
-    keepSigned?: boolean;
 }
 
 /** A Kubernetes cluster whose service accounts sign in. */
@@ -179,8 +175,8 @@ export interface ProductionVaultArgs
     shareHolders?: string[];
     /**
      * The existing folder for the signed files: root-ca.pem, intermediate-ca.pem, vault.pem, issuer.pem, each *.crl and,
-     * for a change of root, trusted-roots.pem. Each ProductionVault needs its own. Give it relative to the program, so
-     * that it is the same in every clone. Default: ".".
+     * for a change of root, trusted-roots.pem. Each Vault and stack needs its own. Give it relative to the program, so
+     * that it is the same in every clone. Default: ".", unless the stack is new and finds an intermediate's key there.
      */
     folder?: string;
     /**
@@ -211,5 +207,4 @@ export interface ProductionVaultArgs
 }
 
 /** The arguments with the defaults that the component itself reads. */
-export type ProductionSettings = ProductionVaultArgs &
-    Required<Pick<ProductionVaultArgs, "product" | "folder">>;
+export type ProductionSettings = ProductionVaultArgs & Required<Pick<ProductionVaultArgs, "product">>;

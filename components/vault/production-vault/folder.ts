@@ -23,6 +23,8 @@ export interface PublicFile {
 
 export interface Folder {
     readonly path: string;
+    /** Whether the program names no folder, so that all its stacks have this one. */
+    readonly isDefault: boolean;
     readonly signed: Readonly<Record<"root" | "intermediate" | "server" | "issuer", PublicFile>>;
     /** Whether the certificates that the nodes need are there. */
     readonly isServerSigned: boolean;
@@ -38,7 +40,7 @@ export interface Folder {
 
 /** @throws PortcullisError `InvalidInput` that lists each file that is empty, unreadable, or missing although needed */
 export function readFolder(name: string, args: ProductionSettings): Folder {
-    const path = toPortablePath(args.folder);
+    const path = toPortablePath(args.folder ?? ".");
     const listNames = listFiles(name, path).filter((file) => /^[^.].*\.crl$/i.test(file));
     const failures: CheckFailure[] = [];
     const read = (file: string): PublicFile => readPublicFile(locate(path, file), failures);
@@ -50,6 +52,7 @@ export function readFolder(name: string, args: ProductionSettings): Folder {
     };
     const folder: Folder = {
         path,
+        isDefault: args.folder === undefined,
         signed,
         isServerSigned: [signed.root, signed.intermediate, signed.server].every(exists),
         trustedRoots: read("trusted-roots.pem"),

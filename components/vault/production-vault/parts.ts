@@ -39,7 +39,6 @@ export function buildAuthorityArgs(
         passphraseVariable: "INTERMEDIATE_PASSPHRASE",
     };
     return {
-        keepSigned: true,
         ...others,
         organization,
         country,
@@ -121,7 +120,6 @@ export function buildIssuerArgs(
     return {
         commonName: `${organization} Vault Issuer`,
         workloads: {},
-        keepSigned: true,
         adopt: args.rebuild === "adopt",
         ...args.issuer,
         organization,

@@ -49,12 +49,12 @@ const fieldsSchema = schemaFor<ProductionVaultArgs>().fields({
     allowImpersonationOf: z.array(reservedNameField).default([]),
     administrators: z.array(administratorSchema),
     shareHolders: z.array(fileField),
-    folder: textField(/^[^\p{Cc}]+$/u, 'Give the path of a folder, such as ".".').default("."),
+    folder: textField(/^[^\p{Cc}]+$/u, 'Give the path of a folder, such as ".".'),
     deletionProtection: z.boolean().default(true),
     cluster: schemaFor<ProductionClusterArgs>().fields({ tags: allowNoValue(z.unknown()) }),
 });
 
-export const productionSchema: z.ZodType<Pick<ProductionSettings, "product" | "folder">> = fieldsSchema.check(
+export const productionSchema: z.ZodType<Pick<ProductionSettings, "product">> = fieldsSchema.check(
     rule(({ administrators }, refuse) => {
         const names = knownEntries(administrators).map(
             ([index, { name }]) => [`administrators[${index}].name`, name.toLowerCase()] as const,

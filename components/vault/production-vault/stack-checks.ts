@@ -1,5 +1,5 @@
 /** Refuses a ProductionVault that would delete a deployed Vault, use the files of another, or start one that cannot be initialised. */
-import { realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import { canRunProviders, oncePerRun } from "../../../provider/engine/classes/engine";
 import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
@@ -10,7 +10,7 @@ import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedContext } from "../../shared/labels";
 import type { ProductionSettings } from "./args";
 import { findUnusableKeys } from "./file-checks";
-import { INTERMEDIATE_KEY_FILE, type Folder } from "./folder";
+import { INTERMEDIATE_KEY_FILE, locate, type Folder } from "./folder";
 
 const getFolderOwners = oncePerRun(() => new Map<string, string>());
 
@@ -49,6 +49,12 @@ export async function checkDeployed(
     const adopts =
         args.rebuild !== undefined ||
         [args.cluster, args.initialization, args.issuer].some((part) => part?.adopt === true);
+    const keyFile = locate(folder.path, INTERMEDIATE_KEY_FILE);
+    const isNew = !suffixes.includes("authority") && !adopts && knowsStackKeys();
+    if (isNew && folder.isDefault && existsSync(keyFile)) {
+        const reason = `This stack is new, but ${keyFile} exists, so it would share the CA of the stack that made that key. Give each stack its own \`folder\`. If the key is for this stack, set \`folder: "."\`. ${LOST_STATE_HINT}`;
+        throw invalidArgsError(kind, name, [{ property: "folder", reason }]);
+    }
     const startsEmpty =
         folder.isServerSigned &&
         suffixes.includes("authority") &&

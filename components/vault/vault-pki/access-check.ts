@@ -15,7 +15,6 @@ import {
     listLifetimes,
     readDeployedAppRoles,
     releaseMovedAppRoles,
-    type AppRoleProperty,
 } from "./access";
 import type { AppRoleArgs, VaultPkiArgs } from "./args";
 import type { AppRoleAccess } from "./auth/app-role";
@@ -24,7 +23,7 @@ import type { ValidatedIssuer } from "./authority/issuer";
 import type { LastUpdate } from "./last-update";
 import type { VaultPkiSettings } from "./settings";
 import type { Expiry } from "../../../provider/shared/access/gate";
-import { APP_ROLE_PROPERTIES } from "./schema";
+import { APP_ROLE_PROPERTIES, type AppRoleProperty } from "./schema";
 
 type AppRoleInputs = Record<"certManager" | "snapshot", AppRoleArgs["boundCidrs"]> &
     Record<"namespace", Promise<string>> & { found: Promise<VaultObjects>; isSecret: Promise<boolean> };

@@ -26,9 +26,7 @@ import {
 } from "../../shared/access/unchecked-arguments";
 import type { Allowance } from "../../shared/access/gains";
 import type { Setting } from "../../../provider/shared/access/unchecked";
-import { APP_ROLE_PROPERTIES } from "./schema";
-
-export type AppRoleProperty = (typeof APP_ROLE_PROPERTIES)[number];
+import { APP_ROLE_PROPERTIES, type AppRoleProperty } from "./schema";
 
 /** Where a client signs in. Changing any part breaks the clients that are set up today. */
 interface AppRoleLocation {

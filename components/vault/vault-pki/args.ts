@@ -28,9 +28,8 @@ export interface AppRoleArgs {
     /** How long the token that unwraps the secret id is valid, "1m" to "32d", with a warning above "7d". Default: "24h". */
     wrappingTtl?: string;
     /**
-     * A whole-number counter. Raise it by one to get a new wrapped secret id, either for a rotation or because the last
-     * one was not unwrapped in time. An earlier secret id stays valid until it expires, you destroy it through its
-     * accessor, or the role is deleted. Default: 1.
+     * A whole-number counter. Raise it by one to get a new wrapped secret id. That destroys all earlier ones but the
+     * last, so if the last has expired before it was unwrapped, destroy that one first. Default: 1.
      */
     secretIdGeneration?: number;
 }
@@ -142,8 +141,8 @@ export interface VaultPkiArgs extends LockoutArgs {
      */
     signed?: SignedIssuerArgs;
     /**
-     * Whether to refuse a deployment without `signed` once the issuer is deployed. Set it if the program treats a
-     * missing file as "not signed yet". Default: false.
+     * Whether to refuse a deployment without `signed` once the issuer is deployed. With false, it deletes what
+     * `whenSigned` declares. Default: true.
      */
     keepSigned?: boolean;
     /**

@@ -1,7 +1,9 @@
 /** Defines the context that VaultPki passes to the functions that create its resources. */
 import type * as pulumi from "@pulumi/pulumi";
+import type { SecretIds } from "../../../provider/vault/secret-ids";
 import type { ResourceChain } from "../../shared/chain";
 import type { Guard } from "../../shared/guard";
+import type { ReadChildren } from "../../shared/state/find-deployment";
 import type { DeclaredPolicy } from "./auth/policy-list";
 import type { LastUpdate } from "./last-update";
 import type { VaultLookups } from "./lookups";
@@ -17,6 +19,9 @@ export interface PkiContext {
     readonly takeover: Takeover;
     readonly policies: readonly DeclaredPolicy[];
     readonly lastUpdate: Promise<LastUpdate>;
+    readonly readChildren: ReadChildren;
+    /** Collects each AppRole's secret ids, for the component's outputs. */
+    readonly secretIds: Record<string, Promise<SecretIds | undefined>>;
     /** Runs asynchronous work, and fails the Pulumi run if the work throws. */
     readonly guard: Guard;
     /** Logs a warning, prefixed with the component's name. */

@@ -1,6 +1,7 @@
 /** Reads VaultPki's outputs from the last `pulumi up`. They show what is deployed, even while Vault is down. */
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { secretIdsOutputSchema } from "../../../provider/vault/secret-ids";
 import { readLastOutputs } from "../../shared/state/read-state";
 
 const issuerChainSchema = z.object({
@@ -9,7 +10,13 @@ const issuerChainSchema = z.object({
     leafNotAfterBehavior: z.string(),
 });
 
-const appRoleSchema = z.object({ path: z.string(), roleName: z.string() });
+const appRoleSchema = z.object({
+    path: z.string(),
+    roleName: z.string(),
+    roleId: z.string().nullish(),
+    secretIdAccessor: z.string().optional().catch(undefined),
+    secretIdEnd: z.string().nullish(),
+});
 
 const lastUpdateSchema = z.object({
     signPath: z.string().optional(),
@@ -26,6 +33,7 @@ const lastUpdateSchema = z.object({
             drill: appRoleSchema.nullish(),
         })
         .optional(),
+    secretIds: secretIdsOutputSchema.catch(undefined),
     workloadRoles: z.record(z.string(), z.unknown()).nullish(),
     // `digest` is a hash of the mount and the CA certificates. It shows whether `chains` is still current.
     issuerChains: z.object({ digest: z.string(), chains: z.record(z.string(), issuerChainSchema) }).nullish(),

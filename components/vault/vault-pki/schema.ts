@@ -35,6 +35,7 @@ import { validateIssuer } from "./authority/issuer";
 import { assertNotIssuable } from "./authority/reserved-names";
 
 export const APP_ROLE_PROPERTIES = ["certManager", "snapshot", "drill"] as const;
+export type AppRoleProperty = (typeof APP_ROLE_PROPERTIES)[number];
 /** Top-level paths that Vault reserves. */
 const RESERVED_PATHS = ["sys", "auth", "cubbyhole", "identity"];
 

@@ -13,7 +13,7 @@ import type { VaultPkiArgs } from "./args";
 import { createClients, explainMissing } from "./auth/clients";
 import { createAuthority } from "./authority/authority";
 import { checkNewChain } from "./authority/check-chain";
-import { formatUnsignedWarning, validateIssuer } from "./authority/issuer";
+import { formatSigningStep, validateIssuer } from "./authority/issuer";
 import type { PkiContext } from "./context";
 import { readLastUpdate } from "./last-update";
 import { VaultLookups } from "./lookups";
@@ -27,7 +27,7 @@ import { formatNamespaceWarning, type SnapshotAccess } from "./auth/snapshot-rol
 import { Takeover } from "./takeover";
 import { loadVault } from "./vault";
 import { listUnwiseSettings } from "./warnings";
-import { warn } from "../../shared/warn";
+import { inform, warn } from "../../shared/warn";
 import { GateComponent } from "../../shared/access/gate-component";
 import { pkiSchema } from "./schema";
 import { resolvePlanned } from "../../shared/access/planned-values";
@@ -101,8 +101,8 @@ export class VaultPki extends GateComponent {
         const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
         const issuer = parsed.signed && validateIssuer(parsed.signed, limits, new Date());
         this.stage = parsed.signed === undefined && signIssuer === undefined ? "requests" : "signed";
-        const stillSigned = checkStillSigned(deployed, "certificates", { ...parsed, files }, () => {
-            if (this.stage === "requests") warn(`${name}: ${formatUnsignedWarning(files)}`, this);
+        const stillSigned = checkStillSigned(deployed, "certificates", { ...parsed, files }).then(() => {
+            if (this.stage === "requests") inform(`${name}: ${formatSigningStep(files)}`, this);
         });
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
         const checks = Promise.all([stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);
@@ -137,6 +137,8 @@ export class VaultPki extends GateComponent {
             takeover,
             policies: listPolicies(settings),
             lastUpdate,
+            readChildren,
+            secretIds: {},
             guard,
             warn: warnWithName,
         };
@@ -149,13 +151,7 @@ export class VaultPki extends GateComponent {
             (childOpts) => new pkisecret.SecretBackendRole(`${name}-role`, roleArgs, childOpts),
         );
         const adminPolicy = createPolicy(name, "admin-policy", context);
-        const clientsContext = { ...context, parent: this, readChildren };
-        const { approles, workloadRoles, authMountReleased } = createClients(
-            name,
-            parsed,
-            settings,
-            clientsContext,
-        );
+        const { approles, workloadRoles, authMountReleased } = createClients(name, parsed, settings, context);
         this.approles = explainMissing<AppRoles>("approles", approles, { certManager: "certManager" });
         this.workloadRoles = explainMissing<PkiWorkloadRoles>("workloadRoles", workloadRoles, {
             sign: "workloads",
@@ -190,6 +186,7 @@ export class VaultPki extends GateComponent {
             request: this.request,
             adminPolicy: this.adminPolicy,
             approles,
+            secretIds: context.secretIds,
             workloadRoles,
             canaryMount: this.canaryMount,
             limits: this.limits,

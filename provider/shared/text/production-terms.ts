@@ -6,7 +6,7 @@ const PART_ARGUMENTS = {
     cluster:
         "adoptKeyArn audit clusterName egressCidrs enableSsm image instanceTypes permissionsBoundary seal sealUsers subnets telemetry upgrades volumeKeyArn",
     initialization: "recoveryThreshold secretsManager shareGeneration",
-    issuer: "allowBareDomains allowClientAuth allowWildcards authMount certManager drill enableAuthMount generation keepOnDestroy leafLifetime mount role snapshot workloads",
+    issuer: "allowBareDomains allowClientAuth allowWildcards authMount certManager drill enableAuthMount generation keepOnDestroy keepSigned leafLifetime mount role snapshot workloads",
     access: "groups oidc workloads",
 };
 export type ProductionPart = keyof typeof PART_ARGUMENTS;

@@ -83,7 +83,7 @@ describe("VaultPki on the real engine", function () {
 
     it("makes everything but the issuer, gives its request, and says what to sign with which command", async () => {
         unsigned = remember("the first update", await stack.up());
-        assert.deepEqual(unsigned.changes, { create: 24 });
+        assert.deepEqual(unsigned.changes, { create: 25 });
         assert.match(outputOf(unsigned.outputs, "request"), /^-----BEGIN CERTIFICATE REQUEST-----/);
         assert.equal(outputOf(unsigned.outputs, "issued"), "unsigned");
         assert.equal(outputOf(unsigned.outputs, "signPath"), "pki_private_issuer/sign/server");
@@ -97,7 +97,7 @@ describe("VaultPki on the real engine", function () {
             ],
         );
         assert.equal(unsigned.outputs.certManagerToken?.secret, true);
-        assert.deepEqual((await stack.preview()).changes, { same: 24 });
+        assert.deepEqual((await stack.preview()).changes, { same: 25 });
     });
 
     it("refuses at preview what is not the request's certificate, with the remedy", async () => {
@@ -129,15 +129,15 @@ describe("VaultPki on the real engine", function () {
 
     it("takes the signed issuer, and nothing changes from then on", async () => {
         issuer = tiers.signIssuer(outputOf(unsigned.outputs, "request"));
-        assert.deepEqual((await stack.preview(signed(issuer))).changes, { create: 5, same: 23, update: 1 });
+        assert.deepEqual((await stack.preview(signed(issuer))).changes, { create: 5, same: 24, update: 1 });
         up = remember("the update with the issuer", await stack.up(signed(issuer)));
-        assert.deepEqual(up.changes, { create: 5, same: 23, update: 1 });
+        assert.deepEqual(up.changes, { create: 5, same: 24, update: 1 });
         assert.deepEqual(up.diagnostics, []);
         assert.match(outputOf(up.outputs, "issued"), /^pki_private_issuer\/issuer\/[0-9a-f-]{36}$/);
         assert.equal((await issuers()).length, 3);
-        assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 29 });
-        assert.deepEqual((await stack.refresh()).changes, { same: 29 });
-        assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 29 });
+        assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 30 });
+        assert.deepEqual((await stack.refresh()).changes, { same: 30 });
+        assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 30 });
     });
 
     it("refuses another network for its clients, also without a preview, and changes nothing", async () => {
@@ -157,12 +157,12 @@ describe("VaultPki on the real engine", function () {
             outputOf(up.outputs, "certManagerRoleId"),
             outputOf(up.outputs, "certManagerToken"),
         );
-        assert.deepEqual((await stack.preview({ ...signed(issuer), refresh: true })).changes, { same: 29 });
+        assert.deepEqual((await stack.preview({ ...signed(issuer), refresh: true })).changes, { same: 30 });
         const warned = listDestroyCommands(await stack.preview(signed(issuer, { certManager: again })));
         up = await stack.up(signed(issuer, { certManager: again }));
         assert.equal(warned.length, 1);
         assert.deepEqual(listDestroyCommands(up), warned);
-        assert.deepEqual(up.changes, { create: 1, replace: 1, update: 3, same: 25 });
+        assert.deepEqual(up.changes, { create: 1, replace: 1, update: 3, same: 26 });
         const ids = await api.ok("LIST", "auth/approle/role/cert-manager/secret-id");
         assert.deepEqual(
             [...(ids.keys as string[])].sort(),
@@ -178,14 +178,14 @@ describe("VaultPki on the real engine", function () {
         assert.equal(Math.round(life / 86_400_000), 90, "longer than a mount's leases last by default");
         assert.equal(outputOf(up.outputs, "certManagerEnd"), kept.expiration_time);
         const unchanged = { ...signed(issuer, { certManager: again }), refresh: true };
-        assert.deepEqual((await stack.preview(unchanged)).changes, { same: 30 });
+        assert.deepEqual((await stack.preview(unchanged)).changes, { same: 31 });
     });
 
     it("ends the replaced secret id with the command that the update has printed, and only that one", async () => {
         const environment = { VAULT_ADDR: vault.server.url, VAULT_TOKEN: deployer.token };
         const { code, text } = await readLiveStatus(stack, environment);
-        assert.equal(code, 0, text);
-        assert.match(text, /The AppRole cert-manager admits 1 other secret id/);
+        assert.equal(code, 20, text);
+        assert.match(text, /A former secret id of the AppRole cert-manager still signs in/);
         assert.doesNotMatch(text, /Not checked:/);
         // A batch token cannot be revoked. The rehearsal waits until one has expired.
         const { ttl } = await api.ok("POST", "auth/token/lookup", { token: await firstSecretId.signIn() });
@@ -195,6 +195,8 @@ describe("VaultPki on the real engine", function () {
             holder: firstSecretId,
             steps: [() => runBao(listDestroyCommands(up).join(), environment)],
             async carryOn() {
+                assert.equal((await readLiveStatus(stack, environment)).code, 0);
+                assert.match(await readDetails(stack), /A former secret id/);
                 const unchanged = await stack.up({
                     ...signed(issuer, { certManager: again }),
                     outputs: false,
@@ -205,13 +207,33 @@ describe("VaultPki on the real engine", function () {
         });
         const { keys } = await api.ok("LIST", "auth/approle/role/cert-manager/secret-id");
         assert.deepEqual(keys, [outputOf(up.outputs, "certManagerAccessor")]);
+        assert.doesNotMatch(await readDetails(stack), /A former secret id/);
+    });
+
+    it("ends the secret id before last with a new one, but not while the last is still wrapped", async () => {
+        const hold = () =>
+            holdSecretId(
+                api,
+                outputOf(up.outputs, "certManagerRoleId"),
+                outputOf(up.outputs, "certManagerToken"),
+            );
+        const second = await hold();
+        again.secretIdGeneration = 3;
+        up = await stack.up(signed(issuer, { certManager: again }));
+        again.secretIdGeneration = 7;
+        const { message } = await failureOf(stack.up(signed(issuer, { certManager: again })));
+        assert.match(message, /a secret id has not been unwrapped/);
+        assert.ok(await second.signsIn());
+        const third = await hold();
+        up = await stack.up(signed(issuer, { certManager: again }));
+        assert.deepEqual([await second.signsIn(), await third.signsIn()], [false, true]);
     });
 
     it("rotates: the former issuer works until the new one is signed, and its list stays after that", async () => {
         const next = await stack.up(
             signed(issuer, { certManager: again, generation: 2, commonName: "Example Vault Issuer 2" }),
         );
-        assert.deepEqual(next.changes, { create: 1, same: 28, update: 2 });
+        assert.deepEqual(next.changes, { create: 1, same: 30, update: 2 });
         assert.match(
             next.diagnostics.map(({ message }) => message).join(),
             /signed\.issuer was signed for the previous CSR\. Sign the output `request`/,
@@ -221,7 +243,7 @@ describe("VaultPki on the real engine", function () {
         const done = await stack.up(
             signed(second, { certManager: again, generation: 2, commonName: "Example Vault Issuer 2" }),
         );
-        assert.deepEqual(done.changes, { create: 1, replace: 2, same: 26, update: 3 });
+        assert.deepEqual(done.changes, { create: 1, replace: 2, same: 28, update: 3 });
         const present = await api.ok("GET", "pki_private_issuer/issuer/default");
         assert.notEqual(present.issuer_id, former.issuer_id);
         assert.equal((await issuers()).length, 4);
@@ -230,7 +252,7 @@ describe("VaultPki on the real engine", function () {
         assert.deepEqual(
             (await stack.preview(signed(second, { certManager: again, generation: 2, commonName: "Other" })))
                 .changes,
-            { same: 32 },
+            { same: 34 },
         );
     });
 

@@ -100,15 +100,14 @@ describe("the reference", function () {
                 },
             );
             assert.equal(status, 0, stderr);
-            const [development, authority, production, issuer, ...others] = stderr
-                .split(/^warning: /m)
-                .slice(1);
-            assert.match(development ?? "", /For development only: the keys of the root CA/);
-            assert.match(authority ?? "", /To be signed offline/);
-            assert.match(production ?? "", /To be signed offline.*The next run also needs/s);
-            assert.match(issuer ?? "", /its issuer is not signed/);
-            assert.deepEqual(others, []);
-            assert.deepEqual(stdout.trim().split("\n"), examples);
+            assert.doesNotMatch(stderr, /^warning: /m);
+            assert.match(stdout, /For development only: the keys of the root CA/);
+            assert.match(stdout, /To be signed offline.*To be signed offline.*The next run also needs/s);
+            assert.match(stdout, /has no certificate for Vault's issuer/);
+            assert.deepEqual(
+                stdout.split("\n").filter((line) => examples.includes(line)),
+                examples,
+            );
         } finally {
             rmSync(folder, { recursive: true, force: true });
         }

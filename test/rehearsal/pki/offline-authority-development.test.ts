@@ -65,11 +65,10 @@ describe("OfflineAuthority in development", function () {
     const filesOf = (result: UpResult): Record<string, string> =>
         result.outputs.files?.value as Record<string, string>;
 
-    it("is signed at once, and says what it is not fit for", () => {
+    it("is signed at once, and says what it does not apply", () => {
         assert.equal(first.outputs.stage?.value, "signed");
         assert.equal(first.outputs.ran?.value, true);
         const warnings = first.diagnostics.map(({ message }) => message).join("\n");
-        assert.match(warnings, /For development only: the root's key is in the state\./);
         assert.match(
             warnings,
             /permittedDnsDomains is not applied: @pulumi\/tls does not support name constraints\./,

@@ -39,7 +39,6 @@ for (const [product, findProgram] of Object.entries({ OpenBao: findOpenBao, Vaul
             return vaultPkiProgram(vault, {
                 signed,
                 revocationUrl,
-                keepSigned: true,
                 snapshot: undefined,
                 drill: undefined,
             });

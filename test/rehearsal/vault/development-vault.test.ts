@@ -65,10 +65,7 @@ describe("DevelopmentVault on the real engine", function () {
     it("previews the empty stack without a server, and writes no file", async () => {
         const { diagnostics, resources } = await stack.preview();
         const warnings = diagnostics.filter(({ severity }) => severity === "warning");
-        assert.deepEqual(
-            warnings.map(({ message }) => message.split(":")[0]),
-            ["For development only"],
-        );
+        assert.deepEqual(warnings, []);
         assert.ok(resources.some(({ type }) => type.endsWith(":SecretBackendIssuer")));
         assert.equal(existsSync(inFolder()), false);
     });

@@ -60,7 +60,7 @@ export function cutOff(proxy: InterceptingProxy): Outage {
     return { begin: intercept(() => "cut"), end: intercept() };
 }
 
-/** Returns the commands in a run's warnings that destroy a former secret id. */
+/** Returns the commands in a run's notes that destroy a former secret id. */
 export function listDestroyCommands({ diagnostics }: RunResult): string[] {
     return diagnostics.flatMap(({ message }) => /bao write .*secret_id_accessor=[\w-]+/.exec(message) ?? []);
 }

@@ -41,6 +41,7 @@ export function vaultPkiProgram(
                 certManager: { boundCidrs: ["127.0.0.1"] },
                 snapshot: { boundCidrs: ["127.0.0.0/24"] },
                 drill: {},
+                deletionProtection: false,
                 ...args,
             },
             { ...opts, providers: [provider] },

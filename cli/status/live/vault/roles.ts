@@ -128,10 +128,11 @@ async function checkRoles(children: readonly ExportedResource[], survey: Survey)
                 survey.additions.push(`The role ${backend}/roles/${other} issues certificates too.`);
         });
     }
+    const listed: [string, readonly string[]][] = [];
     for (const secretId of parseAll(children, SECRET_ID_TYPE, secretIdSchema))
-        await survey.ifAllowed(`The secret ids of ${secretId.roleName}`, () =>
-            compareSecretIds(secretId, survey),
-        );
+        await survey.ifAllowed(`The secret ids of ${secretId.roleName}`, async () => {
+            listed.push(await compareSecretIds(secretId, survey));
+        });
     for (const role of parseAll(children, APP_ROLE_TYPE, appRoleSchema))
         differences.push(...(await compareAppRole(role, survey)));
     for (const { name, policy } of parseAll(children, POLICY_TYPE, policySchema)) {
@@ -158,7 +159,8 @@ async function checkRoles(children: readonly ExportedResource[], survey: Survey)
                 differences.push(`The role ${backend}/roles/${other} is not in the program.`);
         });
     }
-    return survey.toVerdict("The roles in Vault are as deployed.");
+    const verdict = survey.toVerdict("The roles in Vault are as deployed.");
+    return { ...verdict, ...(listed.length > 0 && { secretIds: Object.fromEntries(listed) }) };
 }
 
 /** Others may share the auth method. A restored AppRole is still recognised, because its policy comes back with it. */
@@ -189,7 +191,7 @@ async function findAppRoles(
 async function compareSecretIds(
     { backend, roleName, wrappingAccessor: newest }: z.output<typeof secretIdSchema>,
     survey: Survey,
-): Promise<void> {
+): Promise<[path: string, accessors: readonly string[]]> {
     const path = `auth/${backend}/role/${roleName}`;
     const accessors = await survey.list(`${path}/secret-id`);
     if (!accessors.includes(newest))
@@ -201,6 +203,7 @@ async function compareSecretIds(
         survey.additions.push(
             `The AppRole ${roleName} admits ${others.length} other secret id${others.length === 1 ? "" : "s"} than its newest. Accessors: ${others.join(", ")}. To end one, run \`bao write ${path}/secret-id-accessor/destroy secret_id_accessor=<accessor>\`.`,
         );
+    return [path, accessors];
 }
 
 /** Recognises the cluster by the accessor of one of the component's mounts, which Vault chose at random. */

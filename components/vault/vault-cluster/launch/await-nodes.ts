@@ -113,14 +113,7 @@ async function awaitUpgrade(
     options: WaitOptions,
 ): Promise<void> {
     const { clusterName } = options;
-    if (!refreshesGroup) return;
-    if (nodeTimeoutMs === undefined) {
-        warn(
-            `The upgrade of ${clusterName} has started, but this deployment does not wait for it. If new nodes cannot join the cluster, failed nodes are not replaced. Check the result later with \`pulumi preview\`.`,
-            parent,
-        );
-        return;
-    }
+    if (!refreshesGroup || nodeTimeoutMs === undefined) return;
     await waitForUpgrade({
         ...options,
         nodeTimeoutMs,

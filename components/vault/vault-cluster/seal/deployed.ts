@@ -4,7 +4,6 @@ import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { isObject } from "../../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
-import { warn } from "../../../shared/warn";
 import type { VaultClusterArgs } from "../args";
 import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
@@ -52,10 +51,5 @@ export async function inspectSeal(
         );
         throwIfFailures("VaultCluster", name, failures.flat());
     }
-    if (givenKey !== undefined && givenKey.arn === undefined)
-        warn(
-            "VaultCluster: seal.kmsKeyArn is not known yet. If it is another key, `pulumi up` will refuse it.",
-            parent,
-        );
     return deployed;
 }

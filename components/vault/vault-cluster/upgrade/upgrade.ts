@@ -51,11 +51,6 @@ export async function planUpgrade(
         const warning = describeOutdated(clusterName, observed, allowsRollingUpgrades);
         if (warning !== undefined) warn(warning, parent);
     }
-    if (lacksNodes && isSameRelease)
-        warn(
-            `${clusterName} has ${running} of ${nodeCount} nodes. \`pulumi up\` waits for Auto Scaling to launch more.`,
-            parent,
-        );
     const isChanged = history.rollout !== undefined && !isSameRelease;
     if (nodeCount === 1 && isChanged && !lacksNodes && (observed?.current.length ?? 0) === 0) {
         warn(

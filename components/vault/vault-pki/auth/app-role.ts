@@ -1,11 +1,14 @@
 /** Creates a Vault AppRole with a single policy, and a response-wrapped secret id for it. */
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
+import { listDependencies } from "../../../shared/chain";
 import { withoutDependencies } from "../../../shared/output-dependencies";
 import { registerNamespace } from "../../namespaces";
+import type { AppRoleProperty } from "../schema";
 import type { AppRoleArgs } from "../args";
 import { normalizeBoundCidrs } from "./cidrs";
 import { createPolicy } from "./create-policy";
+import { declareSecretId } from "./former-secret-ids";
 import type { PkiContext } from "../context";
 import type { AppRoleSettings } from "../settings";
 import { loadVault } from "../vault";
@@ -31,7 +34,7 @@ export interface AppRoleAccess {
 
 export interface AppRoleOptions {
     /** The name of the VaultPki argument that configures the AppRole, for example "certManager". */
-    readonly property: string;
+    readonly property: AppRoleProperty;
     readonly settings: AppRoleSettings;
     readonly boundCidrs: AppRoleArgs["boundCidrs"];
     /** Path of the auth method. */
@@ -62,7 +65,7 @@ export function buildAppRoleFields({
 }
 
 /** Returns the secret id's fields that come from arguments. Changing one replaces the secret id. */
-export function buildSecretIdFields({ wrappingTtl, secretIdTtl, secretIdGeneration }: AppRoleSettings) {
+function buildSecretIdFields({ wrappingTtl, secretIdTtl, secretIdGeneration }: AppRoleSettings) {
     return {
         wrappingTtl: `${wrappingTtl}s`,
         // Without `ttl`, the provider sees a diff and creates a new secret id in every update.
@@ -100,24 +103,34 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
             ),
         takeover.importOptions(property),
     );
-    const secretId = chain.add(
-        (opts) =>
-            new approle.AuthBackendRoleSecretId(
-                `${name}-${suffix}-secret-id`,
-                {
-                    backend,
-                    roleName: withoutDependencies(role.roleName),
-                    // Track the secret id's accessor. By default, the provider treats an unwrapped secret id as
-                    // deleted.
-                    withWrappedAccessor: true,
-                    ...buildSecretIdFields(settings),
-                },
-                opts,
-            ),
-        // Do not delete the secret id directly: the provider would use the token API, which fails or does nothing once
-        // the secret id is unwrapped. Deleting the role deletes its secret ids anyway.
-        { retainOnDelete: true, additionalSecretOutputs: ["secretId", "wrappingToken"] },
+    const plan = {
+        property,
+        suffix: `${suffix}-secret-id`,
+        role,
+        path: `auth/${backend}/role/${settings.name}`,
+        fields: { backend, roleName: settings.name, ttl: 0, ...buildSecretIdFields(settings) },
+    };
+    const { secretId, record } = declareSecretId(name, plan, context, (ended) =>
+        chain.add(
+            (opts) =>
+                new approle.AuthBackendRoleSecretId(
+                    `${name}-${suffix}-secret-id`,
+                    {
+                        backend,
+                        roleName: withoutDependencies(role.roleName),
+                        // Track the secret id's accessor. By default, the provider treats an unwrapped secret id as
+                        // deleted.
+                        withWrappedAccessor: true,
+                        ...buildSecretIdFields(settings),
+                    },
+                    { ...opts, dependsOn: listDependencies([ended.then((all) => all.at(-1) ?? role)]) },
+                ),
+            // Do not delete the secret id directly: the provider would use the token API, which fails or does nothing once
+            // the secret id is unwrapped. Deleting the role deletes its secret ids anyway.
+            { retainOnDelete: true, additionalSecretOutputs: ["secretId", "wrappingToken"] },
+        ),
     );
+    context.secretIds[property] = record;
     registerNamespace(role.roleId, context.namespace.path);
     return {
         path: backend,

@@ -1,13 +1,11 @@
 /** Creates what VaultPki's clients need to sign in: AppRoles, or only policies for those that sign in by JWT. */
 import type * as pulumi from "@pulumi/pulumi";
 import { invalidInput } from "../../../../provider/shared/errors";
-import type { ReadChildren } from "../../../shared/state/find-deployment";
 import type { PkiContext } from "../context";
 import type { VaultPkiSettings } from "../settings";
 import { createAppRole, type AppRoleAccess } from "./app-role";
 import { declareAuthMount, releaseAuthMount } from "./auth-mount";
 import { DRILL_CIDRS } from "./cidrs";
-import { warnOfFormerSecretIds } from "./former-secret-ids";
 import { withSecretIdExpiry } from "./secret-id-expiry";
 import { createCanaryMount, createSnapshotRole, type SnapshotAccess } from "./snapshot-role";
 import { createWorkloadRoles, type PkiWorkloadRoles } from "./workload-roles";
@@ -24,18 +22,13 @@ export interface Clients {
     readonly authMountReleased: Promise<void> | undefined;
 }
 
-interface ClientsContext extends PkiContext {
-    readonly parent: pulumi.ComponentResource;
-    readonly readChildren: ReadChildren;
-}
-
 export function createClients(
     name: string,
     args: ParsedPkiArgs,
     settings: VaultPkiSettings,
-    context: ClientsContext,
+    context: PkiContext,
 ): Clients {
-    const { parent, chain } = context;
+    const parent = context.takeover.component;
     const { certManager, snapshot, drill, canaryMount } = settings;
     const managesAuthMount = args.enableAuthMount;
     if (managesAuthMount && (certManager ?? snapshot ?? drill)) declareAuthMount(name, settings, context);
@@ -69,11 +62,9 @@ export function createClients(
         property: "certManager" | "snapshot" | "drill",
     ): Access => {
         const role = settings[property];
-        if (role === undefined) return access;
-        const options = { property, settings: role, movesMount: managesAuthMount };
-        // It only rejects if the run has failed already.
-        warnOfFormerSecretIds(access, options, context).catch(() => undefined);
-        return withSecretIdExpiry(name, access, options, chain, parent);
+        return role
+            ? withSecretIdExpiry(name, access, { property, settings: role }, context.chain, parent)
+            : access;
     };
     return {
         approles: {

@@ -1,55 +1,163 @@
-/** Warns when an update gives an AppRole a new secret id, because Vault goes on accepting the former ones. */
+/** Ends an AppRole's secret id before last when it gets a new one, and records those that still sign in. */
 import * as pulumi from "@pulumi/pulumi";
+import type * as Vault from "@pulumi/vault";
+import { invalidInput } from "../../../../provider/shared/errors";
+import { formatDestroyCommand, type SecretIds } from "../../../../provider/vault/secret-ids";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import type { ReadChildren } from "../../../shared/state/find-deployment";
+import { ResourceChain } from "../../../shared/chain";
+import { inform } from "../../../shared/warn";
+import { toError } from "../../ownership/claims";
+import type { AppRoleProperty } from "../schema";
 import type { PkiContext } from "../context";
-import { buildAppRolePath } from "../existing/objects";
-import type { AppRoleSettings } from "../settings";
-import { buildSecretIdFields, getAppRoleSuffix, type AppRoleAccess } from "./app-role";
+import { loadVault } from "../vault";
 
-/** @param movesMount whether a new `authMount` moves the auth method, which takes its secret ids along */
-export async function warnOfFormerSecretIds(
-    { path, roleName, secretIdAccessor }: AppRoleAccess,
-    { property, settings, movesMount }: { property: string; settings: AppRoleSettings; movesMount: boolean },
-    {
-        readChildren,
-        lookups,
-        lastUpdate,
-        namespace,
-        warn,
-    }: PkiContext & { readonly readChildren: ReadChildren },
-): Promise<void> {
-    const accessor = await valueIfKnown(secretIdAccessor);
-    if (accessor === undefined && !pulumi.runtime.isDryRun()) return;
-    const at = await namespace.path;
-    const role = buildAppRolePath(path, roleName);
-    const suffix = `${getAppRoleSuffix(property)}-secret-id`;
-    const stored = (await readChildren()).find((child) => child.suffix === suffix)?.outputs;
-    const former = stored?.wrappingAccessor;
-    const isSameRole =
-        stored?.roleName === roleName &&
-        (stored.backend === path || movesMount) &&
-        ((await lastUpdate).namespace ?? at) === at;
-    const start = `${property}: The AppRole "${roleName}" gets a new secret id, but`;
-    if (!isSameRole || typeof former !== "string") {
-        // Any other former role is deleted with its secret ids. This one was only read if the update takes it over.
-        if (lookups.objects[role] !== undefined)
-            warn(
-                `${start} its earlier secret ids still sign in. Once its clients have the new one, run \`portcullis status --live\`, which lists them with the command that ends them.`,
-            );
-        return;
-    }
-    const { ttl = 0, wrappingTtl, metadata } = buildSecretIdFields(settings);
-    const hasChanged = Object.entries({ backend: path, ttl, wrappingTtl, metadata }).some(
-        ([key, value]) => (stored[key] ?? 0) !== value,
+interface SecretIdPlan {
+    readonly property: AppRoleProperty;
+    /** The secret id's resource name, without the component's. */
+    readonly suffix: string;
+    readonly role: Vault.approle.AuthBackendRole;
+    /** The role's API path. */
+    readonly path: string;
+    /** The secret id's inputs. A change of one replaces it. */
+    readonly fields: Readonly<Record<string, string | number>>;
+}
+
+/** The component's secret ids before this run's writes. */
+interface Survey extends SecretIds {
+    readonly namespace: string;
+    /** The accessor of the newest, which may be gone. */
+    readonly last: string | undefined;
+    /** Whether the arguments or the state show that this run creates a secret id. */
+    readonly isRenewed: boolean;
+    /** The accessors that Pulumi has destroyed since the last renewal, whose resources stay in the state. */
+    readonly ended: readonly string[];
+    /** Why Vault's list could not be read. `ids` is then what was recorded. */
+    readonly failure: Error | undefined;
+    /** Whether no secret id is still wrapped, or why that is unknown. */
+    readonly areUnwrapped: boolean | Error;
+}
+
+/**
+ * Destroys the older secret ids before `declare` creates a new one, so that no failure leaves two former ones.
+ * `record` is for the component's outputs. It is undefined until Vault's list has been read once.
+ */
+export function declareSecretId(
+    name: string,
+    plan: SecretIdPlan,
+    context: PkiContext,
+    declare: (ended: Promise<pulumi.Resource[]>) => Vault.approle.AuthBackendRoleSecretId,
+): { secretId: Vault.approle.AuthBackendRoleSecretId; record: Promise<SecretIds | undefined> } {
+    const { guard, takeover, lastUpdate } = context;
+    const { property, suffix, role, path } = plan;
+    const destroy = (accessors: readonly string[], after: pulumi.Resource): pulumi.Resource[] => {
+        const chain = new ResourceChain(takeover.component, after);
+        return accessors.map((accessor) => {
+            const args = {
+                path: `${path}/secret-id-accessor/destroy`,
+                dataJson: JSON.stringify({ secret_id_accessor: accessor }),
+                disableRead: true,
+                disableDelete: true,
+            };
+            const { Endpoint } = loadVault().generic;
+            return chain.add((opts) => new Endpoint(`${name}-${suffix}-ended-${accessor}`, args, opts));
+        });
+    };
+    const surveyed = guard(() => surveySecretIds(plan, context));
+    const before = surveyed.then((survey) =>
+        guard(() => destroy(survey.isRenewed ? selectOlder(property, survey) : survey.ended, role)),
     );
-    // A preview knows no accessor after `--replace` either, or while it does not know the provider's configuration.
-    const isReplaced =
-        accessor === undefined
-            ? hasChanged || (await lookups.readNamespace().catch(() => undefined)) !== undefined
-            : accessor !== former;
-    if (isReplaced)
-        warn(
-            `${start} the old secret id still signs in, unless it has expired or was destroyed. \`portcullis status --live\` lists any earlier ones. Once its clients have the new one, or at once if it has leaked, run: bao write ${at && `-namespace=${at} `}${role}/secret-id-accessor/destroy secret_id_accessor=${former}`,
+    const secretId = declare(before);
+    const record = before.then(async () => {
+        const [survey, newest] = await Promise.all([surveyed, valueIfKnown(secretId.wrappingAccessor)]);
+        const { last, isRenewed, failure } = survey;
+        const isNew = isRenewed || (newest !== undefined && newest !== last);
+        const older = isNew ? await guard(() => selectOlder(property, survey)) : [];
+        // Nothing announces `pulumi up --replace`.
+        if (!isRenewed) await Promise.all(destroy(older, secretId).map(({ urn }) => valueIfKnown(urn)));
+        const former = survey.ids.filter(({ accessor }) => accessor !== newest && !older.includes(accessor));
+        for (const { accessor } of isNew ? former : [])
+            inform(
+                `${name}: ${property}: The AppRole gets a new secret id${older.length > 0 ? ", which ends all before the last" : ""}. Once its clients have it, end this former one: ${formatDestroyCommand(survey, accessor)}`,
+                takeover.component,
+            );
+        if (failure !== undefined && (await lastUpdate).secretIds?.[property] === undefined) return undefined;
+        return { path, ids: [...former, ...(newest === undefined ? [] : [{ accessor: newest }])] };
+    });
+    return { secretId, record };
+}
+
+/** @throws PortcullisError `InvalidInput` if a client may have no other secret id than one of those to destroy */
+function selectOlder(property: string, survey: Survey): readonly string[] {
+    const { ids, last, failure, areUnwrapped } = survey;
+    // A stack that takes an AppRole over cannot tell which came last.
+    if (last === undefined) return [];
+    if (failure !== undefined && !pulumi.runtime.isDryRun())
+        throw invalidInput(
+            property,
+            `The former secret ids cannot be listed, so no new one is created: ${failure.message}`,
+            `Make sure that Vault is reachable, and that the provider's token may list ${survey.path}/secret-id.`,
         );
+    if (failure !== undefined || ids.length < 2) return [];
+    const older = ids.map(({ accessor }) => accessor).filter((accessor) => accessor !== last);
+    if (areUnwrapped === true && older.length < ids.length) return older;
+    const doubt =
+        older.length === ids.length
+            ? "the newest is gone"
+            : areUnwrapped === false
+              ? "a secret id has not been unwrapped"
+              : `the provider's token may not list sys/leases/lookup/${survey.path}/secret-id with "sudo", which shows whether the newest was unwrapped`;
+    const commands = ids.map(
+        ({ accessor }) =>
+            `\n    ${accessor === last ? "newest" : "former"}: ${formatDestroyCommand(survey, accessor)}`,
+    );
+    throw invalidInput(
+        property,
+        `A new secret id would end a former one that clients may still need: ${doubt}.`,
+        `Destroy all but the one that they have, and run \`pulumi up\` again:${commands.join("")}`,
+    );
+}
+
+async function surveySecretIds(
+    { property, suffix, role, path, fields }: SecretIdPlan,
+    { lookups, lastUpdate, namespace, readChildren }: PkiContext,
+): Promise<Survey> {
+    const [roleId, children, { approles, secretIds }] = await Promise.all([
+        valueIfKnown(role.roleId),
+        readChildren(),
+        lastUpdate,
+    ]);
+    const stored = children.find((child) => child.suffix === suffix)?.outputs;
+    const previous = approles?.[property];
+    const storedAccessor = stored?.wrappingAccessor;
+    const newest = typeof storedAccessor === "string" ? storedAccessor : previous?.secretIdAccessor;
+    // A role that was replaced has another id, and one whose auth method has moved has the same.
+    const isSameRole = roleId === undefined || roleId === (previous?.roleId ?? roleId);
+    const recorded = isSameRole ? secretIds?.[property]?.ids : undefined;
+    const own = [...new Set([...(recorded ?? []).map(({ accessor }) => accessor), newest ?? []].flat())];
+    const listed = await lookups.list(`${path}/secret-id`).catch(toError);
+    // What others add is theirs. Without a record, nothing tells those from the component's own.
+    const accessors = listed instanceof Error ? own : listed.filter((id) => !recorded || own.includes(id));
+    // Each wrapping token has a lease below the path that issued it, until it is used or expires.
+    const leases =
+        accessors.length > 1 ? await lookups.list(`sys/leases/lookup/${path}/secret-id`).catch(toError) : [];
+    const prefix = `${suffix}-ended-`;
+    return {
+        namespace: await namespace.path,
+        path,
+        ids: accessors.toSorted().map((accessor) => {
+            const isPrevious = accessor === previous?.secretIdAccessor;
+            const end = isPrevious
+                ? previous.secretIdEnd
+                : recorded?.find((id) => id.accessor === accessor)?.end;
+            return { accessor, ...(typeof end === "string" && { end }) };
+        }),
+        last: isSameRole ? newest : undefined,
+        isRenewed:
+            !isSameRole || Object.entries(fields).some(([key, value]) => (stored?.[key] ?? 0) !== value),
+        ended: children.flatMap((child) =>
+            child.suffix.startsWith(prefix) ? child.suffix.slice(prefix.length) : [],
+        ),
+        failure: listed instanceof Error ? listed : undefined,
+        areUnwrapped: leases instanceof Error ? leases : leases.length === 0,
+    };
 }

@@ -142,7 +142,7 @@ function listExpiryWarnings(expiry: Date, leafLifetimeSeconds: number, now: Date
 }
 
 /** Returns the instructions that are shown until the issuer is signed. */
-export function formatUnsignedWarning({
+export function formatSigningStep({
     requestOutput = "request",
     handIn = "Then set signed: { issuer, intermediate, root } to the certificates in PEM format.",
 } = {}): string {
@@ -153,7 +153,7 @@ export function formatUnsignedWarning({
         out: "issuer.pem",
     });
     return (
-        `Vault cannot issue certificates yet: its issuer is not signed. Write the output \`${requestOutput}\` to issuer.csr, and sign it ` +
+        `The program has no certificate for Vault's issuer. Write the output \`${requestOutput}\` to issuer.csr, and sign it ` +
         `where the intermediate's key is: ${command}. ${handIn}`
     );
 }

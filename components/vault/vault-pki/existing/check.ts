@@ -74,7 +74,7 @@ async function assertMountExists({ lookups, settings: { mount } }: Survey): Prom
     throw invalidInput(
         "signed.issuer",
         `The certificate is for a key that Vault does not have, because the mount "${mount}" is new.`,
-        "Run `pulumi up` without the certificate, and sign the CSR in the output `request`.",
+        "Keep the deployed `mount`, if there is one. For a new CA, which issues nothing until it is signed, run `pulumi up` once without the certificate and with `keepSigned: false`, and sign the CSR in the output `request`.",
     );
 }
 
@@ -136,16 +136,8 @@ async function warnOfTakeovers(
     imports: TakeoverPlan["importIds"],
     warn: CheckInputs["warn"],
 ): Promise<void> {
-    const { lookups, stored, urn } = survey;
-    const { mount, authMount, adopt } = survey.settings;
-    if (
-        imports.has("mount") &&
-        adopt !== true &&
-        (await lookups.findMount("sys/mounts", mount, "pki"))?.owner !== urn
-    )
-        warn(
-            `Taking over the mount "${mount}": it holds signed.issuer, and has no roles, as after a destroy.`,
-        );
+    const { lookups, stored } = survey;
+    const { mount, authMount } = survey.settings;
     if (
         imports.has("authMount") &&
         (await lookups.findMount("sys/auth", authMount, "approle"))?.owner === undefined

@@ -88,11 +88,10 @@ export function addTakeoverCases(pki: DeployedPki): void {
         assert.deepEqual([Object.keys(changes).sort(), changes.update], [["same", "update"], 7]);
     });
 
-    it("takes over, with a warning, what a destroy left of a component with another name", async () => {
+    it("takes over what a destroy left of a component with another name", async () => {
         await pki.stack.destroy();
-        const { diagnostics } = await deploy();
+        await deploy();
         await assertIssues();
-        assert.match(JSON.stringify(diagnostics), /Taking over the mount/);
     });
 
     it("leaves another stack's mount alone unless `adopt` is set", async () => {
@@ -108,7 +107,7 @@ export function addTakeoverCases(pki: DeployedPki): void {
     });
 
     it("creates a new authority at another path, and finds the first one again", async () => {
-        await update({ mount: "second", signed: undefined });
+        await update({ mount: "second", signed: undefined, keepSigned: false });
         assert.notDeepEqual((await pki.api.ok("LIST", "second/keys")).keys, keys);
         await deploy();
         assert.deepEqual([await listKeys(), readOutput("issued")], [keys, issuerPath]);

@@ -44,7 +44,6 @@ export function declarePlatform(folder: Folder, args: Arguments): object {
         },
         server: { dnsNames: [SERVER_NAME], generation: args.generations.server },
         signed: { ...(root && { root }), ...(intermediate && { intermediate }), ...(server && { server }) },
-        keepSigned: true,
         revocation: {
             url: "http://example-lists.s3.eu-west-3.amazonaws.com",
             bucketName: "example-lists",
@@ -86,7 +85,6 @@ export function declarePlatform(folder: Folder, args: Arguments): object {
                 certManager: { boundCidrs: ["10.0.0.0/16"] },
                 generation: args.generations.issuer,
                 ...(issuer && intermediate && root && { signed: { issuer, intermediate, root } }),
-                keepSigned: true,
             },
             { provider: new vault.Provider("vault", { address }), dependsOn: initialization },
         ).request;

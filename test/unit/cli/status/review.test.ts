@@ -90,7 +90,7 @@ test.each([
     ["aws", "logins", "certificates", /certificates that were already issued.*earlier key or CA/],
     ["vault", "administrators", undefined, /orphan tokens/],
     ["vault", "people", undefined, /who is in the groups.*already issued/],
-    ["vault", "approles", undefined, /earlier secret ids/],
+    ["vault", "approles", undefined, /secret ids that were issued by hand/],
     ["vault", "leaves", undefined, /leaves that Vault has issued.* 90d/],
     ["vault", "shares", undefined, /restored snapshot/],
     ["session", "state", undefined, /copy of the state, of a CA's key/],

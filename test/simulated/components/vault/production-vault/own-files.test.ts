@@ -61,6 +61,24 @@ beforeEach(async () => {
     });
 });
 
+test(
+    "a new stack takes the key in the default folder only if the program names that folder",
+    async () => {
+        const before = process.cwd();
+        await writeKey(tiers.intermediate.key);
+        process.chdir(folder);
+        try {
+            const inDefault = withRealKeys(declare({ folder: undefined }));
+            await expect(preview(inDefault)).rejects.toThrow("Give each stack its own `folder`");
+            await (await deploy(declare({ folder: "." }))).preview(inDefault);
+            await preview(withRealKeys(declare({ folder: "." })));
+        } finally {
+            process.chdir(before);
+        }
+    },
+    LIMIT,
+);
+
 describe("a certificate for a key that the stack does not have", () => {
     test(
         "is refused in the first preview, which passes once it is moved away",

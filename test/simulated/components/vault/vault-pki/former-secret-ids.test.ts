@@ -1,98 +1,174 @@
-/** Tests on the simulated engine which runs of VaultPki warn that a former secret id still signs in. */
-import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
-import { VaultPki, type VaultPkiArgs } from "../../../../../sdk/vault";
-import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
+/** Tests on the simulated engine which secret ids an update of VaultPki destroys, and which `status` then shows. */
+import { describe, expect, test } from "@jest/globals";
+import { z } from "zod";
+import { assessStack } from "../../../../../cli/status/assess";
+import type { Finding } from "../../../../../cli/status/report";
+import { parseStateDetails } from "../../../../../provider/engine/exported-state";
+import { deploy, type OwnMocks, type TestStack } from "../../../../../sdk/testing";
+import { asProperties, revealSecrets } from "../../../../../sdk/testing/values";
+import { VaultPki, type AppRoleArgs } from "../../../../../sdk/vault";
+import { scriptProviders, useQuietConsole } from "../../../../unit/components/vault/scripted-providers";
 import { LEAST } from "../../../../unit/components/vault/vault-pki/fixture";
 
-type Change = Partial<VaultPkiArgs>;
+useQuietConsole();
 
-let warned: jest.SpiedFunction<typeof console.warn>;
-beforeEach(() => {
-    warned = jest.spyOn(console, "warn").mockImplementation(() => undefined);
-    jest.spyOn(console, "log").mockImplementation(() => undefined);
-});
-afterEach(() => {
-    jest.restoreAllMocks();
-});
+const ROLE = "auth/approle/role/cert-manager";
+const [SECRET_IDS, LEASES] = [`${ROLE}/secret-id`, `sys/leases/lookup/${ROLE}/secret-id`];
+const destroyedSchema = z.object({ secret_id_accessor: z.string() });
 
-/** Confirms a lock-out. A `namespace` of null stands for a provider whose configuration is unknown. */
-async function run(state: State, change: Change, isPreview = false, namespace: string | null = "") {
-    const attempt = (confirmation: Change) => {
-        warned.mockClear();
-        const program = (): void => {
-            const snapshot = { boundCidrs: ["10.1.0.0/16"] };
-            new VaultPki("pki", { ...LEAST, snapshot, drill: {}, ...change, ...confirmation });
-        };
-        return simulate(state, program, {
-            isPreview,
-            outputs: () => (isPreview ? {} : { wrappingAccessor: state.size === 0 ? "first" : "second" }),
-            functions: {
-                "vault:index/getNamespace:getNamespace": namespace === null ? {} : { id: `${namespace}/` },
-            },
-        });
-    };
-    let result = await attempt({});
-    const allowLockout = /allowLockout:\s+"(.+?)"/.exec(result.refusal ?? "")?.[1];
-    if (allowLockout !== undefined) result = await attempt({ allowLockout });
-    expect(result.refusal).toBeUndefined();
-    const warnings = warned.mock.calls.map(String).filter((text) => text.includes("gets a new secret id"));
-    return { state: result.state, warnings };
+function exportState({ resources }: TestStack): string {
+    const parent = "urn:pulumi:stack::project::portcullis:index:VaultPki::pki";
+    const entries = resources.flatMap(({ type, name, outputs }): object[] => {
+        if (name === "pki") return [{ urn: parent, type, outputs }];
+        const urn = parent.replace(/::pki$/, () => `$${type}::${name}`);
+        return type.startsWith("vault:") ? [{ urn, type, parent, outputs, custom: true }] : [];
+    });
+    return JSON.stringify({ deployment: { resources: entries } });
 }
 
-const certManager = (change: object): Change => ({ certManager: { ...LEAST.certManager, ...change } });
-const naming = (path: string) =>
-    expect.stringContaining(`bao write ${path}/secret-id-accessor/destroy secret_id_accessor=first`);
+/** Deploys on a Vault that numbers its secret ids. `failing` is a path, or the end of a resource's type. */
+async function open(earlier: readonly string[] = []) {
+    const vault = { ids: [...earlier], wrapped: [] as string[], failing: "", count: 0 };
+    const { mocks: scripted } = scriptProviders({
+        getSecretsList({ path }) {
+            if (path === vault.failing) return new Error("Code: 403. permission denied");
+            return { names: { [SECRET_IDS]: [...vault.ids], [LEASES]: vault.wrapped }[String(path)] ?? [] };
+        },
+    });
+    const newResource: OwnMocks["newResource"] = ({ type, inputs }) => {
+        if (type.endsWith(`:${vault.failing}`)) throw new Error("Vault is sealed");
+        const { path, dataJson } = revealSecrets(asProperties(inputs));
+        if (path === `${ROLE}/secret-id-accessor/lookup`)
+            return { state: { writeData: { expiration_time: "2099-01-01T00:00:00Z" } } };
+        if (path === `${ROLE}/secret-id-accessor/destroy`) {
+            const { secret_id_accessor: accessor } = destroyedSchema.parse(JSON.parse(String(dataJson)));
+            expect(vault.ids).toContain(accessor);
+            vault.ids = vault.ids.filter((id) => id !== accessor);
+        }
+        if (!type.endsWith(":AuthBackendRoleSecretId")) return undefined;
+        vault.ids.push(`id-${++vault.count}`);
+        return { state: { wrappingAccessor: vault.ids.at(-1) } };
+    };
+    const options = { mocks: { ...scripted, newResource } };
+    const declare = (change: Partial<AppRoleArgs>) => () => {
+        new VaultPki("pki", { ...LEAST, certManager: { ...LEAST.certManager, ...change } });
+    };
+    const stack = await deploy(declare({}), options);
+    const update = (secretIdGeneration: number, change: Partial<AppRoleArgs> = {}) =>
+        stack.update(declare({ secretIdGeneration, ...change }), options);
+    /** Previews without Vault's writes. */
+    const preview = (secretIdGeneration: number) =>
+        stack.preview(declare({ secretIdGeneration }), { mocks: scripted });
+    /** Returns the accessors that `status` tells to destroy, or else the states of its findings. */
+    const listShown = ({ live = [] as Finding[], now = new Date(), edit = (state: string) => state } = {}) =>
+        assessStack(parseStateDetails(edit(exportState(stack)), "it"), { now, until: now }, live)
+            .findings.filter(({ topic }) => topic === "secret-ids")
+            .map(({ state, remedy = "" }) => /secret_id_accessor=([\w-]+)/.exec(remedy)?.[1] ?? state);
+    return { vault, update, preview, listShown };
+}
 
-describe.each([
-    ["a preview", true],
-    ["an update", false],
-])("%s", (_title, isPreview) => {
-    let deployed: State | undefined;
-    const change = async (args: Change, namespace?: string | null) =>
-        (await run((deployed ??= (await run(new Map(), {})).state), args, isPreview, namespace)).warnings;
+test.each<[string, number, Partial<AppRoleArgs>]>([
+    ["the next generation", 3, {}],
+    ["a jump", 9, {}],
+    ["an earlier generation", 1, {}],
+    ["another wrappingTtl", 2, { wrappingTtl: "1h" }],
+    ["a secretIdTtl", 2, { secretIdTtl: "90d" }],
+])("%s destroys the secret id before last, once", async (_title, generation, change) => {
+    const { vault, update, listShown } = await open();
+    await update(2);
+    expect(vault.ids).toEqual(["id-1", "id-2"]);
+    await update(generation, change);
+    await update(generation, change);
+    expect(vault.ids).toEqual(["id-2", "id-3"]);
+    expect(listShown()).toEqual(["id-2"]);
+});
 
-    test.each<[string, Change, string[]]>([
-        ["nothing", {}, []],
-        ["the ranges", certManager({ boundCidrs: ["10.0.0.0/15"] }), []],
-        ["the generation", certManager({ secretIdGeneration: 2 }), ["approle/role/cert-manager"]],
-        ["wrappingTtl", certManager({ wrappingTtl: "1h" }), ["approle/role/cert-manager"]],
-        ["secretIdTtl", { drill: { secretIdTtl: "30d" } }, ["approle/role/drill"]],
-        ["a name, which deletes the role", certManager({ name: "other", secretIdGeneration: 2 }), []],
-        [
-            "authMount, which moves the roles",
-            { authMount: "new" },
-            ["new/role/cert-manager", "new/role/snapshot", "new/role/drill"],
-        ],
-        ["a shared authMount, which deletes the roles", { authMount: "new", enableAuthMount: false }, []],
-    ])("after a change of %s", async (_change, args, roles) => {
-        const expected = roles.map((role) => naming(`auth/${role}`));
-        expect(await change(args)).toEqual(expected);
-        expect(await change(args, null)).toEqual(expected);
+test("the next preview changes nothing", async () => {
+    const { update, preview } = await open();
+    await update(2);
+    await update(3);
+    expect((await preview(3)).changes).toEqual([]);
+});
+
+test("earlier secret ids are shown until the next generation ends them all, but not one added since", async () => {
+    const { vault, update, listShown } = await open(["a", "b"]);
+    vault.ids.push("theirs");
+    await update(1, { tokenTtl: "5m" });
+    expect(listShown()).toEqual(["a", "b"]);
+    await update(2);
+    expect(vault.ids).toEqual(["id-1", "theirs", "id-2"]);
+});
+
+test.each(["Endpoint", "AuthBackendRoleSecretId", SECRET_IDS])(
+    "a failure at %s leaves at most one former secret id, and the retry finishes",
+    async (failing) => {
+        const { vault, update } = await open();
+        await update(2);
+        vault.failing = failing;
+        await expect(update(3)).rejects.toThrow(/sealed|cannot be listed/);
+        expect(vault.ids.at(-1)).toBe("id-2");
+        vault.failing = "";
+        await update(3);
+        expect(vault.ids).toEqual(["id-2", "id-3"]);
+    },
+);
+
+describe("a former secret id that clients may still need", () => {
+    test.each([
+        ["has not been unwrapped", { wrapped: ["lease"] }],
+        [`may not list ${LEASES}`, { failing: LEASES }],
+    ])("stays, with the refusal %s, until the newest is destroyed", async (reason, change) => {
+        const { vault, update, preview } = await open();
+        Object.assign(vault, change);
+        await update(2);
+        await update(2);
+        await expect(preview(3)).rejects.toThrow(reason);
+        await expect(update(3)).rejects.toThrow(/newest: bao write \S+ secret_id_accessor=id-2/);
+        expect(vault.ids).toEqual(["id-1", "id-2"]);
+        vault.ids.pop();
+        await update(3);
+        expect(vault.ids).toEqual(["id-1", "id-3"]);
     });
 
-    test("is quiet in a first deployment, and in another namespace", async () => {
-        expect((await run(new Map(), {}, isPreview)).warnings).toEqual([]);
-        expect(await change(certManager({ secretIdGeneration: 2 }), "team")).toEqual([]);
+    test("stays if it is one of several, and the newest is gone", async () => {
+        const { vault, update } = await open(["a", "b"]);
+        vault.ids.pop();
+        await expect(update(2)).rejects.toThrow("the newest is gone");
     });
 });
 
-test("the command names the namespace", async () => {
-    const { state } = await run(new Map(), {}, false, "team");
-    const { warnings } = await run(state, certManager({ secretIdGeneration: 2 }), false, "team");
-    expect(warnings).toEqual([naming("-namespace=team auth/approle/role/cert-manager")]);
-});
+describe("status shows a former secret id", () => {
+    const listing = (...accessors: string[]): Finding[] => [
+        { component: "pki", topic: "drift", state: "ok", text: "", secretIds: { [ROLE]: accessors } },
+    ];
 
-test("a preview warns of a replacement that no argument explains, if it knows the provider", async () => {
-    const { state } = await run(new Map(), {});
-    const name = "pki-drill-secret-id";
-    const stale = new Map(
-        [...state].map(([urn, child]) => [
-            urn,
-            child.name === name
-                ? { ...child, inputs: { ...child.inputs, cidrLists: ["10.0.0.1/32"] } }
-                : child,
-        ]),
-    );
-    expect((await run(stale, {}, true)).warnings).toEqual([naming("auth/approle/role/drill")]);
-    expect((await run(stale, {}, true, null)).warnings).toEqual([]);
+    test("until Vault's list or the next update shows that it has ended", async () => {
+        const { vault, update, listShown } = await open();
+        expect(listShown()).toEqual([]);
+        await update(2);
+        vault.failing = SECRET_IDS;
+        await update(2);
+        expect(listShown()).toEqual(["id-1"]);
+        expect(listShown({ live: listing("id-1", "id-2", "theirs") })).toEqual(["id-1"]);
+        expect(listShown({ live: listing("id-2") })).toEqual([]);
+        Object.assign(vault, { ids: ["id-2"], failing: "" });
+        await update(2);
+        expect(listShown()).toEqual([]);
+    });
+
+    test("until it expires", async () => {
+        const { update, listShown } = await open();
+        for (const generation of [2, 3, 3]) await update(generation, { secretIdTtl: "90d" });
+        expect(listShown()).toEqual(["id-2"]);
+        expect(listShown({ now: new Date("2099-01-02") })).toEqual([]);
+    });
+
+    test("as unknown if an earlier release has raised the generation", async () => {
+        const { update, listShown } = await open();
+        const edit = (state: string) => state.replace('"secretIds":', '"other":');
+        expect(listShown({ edit })).toEqual([]);
+        await update(2);
+        expect(listShown({ edit })).toEqual(["unknown"]);
+        expect(listShown({ edit, live: listing("id-1", "id-2") })).toEqual(["id-1"]);
+    });
 });

@@ -123,9 +123,6 @@ describe("after a lost state", () => {
             serve({ ...deployedBy(OWN), ...withAppRole({}), ...policy }),
         );
         expect(readTables()).not.toContain("Who gets in");
-        expect(jest.spyOn(console, "warn").mock.calls.join()).toContain(
-            "its earlier secret ids still sign in",
-        );
     });
 
     test.each<[string, Contents]>([
@@ -236,11 +233,9 @@ describe("a first deployment", () => {
     });
 
     test("takes over an unmarked mount that a destroy left", async () => {
-        const { warnings } = await preview(
-            declare(signed),
-            serve({ ...mounted("pki", "pki", UNMARKED), ...ownIssuer() }),
-        );
-        expect(warnings).toContainEqual(expect.stringContaining('Taking over the mount "pki"'));
+        const vault = serve({ ...mounted("pki", "pki", UNMARKED), ...ownIssuer() });
+        await deploy(declare(signed), vault);
+        expect(vault.changed).toContain("pki-role");
     });
 
     test.each<[string, () => Contents]>([

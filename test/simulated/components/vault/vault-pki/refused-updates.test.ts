@@ -28,7 +28,7 @@ useSignedIssuer();
 useQuietConsole();
 
 test.each<[string, () => Partial<VaultPkiArgs>]>([
-    ["the last deployment had it", () => ({ keepSigned: true })],
+    ["the last deployment had it", () => ({})],
     ["lock out", () => ({ ...signed, certManager: { boundCidrs: ["10.1.0.0/16"] } })],
 ])("nothing is changed: %s", async (reason, getChanges) => {
     const stack = await deploy(declare(signed), answerRequest(made.csr));

@@ -43,6 +43,14 @@ test.each<[Partial<ClusterPlan>, (string | undefined)[], string[]]>([
     expect(findDestructiveChanges({ ...ACTIVE, ...change }, subnets, [])).toEqual([]);
 });
 
+test("a cluster with one HSM keeps `signed` once it is active, for what `whenActive` declares", () => {
+    const plan: ClusterPlan = { ...ACTIVE, stage: "requested", signed: undefined };
+    expect(findDestructiveChanges(plan, ["a"], hsmsIn("a"), "active")).toMatchObject([
+        { property: "signed" },
+    ]);
+    expect(findDestructiveChanges(plan, ["a"], hsmsIn("a"), "signed")).toEqual([]);
+});
+
 test("a subnet that a preview does not know is taken for the deployed one that is not listed", () => {
     expect(assumeDeployedSubnets([undefined, "a"], CHILDREN)).toEqual(["b", "a"]);
     expect(assumeDeployedSubnets([undefined, "a"], [])).toEqual([undefined, "a"]);

@@ -185,13 +185,7 @@ test("unsigned: everything but the issuer, with these types and inputs", async (
         ],
     ]);
     expect(all.map(({ parent }) => parent)).toEqual(all.map(() => "pki"));
-    expect(warned.mock.calls).toEqual([
-        [
-            expect.stringMatching(
-                /pki: Vault cannot issue certificates yet: its issuer is not signed\. .*: portcullis sign csr --tier issuer --csr issuer\.csr --ca intermediate-ca\.pem /,
-            ),
-        ],
-    ]);
+    expect(warned.mock.calls).toEqual([]);
 });
 
 test("signed: the chain apart, the issuer, its name and settings, and the default, before the role", async () => {

@@ -12,7 +12,7 @@ async function listWarnings(changes: Partial<VaultPkiArgs>): Promise<readonly st
     const { warnings } = await preview(() => {
         new VaultPki("pki", { ...LEAST, ...changes });
     });
-    return warnings.filter((warning) => !warning.includes("its issuer is not signed"));
+    return warnings;
 }
 
 test.each<[string, Partial<VaultPkiArgs>]>([
