@@ -1,35 +1,91 @@
 /** Gates that releases deployed on the real engine: today's code changes no access, and still refuses their lock-outs. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { before, describe, it } from "mocha";
+import { z } from "zod";
 import { findPulumi } from "../../../tools/pulumi/cli";
-import type { EngineStack } from "../../../tools/pulumi/engine";
+import type { EngineStack, RunResult } from "../../../tools/pulumi/engine";
+import { sendVaultRequest } from "../../../tools/services/vault/vault-calls";
 import { OPENING, skipWherePlain } from "../../support/shared/deployment";
-import { buildProgram, listGateStacks, withGateStack } from "../../support/shared/releases/gate-stacks";
-import { releasesWith } from "../../support/shared/releases/releases";
-import { countResources } from "../../support/shared/releases/stack-record";
+import {
+    buildProgram,
+    listGateStacks,
+    withGateStack,
+    type GateStack,
+} from "../../support/shared/releases/gate-stacks";
+import { isLastRelease, releasesWith } from "../../support/shared/releases/releases";
+import type { StackWithHome } from "../../support/shared/releases/stack-record";
+import {
+    assertProtectedUntil,
+    forceDestroy,
+    listChanges,
+    upgradeStack,
+} from "../../support/shared/releases/upgrade";
 import { failureOf } from "../../support/shared/secrets";
 
-/** The types that hold the code of SSH's functions and scripts, which a release may update. */
-const CODE_TYPES = ["aws:lambda/function:Function", "aws:ssm/document:Document"];
+/** The inputs that hold the code of SSH's functions and scripts, which a release may update. */
+const CODE_INPUTS: Readonly<Record<string, readonly string[]>> = {
+    "aws:lambda/function:Function": ["code", "sourceCodeHash"],
+    "aws:ssm/document:Document": ["content"],
+};
 
 /** 0.6.0 replaces the Vault nodes of these releases, with these steps. */
 const WITH_OLDER_NODES = ["0.4.0", "0.5.0"];
 const NODE_STEPS = /^update .*:(LaunchTemplate|Group|NodeRelease)::|:SecretVersion::\S+-service-version$/;
 
-async function assertUnchanged(stack: EngineStack, release: string): Promise<void> {
-    const { changes, resources, diagnostics, stdout } = await stack.preview({ diff: true });
-    const { same = 0, update = 0, replace = 0, ...others } = changes;
-    assert.deepEqual([same + update + replace, others], [await countResources(stack), {}], stdout);
-    const changed = resources.filter(({ operation, type, urn }) => {
+const resourceSchema = z.object({
+    type: z.string(),
+    id: z.string().optional(),
+    external: z.boolean().optional(),
+    inputs: z.record(z.string(), z.unknown()).default({}),
+});
+
+function assertUnchanged(run: RunResult, release: string): void {
+    const changed = listChanges(run).filter(({ operation, type, urn }) => {
         if (WITH_OLDER_NODES.includes(release) && NODE_STEPS.test(`${operation} ${urn}`)) return false;
-        const mayUpdate = type.startsWith("pulumi:providers:") || CODE_TYPES.includes(type);
-        return operation === "replace" || (operation === "update" && !mayUpdate);
+        return operation !== "update" || !(type.startsWith("pulumi:providers:") || type in CODE_INPUTS);
     });
-    assert.deepEqual(changed, [], stdout);
+    assert.deepEqual(changed, [], run.stdout);
     assert.doesNotMatch(
-        diagnostics.map(({ message }) => message).join("\n"),
+        run.diagnostics.map(({ message }) => message).join("\n"),
         /Who gets in|Portcullis cannot check|did not finish/i,
     );
+}
+
+/** Previews each lock-out by itself, because the engine stops at the first refusal. */
+async function assertRefusesLockouts(recorded: GateStack, { stack, home }: StackWithHome): Promise<void> {
+    for (const [gate, lockout] of Object.entries(recorded.listLockouts(home))) {
+        const program = buildProgram(recorded, home, { [gate]: lockout });
+        const { message } = await failureOf(stack.preview({ program }));
+        assert.match(message, /would lock out/, `${gate}: ${message}`);
+    }
+}
+
+/** Returns the inputs of each object that the stack owns in AWS or Vault, without SSH's code. */
+async function readObjects(stack: EngineStack): Promise<Readonly<Record<string, unknown>>> {
+    const { deployment } = await stack.exportState({ showSecrets: true });
+    const { resources } = z.object({ resources: z.array(resourceSchema) }).parse(deployment);
+    const owned = resources.filter(({ type, external }) => /^(aws|vault):/.test(type) && external !== true);
+    assert.ok(owned.length > 10);
+    return Object.fromEntries(
+        owned.map(({ type, id = "", inputs }) => [
+            `${type} ${id}`,
+            Object.entries(inputs).filter(([name]) => CODE_INPUTS[type]?.includes(name) !== true),
+        ]),
+    );
+}
+
+/** Signs in with the secret id of each generation, and returns the HTTP statuses. */
+async function signInWithSecretIds(home: string): Promise<readonly number[]> {
+    const read = (name: string): string => readFileSync(join(home, name), "utf8");
+    const statuses: number[] = [];
+    for (const generation of [1, 2, 3]) {
+        const body: unknown = JSON.parse(read(`sign-in-${generation}.json`));
+        const url = `${read("vault-address")}/v1/auth/approle/login`;
+        statuses.push((await sendVaultRequest(url, "POST", { body })).status);
+    }
+    return statuses;
 }
 
 describe("the gates of a release", function () {
@@ -41,22 +97,36 @@ describe("the gates of a release", function () {
         await findPulumi();
     });
 
-    for (const release of releasesWith("gates.ts")) {
+    const releases = releasesWith("gates.ts");
+    for (const release of releases.filter(isLastRelease)) {
+        for (const recorded of listGateStacks(release)) {
+            it(`refuse lock-outs, deploy with no replacement and no lost access, and are protected: ${recorded.name} of ${release.name}`, async function () {
+                await withGateStack(this, recorded, async ({ stack, home }) => {
+                    await assertRefusesLockouts(recorded, { stack, home });
+
+                    const before = await readObjects(stack);
+                    assertUnchanged(await upgradeStack(stack), release.name);
+                    assert.deepEqual(await readObjects(stack), before);
+                    if (recorded.name === "vault")
+                        assert.deepEqual(await signInWithSecretIds(home), [200, 200, 200]);
+
+                    const { components = [] } = recorded;
+                    const off = Object.fromEntries(
+                        components.map((key) => [key, { deletionProtection: false }]),
+                    );
+                    await assertProtectedUntil(stack, components.length, buildProgram(recorded, home, off));
+                });
+            });
+        }
+    }
+
+    for (const release of releases.filter((each) => !isLastRelease(each))) {
         for (const recorded of listGateStacks(release)) {
             it(`stay as they are, refuse lock-outs, and go: ${recorded.name} of ${release.name}`, async function () {
                 await withGateStack(this, recorded, async ({ stack, home }) => {
-                    await assertUnchanged(stack, release.name);
-
-                    // One preview each, because the engine stops at the first refusal.
-                    for (const [gate, lockout] of Object.entries(recorded.listLockouts(home))) {
-                        const program = buildProgram(recorded, home, { [gate]: lockout });
-                        const { message } = await failureOf(stack.preview({ program }));
-                        assert.match(message, /would lock out/, `${gate}: ${message}`);
-                    }
-
-                    await stack.command(["state", "unprotect", "--all", "--yes"]);
-                    await stack.destroy();
-                    assert.equal(await countResources(stack), 0);
+                    assertUnchanged(await stack.preview({ diff: true }), release.name);
+                    await assertRefusesLockouts(recorded, { stack, home });
+                    await forceDestroy(stack);
                 });
             });
         }

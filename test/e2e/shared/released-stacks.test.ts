@@ -8,10 +8,12 @@ import { withRecordedStack } from "../../support/shared/releases/recorded-stack"
 import {
     assertMovesToPlugin,
     assertStaysAndGoes,
+    assertUpgrades,
     chooseStacksForCi,
     findStack,
     MOVED_IN_CI,
 } from "../../support/shared/releases/released-stacks";
+import { forceDestroy } from "../../support/shared/releases/upgrade";
 
 /** Where the stacks of 0.1.0 have private keys after an `up`: where they were made, and where they are needed to call. */
 const KEYS: Readonly<Record<string, readonly string[]>> = {
@@ -52,7 +54,14 @@ describe("a stack of a release", function () {
         await findPulumi();
     });
 
-    for (const recorded of chooseStacksForCi()) {
+    const stacks = chooseStacksForCi();
+    for (const recorded of stacks.filter(({ isOfLastRelease }) => isOfLastRelease)) {
+        it(`deploys with no replacement and no lost access, and is then protected: ${recorded.title}`, async function () {
+            await assertUpgrades(this, recorded);
+        });
+    }
+
+    for (const recorded of stacks.filter(({ isOfLastRelease }) => !isOfLastRelease)) {
         it(`stays as it is, and goes: ${recorded.title}`, async function () {
             await assertStaysAndGoes(this, recorded);
         });
@@ -72,7 +81,7 @@ describe("a stack of a release", function () {
                 assert.deepEqual(without(await stack.outputs()), without(before.outputs));
                 assert.deepEqual(changesOf(await stack.preview()), {});
                 assert.deepEqual(await holdersOfKeys(deployment), keys);
-                await stack.destroy();
+                await forceDestroy(stack);
                 assert.deepEqual(account.cas(), []);
             });
         });

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { findPulumi } from "../../../tools/pulumi/cli";
-import { OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
 import { listGateStacks, recordGateStack, withGateStack } from "../../support/shared/releases/gate-stacks";
 import { recordStack, withRecordedStack } from "../../support/shared/releases/recorded-stack";
 import {
@@ -63,7 +63,7 @@ describe("a stack of a release that CI leaves out", function () {
             await recordGateStack(recorded);
             await withGateStack(this, recorded, async ({ stack }) => {
                 const { changes, stdout } = await stack.preview({ diff: true });
-                assert.deepEqual(changes, { same: await countResources(stack) }, stdout);
+                assert.deepEqual(changesOf({ changes }), {}, stdout);
             });
         });
     }

@@ -16,7 +16,7 @@ const UNKNOWN_KEY = "4120";
 /** @param key default: the root user's */
 export async function getsIn(
     emulator: RunningEmulator,
-    certificate: ClientCertificate,
+    certificate: ClientCertificate | undefined,
     key: Key = emulator,
 ): Promise<boolean> {
     const { endpoint, region, caPem } = emulator;

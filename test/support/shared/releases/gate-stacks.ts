@@ -23,6 +23,8 @@ interface GateProgram {
     readonly program: (home: string, changes: Changes) => Record<string, unknown>;
     /** How the deployments before the last one differ. Only a recording needs them. */
     readonly earlier?: readonly Changes[];
+    /** The keys of `Changes` that are components. Only the last release's stacks need them. */
+    readonly components?: readonly string[];
     readonly listLockouts: (home: string) => Changes;
 }
 

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
 import type { OutscaleAccountOptions } from "../../../../emulators/outscale";
 import { openDeployment, pluginConfigFor, type Deployment } from "../deployment";
+import type { Program } from "./releases";
 import { readRecordedClock, restoreStackRecord, writeStackRecord, type Placeholders } from "./stack-record";
 
 /** The state names the account's place, too. */
@@ -14,8 +15,7 @@ const listPlaceholders = ({ emulator }: Deployment): Placeholders => [
 ];
 
 export interface RecordedStack {
-    /** Given the home directory, the program's outputs. */
-    readonly program: (home: string) => Record<string, unknown>;
+    readonly program: Program;
     /** Holds the record, `stack.json`, and the account's state file. */
     readonly folder: string;
     readonly environment: Readonly<Record<string, string>>;

@@ -3,13 +3,18 @@ import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import type { OutputMap } from "@pulumi/pulumi/automation";
+import { z } from "zod";
 import { emulateCluster } from "../../../../emulators/cloudhsm";
 import { hsmGround } from "../../cloudhsm/hsm-cluster";
-import { changesOf } from "../deployment";
+import { getsIn } from "../../ended-access/outscale";
+import { changesOf, type Deployment } from "../deployment";
+import { filesBelow } from "../secrets";
 import { foundOrSkip, type Skippable } from "../skip";
 import { withRecordedStack, type RecordedStack } from "./recorded-stack";
-import { programsOf, releasesWith } from "./releases";
+import { isLastRelease, programsOf, releasesWith } from "./releases";
 import { countResources, readRecordedTypes } from "./stack-record";
+import { assertProtectedUntil, forceDestroy, listChanges, upgradeStack } from "./upgrade";
 
 const ROOT = resolve(__dirname, "../../../..");
 
@@ -17,6 +22,7 @@ export interface ReleasedStack extends RecordedStack {
     readonly name: string;
     /** "<name> of <release>". */
     readonly title: string;
+    readonly isOfLastRelease: boolean;
 }
 
 export const STACKS: readonly ReleasedStack[] = releasesWith("programs.ts").flatMap((release) => {
@@ -24,6 +30,7 @@ export const STACKS: readonly ReleasedStack[] = releasesWith("programs.ts").flat
     return Object.entries(PROGRAMS).map(([name, program]) => ({
         name,
         title: `${name} of ${release.name}`,
+        isOfLastRelease: isLastRelease(release),
         program,
         folder: join(release.folder, "stacks", name),
         environment: ENVIRONMENT,
@@ -32,18 +39,18 @@ export const STACKS: readonly ReleasedStack[] = releasesWith("programs.ts").flat
 });
 
 /**
- * Chooses "session" of each release, and the oldest stack with each other type of resource. "remote" counts as a type,
- * because only there does the plugin construct a component.
+ * Chooses all stacks of the last release, "session" of each other one, and the oldest stack with each other type of
+ * resource. "remote" counts as a type, because only there does the plugin construct a component.
  */
 export function chooseStacksForCi(): readonly ReleasedStack[] {
     const listKinds = ({ name, folder }: ReleasedStack): readonly string[] =>
         name === "remote" ? [...readRecordedTypes(folder), name] : readRecordedTypes(folder);
-    const chosen = STACKS.filter(({ name }) => name === "session");
+    const chosen = STACKS.filter(({ name, isOfLastRelease }) => name === "session" && !isOfLastRelease);
     for (const stack of STACKS) {
         const covered = new Set(chosen.flatMap(listKinds));
         if (listKinds(stack).some((kind) => !covered.has(kind))) chosen.push(stack);
     }
-    return chosen;
+    return [...new Set([...chosen, ...STACKS.filter(({ isOfLastRelease }) => isOfLastRelease)])];
 }
 
 /** The stack that CI moves to the plugin. The rehearsal moves the others. */
@@ -76,14 +83,60 @@ export async function assertStaysAndGoes(test: Skippable, recorded: ReleasedStac
     await withRecordedStack(recorded, async ({ stack, account, home }) => {
         if (isQuorum) emulateRecorded(join(home, "hsm"));
         const all = await countResources(stack);
-        const { changes, stdout } = await stack.preview({ diff: true });
-        const update = UPDATES[recorded.title] ?? 0;
-        assert.deepEqual(changes, { same: all - update, ...(update > 0 ? { update } : {}) }, stdout);
+        const preview = await stack.preview({ diff: true });
+        const { stdout } = preview;
+        const operations = listChanges(preview).map(({ operation }) => operation);
+        assert.deepEqual(operations, Array<string>(UPDATES[recorded.title] ?? 0).fill("update"), stdout);
         assert.doesNotMatch(stdout, /Who gets in at .*\d (gain|lose)/);
         const refresh = await stack.refresh();
         assert.deepEqual(refresh.changes, { same: all }, refresh.stdout);
         await stack.destroy();
         assert.equal(await countResources(stack), 0);
+        assert.deepEqual(account.cas(), []);
+    });
+}
+
+const certificatesSchema = z.record(
+    z.string(),
+    z.object({ certificatePem: z.string(), privateKeyPem: z.string() }),
+);
+const keysSchema = z.record(z.string(), z.object({ accessKeyId: z.string(), secretKey: z.string() }));
+
+/** Calls the account with each certificate and each access key of these outputs. Returns those that are refused. */
+async function listRefused({ emulator }: Deployment, outputs: OutputMap): Promise<readonly string[]> {
+    const holders = Object.entries(
+        certificatesSchema.parse({ ...outputs.certificates?.value, ...outputs.others?.value }),
+    );
+    const keys = Object.entries(keysSchema.parse({ ...outputs.accessKeys?.value }));
+    const refused: string[] = [];
+    for (const [name, certificate] of holders) if (!(await getsIn(emulator, certificate))) refused.push(name);
+    for (const [name, { accessKeyId: accessKey, secretKey }] of keys)
+        if (!(await getsIn(emulator, holders[0]?.[1], { accessKey, secretKey }))) refused.push(`key ${name}`);
+    return refused;
+}
+
+/** Asserts that an update keeps the account, the files and all access, and protects the stack's component. */
+export async function assertUpgrades(test: Skippable, recorded: ReleasedStack): Promise<void> {
+    const isQuorum = recorded.name === "quorum";
+    if (isQuorum) foundOrSkip(test, hsmGround);
+    await withRecordedStack(recorded, async (deployment) => {
+        const { stack, account, home } = deployment;
+        const listFiles = () => [...filesBelow(home)].filter(([path]) => !path.startsWith(join(home, "hsm")));
+        if (isQuorum) emulateRecorded(join(home, "hsm"));
+        const before = { account: account.snapshot(), files: listFiles(), outputs: await stack.outputs() };
+        await upgradeStack(stack);
+        assert.deepEqual(await listRefused(deployment, before.outputs), []);
+        assert.deepEqual(
+            { account: account.snapshot(), files: listFiles(), outputs: await stack.outputs() },
+            before,
+        );
+
+        // A quorum has no component.
+        if (isQuorum) await stack.destroy();
+        else
+            await assertProtectedUntil(stack, 1, () =>
+                Promise.resolve(recorded.program(home, { deletionProtection: false })),
+            );
         assert.deepEqual(account.cas(), []);
     });
 }
@@ -100,7 +153,7 @@ export function assertMovesToPlugin(recorded: ReleasedStack): Promise<void> {
         assert.deepEqual(changesOf(await stack.up({ program })), { create: 1 });
         assert.deepEqual(account.snapshot(), before);
         assert.deepEqual(changesOf(await stack.preview({ program })), {});
-        await stack.destroy();
+        await forceDestroy(stack);
         assert.deepEqual(account.cas(), []);
     });
 }

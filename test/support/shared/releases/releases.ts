@@ -14,13 +14,16 @@ export interface Release {
     readonly folder: string;
 }
 
+/** Returns the stack's outputs. From 0.6.0 on, each component also gets the arguments in `common`. */
+export type Program = (home: string, common?: object) => Record<string, unknown>;
+
 /** What a release's `programs.ts` exports. */
 export interface Programs {
     /** The first access key of the stacks' accounts. */
     readonly OWN_KEY: string;
     readonly ENVIRONMENT: Readonly<Record<string, string>>;
-    /** By stack; given the home directory, the program's outputs. */
-    readonly PROGRAMS: Readonly<Record<string, (home: string) => Record<string, unknown>>>;
+    /** By stack. */
+    readonly PROGRAMS: Readonly<Record<string, Program>>;
     /** The stacks that the plugin serves; the first release had no plugin. */
     readonly ON_PLUGIN?: readonly string[];
 }
@@ -36,6 +39,10 @@ export function releasesWith(file: string): readonly Release[] {
         .map((name) => releaseOf(name.slice(PREFIX.length)))
         .filter(({ folder }) => existsSync(join(folder, file)))
         .sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
+}
+
+export function isLastRelease({ name }: Release): boolean {
+    return name === releasesWith("commit.txt").at(-1)?.name;
 }
 
 /** Returns the commit whose sources a release was recorded from. */

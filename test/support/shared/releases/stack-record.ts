@@ -12,6 +12,8 @@ const LEFT_OUT = /\/hsm\/(cloudhsm-cli|lock|\.gitignore|[a-z]+\.key|sessions\/.*
 /** Where in the sources a resource was declared. */
 const POSITIONS = ["sourcePosition", "stackTrace"];
 
+export const DEFAULT_PROVIDER = /pulumi:providers:[^:]+::default/;
+
 const recordForm = z.object({
     /** When it was made, ISO 8601. */
     at: z.string(),
@@ -88,9 +90,7 @@ function listTypes({ deployment }: StackState): string[] {
     const { resources = [] } = z
         .object({ resources: z.array(z.object({ urn: z.string(), type: z.string() })).optional() })
         .parse(deployment);
-    return resources
-        .filter(({ urn }) => !/pulumi:providers:[^:]+::default/.test(urn))
-        .map(({ type }) => type);
+    return resources.filter(({ urn }) => !DEFAULT_PROVIDER.test(urn)).map(({ type }) => type);
 }
 
 export function readRecordedTypes(folder: string): readonly string[] {

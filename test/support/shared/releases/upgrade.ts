@@ -1,0 +1,55 @@
+/** Checks the first update of a recorded stack with today's code, and the protection that it brings. */
+import assert from "node:assert/strict";
+import type { PulumiFn } from "@pulumi/pulumi/automation";
+import type { EngineStack, RunResult } from "../../../../tools/pulumi/engine";
+import type { ResourceEvent } from "../../../../tools/pulumi/events";
+import { failureOf } from "../secrets";
+import { countResources, DEFAULT_PROVIDER } from "./stack-record";
+
+/** It carries a component's protection, and exists only in the state. */
+const ANCHOR_TYPE = "portcullis:index:Anchor";
+const WITHOUT_EFFECT = ["same", "read", "discard", "refresh"];
+
+/** Lists the steps that change a resource other than an anchor or a default provider. */
+export function listChanges({ resources }: RunResult): readonly ResourceEvent[] {
+    return resources.filter(
+        ({ phase, operation, type, urn }) =>
+            phase === "start" &&
+            !WITHOUT_EFFECT.includes(operation) &&
+            type !== ANCHOR_TYPE &&
+            !DEFAULT_PROVIDER.test(urn),
+    );
+}
+
+/** Previews and deploys. Asserts that neither replaces or deletes a resource, and that the next preview is empty. */
+export async function upgradeStack(stack: EngineStack): Promise<RunResult> {
+    const [preview, update] = [await stack.preview({ diff: true }), await stack.up({ outputs: false })];
+    for (const run of [preview, update]) {
+        const removed = listChanges(run).filter(({ operation }) => /delete|replace/.test(operation));
+        assert.deepEqual(removed, [], run.stdout);
+        assert.doesNotMatch(run.stdout, /Who gets in at .*\d (gain|lose)/);
+    }
+    await stack.preview({ expectNoChanges: true });
+    return update;
+}
+
+/** Asserts that each of so many components refuses its removal, and that one update lets `destroy` delete them all. */
+export async function assertProtectedUntil(
+    stack: EngineStack,
+    components: number,
+    unprotected: PulumiFn,
+): Promise<void> {
+    const { message } = await failureOf(stack.preview({ program: () => Promise.resolve({}) }));
+    const refused = new Set(message.match(/[\w-]+(?=-is-protected: .*?deletionProtection: false)/g));
+    assert.equal(refused.size, components, message);
+    await stack.up({ program: unprotected, outputs: false });
+    await stack.destroy();
+    assert.equal(await countResources(stack), 0);
+}
+
+/** Destroys a stack whose program cannot turn `deletionProtection` off. */
+export async function forceDestroy(stack: EngineStack): Promise<void> {
+    await stack.command(["state", "unprotect", "--all", "--yes"]);
+    await stack.destroy();
+    assert.equal(await countResources(stack), 0);
+}
