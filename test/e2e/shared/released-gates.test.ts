@@ -30,6 +30,9 @@ const CODE_INPUTS: Readonly<Record<string, readonly string[]>> = {
     "aws:ssm/document:Document": ["content"],
 };
 
+/** An update of these only changes the state. */
+const STATE_TYPES = /^pulumi:providers:|:AccessRecord$/;
+
 /** 0.6.0 replaces the Vault nodes of these releases, with these steps. */
 const WITH_OLDER_NODES = ["0.4.0", "0.5.0"];
 const NODE_STEPS = /^update .*:(LaunchTemplate|Group|NodeRelease)::|:SecretVersion::\S+-service-version$/;
@@ -44,7 +47,7 @@ const resourceSchema = z.object({
 function assertUnchanged(run: RunResult, release: string): void {
     const changed = listChanges(run).filter(({ operation, type, urn }) => {
         if (WITH_OLDER_NODES.includes(release) && NODE_STEPS.test(`${operation} ${urn}`)) return false;
-        return operation !== "update" || !(type.startsWith("pulumi:providers:") || type in CODE_INPUTS);
+        return operation !== "update" || !(STATE_TYPES.test(type) || type in CODE_INPUTS);
     });
     assert.deepEqual(changed, [], run.stdout);
     assert.doesNotMatch(

@@ -1,6 +1,6 @@
 /** An unchanged program declares what it did in its release, apart from the intended differences (ADR 73). */
 import { basename } from "node:path";
-import { afterEach, beforeEach, describe, jest, test } from "@jest/globals";
+import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import {
     OTHER_NODES,
     readDeclarations,
@@ -49,4 +49,34 @@ describe.each(readRecordings(SURROUNDINGS_FILE, surroundingsSchema))("release $n
         },
         LIMIT,
     );
+});
+
+describe("an intended difference", () => {
+    const ROLE = "aws:iam/role:Role main";
+    const NODES = "aws:ec2/launchTemplate:LaunchTemplate main";
+    const role = {
+        parents: "Door",
+        protect: true,
+        additionalSecretOutputs: "key",
+        inputs: { tags: "a", path: "/" },
+    };
+    const released = { [ROLE]: role, [NODES]: { inputs: { userData: "a" } } };
+    const explain = (changed: object, path: RegExp) =>
+        explainDifferences(released, { ...released, ...changed }, [{ path, reason: "A safer default." }]);
+
+    test("excuses the property that it names, and no other", () => {
+        const changed = { [ROLE]: { ...role, inputs: { tags: "b", path: "/" } } };
+        expect(explain(changed, /:Role main inputs tags$/)).toBeUndefined();
+        expect(explain(changed, /:Role main inputs path$/)).toMatch("updates or replaces a resource");
+    });
+
+    test.each([
+        ["replaces every user's Vault nodes", { [NODES]: { inputs: { userData: "b" } } }],
+        ["deletes a resource from", { [ROLE]: undefined }],
+        ["under another URN", { [ROLE]: { ...role, parents: "Gate" } }],
+        ["that it protected", { [ROLE]: { ...role, protect: undefined } }],
+        ["in plaintext", { [ROLE]: { ...role, additionalSecretOutputs: "" } }],
+    ])("never excuses a change that says: %s", (effect, changed) => {
+        expect(explain(changed, /./)).toMatch(effect);
+    });
 });
