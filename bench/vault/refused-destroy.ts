@@ -20,7 +20,7 @@ export const refusedDestroy: Benchmark = {
         platform.introduce();
         platform.operator.write("issuer.csr", String((await stack.up()).outputs.issuerRequest?.value));
         await platform.signBelow("issuer", "issuer.csr", "issuer.pem");
-        // These would wait for cert-manager, and the first `destroy` would delete them anyway.
+        // These would wait for cert-manager.
         platform.edit = (source) =>
             source.replace("kubernetes.deploy(", "vault.whenSigned = () => undefined;\n$&");
         await stack.up({ outputs: false });

@@ -12,7 +12,12 @@ const config = new pulumi.Config();
 const name = config.require("name");
 const args = config.requireObject<Omit<VaultClusterArgs, "mode" | "tls">>("cluster");
 const dnsNames = [args.serverName];
-const authority = new OfflineAuthority(name, { mode: "development", intermediate: {}, server: { dnsNames } });
+const authority = new OfflineAuthority(name, {
+    mode: "development",
+    intermediate: {},
+    server: { dnsNames },
+    deletionProtection: false,
+});
 export const { roots } = authority;
 
 export const logGroup = authority.whenSigned((_files, tls) => {

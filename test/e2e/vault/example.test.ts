@@ -118,11 +118,13 @@ describe("the Vault example on the real engine", function () {
     const output = (result: UpResult, name: string): unknown => result.outputs[name]?.value;
     /** Asserts that the run has exactly these warnings, which name the next steps. */
     const assertNextStep = ({ diagnostics }: RunResult, ...steps: RegExp[]): void => {
-        const warnings = diagnostics
-            .filter(({ severity }) => severity === "warning")
+        const notes = diagnostics
+            .filter(
+                ({ severity, message }) => severity === "warning" || message.includes("portcullis sign csr"),
+            )
             .map(({ message }) => message);
-        assert.equal(warnings.length, steps.length, warnings.join("\n"));
-        for (const step of steps) assert.match(warnings.join(), step);
+        assert.equal(notes.length, steps.length, notes.join("\n"));
+        for (const step of steps) assert.match(notes.join(), step);
     };
     const resources = async () =>
         stateSchema.parse((await platform.stack.exportState()).deployment).resources;
@@ -150,9 +152,9 @@ describe("the Vault example on the real engine", function () {
 
     it("makes the requests in the first run, and says what to sign", async () => {
         const { preview, ...result } = await platform.up();
-        assert.deepEqual(preview.changes, { create: 9 });
+        assert.deepEqual(preview.changes, { create: 11 });
         assertNextStep(preview, /^To be signed offline: root, intermediate, server\./);
-        assert.deepEqual((await platform.stack.preview()).changes, { same: 9 });
+        assert.deepEqual((await platform.stack.preview()).changes, { same: 11 });
         // As the component declares its output.
         await platform.sign(output(result, "requests") as Record<"intermediate" | "server", string>);
     });

@@ -160,6 +160,7 @@ describe("the printed IAM policies", function () {
                     intermediate: { request: intermediate.request },
                     server: SERVER_NAMES,
                     signed: { root: root.pem },
+                    deletionProtection: false,
                     revocation: {
                         url: "http://lists.s3.eu-west-3.amazonaws.com",
                         bucketName: "lists",

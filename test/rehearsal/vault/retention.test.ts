@@ -83,6 +83,7 @@ describe("what outlives a stack, on the real AWS provider", function () {
             intermediate: { request: tiers.intermediate.request },
             server: SERVER_NAMES,
             signed: { root: tiers.root.pem },
+            deletionProtection: false,
             revocation: {
                 url: "http://lists.s3.eu-west-3.amazonaws.com",
                 bucketName: "lists",

@@ -43,6 +43,7 @@ describe("Vault's configuration, constructed by the plugin", function () {
                 country: "FR",
                 domains: [DOMAIN],
                 certManager: { boundCidrs: ["127.0.0.0/24"] },
+                deletionProtection: false,
             };
             const pki = new RemoteComponent("portcullis:VaultPki", "pki", args, { providers: [provider] });
             return Promise.resolve({ stage: pki.stage });

@@ -2,10 +2,9 @@
 import type { Removal } from "../../../../provider/shared/access/removals";
 import { findLostValues, UNSET_TOKEN_FIELDS } from "../../../../provider/vault/client/lost-values";
 import type { VaultObjects } from "../../ownership/reader";
-import type { AppRoleProperty } from "../schema";
 import { buildAppRoleFields } from "../auth/app-role";
 import { buildPolicyName, listPolicies } from "../auth/policy-list";
-import { APP_ROLE_PROPERTIES } from "../schema";
+import { APP_ROLE_PROPERTIES, type AppRoleProperty } from "../schema";
 import type { VaultPkiSettings } from "../settings";
 import { buildAppRolePath, buildPolicyPath, buildRolePath } from "./objects";
 

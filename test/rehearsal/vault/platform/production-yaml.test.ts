@@ -204,7 +204,7 @@ describe("ProductionVault in YAML, with two administrators", function () {
         });
         assert.equal((await previewConsumers("ben")).length, 3);
         writeProgram({}, { deletionProtection: false });
-        assert.doesNotMatch(await up("ben"), /not signed|replaced/);
+        assert.doesNotMatch(await up("ben"), /no certificate for|replaced/);
         assert.doesNotMatch(await runAs("ben", "stack", "export"), /(ada|ben)-key|PRIVATE KEY-----\\n/);
     });
 

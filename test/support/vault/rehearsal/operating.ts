@@ -174,13 +174,6 @@ export async function destroyByMistake(platform: Platform): Promise<void> {
     const refused = await workstation.attempt("pulumi destroy");
     assert.match(refused.stdout + refused.stderr, /because it is protected/);
     await workstation.run("pulumi destroy --exclude-protected");
-    // As the garbage collector would, which does not run here: their names would block later requests.
-    for (const name of ["harbor", "grafana"].flatMap((host) =>
-        [1, 2].map((revision) => `platform-${host}-tls-${revision}`),
-    )) {
-        const request = { apiVersion: "cert-manager.io/v1", kind: "CertificateRequest", name };
-        await platform.kubernetes.client.remove({ ...request, namespace: "infrastructure" });
-    }
     await workstation.run("pulumi up");
     assert.equal(await issuerKey(), key);
     await waitForFullCluster(platform);
