@@ -189,8 +189,19 @@ describe("You already have a Vault", function () {
         const policyPath = "sys/policies/acl/apps-deploy";
         original[policyPath] = (await readObjects())[policyPath];
         const certManager = { name: "apps", boundCidrs: ["10.0.0.0/16"] };
-        const pki = addPki({ mount: "pki_apps", enableAuthMount: false, certManager, keepOnDestroy: false });
-        const unprotect = { "workloads: { apps }": "deletionProtection: false, workloads: { apps }" };
+        const pki = addPki({
+            mount: "pki_apps",
+            enableAuthMount: false,
+            certManager,
+            keepOnDestroy: false,
+            deletionProtection: false,
+        });
+        const unprotect = Object.fromEntries(
+            ['"access", {', '"certs", {', '"web", {', '"backup", {'].map((text) => [
+                text,
+                `${text} deletionProtection: false,`,
+            ]),
+        );
         await stack.up({
             ...editProgram({ ...pki, ...unprotect, "shop.example.org": "store.example.org" }),
             outputs: false,

@@ -25,7 +25,7 @@ import {
 } from "../../support/kubernetes/gateway-cluster";
 import { useKubectl } from "../../support/kubernetes/kubectl";
 import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
-import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { changesOf, OPENING, skipWherePlain, unprotectAndDestroy } from "../../support/shared/deployment";
 
 const WORK_DIR = resolve(__dirname, "..", "..", "..");
 const HOST = "shop.example.org";
@@ -139,7 +139,7 @@ describe("a Gateway and its controller", function () {
         const state = JSON.stringify(await stack.exportState());
         assert.match(state, /web-status-1-route-shop/);
         assert.ok(!state.includes(SECRET_PATH));
-        await stack.destroy();
+        await unprotectAndDestroy(stack);
     });
 
     it("warns if a new Gateway's class is not among the cluster's, and serves once it is added", async () => {

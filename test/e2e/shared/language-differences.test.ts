@@ -6,9 +6,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
 import { parse, stringify } from "yaml";
 import { parseResourceName } from "../../../provider/engine/exported-state";
+import { getAnchorName } from "../../support/shared/components/anchor";
 import {
     openDeployment,
     OPENING,
+    OUTSIDE,
     pluginConfigFor,
     skipWherePlain,
     type Deployment,
@@ -141,5 +143,17 @@ describe("a program in another language", function () {
             [],
         );
         assert.match(JSON.stringify(await stack.exportState({ showSecrets: true })), /hush-hush/);
+    });
+
+    it("keeps the account closed if the component is lost, even without a preview", async () => {
+        const stack = stackIn("python", () => undefined);
+        const listUrns = async () =>
+            JSON.stringify(await stack.exportState()).match(/"urn":"[^"]*::account.*?"/g);
+        const before = await listUrns();
+        const message = toldBy(await failureOf(stack.up()));
+        assert.equal(message.split("cannot be deleted").length, 2, message);
+        assert.ok(message.includes(getAnchorName("account")), message);
+        assert.deepEqual(await listUrns(), before);
+        assert.equal(deployment?.emulator.account.admits({ sourceAddress: OUTSIDE }), false);
     });
 });

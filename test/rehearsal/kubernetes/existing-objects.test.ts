@@ -17,7 +17,7 @@ import { VAULT } from "../../support/kubernetes/issuer-arguments";
 import { useKubectl } from "../../support/kubernetes/kubectl";
 import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { ANY_CA } from "../../support/pki/any-authority";
-import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { changesOf, OPENING, skipWherePlain, unprotectAndDestroy } from "../../support/shared/deployment";
 import { failureOf } from "../../support/shared/secrets";
 
 const WORK_DIR = resolve(__dirname, "..", "..", "..");
@@ -137,7 +137,7 @@ describe("objects that exist in the cluster", function () {
         const switched = declaring(issuers({ theirs: false, ours: false }));
         assert.doesNotMatch((await stack.up(switched)).stdout, /exists already/);
         assert.deepEqual(changesOf(await stack.preview(switched)), {});
-        await stack.destroy();
+        await unprotectAndDestroy(stack);
         assert.deepEqual([await read("theirs"), await read("ours")], [theirs, ours]);
     });
 

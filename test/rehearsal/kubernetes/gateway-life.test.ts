@@ -24,7 +24,7 @@ import {
     type GatewayCluster,
 } from "../../support/kubernetes/gateway-cluster";
 import { BUILDING, TEST } from "../../support/kubernetes/kubernetes";
-import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { changesOf, OPENING, skipWherePlain, unprotectAndDestroy } from "../../support/shared/deployment";
 
 const WORK_DIR = resolve(__dirname, "..", "..", "..");
 const namespace = "infrastructure";
@@ -263,7 +263,7 @@ describe("the life of a GatewayTls, with the real provider", function () {
     });
 
     it("is gone after destroy", async () => {
-        await stack.destroy();
+        await unprotectAndDestroy(stack);
         assert.deepEqual([await read(GATEWAY), await read(certificateOf("www"))], [undefined, undefined]);
     });
 

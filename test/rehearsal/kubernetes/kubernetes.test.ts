@@ -13,7 +13,7 @@ import { choosePlugins, describeSubstitutes } from "../../../tools/pulumi/plugin
 import type { KubernetesClient } from "../../../tools/pulumi/plugins/kubernetes/client";
 import { asProperties, type Properties } from "../../../tools/pulumi/plugins/values";
 import { certificateDefinitions } from "../../support/kubernetes/crds";
-import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { changesOf, OPENING, skipWherePlain, unprotectAndDestroy } from "../../support/shared/deployment";
 import { BUILDING, openKubernetes, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { failureOf } from "../../support/shared/secrets";
 import { tlsFiles } from "../../support/vault/cluster/cluster-arguments";
@@ -291,7 +291,7 @@ describe("certificates at a Gateway", function () {
     });
 
     it("is gone after destroy", async () => {
-        await stack.destroy();
+        await unprotectAndDestroy(stack);
         assert.equal(await client.read({ ...gateway, namespace: "infrastructure" }), undefined);
         assert.equal(await client.read({ ...certificate, kind: "ClusterIssuer", name: "vault" }), undefined);
     });

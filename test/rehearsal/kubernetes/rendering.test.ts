@@ -19,7 +19,7 @@ import { serveChart, type ChartRepository } from "../../support/kubernetes/chart
 import { backupDefinitions, certificateDefinitions } from "../../support/kubernetes/crds";
 import { ACME, IRSA, VAULT } from "../../support/kubernetes/issuer-arguments";
 import { BUILDING, openKubernetes, type KubernetesGround } from "../../support/kubernetes/kubernetes";
-import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { changesOf, OPENING, skipWherePlain, unprotectAndDestroy } from "../../support/shared/deployment";
 import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
 import { tlsFiles } from "../../support/vault/cluster/cluster-arguments";
@@ -306,7 +306,7 @@ describe("rendering for Argo CD and Flux, with the real provider", function () {
         assert.notEqual(installed, undefined);
         await upgraded.up(current({ values: { replicaCount: 2 } }));
         assert.deepEqual(deploymentsIn(folder), DEPLOYMENTS);
-        await upgraded.destroy();
+        await unprotectAndDestroy(upgraded);
         assert.deepEqual(await cluster.client.read(CONTROLLER), installed);
     });
 });

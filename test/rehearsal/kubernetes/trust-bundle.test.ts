@@ -20,7 +20,7 @@ import type { RunningServer } from "../../../tools/services/shared/server";
 import { trustDefinitions } from "../../support/kubernetes/crds";
 import { BUILDING, openKubernetes, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { currentAuthority, type Pair } from "../../support/pki/certificates";
-import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { changesOf, OPENING, skipWherePlain, unprotectAndDestroy } from "../../support/shared/deployment";
 import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
 
@@ -146,7 +146,7 @@ describe("the life of a TrustBundle, with trust-manager", function () {
     });
 
     it("renders a file in which Flux has nothing to substitute", async () => {
-        await stack.destroy();
+        await unprotectAndDestroy(stack);
         const folder = join(directory, "rendered");
         const program = (): Promise<void> => {
             const provider = new Provider("files", { renderYamlToDirectory: folder, kubeconfig: "" });

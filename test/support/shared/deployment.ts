@@ -165,3 +165,9 @@ export function changesOf({ changes }: Pick<RunResult, "changes">): Readonly<Rec
         Object.entries(changes).filter(([operation]) => !["same", "read", "discard"].includes(operation)),
     );
 }
+
+/** Destroys a stack whose components are protected, without the deployment that lifts their protection. */
+export async function unprotectAndDestroy(stack: EngineStack): Promise<RunResult> {
+    await stack.command(["state", "unprotect", "--all", "--yes"]);
+    return stack.destroy();
+}
