@@ -188,6 +188,7 @@ describe("a change of a deployed stack", () => {
             {},
             { ...withRole({ boundCidrs: ["10.0.0.0/16"] }), protect: ["shop/api"] },
         ],
+        ["a new client secret", {}, withOidc({ clientSecret: "other" })],
         ["only the drill", withCluster({ roles: { shop: SHOP, drill } }), withCluster({ roles: { drill } })],
     ])("is refused until it is confirmed: %s", async (_what, before, after) => {
         const stack = await deploy(program(before));
@@ -198,7 +199,6 @@ describe("a change of a deployed stack", () => {
     });
 
     test.each<[string, Change, Change]>([
-        ["a new client secret", {}, withOidc({ clientSecret: "other" })],
         ["scopes that are requested anyway", {}, withOidc({ scopes: ["openid", "profile"] })],
         ["one group less", {}, { groups: { platform: GROUPS.platform }, protect: ["platform", "shop/api"] }],
         ["one more second factor", mfa("otp"), mfa("hwk", "otp")],

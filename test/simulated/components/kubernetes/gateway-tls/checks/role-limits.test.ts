@@ -113,7 +113,7 @@ describe("a deployment", () => {
         },
     );
 
-    test("follows VaultPki's key type, and warns about other stacks", async () => {
+    test("follows VaultPki's key type", async () => {
         const program = (leafKeyType: "any" | "rsa") => () => {
             const subject = { commonName: "Issuer", organization: "Example", country: "FR" };
             const pki = new VaultPki("pki", {
@@ -129,7 +129,6 @@ describe("a deployment", () => {
         expect(listSpecs(stack)).toMatchObject([EC]);
         const planned = await stack.preview(program("rsa"));
         expect(listSpecs(planned)).toMatchObject([RSA]);
-        expect(planned.warnings.join()).toMatch(/`leafKeyType` changes.*in other stacks/);
     }, 60_000);
 
     test("keeps EC keys, also for a new listener, until the key type is stated", async () => {

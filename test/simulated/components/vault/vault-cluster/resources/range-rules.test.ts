@@ -129,7 +129,7 @@ describe.each<[string, () => Ranges]>([
         expect(preview.errors).toEqual([]);
         expect(listRuleOperations(preview)).toEqual(Array.from({ length: 6 }, () => "update"));
         expect(preview.printed).toMatch(/might lock everybody out.*`clients\.cidrs`/);
-        for (const argument of ["`telemetry`", "`egressCidrs`"]) expect(preview.printed).toContain(argument);
+        expect(preview.printed).toContain("Not known yet: egressCidrs and telemetry.");
     });
 
     test("shows a new cluster's rules under the names that they will have", async () => {
