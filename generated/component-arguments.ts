@@ -214,6 +214,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             },
         },
         deletionProtection: { plain: true, kind: "boolean" },
+        allowLockout: { plain: true, kind: "text" },
     },
     CertIssuers: {
         certManager: {

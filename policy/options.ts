@@ -22,7 +22,7 @@ export interface AccessPolicyOptions {
     readonly requireProtect?: AccessEnforcement;
     /**
      * What happens to a FederatedCredentials role whose subject leaves the owner open at a public issuer, as `repo:*`
-     * does at GitHub. Default: `advisory`, unless `enforcementLevel` is `disabled`.
+     * does at GitHub. Default: `enforcementLevel`.
      */
     readonly requireOwner?: AccessEnforcement;
     /** The maximum lifetime of an access key, for example "90d" or "12h". Default: "90d". */

@@ -11,7 +11,7 @@ export function createOpenSubjectPolicy(options: AccessPolicyOptions): ResourceV
     return {
         name: "no-open-subject",
         description: "A role that trusts a public issuer admits only the tokens of owners that it names.",
-        enforcementLevel: requireOwner ?? (enforcementLevel === "disabled" ? "disabled" : "advisory"),
+        enforcementLevel: requireOwner ?? enforcementLevel,
         severity: "critical",
         validateResource: ({ type, props }, report) => {
             if (!toEngineTypes("shared:AccessRecord").includes(type)) return;

@@ -35,7 +35,7 @@ defaults:
     outscale:secretKeyId:
       environment: OSC_SECRET_KEY_${ACCOUNT}
       secretRef: { name: "outscale-${account}", key: secretKeyId }
-    backupIpRange: 192.0.2.10/32
+    backupIpRange: 192.0.2.10/32 # your own address: a real account refuses this one
     # pulumi:tags: { plain: { environment: "${account}" } } # plain: not a secret, whatever its keys
   environment:
     PULUMI_CONFIG_PASSPHRASE:

@@ -18,8 +18,6 @@ const account = new AccountMfa("account", {
             path: "authority/key-{generation}.pem",
             passphraseVariable: "AUTHORITY_PASSPHRASE",
         },
-        validity: "3650d",
-        renewBefore: "400d",
         generation: config.getNumber("generation") ?? 1,
         keepPrevious: config.getBoolean("keepPrevious") ?? true,
     },
@@ -37,7 +35,6 @@ const account = new AccountMfa("account", {
     backupIpRanges: [config.require("backupIpRange")],
     keepDefaultRule: config.getBoolean("keepDefaultRule") ?? false,
     inUse: config.get("inUse")?.split(",") ?? [],
-    deletionProtection: true,
 });
 
 /** Marked as a secret, although here it has only certificates. */

@@ -8,8 +8,6 @@ new PolicyPack("account-access", {
         enforcementLevel: "mandatory",
         // "mandatory" also refuses components that list nobody in `protect`.
         requireProtect: "disabled",
-        // "mandatory" also refuses AWS roles with a subject such as "repo:*", which admits all of GitHub.
-        requireOwner: "advisory",
         maxKeyLifetime: "90d",
         // Ranges of any size that may call without a certificate, such as the backup range.
         openRanges: ["192.0.2.10/32"],

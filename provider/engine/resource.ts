@@ -21,6 +21,8 @@ export type PlannedInputs<T> = { readonly [Key in keyof T]: Planned<T[Key]> };
 /** The dependencies that a resource's functions receive. */
 export interface Context<Client> {
     readonly client: Client;
+    /** The provider's configuration, for what is known without credentials. */
+    readonly config?: ReadConfig;
     readonly now: () => Date;
     /** The other resources that the program has declared in this run (a preview or a deployment). */
     readonly declared: Declarations;

@@ -120,6 +120,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
         get client() {
             return (client ??= connect(config));
         },
+        config,
         now,
         declared,
         sleep,

@@ -22,6 +22,10 @@ export class RunState {
     ownCertificate?: ClientCertificate;
     /** Whether rule changes that would lock out Pulumi itself are refused. */
     preventsSelfLockout = false;
+    /** The clients' names, if they are protected because the program has no `protect`. */
+    protectedByDefault?: readonly string[] | undefined;
+    /** The protected names whose earlier certificates may stop working, as `allowLockout` confirms. */
+    confirmedLockouts: readonly string[] = [];
 
     /** From binding/verify-account.ts: the credentials' account, and whether that is known to be the stack's. */
     accountId?: string;
@@ -49,6 +53,14 @@ export const getRunState = ({ declared }: RunContext): RunState => getState(decl
 export function listRunCertificates(context: RunContext): ClientCertificate[] {
     const { savedCertificates, planCertificates, stackCertificates, ownCertificate } = getRunState(context);
     return savedCertificates.concat(planCertificates, stackCertificates, ownCertificate ?? []);
+}
+
+/** Takes the last deployment's protected identities, and leaves out those whose lock-out is confirmed. */
+export function dropConfirmedLockouts<Identity extends { readonly name: string }>(
+    previous: readonly Identity[],
+    context: RunContext,
+): Identity[] {
+    return previous.filter(({ name }) => !getRunState(context).confirmedLockouts.includes(name));
 }
 
 /** Returns the default rules that the named AccountMfa component has deleted in finished deployments. */

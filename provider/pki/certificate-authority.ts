@@ -7,13 +7,7 @@ import { checkInputs, isKnown } from "../engine/inputs";
 import type { CheckFailure, PlannedInputs, ResourceType } from "../engine/resource";
 import { loadOrMoveKey, createOrAdoptKey } from "./authority-key";
 import { computeKeyIdentifier, createAuthorityCertificate } from "./x509/certificates";
-import {
-    DEFAULT_VALIDITY,
-    keyAlgorithmSchema,
-    keyFileSchema,
-    nameSchema,
-    findRenewalFailures,
-} from "./fields";
+import { keyAlgorithmSchema, keyFileSchema, nameSchema, findRenewalFailures } from "./fields";
 import type { KeyFile } from "./key-file";
 import { DEFAULT_KEY_ALGORITHM, type KeyAlgorithm } from "./x509/keys";
 import { parseCertificate } from "./x509/parsed-certificate";
@@ -31,10 +25,10 @@ export interface CertificateAuthorityInputs {
     readonly organization?: string | undefined;
     /** Default: "RSA-4096". */
     readonly keyAlgorithm: KeyAlgorithm;
-    /** The validity of each CA certificate. Default: "365d". Changing it issues a new certificate. */
-    readonly validity: string;
-    /** How long before expiry an update renews the certificate. Default: "30d". */
-    readonly renewBefore: string;
+    /** The validity of each CA certificate. Setting another issues a new one. If absent, the next gets the default. */
+    readonly validity?: string | undefined;
+    /** How long before expiry an update renews the certificate. */
+    readonly renewBefore?: string | undefined;
     /** The maximum number of intermediate CAs below this one: 0 to 10. Default: 1. */
     readonly pathLength: number;
     /**
@@ -43,13 +37,23 @@ export interface CertificateAuthorityInputs {
      * deleted. It is only needed for signing, and may be offline otherwise.
      */
     readonly privateKeyFile?: KeyFile | undefined;
-    /** Whether to reject changes that would replace the CA. Default: false. */
+    /** Whether to reject changes that would replace the CA. Default: true. */
     readonly permanent: boolean;
 }
 
 export interface CertificateAuthorityState extends CertificateAuthorityInputs, CertificateDetails {
+    /** That of the current certificate. */
+    readonly validity: string;
     /** The private key, PKCS#8 PEM. Secret; absent with `privateKeyFile`. */
     readonly privateKeyPem?: string | undefined;
+}
+
+export const AUTHORITY_VALIDITY = "3650d";
+
+/** Halfway, a long-lived CA still outlasts its clients' new certificates, and a long pause between two updates. */
+function chooseRenewBefore(validity: string): string {
+    const days = Math.floor(parseDuration(validity) / parseDuration("2d"));
+    return days < 365 ? "30d" : `${days}d`;
 }
 
 const PATH_LENGTH_MESSAGE = "Give a whole number from 0 to 10.";
@@ -58,8 +62,8 @@ const inputsSchema = z.object({
     commonName: nameSchema("CA's common name"),
     organization: nameSchema("organization").optional(),
     keyAlgorithm: keyAlgorithmSchema.default(DEFAULT_KEY_ALGORITHM),
-    validity: durationField().default(DEFAULT_VALIDITY),
-    renewBefore: durationField().default("30d"),
+    validity: durationField().optional(),
+    renewBefore: durationField().optional(),
     pathLength: z
         .number({ error: PATH_LENGTH_MESSAGE })
         .int({ error: PATH_LENGTH_MESSAGE })
@@ -67,12 +71,11 @@ const inputsSchema = z.object({
         .max(10, { error: PATH_LENGTH_MESSAGE })
         .default(1),
     privateKeyFile: keyFileSchema.optional(),
-    permanent: z.boolean().default(false),
+    permanent: z.boolean().default(true),
 });
 
 /** Changing these replaces the CA. A renewal keeps the key and subject, so issued certificates stay valid. */
 const REPLACE_PROPERTIES = ["commonName", "organization", "keyAlgorithm", "pathLength"] as const;
-const UPDATE_PROPERTIES = ["validity", "renewBefore", "privateKeyFile", "permanent"] as const;
 
 export const certificateAuthority: ResourceType<
     CertificateAuthorityInputs,
@@ -83,17 +86,19 @@ export const certificateAuthority: ResourceType<
     schema: inputsSchema,
 
     check: (inputs, _now, previousInputs) =>
-        checkInputs(inputsSchema, inputs, (planned) => [
-            ...findRenewalFailures(planned),
-            ...findPermanenceFailures(planned, previousInputs),
-        ]),
+        checkInputs(inputsSchema, inputs, (planned) => {
+            const { validity = AUTHORITY_VALIDITY } = planned;
+            const { renewBefore = isKnown<string>(validity) ? chooseRenewBefore(validity) : validity } =
+                planned;
+            return [
+                ...findRenewalFailures({ validity, renewBefore }),
+                ...findPermanenceFailures(planned, previousInputs),
+            ];
+        }),
 
     diff(state, inputs, now) {
         const replaces = findChangedProperties(state, inputs, REPLACE_PROPERTIES);
-        const renewBefore = isKnown<string>(inputs.renewBefore) ? inputs.renewBefore : state.renewBefore;
-        const renewalChanges = isRenewalDue(state.notAfter, renewBefore, now) ? ["notAfter"] : [];
-        const updates = findChangedProperties(state, inputs, UPDATE_PROPERTIES, DURATION_COMPARATORS);
-        return { changed: [...replaces, ...updates, ...renewalChanges], replaces };
+        return { changed: [...replaces, ...findUpdates(state, inputs, now)], replaces };
     },
 
     async create(inputs, context) {
@@ -106,21 +111,35 @@ export const certificateAuthority: ResourceType<
     read: (id, state) => Promise.resolve({ id, state }),
 
     async update(_id, state, inputs, context) {
-        const changed = findChangedProperties(state, inputs, UPDATE_PROPERTIES, DURATION_COMPARATORS);
-        const shouldRenew =
-            changed.includes("validity") || isRenewalDue(state.notAfter, inputs.renewBefore, context.now());
-        if (!shouldRenew && !changed.includes("privateKeyFile")) {
-            return buildState(inputs, state.privateKeyPem, state.certificatePem);
-        }
+        const changed = findUpdates(state, inputs, context.now());
+        const shouldRenew = changed.includes("validity") || changed.includes("notAfter");
+        const next = shouldRenew ? inputs : { ...inputs, validity: inputs.validity ?? state.validity };
+        if (!shouldRenew && !changed.includes("privateKeyFile"))
+            return buildState(next, state.privateKeyPem, state.certificatePem);
         const { publicKey } = parseCertificate(state.certificatePem);
         const key = await loadOrMoveKey({ ...state, publicKey }, inputs.privateKeyFile);
         const certificate = shouldRenew ? await selfSign(inputs, key, context.now()) : state.certificatePem;
-        return buildState(inputs, key, certificate);
+        return buildState(next, key, certificate);
     },
 
     /** Leaves the key file in place: the key could not be recreated, and the CA's certificates may still be in use. */
     delete: () => Promise.resolve(),
 };
+
+/** An omitted duration is no change: a new certificate would replace the CA's upload, and the rules that name it. */
+function findUpdates(
+    state: CertificateAuthorityState,
+    inputs: PlannedInputs<CertificateAuthorityInputs>,
+    now: Date,
+): readonly string[] {
+    const given = (["validity", "renewBefore"] as const).filter((name) => inputs[name] !== undefined);
+    const renewBefore = typeof inputs.renewBefore === "string" ? inputs.renewBefore : undefined;
+    const isDue = isRenewalDue(state.notAfter, renewBefore ?? chooseRenewBefore(state.validity), now);
+    return [
+        ...findChangedProperties(state, inputs, [...given, "privateKeyFile"], DURATION_COMPARATORS),
+        ...(isDue ? ["notAfter"] : []),
+    ];
+}
 
 /** Returns a failure for each changed property that would replace a permanent CA. */
 function findPermanenceFailures(
@@ -129,11 +148,13 @@ function findPermanenceFailures(
 ): readonly CheckFailure[] {
     const previous = inputsSchema.safeParse(previousInputs);
     if (planned.permanent !== true || !previous.success) return [];
-    return findChangedProperties(previous.data, planned, REPLACE_PROPERTIES).map((property) => ({
+    const known = REPLACE_PROPERTIES.filter((property) => isKnown(planned[property]));
+    return findChangedProperties(previous.data, planned, known).map((property) => ({
         property,
         reason:
             "The change would create a new CA, and the old CA's certificates would be rejected. Restore " +
-            "the old value. In AccountMfa, raise `authority.generation` instead. That rotates to a new CA, which gets the new value.",
+            "the old value. In AccountMfa, raise `authority.generation` instead. That rotates to a new CA, which gets the new value. " +
+            "Elsewhere, declare a second CA beside this one, or set `permanent: false` if you mean it.",
     }));
 }
 
@@ -142,7 +163,7 @@ function selfSign(inputs: CertificateAuthorityInputs, key: string, now: Date): P
         subject: { commonName: inputs.commonName, organization: inputs.organization },
         privateKeyPem: key,
         pathLength: inputs.pathLength,
-        validity: parseDuration(inputs.validity, "validity"),
+        validity: parseDuration(inputs.validity ?? AUTHORITY_VALIDITY, "validity"),
         now,
     });
 }
@@ -152,8 +173,11 @@ function buildState(
     key: string | undefined,
     certificatePem: string,
 ): CertificateAuthorityState {
+    const { validity = AUTHORITY_VALIDITY, renewBefore = chooseRenewBefore(validity) } = inputs;
     return {
         ...inputs,
+        validity,
+        renewBefore,
         ...readCertificateDetails(certificatePem),
         ...(inputs.privateKeyFile === undefined ? { privateKeyPem: key } : {}),
     };

@@ -27,7 +27,7 @@ import { isRenewalDue, DURATION_COMPARATORS } from "./renewal-timing";
 import { normaliseRequest } from "./x509/request";
 import { HINTS_INPUT } from "../engine/engine-names";
 import { isSecretInput } from "../engine/secret-inputs";
-import { recordClientInRun, recordReplaced } from "./clients/client-run";
+import { recordClientInRun, recordHandover, recordReplaced } from "./clients/client-run";
 import {
     describePending,
     formatIssueNotice,
@@ -136,6 +136,8 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
 
     verify(state, inputs, { now, declared, log }) {
         const isKept = !isReissued(state, inputs, now());
+        if (inputs.clientPath === undefined && isKnown<readonly string[] | undefined>(inputs.inUse))
+            recordHandover({ ...state, inUse: inputs.inUse }, declared, now());
         if (typeof inputs.clientPath === "string")
             recordClientInRun(inputs.clientPath, { pems: listHistoryPems(state), isKept }, declared);
         else if (!isKept && declared.hasProgram && !declared.isDeployment)
@@ -195,6 +197,7 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
                 hasUnlistedCertificates(id, state) ||
                 state.earlierCertificatePems !== undefined) && { earlierCertificatePems }),
         };
+        if (inputs.clientPath === undefined) recordHandover(next, context.declared, now);
         if (isNew && inputs.clientPath === undefined)
             context.log?.(formatNotice(inputs, readHistory("", next), now));
         return next;

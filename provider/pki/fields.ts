@@ -74,5 +74,5 @@ export function findRenewalFailures(inputs: {
     return [{ property: "renewBefore", reason }];
 }
 
-/** The validity of a CA or a client certificate. */
+/** The validity of a client certificate. */
 export const DEFAULT_VALIDITY = "365d";

@@ -105,7 +105,7 @@ export class AccountMfa extends Component {
         reportCredentialChanges(setup, context.readChildren, savedOutputs);
         // The secret outputs are not registered: the children's states already contain them.
         const { authorityPems, ruleIds, otherRules, validCertificates } = this;
-        const activeKeys = trackActiveKeys(settings, context.readChildren, this);
+        const activeKeys = trackActiveKeys(settings);
         const exposedAuthorities = trackExposedAuthorities(setup, savedOutputs);
         const outputs = {
             activeKeys,

@@ -10,6 +10,7 @@ import type { KeyFileArgs } from "../../../provider/pki/classes/certificate-auth
 import type { SdkProfileArgs } from "../../../provider/outscale/classes/sdk-profile";
 import type { Pkcs12BundleArgs } from "../../../provider/pki/classes/pkcs12-bundle";
 import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
+import type { LockoutArgs } from "../../shared/access/args";
 
 /** A CA that the component creates. Each rotation creates a new, numbered generation of it. */
 export interface MadeAuthorityArgs {
@@ -22,11 +23,14 @@ export interface MadeAuthorityArgs {
      * algorithm and subject: a change is refused for the current generation, and applies from the next one on.
      */
     keyAlgorithm?: pulumi.Input<KeyAlgorithm>;
-    /** Validity of each certificate: an integer with s, m, h or d, such as "8h"; at most "36500d". Default: "365d". */
+    /**
+     * Validity of each certificate: an integer with s, m, h or d, such as "8h"; at most "36500d". Default: "3650d", from
+     * the next renewal on.
+     */
     validity?: pulumi.Input<string>;
     /**
      * How long before expiry `pulumi up` renews the certificate, with the same key. A duration shorter than `validity`.
-     * Default: "30d".
+     * Default: half of `validity` if that is at least "730d", otherwise "30d".
      */
     renewBefore?: pulumi.Input<string>;
     /**
@@ -179,7 +183,7 @@ export interface TrustedSessionArgs {
 }
 
 /** The arguments of AccountMfa: who has access to the account, and who must never be locked out. */
-export interface AccountMfaArgs {
+export interface AccountMfaArgs extends LockoutArgs {
     /**
      * The CA that issues the accepted certificates. The component creates one, unless you give your own in
      * `certificates`.
@@ -199,11 +203,14 @@ export interface AccountMfaArgs {
     /**
      * Whether rules without `cns` only admit the clients in `clients`, by their common names. A client removed from
      * `clients` then loses access by the end of that deployment. If false, any certificate from the CA is admitted
-     * until it expires; previews name the removed clients that still have access. Default: true if the component
-     * creates the CA, otherwise false.
+     * until it expires; previews name the removed clients that still have access. If the deployed rules admit every
+     * certificate of a CA of your own, set it explicitly for one deployment. Default: true.
      */
     onlyClients?: boolean;
-    /** Addresses or CIDR ranges that are admitted without a certificate, in case certificates fail. Default: none. */
+    /**
+     * Addresses or CIDR ranges that are admitted without a certificate, in case certificates fail. Addresses for
+     * documentation, such as 192.0.2.10, are refused for a real account. Default: none.
+     */
     backupIpRanges?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * The identities that no change may lock out. Default: every client, from any IPv4 address. A name must mean the
@@ -212,9 +219,8 @@ export interface AccountMfaArgs {
     protect?: (ProtectedClientArgs | ProtectedIdentityArgs)[];
     /**
      * Confirms rollouts: the serial numbers (or their last 8 digits) of new certificates, and the ids of new access
-     * keys, that their holders now use. Updates and `portcullis status` print the values. If it is set, a change that
-     * invalidates a protected client's earlier certificate is refused until the new one is confirmed. If it is not
-     * set, such a change gets a warning. Default: none.
+     * keys, that their holders now use. Updates and `portcullis status` print the values. A change that
+     * invalidates a protected client's earlier certificate is refused until the new one is confirmed. Default: none.
      */
     inUse?: pulumi.Input<pulumi.Input<string>[]>;
     /**

@@ -117,7 +117,7 @@ export function createFinalProof(
     return new ApiAccessProof(`${name}-settled`, withHints(inputs, hints), opts);
 }
 
-/** Whether rules admit only declared clients because of the default, rather than an explicit `onlyClients`. */
+/** Whether the rules of the component's own CA admit only declared clients because `onlyClients` is not set. */
 function isOnlyClientsByDefault(args: AccountSettings): boolean {
     return args.onlyClients === undefined && isAuthorityManaged(args);
 }

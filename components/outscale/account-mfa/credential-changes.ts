@@ -170,7 +170,13 @@ async function listAuthorityChanges(
     const { validity } = await resolve({ validity: authority.validity });
     return [
         ...moved,
-        { who: "the CA", gain: describeLongerValidity(deployed.get(`authority-${newest}`), validity) },
+        {
+            who: "the CA",
+            gain:
+                validity === undefined
+                    ? undefined
+                    : describeLongerValidity(deployed.get(`authority-${newest}`), validity),
+        },
         ...returning.map((number) => ({
             who: `generation ${number} of the CA`,
             gain: "with its earlier certificates, if its key file still exists",
@@ -184,8 +190,11 @@ async function listSessionChanges(
     deployed: Deployed,
 ): Promise<readonly KeyChange[]> {
     const [who, wasOn] = ["every access key", isSessionDeployed(children)];
+    const without = "without a certificate, for calls that do not manage access";
     if (args.trustedSession === undefined)
-        return wasOn ? [{ who, gain: "with a life that the trusted session no longer limits" }] : [];
+        return wasOn
+            ? [{ who, loss: without, gain: "with a life that the trusted session no longer limits" }]
+            : [];
     const session = await resolve(args.trustedSession);
     const gain = wasOn
         ? describeLonger(
@@ -193,6 +202,6 @@ async function listSessionChanges(
               deployed.get("policy")?.maxAccessKeyExpiration,
               session.maxAccessKeyExpiration,
           )
-        : "without a certificate, for calls that do not manage access";
+        : without;
     return [{ who, gain }, ...listAuditChanges(deployed.get("keys"), session, new Date())];
 }

@@ -19,7 +19,6 @@ import {
     type ManagedRule,
 } from "./rules";
 import { readQuotableValues } from "./secrets";
-import { warnAboutSession } from "./warnings";
 import type { Setup } from "./setup";
 import type { AccountSettings } from "./schema";
 
@@ -86,10 +85,7 @@ export function createPlan(setup: Setup, componentHints: HintArgs, readChildren:
             ? clients.map(({ commonName, certificatePem }) => ({ commonName, certificatePem }))
             : undefined;
     const session = canRunProviders()
-        ? readChildren().then((children) => {
-              warnAboutSession(setup, children);
-              return describePendingSession(args, children);
-          })
+        ? readChildren().then((children) => describePendingSession(args, children))
         : undefined;
     const planHints = { ...hints, plan: { ...buildPlanHints(args, managedRules), keylessClients, session } };
     const resource = new ApiAccessPlan(`${name}-plan`, withHints(inputs, planHints), {
@@ -126,6 +122,7 @@ function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRul
         defaultRules: listDefaultRules(args).map(({ suffix, ...rule }) => ({ name: suffix, ...rule })),
         knownRules: args.knownRules,
         inUse: args.inUse,
+        allowLockout: args.allowLockout,
         footnote: args.trustedSession && SESSION_FOOTNOTE,
     };
 }

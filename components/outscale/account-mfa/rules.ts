@@ -43,7 +43,7 @@ export function buildManagedRules(
     authorities: readonly AcceptedAuthority[],
     clients: readonly Client[],
 ): readonly ManagedRule[] {
-    const onlyClients = args.onlyClients ?? isAuthorityManaged(args);
+    const onlyClients = args.onlyClients ?? true;
     const certificateRules = Object.entries(args.rules).flatMap(([rule, criteria]) =>
         authorities.map((authority): ManagedRule => {
             const name = `${rule}-${authority.label}`;
@@ -57,7 +57,7 @@ export function buildManagedRules(
     return [...certificateRules, { name: "backup", suffix: "backup-rule", criteria }];
 }
 
-/** Checks whether the component creates the authority, in which case only its clients have certificates. */
+/** Checks whether the component creates the authority. */
 export function isAuthorityManaged({ authority }: AccountSettings): boolean {
     return !("certificates" in authority);
 }

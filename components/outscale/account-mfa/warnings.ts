@@ -2,17 +2,14 @@
 import { hasTestingMocks, isInlineProgram } from "../../../provider/engine/classes/engine";
 import { readStackSetting } from "../../../provider/engine/classes/plugin";
 import * as pulumi from "@pulumi/pulumi";
-import { HOW_TO_DELETE_KEY } from "../../../provider/outscale/access-key/adoption";
 import { filterUnknownRules } from "../../../provider/outscale/lockout/protection";
 import { findRangeWarnings, collectSettingsWarnings } from "../../../provider/outscale/settings";
 import { computeKeyIdentifier } from "../../../provider/pki/x509/certificates";
 import { tryParseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
-import type { DeployedChild, ReadChildren } from "../../shared/state/find-deployment";
 import { warn } from "../../shared/warn";
 import { locatePage } from "../../../provider/shared/manual";
 import type { AccountMfaArgs } from "./args";
-import { isSessionDeployed } from "./outputs/pending-session";
 import type { RawSavedOutputs } from "./outputs/saved-outputs";
 import { isAuthorityManaged } from "./rules";
 import type { AccountSettings } from "./schema";
@@ -49,17 +46,6 @@ export function warnAboutOperator(
     });
 }
 
-/** Warns in previews that a deployed stack's trusted session begins or ends. No rule changes, so no table shows that. */
-export function warnAboutSession({ args, parent }: Setup, children: readonly DeployedChild[]): void {
-    const isDeclared = args.trustedSession !== undefined;
-    if (!pulumi.runtime.isDryRun() || children.length === 0 || isDeclared === isSessionDeployed(children))
-        return;
-    const message = isDeclared
-        ? "This change turns the trusted session on. An access key alone, even a stolen one, is then enough for every call that does not manage access."
-        : "This change turns the trusted session off, so callers without a certificate lose access. OUTSCALE refuses rules without a CA until it is off: add `backupIpRanges`, `keepDefaultRule` or `keepCockpitRule` only in the next deployment. The keys in `expire` keep their dates, and are no longer extended.";
-    warn(message, parent);
-}
-
 /** Warns about API access rules that the program does not manage, except those in `knownRules`. */
 export function warnAboutOtherRules(
     otherRules: pulumi.Output<unknown>,
@@ -80,33 +66,14 @@ export function warnAboutOtherRules(
         });
 }
 
-/**
- * Warns about the access keys that are removed or deactivated. The lock-out check only covers rules and certificates.
- * @returns the names of the active keys, by which `status` knows whether the update has finished
- */
-export function trackActiveKeys(
-    { accessKeys }: AccountSettings,
-    readChildren: ReadChildren,
-    component: pulumi.Resource,
-): pulumi.Output<string[]> {
+/** Returns the names of the active keys, by which `status` knows whether the update has finished. */
+export function trackActiveKeys({ accessKeys }: AccountSettings): pulumi.Output<string[]> {
     const states = pulumi.all(Object.values(accessKeys).map(({ state }) => state));
-    const adopted = Object.values(accessKeys).map(({ adoptId }) => adoptId);
-    return states.apply(async (known) => {
-        const active = Object.keys(accessKeys).filter((_name, index) => known[index] !== "INACTIVE");
-        for (const { type, suffix, outputs } of await readChildren()) {
-            const name = suffix.slice("key-".length);
-            if (!type.endsWith("outscale:AccessKey") || !suffix.startsWith("key-")) continue;
-            if (active.includes(name) || outputs.state === "INACTIVE") continue;
-            const id = String(outputs.accessKeyId);
-            const stays =
-                !Object.hasOwn(accessKeys, name) && (outputs.found !== undefined || adopted.includes(id));
-            const message = stays
-                ? `Removing "${name}" does not delete the access key ${id}, because it is adopted. ${HOW_TO_DELETE_KEY}`
-                : `The access key "${name}" stops working. Portcullis cannot check who still uses it, so make sure that nobody does.`;
-            warn(message, component);
-        }
-        return active.sort();
-    });
+    return states.apply((known) =>
+        Object.keys(accessKeys)
+            .filter((_name, index) => known[index] !== "INACTIVE")
+            .sort(),
+    );
 }
 
 /**

@@ -4,6 +4,7 @@ package main
 import (
 	"github.com/pulumi/pulumi-portcullis/sdk/go/portcullis"
 	"github.com/pulumi/pulumi/sdk/v3/go/pulumi"
+	"github.com/pulumi/pulumi/sdk/v3/go/pulumi/config"
 )
 
 func main() {
@@ -15,7 +16,7 @@ func main() {
 				"pipeline": portcullis.AccountMfaClientArgs{},
 			},
 			// Emergency access if certificates fail. Do not use the address that you work from.
-			BackupIpRanges: pulumi.ToStringArray([]string{"192.0.2.10/32"}),
+			BackupIpRanges: pulumi.ToStringArray([]string{config.Require(ctx, "backupAddress")}),
 		})
 		if err != nil {
 			return err

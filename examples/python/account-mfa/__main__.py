@@ -8,7 +8,7 @@ account = portcullis.AccountMfa(
     # Each client gets a certificate, and is protected from lock-out.
     clients={"operator": {}, "pipeline": {}},
     # Emergency access if certificates fail. Do not use the address that you work from.
-    backup_ip_ranges=["192.0.2.10/32"],
+    backup_ip_ranges=[pulumi.Config().require("backupAddress")],
 )
 
 # Certificates and private keys, encrypted in state.

@@ -1,6 +1,9 @@
 # Requires client certificates for access to an OUTSCALE account.
 name: gates
 runtime: yaml
+config:
+  backupAddress:
+    type: string
 resources:
   account:
     type: portcullis:AccountMfa
@@ -10,7 +13,7 @@ resources:
         operator: {}
         pipeline: {}
       # Emergency access if certificates fail. Do not use the address that you work from.
-      backupIpRanges: ["192.0.2.10/32"]
+      backupIpRanges: ["${backupAddress}"]
 outputs:
   # Certificates and private keys, encrypted in state.
   certificates: ${account.certificates}

@@ -1,7 +1,7 @@
 /**
  * Implements the AccessKey resource: an OUTSCALE access key that is rotated before it expires. The previous key keeps
  * working for the `overlap` period. An existing key can be adopted with `adoptId`; deleting the resource then
- * leaves the key. `state.since` is when the current key was created or adopted.
+ * deactivates the key. `state.since` is when the current key was created or adopted.
  */
 import { findChangedProperties } from "../../engine/changes";
 import { isSameDuration } from "../../shared/duration";
@@ -10,7 +10,7 @@ import { PortcullisError } from "../../shared/errors";
 import { hasUnknown, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type PlannedInputs, type ResourceType } from "../../engine/resource";
 import { refuseRevivalOnAdoption, refuseUnpreviewedRevival, releaseKey, warnOfRevival } from "./adoption";
-import { checkAccessKey, accessKeySchema, type AccessKeyInputs } from "./inputs";
+import { checkAccessKey, accessKeySchema, findUnboundedKeyFailures, type AccessKeyInputs } from "./inputs";
 import {
     canRemovePreviousKey,
     isRotationDue,
@@ -55,7 +55,11 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
     token: "outscale:AccessKey",
     schema: accessKeySchema,
 
-    check: checkAccessKey,
+    check(inputs, now, lastInputs) {
+        const result = checkAccessKey(inputs, now, lastInputs);
+        if (result.failures.length > 0) return result;
+        return { ...result, failures: findUnboundedKeyFailures(result.inputs, lastInputs) };
+    },
 
     diff(state, inputs, now) {
         const changed: string[] = findChangedProperties(
@@ -161,7 +165,7 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         if (liveKey === undefined) return refuseIfRootKeysHidden(api, userName);
         if (originalSettings === undefined) return removeKey(api, accessKeyId, userName, now);
         const outcome = await releaseKey(api, liveKey, originalSettings, now);
-        context.log?.(`warning: ${outcome}`);
+        context.log?.(outcome);
     },
 };
 

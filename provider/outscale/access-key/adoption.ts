@@ -5,7 +5,6 @@
 import { isKnown } from "../../engine/inputs";
 import { formatGains } from "../../shared/access/text";
 import { PortcullisError } from "../../shared/errors";
-import { locatePage } from "../../shared/manual";
 import { formatApiDate, optionalExpiration, parseApiDate } from "../dates";
 import type { Takeover } from "../takeover";
 import type { OutscaleApi } from "../api/client";
@@ -118,13 +117,12 @@ export function warnOfRevival(
     return `warning: This update makes the access key ${accessKeyId} work again. It was ${describeSettings(before)}. If it was ended on purpose, declare \`state: "INACTIVE"\`.`;
 }
 
-export const HOW_TO_DELETE_KEY = `Deactivate and delete it in OUTSCALE, or put its id in \`remove\` of a \`KeyAudit\`: see "Delete an access key" in ${locatePage("docs/operate/outscale.md")}.`;
 export const HOW_TO_CHANGE_DATE =
     "To change or clear a date, use OUTSCALE's `UpdateAccessKey` before the key expires.";
 
 /**
- * Gives an adopted key those of its original settings back that do not revive it, and says what has become of it. A
- * destroy is no exception: a provider cannot tell it from an update that removes the program's last resource.
+ * Deactivates an adopted key unless Pulumi uses it, restores the original settings that do not revive it, and says what
+ * has become of it. A destroy is no exception: a provider cannot tell it from an update that removes the program's last resource.
  */
 export async function releaseKey(
     api: OutscaleApi,
@@ -133,20 +131,22 @@ export async function releaseKey(
     now: Date,
 ): Promise<string> {
     const { maxAccessKeyExpirationSeconds: maxSeconds } = await readPolicy(api);
-    const revivals = findRevivals(live, original);
     const keepsDate =
-        revivals.includes("expirationDate") || !isExpirationAllowed(original.expirationDate, maxSeconds, now);
-    const { state } = revivals.includes("state") ? live : original;
-    const restored = {
+        findRevivals(live, original).includes("expirationDate") ||
+        !isExpirationAllowed(original.expirationDate, maxSeconds, now);
+    const isOwn = live.accessKeyId === api.accessKeyId;
+    const restored: OwnedKey = {
         ...live,
-        state,
+        state: isOwn ? live.state : "INACTIVE",
         tag: original.tag,
         expirationDate: (keepsDate ? live : original).expirationDate,
     };
     // An update must repeat the date, and the API rejects one that has passed.
     if (!hasKeyExpired(live, now)) await updateKey(api, live, restored, now);
-    const remedy = live.accessKeyId === api.accessKeyId ? HOW_TO_CHANGE_DATE : HOW_TO_DELETE_KEY;
-    return `An adopted key is not deleted with its resource. ${describeLeftKey(api, restored, now)} ${remedy}`;
+    const outcome = describeLeftKey(api, restored, now);
+    return isOwn
+        ? `warning: ${outcome} ${HOW_TO_CHANGE_DATE}`
+        : `${outcome} It is adopted, so it is not deleted.`;
 }
 
 /** Says how long a key works that no resource manages any more. */

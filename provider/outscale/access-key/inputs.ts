@@ -55,6 +55,18 @@ export function checkAccessKey(
     return { inputs: failures.length > 0 ? parsedInputs : withRotationDefaults(parsedInputs), failures };
 }
 
+/** Refuses a permanent key with all the rights of Pulumi's own user, who is often root, unless it is deployed so. */
+export function findUnboundedKeyFailures(inputs: PlannedKey, lastInputs: unknown): readonly CheckFailure[] {
+    const isUnbounded = (key: object): boolean =>
+        ["userName", "lifetime", "expirationDate"].every((name) => Reflect.get(key, name) === undefined);
+    const last = z.looseObject({}).catch({}).parse(lastInputs);
+    const isDeployedSo = Object.keys(last).length > 0 && isUnbounded(last);
+    if (!isUnbounded(inputs) || inputs.adoptId !== undefined || isDeployedSo) return [];
+    const reason =
+        'This access key would never expire, and would have all rights of the user that Pulumi deploys as. Set its `userName`, its `lifetime` (such as "90d") or its `expirationDate`.';
+    return [{ property: "userName", reason }];
+}
+
 /** Finds conflicting inputs, and a past expiration date unless the last deployment already had that date. */
 function findInputFailures(inputs: PlannedKey, now: Date, lastInputs: unknown): readonly CheckFailure[] {
     const { expirationDate, lifetime, rotateBefore, overlap, adoptId } = inputs;

@@ -35,7 +35,7 @@ const auditSchema = keyAuditSchema.pick({ expire: true, remove: true }).extend({
 const toMs = (duration: unknown): number =>
     (typeof duration === "string" ? tryParseDuration(duration) : undefined) ?? 0;
 
-/** A rotation is no change. An adopted key works before its resource, and after it. */
+/** A rotation is no change. An adopted key works before its resource does. */
 export function describeKeyChange(
     outputs: unknown,
     inputs: UncheckedInputs | undefined,
@@ -44,8 +44,9 @@ export function describeKeyChange(
     const stored = keySchema.safeParse(outputs).data;
     const before = stored?.state === "ACTIVE" ? stored : undefined;
     const loss = before && `with the id ${before.accessKeyId}`;
-    if (inputs === undefined) return before?.found === undefined ? { loss } : {};
-    if (inputs.state === "INACTIVE") return { loss };
+    if (inputs === undefined && before?.found !== undefined)
+        return { loss: `${String(loss)}, unless Pulumi uses it` };
+    if (inputs === undefined || inputs.state === "INACTIVE") return { loss };
     if (stored === undefined && inputs.adoptId !== undefined) return {};
     const { inputs: after, failures } = checkAccessKey(inputs, now, outputs);
     if (failures.length > 0) return {};

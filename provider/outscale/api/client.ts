@@ -68,6 +68,9 @@ export interface OutscaleApi {
     /** The id of the access key that signs the calls. */
     readonly accessKeyId: string;
 
+    /** The URL of the API. */
+    readonly endpoint: string;
+
     /** The region, and where the access key came from. */
     readonly origin: AccountOrigin;
 
@@ -182,6 +185,10 @@ class ApiClient implements OutscaleApi {
 
     public get accessKeyId(): string {
         return this.#settings.accessKey;
+    }
+
+    public get endpoint(): string {
+        return this.#settings.endpoint;
     }
 
     public get origin(): AccountOrigin {

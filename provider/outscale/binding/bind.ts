@@ -170,6 +170,7 @@ function withVerification(
         hasCertificate: api.hasCertificate,
         configuredCertificate: api.configuredCertificate,
         accessKeyId: api.accessKeyId,
+        endpoint: api.endpoint,
         origin: api.origin,
     };
 }

@@ -21,6 +21,7 @@ import {
 import { ANY_IPV4 } from "../../shared/ranges";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { wrapText } from "../../shared/text/wrap";
+import { formatLockoutOverride } from "../lockout/refusal-text";
 import { asArray } from "../plan/api-access-plan";
 import { admitsFrom, type CertificateRule } from "./admission";
 import type { UpdatedList } from "./update-list";
@@ -85,13 +86,19 @@ function limitDeadlines(rows: readonly { readonly who: string; readonly how: str
 
 const identitySchema = z.object({ name: z.string(), sourceIp: z.string().default(ANY_IPV4) });
 
-/** Returns the current certificates of the protected clients who may use one that only the rules `before` admit. */
+/** A protected client's certificate that is not confirmed, although the update ends earlier ones. */
+export interface UnconfirmedLoss extends ListedCertificate {
+    /** The serial numbers of those. */
+    readonly lost: readonly string[];
+}
+
+/** Finds the protected clients who may use a certificate that only the rules `before` admit. */
 export function findUnconfirmedLosses(
     { list, rules }: UpdatedList,
     before: readonly CertificateRule[],
     protect: unknown,
     now: Date,
-): CertificateList {
+): readonly UnconfirmedLoss[] {
     const histories = groupByHolder(list);
     return asArray(protect).flatMap((item) => {
         const identity = identitySchema.safeParse(item).data;
@@ -101,18 +108,18 @@ export function findUnconfirmedLosses(
             !hasExpired(earlier, now) &&
             admitsFrom(before, earlier, identity.sourceIp) &&
             !admitsFrom(rules, earlier, identity.sourceIp);
-        const lost = listPossiblyUsed(history).findLast(isLost);
+        const lost = listPossiblyUsed(history).filter(isLost);
         // Confirming any later certificate will do, and one that this update issues cannot be in use yet.
-        const later = lost ? history.slice(history.indexOf(lost) + 1) : [];
-        return (
+        const later = lost.slice(-1).flatMap((last) => history.slice(history.indexOf(last) + 1));
+        const next =
             later.findLast(
-                (next) => next.serialNumber !== "" && admitsFrom(before, next, identity.sourceIp),
-            ) ?? later.slice(-1)
-        );
+                (each) => each.serialNumber !== "" && admitsFrom(before, each, identity.sourceIp),
+            ) ?? later.at(-1);
+        return next ? [{ ...next, lost: lost.map(({ serialNumber }) => serialNumber) }] : [];
     });
 }
 
-export function formatUnconfirmedLosses(successors: CertificateList, isRefusal: boolean): string {
+export function formatUnconfirmedLosses(successors: CertificateList, token: string): string {
     const names = joinNamesTruncated(
         successors.map(({ holder }) => holder),
         MAX_NAMES,
@@ -121,12 +128,8 @@ export function formatUnconfirmedLosses(successors: CertificateList, isRefusal: 
         ({ holder, serialNumber }) =>
             `${serialNumber === "" ? "the new serial number" : `"${shortenSerial(serialNumber)}"`} (${holder})`,
     );
-    const headline = `This change might lock out ${names}.`;
     return [
-        // A fleet's report repeats only the first line of a warning.
-        ...(isRefusal
-            ? wrapText(`${headline} Their access has not changed.`, LINE_WIDTH)
-            : [`warning: ${headline}`]),
+        ...wrapText(`This change might lock out ${names}. Their access has not changed.`, LINE_WIDTH),
         ...formatField("The reason:", [
             "their earlier certificates stop working, and `inUse` does not confirm that they use the new ones",
         ]),
@@ -134,9 +137,6 @@ export function formatUnconfirmedLosses(successors: CertificateList, isRefusal: 
             `hand out the new certificates, and add ${joinNamesTruncated(serials, MAX_NAMES)} to \`inUse\``,
             ...(serials.length > MAX_NAMES ? [ALL_SERIALS] : []),
         ]),
-        ...formatField(
-            "If you mean it:",
-            isRefusal ? ["leave `inUse` out for this update (after a leak, say)"] : [],
-        ),
+        ...formatField("If you mean it:", [formatLockoutOverride(token)]),
     ].join("\n");
 }

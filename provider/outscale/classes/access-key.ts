@@ -10,7 +10,7 @@ export type PreviousAccessKey = PreviousKey;
 export interface AccessKeyArgs {
     /**
      * The EIM (OUTSCALE's IAM) user that owns the key. Default: the user whose key the provider uses, for example root.
-     * Changing the user replaces the key.
+     * Changing the user replaces the key. A new key needs this argument, `lifetime` or `expirationDate`.
      */
     userName?: pulumi.Input<string>;
     /**
@@ -48,8 +48,8 @@ export interface AccessKeyArgs {
     tag?: pulumi.Input<string>;
     /**
      * The id of an existing key to adopt instead of creating one. Only used at creation. The key's secret stays
-     * unknown, and the key is never rotated. Removing or destroying the resource does not delete the key. It
-     * restores the original settings, but never reactivates the key, and never postpones or clears its date. Creation
+     * unknown, and the key is never rotated. Removing or destroying the resource deactivates the key, unless Pulumi
+     * itself uses it. It does not delete the key, and never postpones or clears its date. Creation
      * fails (`AmbiguousMatch`) if the user has no such key, or if adoption would reactivate the key or remove its
      * expiration date: declare the key as it is, and change it in a later deployment. If the key is deactivated or its
      * expiration is brought forward outside Pulumi, an update that would undo that change fails until you run a

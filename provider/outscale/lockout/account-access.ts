@@ -1,9 +1,12 @@
 /** Reads an OUTSCALE account's access rules, and checks for lock-outs before any call that narrows access. */
+import { findHandover } from "../../pki/clients/client-run";
+import { formatConfirmation } from "../../pki/clients/earlier";
 import { fingerprintSha1 } from "../../pki/x509/pem";
 import type { Context } from "../../engine/resource";
 import type { AccessRule, Authority } from "./access-decision";
 import type { Calls } from "../api/calls";
 import type { OutscaleApi } from "../api/client";
+import { getRunState } from "../run-state";
 import type { ProtectionInputs } from "../schemas";
 import { withPreviousCertificates, LockoutError, findLockouts, type ProtectedIdentity } from "./protection";
 
@@ -100,7 +103,8 @@ export function narrowAccess<Result>(context: ApiContext, change: NarrowingChang
     const { action, previous, current, simulate, isUndeclared = false, execute } = change;
     return client.runExclusively(async () => {
         // Users get new certificates only when the deployment ends, so their previous ones must keep working too.
-        const identities = withPreviousCertificates(previous, current);
+        const unconfirmed = current.flatMap((identity) => listUnconfirmed(identity, context));
+        const identities = [...withPreviousCertificates(previous, current), ...unconfirmed];
         if (identities.length === 0) return execute();
         const knownPems = [...previous, ...current].flatMap((identity) => identity.authorityPems);
         const access = await readAccess(client, knownPems);
@@ -109,7 +113,26 @@ export function narrowAccess<Result>(context: ApiContext, change: NarrowingChang
         if (lockouts.length === 0) return execute();
         const currentIdentities = new Set<object>(current);
         const previousLockouts = lockouts.filter(({ identity }) => !currentIdentities.has(identity));
-        const assurance = "It was not made.";
-        throw new LockoutError({ action, lockouts, previousLockouts, remaining, assurance, isUndeclared });
+        const confirmations = unconfirmed
+            .filter((earlier) => lockouts.some(({ identity }) => identity === earlier))
+            .map(({ confirmation }) => confirmation);
+        throw new LockoutError({
+            action,
+            lockouts,
+            previousLockouts,
+            remaining,
+            assurance: "It was not made.",
+            isUndeclared,
+            confirmations: [...new Set(confirmations)],
+            protectedByDefault: getRunState(context).protectedByDefault,
+        });
     });
+}
+
+/** Returns a copy of the identity for each earlier certificate that its ClientCertificate's holder may still use. */
+function listUnconfirmed(identity: ProtectedIdentity, { declared }: ApiContext) {
+    const { serialNumber = "", earlierPems = [] } =
+        findHandover(identity.certificatePem ?? "", declared) ?? {};
+    const confirmation = `once ${identity.name} uses it, ${formatConfirmation(serialNumber)} of the ClientCertificate`;
+    return earlierPems.map((certificatePem) => ({ ...identity, certificatePem, confirmation }));
 }

@@ -12,7 +12,7 @@ import { holderSchema } from "../plan/access-summary";
 import { decideAccess, type AccessRule } from "./access-decision";
 import { declaredRuleSchema, type DeclaredRule } from "../plan/declared-rule";
 import { withPreviousCertificates, LockoutError, findLockouts, type ProtectedIdentity } from "./protection";
-import type { Lockout } from "./refusal-text";
+import type { Lockout, RefusedChange } from "./refusal-text";
 import { pemSchema, identitySchema, type ProtectionInputs } from "../schemas";
 
 const unknownSchema = z.custom<Unknown>((value) => value === UNKNOWN);
@@ -32,13 +32,12 @@ export type PreviousAccess = { readonly [Key in keyof PlannedAccess]?: PlannedAc
  * Returns an error if the planned rules certainly refuse a protected identity, with its planned or previous
  * certificate. Previous certificates matter because users receive the new ones only after the deployment. Unknown
  * values are checked later, by the deployment.
- * @param assurance a sentence for the error, such as "Nothing was changed."
  */
 export function findPlannedLockout(
     planned: PlannedInputs<PlannedAccess> & { readonly holders?: unknown },
     previous: PreviousAccess,
     now: Date,
-    assurance: string,
+    wording: Pick<RefusedChange, "assurance" | "protectedByDefault">,
 ): LockoutError | undefined {
     if (planned.rules === UNKNOWN || planned.protect === UNKNOWN) return undefined;
     const rules = planned.rules.map(parsePlannedRule);
@@ -59,7 +58,7 @@ export function findPlannedLockout(
     );
     const lockedOut = [...currentLockouts, ...previousLockouts];
     if (lockedOut.length === 0) return undefined;
-    return new LockoutError({ lockouts: lockedOut, previousLockouts, remaining: rules, assurance });
+    return new LockoutError({ lockouts: lockedOut, previousLockouts, remaining: rules, ...wording });
 }
 
 const unissuedSchema = z.object({

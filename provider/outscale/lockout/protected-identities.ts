@@ -10,6 +10,7 @@ import { readAccess, withoutRule, type ApiContext } from "./account-access";
 import { withPreviousCertificates, type ProtectedIdentity } from "./protection";
 import { getProtectedWithoutPlan } from "./protection-without-plan";
 import { PLAN_TOKEN, PROOF_TOKEN, parsePlans, type PlanInputs } from "../plan/plan-inputs";
+import { dropConfirmedLockouts } from "../run-state";
 import type { ProtectionOrPlanInputs } from "../schemas";
 
 type AuthoritySource = Pick<PlanInputs, "rules" | "protect">;
@@ -57,7 +58,13 @@ export async function getProtectedForDeletion(
         throw planExcludedError();
     const plannedIdentities = plans.flatMap(({ protect }) => protect);
     const previousProofs = parseFinalProofs(declared.list(PROOF_TOKEN).map(({ last }) => last));
-    const previousIdentities = [...previousProofs.flatMap(({ protect }) => protect), ...stillProtected];
+    const previousIdentities = [
+        ...dropConfirmedLockouts(
+            previousProofs.flatMap(({ protect }) => protect),
+            context,
+        ),
+        ...stillProtected,
+    ];
     const plannedNames = new Set(plannedIdentities.map(({ name }) => name));
     const noLongerDeclared = stillProtected.filter(({ name }) => !plannedNames.has(name));
     return [...withPreviousCertificates(previousIdentities, plannedIdentities), ...noLongerDeclared];

@@ -26,6 +26,12 @@ export interface RefusedChange {
     readonly assurance: string;
     /** Whether the resource was removed from the program, so that the user can no longer edit its `protect`. */
     readonly isUndeclared?: boolean;
+    /** AccountMfa's clients, if they are protected because its program has no `protect`. */
+    readonly protectedByDefault?: readonly string[] | undefined;
+    /** The value of `allowLockout` that confirms the change, if one does. */
+    readonly token?: string;
+    /** What to add to `inUse` once the new certificates are in use, in words. */
+    readonly confirmations?: readonly string[];
 }
 
 const WIDTH_AFTER_PREFIX = LINE_WIDTH - "error: ".length;
@@ -50,7 +56,11 @@ export function formatRefusal(change: RefusedChange): { problem: string; remedy:
         ...formatField("The reason:", listReasons(currentLockouts)),
     ];
     const remedy = [
-        ...formatField("To fix it:", [...suggestFixes(currentLockouts), ...suggestOverlap(change)]),
+        ...formatField("To fix it:", [
+            ...suggestFixes(currentLockouts),
+            ...suggestOverlap(change),
+            ...(change.confirmations ?? []),
+        ]),
         ...formatField("If you mean it:", suggestOverride(change, names)),
         formatManualLine(),
     ];
@@ -121,11 +131,29 @@ function suggestOverlap({ previousLockouts = [], overlapArgument: argument }: Re
     return [`keep admitting the current ${advice}${withArgument}`];
 }
 
+export function formatLockoutOverride(token: string): string {
+    return `set \`allowLockout: "${token}"\``;
+}
+
+function suggestUnprotecting(
+    { lockouts, protectedByDefault }: RefusedChange,
+    names: readonly string[],
+): string {
+    if (protectedByDefault === undefined) return `leave ${formatNameOrThem(names)} out of \`protect\``;
+    const others = protectedByDefault
+        .filter((name) => !lockouts.some(({ identity }) => identity.name === name))
+        .map((name) => `{ client: ${JSON.stringify(name)} }`);
+    return others.length > MAX_NAMES
+        ? `list all other clients in \`protect\`, as in \`protect: [${String(others[0])}]\``
+        : `set \`protect: [${others.join(", ")}]\``;
+}
+
 /** Explains how to remove the protection on purpose. Not offered if no rule would remain: nobody could deploy. */
-function suggestOverride({ remaining, isUndeclared }: RefusedChange, names: readonly string[]): string[] {
+function suggestOverride(change: RefusedChange, names: readonly string[]): string[] {
+    const { remaining, isUndeclared, token } = change;
     if (remaining.length === 0) return [];
-    const who = formatNameOrThem(names);
-    const unprotect = `leave ${who} out of \`protect\``;
+    if (token !== undefined) return [formatLockoutOverride(token)];
+    const unprotect = suggestUnprotecting(change, names);
     if (isUndeclared) return [`declare the resource again, ${unprotect}, run \`pulumi up\`, then remove it`];
     const hasAddressOnlyRule = remaining.some(({ authorities }) => authorities.length === 0);
     // A `pending` rule is partly unknown in a preview, so it may yet turn out to require a certificate.

@@ -28,6 +28,7 @@ import type { PlanHints } from "./hints";
 import type { SavedOutputs } from "./saved-outputs";
 import { hasExpired, type CertificateList } from "../../pki/clients/history";
 import { describeEarlierAccess } from "../certificates/earlier-access";
+import type { UnconfirmedLoss } from "../certificates/handover";
 import type { UpdatedList } from "../certificates/update-list";
 import { readPlanList } from "../certificates/stored-list";
 
@@ -53,8 +54,7 @@ export interface PlanSnapshot {
     /** The line that names the account below a heading. */
     readonly accountLine: string | undefined;
     readonly certificates: UpdatedList;
-    /** The certificates of protected clients that are not confirmed, although the update ends their earlier ones. */
-    readonly unconfirmed: CertificateList;
+    readonly unconfirmed: readonly UnconfirmedLoss[];
     readonly footnote: string | undefined;
     readonly now: Date;
 }

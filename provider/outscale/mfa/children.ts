@@ -20,7 +20,11 @@ export function asAccountMfaChild<Inputs extends object, State extends Inputs>(
         ...type,
         async checkInRun(rawInputs, oldInputs, context) {
             const hints = readHints(rawInputs);
-            if (hints === undefined) return type.check(rawInputs, context.now(), oldInputs);
+            if (hints === undefined)
+                return (
+                    type.checkInRun?.(rawInputs, oldInputs, context) ??
+                    type.check(rawInputs, context.now(), oldInputs)
+                );
             const failures = await initComponentRun(
                 hints,
                 context,

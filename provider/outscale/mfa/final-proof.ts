@@ -26,6 +26,7 @@ import { getResourceApi } from "../lockout/fallback-certificates";
 import { describeRule, type ProtectedIdentity } from "../lockout/protection";
 import { toApiRule, matchesCriteria, type RecordedRule } from "../rule/recorded-rule";
 import { READ_CACHE_MS } from "../read-cache";
+import { dropConfirmedLockouts } from "../run-state";
 import { restoreRules } from "../rule/retired-api-access-rule";
 import { classifyRules } from "../plan/classify-rules";
 import { describeAccessChange } from "./access-change";
@@ -64,22 +65,24 @@ export const accountMfaProof: ResourceType<ProofInputs, ProofState, OutscaleApi>
     async create(inputs, context) {
         if (inputs.component === undefined) return apiAccessProof.create(inputs, context);
         const component = getComponentRun(inputs.component, context);
-        const { protect = [], restores = [] } = component.savedOutputs?.lastDeployment ?? {};
+        const { protect: last = [], restores = [] } = component.savedOutputs?.lastDeployment ?? {};
+        const protect = dropConfirmedLockouts(last, context);
         const proven = await proveAccess(inputs, protect, context);
         const state = await finishDeployment(proven, { protect, restores }, component, context);
         return { id: "proof", state };
     },
 
     async update(id, before, inputs, context) {
-        const state = await apiAccessProof.update(id, before, inputs, context);
-        if (inputs.component === undefined) return state;
-        const previous = { protect: before.protect, restores: before.restores?.flat() ?? [] };
+        if (inputs.component === undefined) return apiAccessProof.update(id, before, inputs, context);
+        const protect = dropConfirmedLockouts(before.protect, context);
+        const state = await apiAccessProof.update(id, { ...before, protect }, inputs, context);
+        const previous = { protect, restores: before.restores?.flat() ?? [] };
         return finishDeployment(state, previous, getComponentRun(inputs.component, context), context);
     },
 };
 
-const ruleSchema = z.looseObject({
-    name: z.string(),
+const namedSchema = z.looseObject({ name: z.string() });
+const ruleSchema = namedSchema.extend({
     ruleId: z.unknown().optional(),
     isKept: z.unknown().optional(),
     cns: z.unknown().optional(),
@@ -115,7 +118,8 @@ function checkFinalProof(
     );
     // The operator is the client whose certificate Pulumi presents.
     const inputs = keepPreviousOperator({ ...rawInputs, rules }, oldInputs, hints);
-    const result = checkProof(inputs, oldInputs, component, context.now());
+    const protect = dropConfirmedLockouts(parseValidItems(namedSchema, oldInputs.protect), context);
+    const result = checkProof(inputs, { ...oldInputs, protect }, component, context.now());
     if (result.failures.length > 0) return result;
     recordRuleIds(component, inputs, oldInputs);
     const { planSnapshot } = component;

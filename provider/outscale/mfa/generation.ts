@@ -3,6 +3,7 @@
  * adds a "generation". A generation in use is never created again, because a new key would lock out its clients.
  */
 import {
+    AUTHORITY_VALIDITY,
     certificateAuthority,
     type CertificateAuthorityInputs,
     type CertificateAuthorityState,
@@ -65,7 +66,8 @@ export const authorityGeneration: ResourceType<
     create(inputs, context) {
         if (inputs.recoveredPem === undefined) return certificateAuthority.create(inputs, context);
         const details = readCertificateDetails(inputs.recoveredPem);
-        return Promise.resolve({ id: details.fingerprintSha1, state: { ...inputs, ...details } });
+        const state = { ...inputs, validity: inputs.validity ?? AUTHORITY_VALIDITY, ...details };
+        return Promise.resolve({ id: details.fingerprintSha1, state });
     },
 
     update: (id, state, inputs, context) =>

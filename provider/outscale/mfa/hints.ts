@@ -52,6 +52,7 @@ const planHintsSchema = z.object({
         .optional(),
     /** The component's `inUse` argument. In a preview, it may be unknown. */
     inUse: z.unknown().optional(),
+    allowLockout: z.string().optional().catch(undefined),
     footnote: z.string().optional(),
     /** The trusted session that this update turns on, unless a part of it is unknown. */
     session: sessionSchema.optional().catch(undefined),

@@ -1,42 +1,139 @@
 /** Checks AccountMfa's planned rules against the certificates in use: who stays keeps access, and who leaves loses it. */
 import { z } from "zod";
+import { parseValidItems } from "../../engine/declarations";
+import { hasUnknown } from "../../engine/inputs";
+import { hasExpired } from "../../pki/clients/history";
+import { tryParseCertificate } from "../../pki/x509/parsed-certificate";
+import { computeLockoutToken, confirmsLosses } from "../../shared/access/confirmation";
+import { formatField, MAX_NAMES } from "../../shared/access/table";
 import { formatUnprotectedWarning, markWarnings } from "../../shared/access/text";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { UNKNOWN, type CheckFailure, type UncheckedInputs } from "../../engine/resource";
+import { formatUnconfirmedLosses } from "../certificates/handover";
 import { decideAccess, type AccessRule, type Authority } from "../lockout/access-decision";
 import { asArray, type CheckedPlan } from "../plan/api-access-plan";
-import { toCheckFailures, parsePlannedRule } from "../lockout/planned-access";
+import { parsePlannedRule } from "../lockout/planned-access";
 import { LockoutError, findLockouts } from "../lockout/protection";
-import type { Lockout, RefusedChange } from "../lockout/refusal-text";
-import { parseHolders, parseIdentities, type PlanFacts } from "./plan-facts";
+import { formatLockoutOverride, type Lockout, type RefusedChange } from "../lockout/refusal-text";
+import { parseHolders, parseIdentities, type DeclaredPlan, type PlanFacts } from "./plan-facts";
 import type { PlanHints } from "./hints";
 import { hasSameKey, type SavedOutputs } from "./saved-outputs";
 
-/** Fails if a rule still lists the common name of a removed holder. */
-export function checkRemovedHolders({ checked, removedHolders, hints }: PlanFacts): readonly CheckFailure[] {
-    if (!hints.isMade || hints.onlyClients === false) return [];
-    const currentCommonNames = new Set(parseHolders(checked.holders).map(({ commonName }) => commonName));
-    const ruleSchema = z.object({ cns: z.array(z.unknown()) });
-    const ruleCns = asArray(checked.rules).flatMap((rule) => ruleSchema.safeParse(rule).data?.cns ?? []);
-    const names = removedHolders
-        .filter(({ commonName }) => !currentCommonNames.has(commonName) && ruleCns.includes(commonName))
-        .map(({ name }) => name);
-    if (names.length === 0) return [];
+/** Fails if the default of `onlyClients` would shut out holders of the user's CA whom the program does not know. */
+export function checkUnlistedHolders({
+    hints,
+    oldInputs,
+    savedOutputs,
+}: DeclaredPlan): readonly CheckFailure[] {
+    if (hints.isMade || hints.onlyClients !== undefined || !hints.rules.some((rule) => rule.namesClients))
+        return [];
+    const admitsAnyName =
+        savedOutputs?.lastDeployment?.rules.some(
+            (rule) => rule.authorityPems.length > 0 && rule.cns.length === 0,
+        ) ??
+        (Object.keys(oldInputs).length > 0 && oldInputs.onlyClients !== true);
+    if (!admitsAnyName) return [];
     const reason = [
-        `This change takes ${joinNamesTruncated(names, 12)} out of \`clients\`, but a rule would still admit them.`,
-        "  To fix it:          take their common names out of `cns` in `rules`",
-        "  If you mean it:     set `onlyClients: false`",
+        "This change might lock out holders of your CA's certificates who are not in `clients`.",
+        ...formatField("The reason:", [
+            "the deployed rules admit them, and `onlyClients` is true by default",
+        ]),
+        ...formatField("To fix it:", [
+            "add every holder to `clients`, and set `onlyClients: true`",
+            "or set `onlyClients: false`, which admits removed clients too",
+        ]),
+    ].join("\n");
+    return [{ property: "onlyClients", reason }];
+}
+
+/** Finds the certificates of the clients whom this update removes, and whom a planned rule still admits. */
+function findAdmittedLeavers({ checked, removedHolders, hints, certificates, now }: PlanFacts) {
+    // An unknown list of common names would count as admitting any.
+    const names = parseValidItems(z.object({ cns: z.unknown().optional() }), checked.rules);
+    if (hints.onlyClients === false || hasUnknown(names)) return { listed: [], shared: [] };
+    const admitted = certificates.list.filter(
+        (item) =>
+            item.status === "removed" &&
+            item.isRefused !== true &&
+            !hasExpired(item, now) &&
+            removedHolders.some(({ name }) => name === item.holder),
+    );
+    const current = new Set(parseHolders(checked.holders).map(({ commonName }) => commonName));
+    return {
+        listed: admitted.filter(({ commonName }) => !current.has(commonName)),
+        shared: admitted.filter(({ commonName }) => current.has(commonName)),
+    };
+}
+
+/** Fails if a rule still admits a removed client. `allowLockout` confirms a common name that another client needs. */
+export function checkRemovedHolders(facts: PlanFacts): readonly CheckFailure[] {
+    const { listed, shared } = findAdmittedLeavers(facts);
+    const { isConfirmed, token } = confirmRemoval("the clients", shared.map(identifyCertificate), facts);
+    const admitted = listed.length > 0 || isConfirmed ? listed : shared;
+    if (admitted.length === 0) return [];
+    const names = joinNamesTruncated([...new Set(admitted.map(({ holder }) => holder))], MAX_NAMES);
+    const [fix, override] =
+        admitted === listed
+            ? [
+                  "take their common names out of `cns` in `rules`, and leave no `cns` empty",
+                  "set `onlyClients: false`",
+              ]
+            : [
+                  "give the client who shares their common name another `commonName`, or certificate",
+                  formatLockoutOverride(token),
+              ];
+    const reason = [
+        `This change takes ${names} out of \`clients\`, but a rule would still admit them.`,
+        ...formatField("To fix it:", [fix]),
+        ...formatField("If you mean it:", [override]),
     ].join("\n");
     return [{ property: "rules", reason }];
 }
 
+function identifyCertificate({ holder, serialNumber }: { holder: string; serialNumber: string }): string {
+    return `${holder} ${serialNumber}`;
+}
+
+/** The value keeps the given one's parts: an update may know of more than its preview, and a change may need two. */
+function confirmRemoval(from: string, items: readonly string[], { hints }: PlanFacts) {
+    const removal = { from, items: [...new Set(items)], fix: [] };
+    return {
+        isConfirmed: confirmsLosses(hints.allowLockout, removal, 0),
+        token: computeLockoutToken([removal], 0, hints.allowLockout),
+    };
+}
+
 /**
- * Fails if the planned rules refuse the certificate that a client in `protect` got in the last finished deployment. The
- * client receives a new certificate only when this deployment ends.
+ * Fails if the planned rules refuse a certificate that a protected identity may still use, unless `allowLockout`
+ * confirms the loss of exactly these certificates.
+ * @returns also the names whose lock-out is confirmed
  */
-export function checkPreviousCertificates(facts: PlanFacts): readonly CheckFailure[] {
+export function reviewEarlierCertificates(facts: PlanFacts): {
+    readonly failures: readonly CheckFailure[];
+    readonly confirmed: readonly string[];
+} {
+    const refused = findPreviousLockouts(facts);
+    const unconfirmed = hasUnknown(facts.hints.inUse) ? [] : facts.unconfirmed;
+    const losses = [
+        ...unconfirmed.flatMap(({ holder, lost }) => lost.map((serialNumber) => ({ holder, serialNumber }))),
+        ...(refused?.lockouts ?? []).map(({ identity: { name, certificatePem = "" } }) => ({
+            holder: name,
+            serialNumber: tryParseCertificate(certificatePem)?.serialNumber ?? "",
+        })),
+    ];
+    const { isConfirmed, token } = confirmRemoval("the account", losses.map(identifyCertificate), facts);
+    if (losses.length === 0 || isConfirmed)
+        return { failures: [], confirmed: [...new Set(losses.map(({ holder }) => holder))] };
+    const reason = refused
+        ? new LockoutError({ ...refused, token }).message
+        : formatUnconfirmedLosses(unconfirmed, token);
+    return { failures: [{ property: "rules", reason }], confirmed: [] };
+}
+
+/** Finds the protected identities whose certificates of the last finished deployment the planned rules refuse. */
+function findPreviousLockouts(facts: PlanFacts): RefusedChange | undefined {
     const { renewed: planned, savedOutputs, live, hints, oldInputs, now } = facts;
-    if (savedOutputs === undefined) return [];
+    if (savedOutputs === undefined) return undefined;
     const remaining = listRemainingRules(planned, hints);
     const ruleStillExists = (id: string | undefined): boolean =>
         live?.rules.some((rule) => rule.ApiAccessRuleId === id) ?? true;
@@ -56,7 +153,7 @@ export function checkPreviousCertificates(facts: PlanFacts): readonly CheckFailu
             after: decideAccess([], { name }, now),
         }));
     }
-    if (lockedOut.length === 0) return [];
+    if (lockedOut.length === 0) return undefined;
     const isRefusedByCommonName = ({ after }: Lockout) =>
         after.rules.some(({ reason }) => reason.includes("CN "));
     const authorityArgument = hints.isMade
@@ -65,8 +162,7 @@ export function checkPreviousCertificates(facts: PlanFacts): readonly CheckFailu
     const nameArgument = "`onlyClients: false`, or their old common names in `cns`";
     const overlapArgument = lockedOut.every(isRefusedByCommonName) ? nameArgument : authorityArgument;
     const assurance = "Their access has not changed.";
-    const refused: RefusedChange = { lockouts: lockedOut, previousLockouts: lockedOut, remaining, assurance };
-    return toCheckFailures(new LockoutError({ ...refused, overlapArgument }));
+    return { lockouts: lockedOut, previousLockouts: lockedOut, remaining, assurance, overlapArgument };
 }
 
 /** If the component creates the authorities, one whose certificate is unknown is new, and issued no previous certificate. */

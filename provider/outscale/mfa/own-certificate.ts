@@ -14,6 +14,7 @@ import { toAccessRule, type ApiContext, type ApiRule } from "../lockout/account-
 import { parsePlannedRule } from "../lockout/planned-access";
 import { asArray, type CheckedPlan } from "../plan/api-access-plan";
 import { pemSchema } from "../schemas";
+import { EVERYBODY } from "../../shared/access/table";
 import { locatePage } from "../../shared/manual";
 import type { PlanHints } from "./hints";
 
@@ -88,6 +89,8 @@ export function checkOwnAccess(
         const warning = `${problem} This update tries the stack's newest certificate for the same key. Afterwards, replace the configured certificate with that one, from the output \`certificates\`.`;
         return { ...(probe && { probe }), warning };
     }
+    // The change that closes the account is checked in its turn.
+    if (asArray(plan.stays).includes(EVERYBODY)) return {};
     const others = otherRules?.map((rule) => toAccessRule(rule));
     if (others === undefined || mayAdmit([...rules, ...others], configured)) {
         return {

@@ -1,32 +1,41 @@
-/** Lists the checks that can refuse AccountMfa's plan. None does any I/O. */
+/** Lists the checks that can refuse AccountMfa's plan. None calls the API. */
 import { z } from "zod";
-import { hasUnknown } from "../../engine/inputs";
 import type { CheckFailure } from "../../engine/resource";
-import { formatUnconfirmedLosses } from "../certificates/handover";
+import type { ApiContext } from "../lockout/account-access";
+import { findDocumentationFailures } from "../lockout/documentation-addresses";
 import { asArray, validatePlan } from "../plan/api-access-plan";
 import { matchesCriteria } from "../rule/recorded-rule";
-import { checkPreviousCertificates, checkRemovedHolders } from "./holder-checks";
+import { checkRemovedHolders, checkUnlistedHolders, reviewEarlierCertificates } from "./holder-checks";
 import { listAuthorityPems, type DeclaredPlan, type PlanFacts } from "./plan-facts";
 
 type Failures = readonly CheckFailure[];
 
 /** Only the first check that fails is reported, since the later ones may just follow from it. */
-const CHECKS = [checkKeptRules, checkHolders, checkPulumiAccess, checkHandovers, checkTrustedSession];
+const CHECKS = [checkKeptRules, checkRemovedHolders, checkPulumiAccess, checkHandovers, checkTrustedSession];
 
 export function runChecks(facts: PlanFacts): Failures {
     return CHECKS.map((check) => check(facts)).find((failures) => failures.length > 0) ?? [];
 }
 
-/** Checks the program alone: that its inputs are valid, and that its rules admit everyone in `protect`. */
-export function checkProgram({ inputs, hints, failures }: DeclaredPlan, isDeployment: boolean): Failures {
+/** Checks the program without the account: that its inputs are valid, and that its rules admit everyone in `protect`. */
+export function checkProgram(plan: DeclaredPlan, context: ApiContext): Failures {
+    const { inputs, hints, failures } = plan;
     const lacksAuthority = listAuthorityPems(inputs.rules).some((pem) => pem === null || pem === undefined);
     const reason =
         "This run leaves out the new CA generation, which the rules need. Run `pulumi up` without `--target` and `--exclude`.";
-    return isDeployment && hints.isMade && lacksAuthority ? [{ property: "authority", reason }] : failures;
+    if (context.declared.isDeployment && hints.isMade && lacksAuthority)
+        return [{ property: "authority", reason }];
+    const backup = asArray(inputs.rules)[hints.rules.findIndex(({ authority }) => authority === undefined)];
+    const ranges = z.object({ ipRanges: z.unknown() }).safeParse(backup).data?.ipRanges;
+    return [
+        ...findDocumentationFailures("backupIpRanges", ranges, context),
+        ...checkUnlistedHolders(plan),
+        ...failures,
+    ];
 }
 
 /** Repeats the check of `protect` for a default rule that is newly kept: a preview knows it only from the account. */
-function checkKeptRules({ checked, hints, live, oldInputs, now }: PlanFacts): Failures {
+function checkKeptRules({ checked, hints, live, oldInputs, now, protectedByDefault }: PlanFacts): Failures {
     const unknownRule = z.object({ name: z.string(), ipRanges: z.symbol() });
     const rules = asArray(checked.rules).map((rule) => {
         const name = unknownRule.safeParse(rule).data?.name;
@@ -37,21 +46,15 @@ function checkKeptRules({ checked, hints, live, oldInputs, now }: PlanFacts): Fa
         return found || Object.keys(oldInputs).length === 0 ? { name, ipRanges: found?.IpRanges } : rule;
     });
     const isSame = rules.every((rule, index) => rule === asArray(checked.rules)[index]);
-    return isSame ? [] : validatePlan({ ...checked, rules }, now).failures;
-}
-
-function checkHolders(facts: PlanFacts): Failures {
-    return [...checkRemovedHolders(facts), ...checkPreviousCertificates(facts)];
+    return isSame ? [] : validatePlan({ ...checked, rules }, now, protectedByDefault).failures;
 }
 
 function checkPulumiAccess({ ownAccess: { failure } }: PlanFacts): Failures {
     return failure === undefined ? [] : [failure];
 }
 
-function checkHandovers({ unconfirmed, hints: { inUse } }: PlanFacts): Failures {
-    // A program without `inUse` has no way to confirm a hand-over, and must keep working.
-    if (unconfirmed.length === 0 || inUse === undefined || hasUnknown(inUse)) return [];
-    return [{ property: "inUse", reason: formatUnconfirmedLosses(unconfirmed, true) }];
+function checkHandovers(facts: PlanFacts): Failures {
+    return reviewEarlierCertificates(facts).failures;
 }
 
 function checkTrustedSession({ sessionObstacles }: PlanFacts): Failures {

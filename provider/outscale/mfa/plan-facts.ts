@@ -48,6 +48,9 @@ export interface DeclaredPlan {
     readonly removedHolders: readonly Holder[];
     /** Whether the rules stay without common names, as 0.1.0 and 0.2.0 made them. Removing a client ends that. */
     readonly keepsLegacyRules: boolean;
+    /** The clients' names, if they are protected because the program has no `protect`. */
+    readonly protectedByDefault: readonly string[] | undefined;
+    readonly savedOutputs: SavedOutputs | undefined;
 }
 
 export interface PlanFacts extends DeclaredPlan, PlanSnapshot {
@@ -71,8 +74,10 @@ export function parseDeclaredPlan(
     const keepsLegacyRules = isOnlyClientsByDefault && hasLegacyRules && removedHolders.length === 0;
     const effective = keepsLegacyRules ? withoutClientNames(given, plan) : given;
     const inputs = keepPreviousOperator(effective, oldInputs, hints);
-    const { inputs: checked, failures } = validatePlan(inputs, now);
-    const changes = { clients, deployed, removedHolders, keepsLegacyRules };
+    const protectedByDefault =
+        plan.setsProtect === false ? parseIdentities(inputs.protect).map(({ name }) => name) : undefined;
+    const { inputs: checked, failures } = validatePlan(inputs, now, protectedByDefault);
+    const changes = { clients, deployed, removedHolders, keepsLegacyRules, protectedByDefault, savedOutputs };
     return { component, hints: plan, inputs, oldInputs, checked, failures, ...changes };
 }
 
@@ -81,8 +86,7 @@ export async function gatherFacts(
     run: ComponentRun,
     context: ApiContext,
 ): Promise<PlanFacts> {
-    const { hints, checked, oldInputs } = plan;
-    const { savedOutputs } = run;
+    const { hints, checked, oldInputs, savedOutputs } = plan;
     const last = savedOutputs?.lastDeployment;
     const now = context.now();
     const children = filterChildren(plan.deployed ?? [], plan.component);
@@ -98,7 +102,7 @@ export async function gatherFacts(
     const otherRules = live?.rules.filter((rule) => isLeftAlone(rule, hints, ruleIds));
     // The component's own rules wait for this check, so a rule that is declared already is somebody else's.
     const hasDeclaredRules = context.declared.list("outscale:ApiAccessRule").length > 0;
-    const sources = { ...plan, inUse: hints.inUse, isMade: hints.isMade, rules: renewed.rules, savedOutputs };
+    const sources = { ...plan, inUse: hints.inUse, isMade: hints.isMade, rules: renewed.rules };
     const certificates = await updateCertificateList(sources, context);
     // Releases before 0.3.0 saved only the authorities.
     const lastRules = toCertificateRules(last?.rules ?? [{ authorityPems: savedOutputs?.authorityPems }]);
@@ -112,7 +116,6 @@ export async function gatherFacts(
                 ? await findSessionObstacles(hints.session, otherRules, { ...context, client: live.api })
                 : [],
         storedSummary: accessSummarySchema.safeParse(oldInputs).data,
-        savedOutputs,
         deletedDefaultRules: [...(last?.restores ?? []), ...retired.flatMap(({ state }) => state.restores)],
         live,
         certificates,

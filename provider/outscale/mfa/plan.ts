@@ -16,7 +16,8 @@ import {
     formatEmptyProtectNote,
 } from "../plan/api-access-plan";
 import { insertAccountLine } from "../../shared/access/account-line";
-import { parseHeading } from "../../shared/access/table";
+import { CONFIRMED_LOCKOUT, MAX_NAMES, parseHeading } from "../../shared/access/table";
+import { joinNamesTruncated } from "../../shared/text/join-names";
 import { describeAccount, lookUpAccount } from "../binding/account-heading";
 import type { OutscaleApi } from "../api/client";
 import { connectIfPossible } from "../binding/online";
@@ -24,7 +25,7 @@ import { chooseAccountIdToRecord, isRealAccountId } from "../binding/verify-acco
 import { getRunState } from "../run-state";
 import { describeAccessChange } from "./access-change";
 import { getComponentRun, initComponentRun, listRuleIds } from "./component-run";
-import { warnAboutUnprotected } from "./holder-checks";
+import { reviewEarlierCertificates, warnAboutUnprotected } from "./holder-checks";
 import { readHints, type Hints, type PlanHints } from "./hints";
 import { parseClientCertificates } from "./operator";
 import { canForgetFormerKeys } from "./own-certificate";
@@ -35,7 +36,6 @@ import {
     type AccountMfaPlanInputs,
     type AccountMfaPlanState,
 } from "./plan-state";
-import { formatUnconfirmedLosses } from "../certificates/handover";
 import { checkProgram, runChecks } from "./plan-checks";
 import { gatherFacts, parseDeclaredPlan, type PlanFacts } from "./plan-facts";
 
@@ -121,7 +121,7 @@ async function checkPlan(
     const run = getComponentRun(hints.component, context);
     const plan = parseDeclaredPlan(inputs, oldInputs, hints, run, context.now());
     run.keepsLegacyRules = plan.keepsLegacyRules;
-    const mistakes = renames.length > 0 ? renames : checkProgram(plan, context.declared.isDeployment);
+    const mistakes = renames.length > 0 ? renames : checkProgram(plan, context);
     if (mistakes.length > 0) return { inputs: {}, failures: mistakes, declaredInputs: plan.checked };
 
     const runState = getRunState(context);
@@ -132,6 +132,8 @@ async function checkPlan(
     if (failures.length > 0) return { inputs: {}, failures, declaredInputs: plan.checked };
 
     run.planSnapshot = facts;
+    runState.protectedByDefault = plan.protectedByDefault;
+    runState.confirmedLockouts = reviewEarlierCertificates(facts).confirmed;
     // The other resources of this run test the rules with Pulumi's own certificate. It is not stored.
     const { probe } = facts.ownAccess;
     runState.ownCertificate = probe ?? runState.ownCertificate;
@@ -142,9 +144,13 @@ async function checkPlan(
 
 /** Prints the warnings, and returns the note. The whole table follows the final proof, which an update may not reach. */
 function reportPlan(facts: PlanFacts, ruleIds: ReadonlySet<string>, context: ApiContext): string | undefined {
-    const { checked, oldInputs, unconfirmed, ownAccess } = facts;
+    const { checked, oldInputs, ownAccess } = facts;
     for (const text of warnAboutUnprotected(facts)) context.log?.(text);
-    if (unconfirmed.length > 0) context.log?.(formatUnconfirmedLosses(unconfirmed, false));
+    const names = joinNamesTruncated(getRunState(context).confirmedLockouts, MAX_NAMES);
+    if (getRunState(context).confirmedLockouts.length > 0)
+        context.log?.(
+            `warning: ${CONFIRMED_LOCKOUT}: ${names}, until they use their new certificates. Remove \`allowLockout\` after this deployment.`,
+        );
     if (context.declared.isDeployment) return describeAccessChange(facts, ruleIds).additions;
     const warning = ownAccess.warning && `warning: ${ownAccess.warning}`;
     return joinNotes(formatEmptyProtectNote(checked, oldInputs), warning);
@@ -161,7 +167,7 @@ function buildStoredInputs(
         clientCertificates: checked.clientCertificates,
         ...concealSummary({ ...access, certificateList }, secrets),
         component,
-        onlyClients: keepsLegacyRules ? undefined : (hints.onlyClients ?? hints.isMade),
+        onlyClients: keepsLegacyRules ? undefined : (hints.onlyClients ?? true),
         accountId: getAccountIdToStore(oldInputs, context),
     };
 }

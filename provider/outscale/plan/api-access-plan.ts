@@ -5,13 +5,7 @@ import { readValidityPeriod } from "../../pki/x509/chain";
 import { parseValidItems } from "../../engine/declarations";
 import { readCondition } from "../../shared/access/gate";
 import { checkInputs, hasUnknown } from "../../engine/inputs";
-import {
-    UNKNOWN,
-    type CheckFailure,
-    type CheckResult,
-    type PlannedInputs,
-    type ResourceType,
-} from "../../engine/resource";
+import { UNKNOWN, type CheckResult, type PlannedInputs, type ResourceType } from "../../engine/resource";
 import { declaredRuleSchema, type DeclaredRule } from "./declared-rule";
 import { PLAN_TOKEN } from "./plan-inputs";
 import {
@@ -105,8 +99,20 @@ export const apiAccessPlan: ResourceType<ApiAccessPlanInputs, ApiAccessPlanState
     delete: () => Promise.resolve(),
 };
 
-export function validatePlan(inputs: unknown, now: Date): CheckResult<z.output<typeof schema>> {
-    return checkInputs(schema, inputs, (planned) => findPlanFailures(planned, now));
+/**
+ * Checks that the rules admit every caller in `protect`, and the first certificate that Pulumi presents.
+ * @param protectedByDefault AccountMfa's clients, if its program has no `protect`
+ */
+export function validatePlan(
+    inputs: unknown,
+    now: Date,
+    protectedByDefault?: readonly string[],
+): CheckResult<z.output<typeof schema>> {
+    return checkInputs(schema, inputs, (planned) => {
+        const wording = { assurance: "Nothing was changed.", protectedByDefault };
+        const failures = toCheckFailures(findPlannedLockout(planned, {}, now, wording));
+        return failures.length > 0 ? failures : findProbeFailures(getRulesAndProbe(planned), now);
+    });
 }
 
 /** Returns the table of who gains and loses access, and the rows to store for the next one. */
@@ -181,12 +187,6 @@ export function joinNotes(...notes: readonly (string | undefined)[]): string | u
 
 export function formatOperatorNote(planned: CheckedPlan, now: Date): string | undefined {
     return formatAddressOnlyNote(getRulesAndProbe(planned), now);
-}
-
-/** Checks that the rules admit every caller in `protect`, and the first certificate that Pulumi presents. */
-function findPlanFailures(planned: CheckedPlan, now: Date): readonly CheckFailure[] {
-    const failures = toCheckFailures(findPlannedLockout(planned, {}, now, "Nothing was changed."));
-    return failures.length > 0 ? failures : findProbeFailures(getRulesAndProbe(planned), now);
 }
 
 /** Returns the rules and the probe: the first client certificate, with which Pulumi tests its access. */

@@ -37,6 +37,7 @@ import {
 import type { Lockout } from "../lockout/refusal-text";
 import { findRetirements, restoreRules } from "../rule/retired-api-access-rule";
 import { READ_CACHE_MS } from "../read-cache";
+import { getRunState } from "../run-state";
 import { classifyRules } from "./classify-rules";
 import { OTHER_RULES_TITLE } from "./access-table";
 import { isSameSet } from "../rule/rule-equality";
@@ -103,7 +104,9 @@ export const apiAccessProof: ResourceType<ProofInputs, ProofState, OutscaleApi> 
             const parsedOldInputs = schema.partial().safeParse(oldInputs);
             const previous =
                 planned.protectPrevious !== false && parsedOldInputs.success ? parsedOldInputs.data : {};
-            const lockout = findPlannedLockout(planned, previous, now, "Their access has not changed.");
+            const lockout = findPlannedLockout(planned, previous, now, {
+                assurance: "Their access has not changed.",
+            });
             return lockout === undefined ? findProbeFailures(planned, now) : toCheckFailures(lockout);
         });
         const formerRules = findFormerRules(oldInputs, planned.rules);
@@ -257,7 +260,15 @@ export async function proveAccess(
     const lockouts = [...findLockouts(liveRules, declared, protect, now), ...previousLockouts];
     if (lockouts.length > 0) {
         const action = "rely on the declared rules alone";
-        throw new LockoutError({ action, lockouts, previousLockouts, remaining: declared, assurance });
+        const { protectedByDefault } = getRunState(context);
+        throw new LockoutError({
+            action,
+            lockouts,
+            previousLockouts,
+            remaining: declared,
+            assurance,
+            protectedByDefault,
+        });
     }
     for (const identity of protect) {
         const decision = decideAccess(declared, identity, now);

@@ -16,6 +16,7 @@ import { createRule, readRules } from "./rule-calls";
 import type { ApiRule } from "../lockout/account-access";
 import type { CallOptions, OutscaleApi } from "../api/client";
 import { getApiForDeletion, isStillDeclared } from "../lockout/deletion";
+import { findDocumentationFailures } from "../lockout/documentation-addresses";
 import { getProtectedForDeletion, getProtectedIdentities } from "../lockout/protected-identities";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
 import { READ_CACHE_MS } from "../read-cache";
@@ -85,6 +86,17 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
         if (holders === undefined || failures.length > 0) return { inputs: checked, failures };
         const cns = isKnown<Record<string, string>>(holders) ? [...new Set(Object.values(holders))] : UNKNOWN;
         return { inputs: { ...checked, cns }, failures };
+    },
+
+    checkInRun(inputs, lastInputs, context) {
+        const result = apiAccessRule.check(inputs, context.now(), lastInputs);
+        const { caIds, ipRanges } = result.inputs;
+        if (result.failures.length > 0 || caIds === UNKNOWN || caIds.length > 0)
+            return Promise.resolve(result);
+        return Promise.resolve({
+            ...result,
+            failures: findDocumentationFailures("ipRanges", ipRanges, context),
+        });
     },
 
     diff(state, inputs) {

@@ -21,8 +21,8 @@ export interface KeyFileArgs {
 }
 
 /**
- * The CA's certificate and key. Changing `commonName`, `organization`, `keyAlgorithm` or `pathLength` creates a
- * new CA.
+ * The CA's certificate and key. Changing `commonName`, `organization`, `keyAlgorithm` or `pathLength` would
+ * create a new CA, and is refused unless `permanent` is false.
  */
 export interface CertificateAuthorityArgs {
     /** Common name of the subject: 1 to 64 characters, without control characters or a space at either end. */
@@ -33,14 +33,14 @@ export interface CertificateAuthorityArgs {
     keyAlgorithm?: pulumi.Input<KeyAlgorithm>;
     /**
      * How long each certificate is valid: a whole number with s, m, h or d, for example "8h", at most "36500d".
-     * Default: "365d". A change issues a new certificate with the same key.
+     * Setting another value issues a new certificate with the same key. Default: "3650d", from the next renewal on.
      */
     validity?: pulumi.Input<string>;
     /** The maximum number of intermediate CAs that may follow this CA in a chain: 0 to 10. Default: 1. */
     pathLength?: pulumi.Input<number>;
     /**
      * How long before expiry `pulumi up` renews the certificate, with the same key. A duration like `validity`, and
-     * shorter than `validity`. Default: "30d".
+     * shorter than `validity`. Default: half of `validity` if that is at least "730d", otherwise "30d".
      */
     renewBefore?: pulumi.Input<string>;
     /**
@@ -50,7 +50,7 @@ export interface CertificateAuthorityArgs {
      * Removing the argument copies the key to state. Default: the key is stored in state.
      */
     privateKeyFile?: pulumi.Input<KeyFileArgs>;
-    /** Whether to refuse a change that would create a new CA. Default: false. */
+    /** Whether to refuse a change that would create a new CA. Default: true. */
     permanent?: pulumi.Input<boolean>;
 }
 

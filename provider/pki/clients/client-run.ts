@@ -1,6 +1,9 @@
-/** Lets AccountMfa's plan see its clients' stored certificates, which a preview hides if it updates their resources. */
+/** Lets the lock-out checks of a run see the certificates that clients have stored, and that no input shows. */
 import type { Declarations } from "../../engine/declarations";
+import { memoizeWeak } from "../../shared/memo";
 import type { Credential } from "../credentials";
+import { listHistoryPems, readHistory, type StoredHistory } from "./earlier";
+import { describeHistory, hasExpired, isSameCertificate, listPossiblyUsed } from "./history";
 
 export interface ClientInRun {
     /** Its certificates before this run, ending with the current one. */
@@ -37,4 +40,28 @@ export function recordReplaced(
 
 export function listReplaced(certificatePem: string, declared: Declarations): readonly Credential[] {
     return replacedByRun.get(declared)?.get(certificatePem.trim()) ?? [];
+}
+
+/** A certificate that `inUse` does not confirm. */
+export interface Handover {
+    readonly serialNumber: string;
+    /** The valid certificates that its holder may still use instead. */
+    readonly earlierPems: readonly string[];
+}
+
+const getHandovers = memoizeWeak<Declarations, Map<string, Handover>>(() => new Map());
+
+/** Records the hand-over of a ClientCertificate outside AccountMfa, for the rules that protect its certificate. */
+export function recordHandover(state: StoredHistory, declared: Declarations, now: Date): void {
+    const history = readHistory("", state);
+    const used = listPossiblyUsed(history).filter((item) => !hasExpired(item, now));
+    const earlierPems = listHistoryPems(state).filter((pem) =>
+        describeHistory("", [pem]).some((item) => used.some((other) => isSameCertificate(item, other))),
+    );
+    const serialNumber = history.at(-1)?.serialNumber ?? "";
+    getHandovers(declared).set(state.certificatePem.trim(), { serialNumber, earlierPems });
+}
+
+export function findHandover(certificatePem: string, declared: Declarations): Handover | undefined {
+    return getHandovers(declared).get(certificatePem.trim());
 }

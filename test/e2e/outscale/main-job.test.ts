@@ -7,7 +7,7 @@ import {
     type ClientCertificate,
     type OutscaleApi,
 } from "../../../provider/outscale/api/client";
-import { addUserByHand, callByHand, getsIn, type Key } from "../../support/ended-access/outscale";
+import { addUserByHand, getsIn, type Key } from "../../support/ended-access/outscale";
 import { assertAccessEnds, formatDetails } from "../../support/ended-access/suite";
 import { accountProgram, certificatesOf, OFFICE } from "../../support/outscale/account-program";
 import { changesOf, openDeployment, OPENING, type Deployment } from "../../support/shared/deployment";
@@ -73,9 +73,8 @@ describe("an account that only opens to client certificates", function () {
         await keyAlone.withOnlyCertificate(operator).call("ReadApiAccessRules", {});
     });
 
-    it("refuses a leaver's adopted key once the manual's steps are done, and never extends it", async () => {
+    it("refuses a leaver's adopted key once it has left the program, and never extends it", async () => {
         const { stack, emulator, account } = deployment;
-        const key = { AccessKeyId: leaver.accessKey, UserName: "leaver" };
         const readEnd = () =>
             account.snapshot().keys.find(({ UserName }) => UserName === "leaver")?.ExpirationDate;
         const readStatus = async () => formatDetails(await stack.command(["stack", "export"]));
@@ -86,15 +85,8 @@ describe("an account that only opens to client certificates", function () {
             holder: { signsIn: () => getsIn(emulator, operator, leaver), listed: /once adopted/ },
             steps: [
                 async () => {
-                    const told = toldBy(await stack.up());
-                    assert.match(told, /is not deleted with its resource.*still works, and expires on/);
-                    assert.doesNotMatch(told, /stops working/);
+                    assert.match(toldBy(await stack.up()), /is inactive\. It is adopted/);
                     assert.equal(readEnd(), end);
-                },
-                () => {
-                    callByHand(emulator, "UpdateAccessKey", { ...key, State: "INACTIVE" });
-                    callByHand(emulator, "DeleteAccessKey", key);
-                    return Promise.resolve();
                 },
             ],
             carryOn: () => stack.up(),

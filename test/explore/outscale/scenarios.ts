@@ -117,6 +117,7 @@ export async function scenarios(): Promise<readonly Scenario[]> {
         rules: { certificate: { cns: ["operator"] } },
         protect: [{ client: "operator" }, { name: "office", sourceIp: OFFICE }],
     });
+    const yearly = await account({ authority: { ...EC, validity: "365d" } });
     const base = { before: [first], daysLater: 0, addresses: [OFFICE] };
     return [
         { ...base, name: "the first deployment", before: [], target: first },
@@ -137,7 +138,13 @@ export async function scenarios(): Promise<readonly Scenario[]> {
             target: alone,
             givenUp: ["account-client-ci"],
         },
-        { ...base, name: "the renewal of authority and certificates", target: first, daysLater: 340 },
+        {
+            ...base,
+            name: "the renewal of authority and certificates",
+            before: [yearly],
+            target: first,
+            daysLater: 340,
+        },
         { ...base, name: "destruction", target: undefined },
     ];
 }

@@ -168,7 +168,7 @@ describe("the policy pack on the real engine", function () {
             );
             new Bridged("accessKey:AccessKey", "unknown", { expirationDate: later }, secret);
             new outscale.AccessKey("ours-good", { lifetime: "90d" });
-            new outscale.AccessKey("ours-endless", { state: "INACTIVE" });
+            new outscale.AccessKey("ours-endless", { userName: "ci", state: "INACTIVE" });
             new outscale.AccessKey("ours-long", { lifetime: "91d" });
         });
         assert.deepEqual(briefly(await refused(program)), [

@@ -8,6 +8,7 @@ import { startOutscaleEmulator, type RunningEmulator } from "../../../emulators/
 import { OutscaleAccount } from "../../../emulators/outscale/account";
 import { dropChanges, getsIn, type Key } from "../../support/ended-access/outscale";
 import { assertAccessEnds, type Removal } from "../../support/ended-access/suite";
+import { readToken } from "../../support/outscale/account-program";
 import { currentAuthority, type Pair } from "../../support/pki/certificates";
 import { OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { shellBlocks } from "../../support/shared/pages";
@@ -78,7 +79,7 @@ describe("an OUTSCALE account on a bad day", function () {
         workstation.edit("index.ts", /\{\}/g, '{ keyAlgorithm: "EC-P256" }');
         workstation.edit("index.ts", /$/, "export const { accessKeys } = account;\n");
         await moveTo(OUTSIDE);
-        await workstation.run(RENEW + CALL);
+        await workstation.run(`pulumi config set backupAddress ${BACKUP}/32\n${RENEW}${CALL}`);
     });
     after(() => Promise.all(servers.map((server) => server.stop())));
 
@@ -101,8 +102,11 @@ describe("an OUTSCALE account on a bad day", function () {
         await workstation.run((await readKey()).call);
     });
 
-    it("renews an expired CA and its clients", async () => {
+    it("renews expired clients from anywhere, and an expired CA from the backup address", async () => {
         passDays(330);
+        await assertFails(workstation, CALL, /expired|401/);
+        await workstation.run(RENEW + CALL);
+        passDays(3300);
         await assertFails(workstation, CALL, /expired|401/);
         await assertFails(
             workstation,
@@ -160,23 +164,23 @@ describe("an OUTSCALE account on a bad day", function () {
     }
 
     function listAuthoritySteps(): Removal["steps"] {
-        const [deploy = ""] = shellBlocks(LEAKED, "OUTSCALE's CA");
-        const setAuthority = (text: string): void => {
-            workstation.edit(
-                "index.ts",
-                /authority: \{[^}]*\}/,
-                `authority: { keyAlgorithm: "EC-P256", ${text} }`,
-            );
+        const [preview = "", deploy = ""] = shellBlocks(LEAKED, "OUTSCALE's CA");
+        let isEdited = false;
+        const replace = async (): Promise<string> => {
+            if (!isEdited) {
+                const authority = `keyAlgorithm: "EC-P256", generation: ${++generation}, keepPrevious: false`;
+                workstation.edit(
+                    "index.ts",
+                    /(allowLockout: ".*?", )?authority: \{[^}]*\}/,
+                    `authority: { ${authority} }`,
+                );
+                const token = readToken(await assertFails(workstation, preview, /would lock out/));
+                workstation.edit("index.ts", "authority:", `allowLockout: "${token}", authority:`);
+            }
+            isEdited = true;
+            return workstation.run(deploy);
         };
-        const begin = (): void => {
-            rename("operator");
-            rename("pipeline");
-            setAuthority(`generation: ${++generation}`);
-        };
-        const finish = (): void => {
-            setAuthority(`generation: ${generation}, keepPrevious: false`);
-        };
-        return [editAndRun(begin, () => deploy), editAndRun(finish, () => deploy)];
+        return [replace];
     }
 
     /** Takes the CA's key from the state. Returns whether the account accepts what it signs for the current operator. */
@@ -259,7 +263,7 @@ describe("an OUTSCALE account on a bad day", function () {
         });
 
         it(`replaces a leaked CA${title}`, async () => {
-            const [, check = ""] = shellBlocks(LEAKED, "OUTSCALE's CA");
+            const [, , check = ""] = shellBlocks(LEAKED, "OUTSCALE's CA");
             await workstation.run(handOut() + check);
             await assertAccessEnds({
                 ...common,

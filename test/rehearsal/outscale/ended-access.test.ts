@@ -9,7 +9,7 @@ import { AccountMfa, outscale, type AccountMfaArgs } from "../../../sdk";
 import type { UpResult } from "../../../tools/pulumi/engine";
 import { addUserByHand, callByHand, dropChanges, getsIn } from "../../support/ended-access/outscale";
 import { assertAccessEnds, formatDetails } from "../../support/ended-access/suite";
-import { certificatesOf, EC, OFFICE } from "../../support/outscale/account-program";
+import { certificatesOf, serialsOf, EC, OFFICE } from "../../support/outscale/account-program";
 import { currentAuthority, type Pair } from "../../support/pki/certificates";
 import { openDeployment, OPENING, type Deployment } from "../../support/shared/deployment";
 import { runPortcullis } from "../../support/shared/portcullis";
@@ -54,7 +54,12 @@ for (const hasOutage of [false, true])
 
         beforeEach(async () => {
             remove = [];
-            args = { authority: EC, clients: { operator: EC, leaver: EC }, backupIpRanges: [`${OFFICE}/32`] };
+            args = {
+                authority: EC,
+                clients: { operator: EC, leaver: EC },
+                backupIpRanges: [`${OFFICE}/32`],
+                deletionProtection: false,
+            };
             const environment = { AUTHORITY_PASSPHRASE: PASSPHRASE };
             deployment = await openDeployment({ program, plugin: hasOutage, environment });
         });
@@ -85,23 +90,18 @@ for (const hasOutage of [false, true])
                 steps: [
                     async () => {
                         await up({ clients: { operator: EC }, accessKeys: {} });
-                        assert.match(
-                            toldBy(last),
-                            new RegExp(`${adopted.accessKey} still works, and expires on`),
-                        );
-                    },
-                    () => {
-                        remove = [adopted.accessKey];
-                        return up();
+                        assert.match(toldBy(last), new RegExp(`${adopted.accessKey} is inactive`));
                     },
                 ],
             });
+            remove = [adopted.accessKey];
+            await up();
             await stack.refresh();
             assert.doesNotMatch(await readStatus(), /leaver/);
             await stack.destroy();
         });
 
-        it("loses the certificate of the account's own CA, with `onlyClients`", async () => {
+        it("loses the certificate of the account's own CA", async () => {
             const company = await currentAuthority();
             const [operator, leaver] = [await company.issue("operator"), await company.issue("leaver")];
             await up({
@@ -112,7 +112,7 @@ for (const hasOutage of [false, true])
                 ...common,
                 covers: "OUTSCALE",
                 holder: { signsIn: () => getsIn(deployment.emulator, leaver), listed: /leaver/ },
-                steps: [() => up({ clients: { operator }, onlyClients: true })],
+                steps: [() => up({ clients: { operator } })],
             });
         });
 
@@ -140,7 +140,11 @@ for (const hasOutage of [false, true])
                 },
                 steps: [
                     () => up({ authority: { ...authority, generation: 2 } }),
-                    () => up({ authority: { ...authority, generation: 2, keepPrevious: false } }),
+                    () =>
+                        up({
+                            authority: { ...authority, generation: 2, keepPrevious: false },
+                            inUse: serialsOf(last),
+                        }),
                 ],
             });
         });

@@ -222,14 +222,18 @@ describe("an account that was set up by hand", function () {
             assert.deepEqual(changes, []);
         });
 
-        it("is given back on destroy as it was found", async () => {
+        it("is given back on destroy as it was found, but for the adopted keys, which are deactivated", async () => {
             await deployment.stack.destroy();
             assert.deepEqual(
                 changes.filter((call) => !call.startsWith("Update")),
                 [],
                 "nothing was made or deleted",
             );
-            assert.deepEqual(lasting(deployment.account.snapshot()), lasting(untouched.account));
+            const adopted = [hand.keys.backup, hand.keys.ci];
+            const keys = untouched.account.keys.map((key) =>
+                adopted.includes(key.AccessKeyId) ? { ...key, State: "INACTIVE" as const } : key,
+            );
+            assert.deepEqual(lasting(deployment.account.snapshot()), lasting({ ...untouched.account, keys }));
         });
     });
 

@@ -76,6 +76,7 @@ function program(names: readonly [string, ...string[]]) {
                 pipeline: { ...EC, validity: "8h", renewBefore: "1h" },
             },
             backupIpRanges: [`${OFFICE}/32`],
+            deletionProtection: false,
         });
         return Promise.resolve({ certificates, authorityPems });
     };

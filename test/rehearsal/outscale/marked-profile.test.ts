@@ -22,6 +22,7 @@ function program(): Promise<void> {
         authority: EC,
         clients: { operator: EC },
         backupIpRanges: ["192.0.2.10/32"],
+        deletionProtection: false,
     });
     return Promise.resolve();
 }

@@ -74,7 +74,7 @@ describeOnBothProviders("resource options", (scene) => {
         const retaining = (change: Parameters<typeof mfa>[0]) => ({
             program: mfa(change, { retainOnDelete: true }),
         });
-        await stack.up(retaining({ accessKeys: { ci: {} } }));
+        await stack.up(retaining({ accessKeys: { ci: { lifetime: "90d" } } }));
         const narrowed = retaining({ backupIpRanges: ["192.0.2.10/32"], clients: { operator: EC } });
         const lost = listLosses(await stack.up(narrowed));
         assert.match(lost, new RegExp(`pipeline .*${OFFICE}|${OFFICE}.* pipeline`));

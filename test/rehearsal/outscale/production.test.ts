@@ -157,12 +157,13 @@ describe("an account in production, by its guide", function () {
         if (home !== "") rmSync(home, { recursive: true, force: true });
     });
 
-    it("certifies a key that cannot leave its card, and says that Pulumi has no certificate yet", async () => {
+    it("certifies a key that cannot leave its card, without a warning", async () => {
         const [onCard = "", onRunner = ""] = readBlocks("1. Make the CSRs");
         assert.match(await run(`exec </dev/tty\n${onCard}`, cardEnvironment), /never extractable/);
         await run(onRunner);
         const printed = await runWithAuthority(readBlocks("2. Issue the certificates").join(""));
         assertShown(printed, "outscale-production", "2. Issue the certificates");
+        assert.doesNotMatch(printed, /warning: (?!using pulumi-)/);
         await run(HAND_OUT);
         assert.equal(await isAdmitted(KEY_ALONE_CALL), true);
     });
@@ -254,12 +255,15 @@ describe("an account in production, by its guide", function () {
             .replace("clients:", "authority: {}, $&")
             .replaceAll("{}", '{ keyAlgorithm: "EC-P256" }');
         writeFileSync(join(project, "index.ts"), program);
-        await run("pulumi stack init default && pulumi up --skip-preview", {
-            OSC_ACCESS_KEY: other.accessKey,
-            OSC_SECRET_KEY: other.secretKey,
-            OSC_ENDPOINT_API: other.endpoint,
-            OSC_CA_FILE: other.caFile,
-        });
+        await run(
+            "pulumi stack init default && pulumi config set backupAddress 192.0.2.10 && pulumi up --skip-preview",
+            {
+                OSC_ACCESS_KEY: other.accessKey,
+                OSC_SECRET_KEY: other.secretKey,
+                OSC_ENDPOINT_API: other.endpoint,
+                OSC_CA_FILE: other.caFile,
+            },
+        );
         assert.match((await findKeysInState()).join("\n"), /outputs\/privateKeyPem/);
     });
 });

@@ -158,10 +158,13 @@ describe("AccountMfa on the real engine", function () {
     });
 
     it("needs no credentials for a preview, and lets through what is not known yet", async () => {
-        const bare = await openDeployment({ program: accountProgram(), config: () => ({}) });
+        const bare = await openDeployment({
+            program: accountProgram(),
+            config: ({ endpoint }) => ({ "outscale:endpoint": endpoint }),
+        });
         try {
             const preview = await bare.stack.preview();
-            assert.deepEqual(preview.changes, { create: 15 });
+            assert.deepEqual(preview.changes, { create: 16 });
             // Where the programs are projects, the engine tells where their language host came from.
             const notes = /^using pulumi-language-nodejs from /;
             const messages = preview.diagnostics.filter(({ message }) => !notes.test(message));

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { before, describe, it } from "mocha";
 import type { AccountMfaArgs } from "../../../sdk";
-import { EC, OFFICE } from "../../support/outscale/account-program";
+import { EC, OFFICE, serialsOf } from "../../support/outscale/account-program";
 import {
     childrenOf,
     describeOnBothProviders,
@@ -73,6 +73,7 @@ function testSavedPlans(scene: Scene): void {
         for (const [index, edit] of edits.entries()) {
             change = { ...change, ...edit };
             await deployByPlan(change, index % 2 === Number(scene.isPlugin));
+            change = { ...change, inUse: serialsOf({ outputs: await stack.outputs() }) };
         }
     });
 

@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { AccountMfa, type AccountMfaArgs } from "../../../sdk";
-import { certificatesOf } from "../../support/outscale/account-program";
+import { certificatesOf, serialsOf } from "../../support/outscale/account-program";
 import { findPrivateKeys } from "../../support/outscale/private-keys";
 import {
     changesOf,
@@ -18,11 +18,15 @@ import {
 
 const EC = { keyAlgorithm: "EC-P256" } as const;
 const declareAccount = (args: AccountMfaArgs) => () =>
-    Promise.resolve({ certificates: new AccountMfa("account", { authority: EC, ...args }).certificates });
+    Promise.resolve({
+        certificates: new AccountMfa("account", { authority: EC, deletionProtection: false, ...args })
+            .certificates,
+    });
 
 describe("the way from the default setup to production", function () {
     this.timeout(OPENING);
     let deployment: Deployment;
+    let inUse: string[] = [];
 
     before(async () => {
         const program = declareAccount({ clients: { ada: EC } });
@@ -41,7 +45,9 @@ describe("the way from the default setup to production", function () {
 
     /** Deploys, gives Pulumi its newest certificate, and returns Ada's. */
     async function deployAndHandOut(args: AccountMfaArgs): Promise<Buffer> {
-        const { ada, pulumi } = certificatesOf(await deployment.stack.up({ program: declareAccount(args) }));
+        const result = await deployment.stack.up({ program: declareAccount(args) });
+        const { ada, pulumi } = certificatesOf(result);
+        inUse = serialsOf(result);
         writeFileSync(join(deployment.home, "pulumi.pem"), pulumi?.certificatePem ?? "");
         return new X509Certificate(ada?.certificatePem ?? "").raw;
     }
@@ -63,7 +69,7 @@ describe("the way from the default setup to production", function () {
         assert.deepEqual([old, current].map(admits), [true, true]);
         assert.deepEqual(findPrivateKeys(await stack.exportState({ showSecrets: true })), []);
 
-        const program = declareAccount({ clients, authority: { ...authority, keepPrevious: false } });
+        const program = declareAccount({ clients, authority: { ...authority, keepPrevious: false }, inUse });
         await stack.up({ program });
         assert.deepEqual([old, current].map(admits), [false, true]);
         await stack.refresh();

@@ -108,7 +108,10 @@ describe("the guide to a multi-factor account, on the real engine", function () 
     /** The account at a step, and from the third step on what its operator's clients are configured with. */
     function program(args: AccountMfaArgs, withClients: boolean): PulumiFn {
         return () => {
-            const { certificates, accessKeys, authorityPems } = new AccountMfa("account", args);
+            const { certificates, accessKeys, authorityPems } = new AccountMfa("account", {
+                ...args,
+                deletionProtection: false,
+            });
             const outputs = { certificates, accessKeys };
             if (!withClients) return Promise.resolve(outputs);
             const operator = certificates.apply(({ operator: held }) => {

@@ -212,7 +212,7 @@ describe("an account through a year", function () {
         await assert.rejects(deployment.stack.destroy());
         assertGate("after a destroy that was refused");
         const unprotected = (): Promise<object> => {
-            const args = { authority: { ...EC, generation: 2 }, onlyClients: true, clients: team };
+            const args = { authority: { ...EC, generation: 2 }, clients: team, deletionProtection: false };
             const { certificates } = new AccountMfa("account", { ...args, backupIpRanges: [`${OFFICE}/32`] });
             return Promise.resolve({ certificates });
         };

@@ -23,6 +23,7 @@ import { openCliProject } from "../../../tools/pulumi/cli-project";
 import type { StackConfig } from "../../../tools/pulumi/config";
 import { openStack } from "../../../tools/pulumi/engine";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
+import { BACKUP_CONFIG } from "../../support/outscale/backup-address";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { installIn } from "../../support/shared/installed-project";
 import { writeExampleFiles } from "../../support/shared/languages/example-files";
@@ -100,7 +101,7 @@ describe("the examples in Pulumi's template", function () {
             case "fleet":
                 return { ...configFor(emulator), backupIpRange: "192.0.2.10/32" };
             case "outscale":
-                return configFor(emulator);
+                return { ...configFor(emulator), ...BACKUP_CONFIG };
             case "outscale-production":
                 for (const group of ["people", "runners"]) {
                     mkdirSync(join(folder, group));

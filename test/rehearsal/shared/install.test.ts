@@ -10,6 +10,7 @@ import { startOutscaleEmulator } from "../../../emulators/outscale";
 import { createOutscaleApi } from "../../../provider/outscale/api/client";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { PACKAGE_MANAGERS } from "../../../tools/services/shared/npm-package";
+import { BACKUP_CONFIG } from "../../support/outscale/backup-address";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { bringUp, installCommand, installIn } from "../../support/shared/installed-project";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -80,7 +81,10 @@ describe("the package, installed", function () {
                 sourceAddress: OUTSIDE,
             });
             try {
-                const outputs = await bringUp(folder, await findPulumi(), configFor(emulator));
+                const outputs = await bringUp(folder, await findPulumi(), {
+                    ...configFor(emulator),
+                    ...BACKUP_CONFIG,
+                });
                 const [certificate] = Object.values(certificates.parse(outputs.certificates));
                 assert.ok(certificate);
                 const { endpoint, accessKey, secretKey, region } = emulator;

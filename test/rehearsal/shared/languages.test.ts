@@ -131,7 +131,7 @@ describe("the generated package", function () {
                 );
                 return buildProgram();
             },
-            protect: "Protect",
+            protect: "Protect: [{ Client",
         });
     });
 

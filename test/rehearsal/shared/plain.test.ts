@@ -1,6 +1,6 @@
 /** The root project as its users run it, by plain `pulumi` commands, where a whole Pulumi installation is present. */
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, before, describe, it } from "mocha";
@@ -11,6 +11,7 @@ import {
     findNodeProjectSkipReason,
     type CliProject,
 } from "../../../tools/pulumi/cli-project";
+import { BACKUP_CONFIG } from "../../support/outscale/backup-address";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { filesBelow, assertHidden } from "../../support/shared/secrets";
 import { shapeOf, type AccountShape } from "../../support/outscale/staged-account";
@@ -52,7 +53,12 @@ describe("the root project by plain pulumi commands", function () {
         emulator = await startOutscaleEmulator({ directory: root, sourceAddress: OUTSIDE });
         found = shapeOf(emulator.account);
         const place = { folder: join(root, "project"), directory: join(root, "engine") };
-        project = await openCliProject({ ...place, stack: "dev", cli, config: configFor(emulator) });
+        project = await openCliProject({
+            ...place,
+            stack: "dev",
+            cli,
+            config: { ...configFor(emulator), ...BACKUP_CONFIG },
+        });
     });
 
     after(async () => {
@@ -61,13 +67,13 @@ describe("the root project by plain pulumi commands", function () {
     });
 
     it("previews what is to be made, and touches nothing", async () => {
-        assert.match((await project.run("preview")).stdout, /\+ 15 to create/);
+        assert.match((await project.run("preview")).stdout, /\+ 16 to create/);
         assert.deepEqual(emulator?.calls, []);
     });
 
     it("comes up, and prints no secret", async () => {
         const { stdout, stderr } = await project.run("up");
-        assert.match(stdout, /\+ 15 created/);
+        assert.match(stdout, /\+ 16 created/);
         assert.match(stdout, /certificates *: \[secret\]/);
         assert.equal(account().admits({ sourceAddress: OUTSIDE }), false);
         deployed = shapeOf(account());
@@ -84,7 +90,11 @@ describe("the root project by plain pulumi commands", function () {
     });
 
     it("gives back on destroy what it found", async () => {
-        assert.match((await project.run("destroy")).stdout, /- 15 deleted/);
+        await assert.rejects(project.run("destroy"), /deletionProtection: false/);
+        const file = join(root, "project/examples/outscale/index.ts");
+        writeFileSync(file, readFileSync(file, "utf8").replace("clients:", "deletionProtection: false, $&"));
+        await project.run("up");
+        assert.match((await project.run("destroy")).stdout, /- 16 deleted/);
         assert.deepEqual(shapeOf(account()), found);
     });
 });

@@ -16,7 +16,7 @@ describe("changes of provider", function () {
         const { endpoint, caFile, region, accessKey: accessKeyId, secretKey: secretKeyId } = emulator;
         const createProvider = (name: string, opts = {}) =>
             new Provider(name, { endpoint, caFile, region, accessKeyId, secretKeyId }, opts);
-        const base = { authority: EC, clients: { operator: EC } };
+        const base = { authority: EC, clients: { operator: EC }, deletionProtection: false };
         const deploy = async (declare: () => unknown) => {
             const program = () => Promise.resolve(void declare());
             await stack.up({ program });
@@ -30,8 +30,14 @@ describe("changes of provider", function () {
             await deploy(() => declareAccount({ trustedSession, accessKeys: { ci: { lifetime: "60d" } } }));
             await stack.command(["config", "set", "pulumi:disable-default-providers", '["*"]']);
             await deploy(() => declareAccount({ trustedSession }));
+            const inUse: string[] = [];
             await deploy(() =>
-                declareAccount({ authority: { ...second, keepPrevious: true } }, createProvider("shop")),
+                declareAccount(
+                    { authority: { ...second, keepPrevious: true } },
+                    createProvider("shop"),
+                ).validCertificates.apply((list) =>
+                    inUse.push(...list.map(({ serialNumber }) => serialNumber)),
+                ),
             );
             assert.equal(account.cas().length, 2);
 
@@ -39,7 +45,7 @@ describe("changes of provider", function () {
             await deploy(() => {
                 const parent = new pulumi.ComponentResource("acme:index:Team", "team");
                 declareAccount(
-                    { authority: second, backupIpRanges: ["192.0.2.1/32"] },
+                    { authority: second, inUse, backupIpRanges: ["192.0.2.1/32"] },
                     createProvider("shop", { parent }),
                 );
             });

@@ -1,4 +1,5 @@
 /** The program that most deployments of the tests start from: two clients, a backup address, everyone protected. */
+import { X509Certificate } from "node:crypto";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
 import { AccountMfa, type AccountMfaArgs } from "../../../sdk";
 import type { UpResult } from "../../../tools/pulumi/engine";
@@ -16,6 +17,7 @@ export const ACCOUNT: AccountMfaArgs = {
     rules: { certificate: {} },
     backupIpRanges: [`${OFFICE}/32`],
     protect: [{ client: "operator" }, { client: "ci" }, { name: "office", sourceIp: OFFICE }],
+    deletionProtection: false,
 };
 
 /** `ACCOUNT` with some of its arguments in other words; its outputs are those of the component. */
@@ -50,6 +52,18 @@ const certificates = z.record(
 );
 
 /** The clients' certificates and keys as the run put them out, by client. */
-export function certificatesOf({ outputs }: UpResult): z.output<typeof certificates> {
+export function certificatesOf({ outputs }: Pick<UpResult, "outputs">): z.output<typeof certificates> {
     return certificates.parse(outputs.certificates?.value);
+}
+
+/** Returns the value of `inUse` that confirms the certificates which the run put out. */
+export function serialsOf(result: Pick<UpResult, "outputs">): string[] {
+    return Object.values(certificatesOf(result)).map(
+        ({ certificatePem }) => new X509Certificate(certificatePem).serialNumber,
+    );
+}
+
+/** Returns the value of `allowLockout` that a refusal offers. */
+export function readToken(refusal: string): string {
+    return /allowLockout:\s+"(.+?)"/.exec(refusal)?.[1] ?? "";
 }

@@ -1,5 +1,5 @@
 /** For tests of Pulumi's commands and options: a deployed AccountMfa whose credentials are the machine's, and a second account. */
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
@@ -18,6 +18,7 @@ export const README: AccountMfaArgs = {
     authority: EC,
     clients: { operator: EC, pipeline: EC },
     backupIpRanges: [`${OFFICE}/32`],
+    deletionProtection: false,
 };
 
 /** README's program with these changes. */
@@ -91,12 +92,12 @@ export const UNKNOWN_SECRET_IN_PLAN = /violates plan: properties changed: .*<unk
 
 type Credentials = Pick<RunningEmulator, "endpoint" | "caFile" | "region" | "accessKey" | "secretKey">;
 
-/** Writes the machine's default profile, or removes it. */
-export function useCredentials({ home }: Deployment, account: Credentials | undefined): void {
+/** Writes the machine's default profile. One without a key still names the emulator, which is no real account. */
+export function useCredentials({ home, emulator }: Deployment, account: Credentials | undefined): void {
     const file = join(home, ".osc", "config.json");
-    rmSync(file, { force: true });
-    if (account === undefined) return;
-    const { endpoint, caFile, region, accessKey, secretKey } = account;
+    const { endpoint, caFile, region, accessKey, secretKey }: Partial<Credentials> = account ?? {
+        endpoint: emulator.endpoint,
+    };
     const profile = { access_key: accessKey, secret_key: secretKey, region, endpoint, ca_file: caFile };
     mkdirSync(join(home, ".osc"), { recursive: true });
     writeFileSync(file, JSON.stringify({ default: profile }), { mode: 0o600 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "mocha";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
-import { accountProgram, EC } from "./account-program";
+import { accountProgram, EC, serialsOf } from "./account-program";
 import { changesOf, openDeployment, OPENING, type Checkpoint, type Deployment } from "../shared/deployment";
 import { assertAdmitted, assertOpen, holdersIn, type Guests, type Holder } from "./gate";
 import { inLanes, type Job } from "../shared/lanes";
@@ -11,6 +11,9 @@ import { shapeOf, type AccountShape } from "./staged-account";
 
 export const FIRST = accountProgram();
 export const SECOND = accountProgram({ authority: { ...EC, generation: 2 } });
+
+/** Confirms every certificate that a scenario starts from. It is filled when the lanes are opened. */
+export const IN_USE: string[] = [];
 
 export interface Scenario {
     readonly name: string;
@@ -80,7 +83,7 @@ async function prepare({ deployment, starts }: Lane, scenarios: readonly Scenari
     );
     starts.push({ ...(await deployment.checkpoint()), holders: [] });
     for (const program of way) {
-        await deployment.stack.up({ program, outputs: false });
+        IN_USE.push(...serialsOf(await deployment.stack.up({ program })));
         starts.push({ ...(await deployment.checkpoint()), holders: await holdersIn(deployment) });
     }
 }

@@ -50,7 +50,7 @@ test("levels: what the team says, and what sees the encrypted only where that is
         "access-key-secret-encrypted": level,
         "no-plain-private-key": keys,
         "access-is-protected": "disabled",
-        "no-open-subject": level === "disabled" ? level : "advisory",
+        "no-open-subject": level,
     });
     expect(levels("mandatory")).toEqual(all("mandatory", "remediate"));
     expect(levels("advisory")).toEqual(all("advisory", "remediate"));

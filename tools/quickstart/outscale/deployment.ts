@@ -11,6 +11,8 @@ import { runPulumiProgram } from "../program";
 
 export const PROJECT = "portcullis-quickstart";
 export const STACK = "dev";
+/** Calls from this address need no certificate. */
+export const BACKUP_ADDRESS = "192.0.2.10";
 
 interface DeploymentOptions {
     /** The absolute path of the folder for the account and the stack. */
@@ -66,6 +68,7 @@ export async function withDeployment<T>(
             workDir: process.cwd(),
             cli,
             config: {
+                [`${PROJECT}:backupAddress`]: `${BACKUP_ADDRESS}/32`,
                 "outscale:endpoint": connection.endpoint,
                 "outscale:caFile": connection.caFile,
                 "outscale:region": connection.region,

@@ -8,10 +8,7 @@ import { parseClientCertificates, isAdmitted, createAccountClient } from "./acco
 import { DEPLOYED_PROGRAM } from "./keep-folder";
 import { runPulumiProgram } from "../program";
 import { print } from "../steps";
-import type { Deployment } from "./deployment";
-
-/** The backup address in the quickstart's program. Calls from it need no certificate. */
-const BACKUP_ADDRESS = "192.0.2.10";
+import { BACKUP_ADDRESS, type Deployment } from "./deployment";
 
 export async function recover(deployment: Deployment, progress: Progress): Promise<void> {
     const { stack, connection } = deployment;

@@ -28,6 +28,7 @@ const program =
         const account = new AccountMfa("account", {
             clients: { operator: {}, pipeline: {} },
             backupIpRanges: [BACKUP],
+            deletionProtection: false,
             ...more,
         });
         return Promise.resolve({ certificates: account.certificates });
@@ -57,7 +58,7 @@ describe("the plugin", function () {
             const before = account.snapshot();
             const plugin = { program: program() };
             // The new provider, which has the stack's settings.
-            assert.deepEqual((await stack.preview(plugin)).changes, { create: 1, same: 15 });
+            assert.deepEqual((await stack.preview(plugin)).changes, { create: 1, same: 16 });
             await stack.up(plugin);
             assert.deepEqual(account.snapshot(), before);
             assert.deepEqual(changesOf(await stack.preview(plugin)), {});
@@ -86,7 +87,7 @@ describe("the plugin", function () {
             ca: { description: "ours", name: "one" },
             office: { ipRanges: ["198.51.100.0/24"], description: "office" },
             bearers: { cns: ["operator"], description: "bearers" },
-            key: { tag: "pipeline", state: "ACTIVE" as const },
+            key: { tag: "pipeline", state: "ACTIVE" as const, expirationDate: "2098-01-01" },
             profile: {
                 client: "sdk" as const,
                 profile: "gates",
@@ -169,6 +170,7 @@ describe("the plugin", function () {
             const { certificates } = new RemoteComponent("portcullis:AccountMfa", "account", {
                 clients: { operator: {}, pipeline: {} },
                 backupIpRanges: [BACKUP],
+                deletionProtection: false,
             });
             return Promise.resolve({ certificates });
         };

@@ -2,7 +2,14 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { ACCOUNT, accountProgram, EC, OFFICE } from "../../../support/outscale/account-program";
-import { FIRST, interruptScenario, SECOND, useLanes, type Scenario } from "../../../support/outscale/crashes";
+import {
+    FIRST,
+    IN_USE,
+    interruptScenario,
+    SECOND,
+    useLanes,
+    type Scenario,
+} from "../../../support/outscale/crashes";
 
 const NEW_OFFICE = "198.51.100.200";
 
@@ -11,7 +18,7 @@ const SCENARIOS: readonly Scenario[] = [
     {
         name: "a second rotation, which drops the first authority",
         before: [FIRST, SECOND],
-        target: accountProgram({ authority: { ...EC, generation: 3 } }),
+        target: accountProgram({ authority: { ...EC, generation: 3 }, inUse: IN_USE }),
         addresses: [[OFFICE]],
         kills: 7,
     },

@@ -118,7 +118,7 @@ describe("crash safety of a trusted session on the real engine", function () {
 
 function program(args: AccountMfaArgs): PulumiFn {
     return () => {
-        new AccountMfa("account", args);
+        new AccountMfa("account", { ...args, deletionProtection: false });
         return Promise.resolve({});
     };
 }

@@ -12,8 +12,9 @@ const ipRanges = ["192.0.2.0/24"];
 type Args = { adoptId?: string; adopt?: boolean; description?: string };
 type Kind = "AccessKey" | "ApiAccessRule" | "Ca";
 type Declare = (name: string, args: Args, opts?: pulumi.CustomResourceOptions) => { id: unknown };
+const expirationDate = "2099-06-30";
 const DECLARE: Record<Kind, Declare> = {
-    AccessKey: (name, args, opts) => new outscale.AccessKey(name, args, opts),
+    AccessKey: (name, args, opts) => new outscale.AccessKey(name, { expirationDate, ...args }, opts),
     ApiAccessRule: (name, args, opts) => new outscale.ApiAccessRule(name, { ipRanges, ...args }, opts),
     Ca: (name, args, opts) => new outscale.Ca(name, { caPem, ...args }, opts),
 };
@@ -129,13 +130,13 @@ describe("the preview of an adoption", () => {
 
     test.each([
         [{}, []],
-        [{ state: "INACTIVE" as const }, [/deactivates it\. Now: ACTIVE, never expires\.$/]],
-        [{ expirationDate: "2099-01-31" }, [/shortens its life\. Now: ACTIVE, never expires\.$/]],
+        [{ state: "INACTIVE" as const }, [/deactivates it\. Now: ACTIVE, until 2099-06-30/]],
+        [{ expirationDate: "2099-01-31" }, [/shortens its life\. Now: ACTIVE, until 2099-06-30/]],
     ])("of a key with %j names what changes", async (args, warnings) => {
         const stack = await deploy(() => ({ id: DECLARE.AccessKey("made", {}, RETAINED).id }));
         const adoptId = String(stack.outputs.id);
         const planned = await stack.preview(() => ({
-            id: new outscale.AccessKey("new", { adoptId, ...args }).id,
+            id: new outscale.AccessKey("new", { adoptId, expirationDate, ...args }).id,
         }));
         expect(planned.warnings).toEqual(warnings.map((each) => expect.stringMatching(each)));
     });

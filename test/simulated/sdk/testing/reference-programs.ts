@@ -8,6 +8,7 @@ import * as cloudhsm from "../../../../sdk/cloudhsm";
 import * as kubernetes from "../../../../sdk/kubernetes";
 import * as vault from "../../../../sdk/vault";
 import { metadataOf } from "../../../support/aws/sign-in/saml-metadata";
+import { WITH_BACKUP_ADDRESS } from "../../../support/outscale/backup-address";
 import { alternativeNames } from "../../../support/pki/certificates";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 
@@ -28,6 +29,7 @@ export async function loadReferenceProgram(name: string): Promise<() => object> 
     };
     const modules: Readonly<Record<string, object>> = {
         "node:fs": { readFileSync: (path: string) => files[path] },
+        "@pulumi/pulumi": WITH_BACKUP_ADDRESS,
         "pulumi-portcullis": root,
         "pulumi-portcullis/aws": aws,
         "pulumi-portcullis/cloudhsm": cloudhsm,

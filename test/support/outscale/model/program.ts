@@ -36,6 +36,7 @@ export interface Program {
     readonly keepCockpitRule?: boolean | undefined;
     /** Only set where an error asks for it. */
     readonly defaultRuleId?: string | undefined;
+    readonly allowLockout?: string | undefined;
     readonly hasAccessKey?: boolean | undefined;
     readonly knownRules?: readonly string[] | undefined;
     readonly retainOnDelete?: boolean | undefined;
@@ -100,12 +101,17 @@ function toArgs(program: Program): AccountMfaArgs {
         keepDefaultRule: program.keepDefaultRule,
         keepCockpitRule: program.keepCockpitRule,
         defaultRule: program.defaultRuleId === undefined ? undefined : { ruleId: program.defaultRuleId },
-        accessKeys: program.hasAccessKey === true ? { deploy: { tag: "deploy" } } : undefined,
+        accessKeys:
+            program.hasAccessKey === true
+                ? { deploy: { tag: "deploy", expirationDate: "2099-01-01" } }
+                : undefined,
         knownRules: program.knownRules?.slice(),
+        allowLockout: program.allowLockout,
     });
     return {
         authority: { ...EC, generation, ...dropUndefined({ keepPrevious }) },
         clients: Object.fromEntries(program.clients.map((name) => [name, EC])),
+        deletionProtection: false,
         ...optional,
     };
 }

@@ -1,6 +1,7 @@
 /** Holds that some program still deploys: tries the candidates from a checkpoint, and goes back to it. */
 import { findRuleIds } from "../../../oracles/outscale/access-tables";
 import type { Certificate } from "../../../oracles/outscale/callers";
+import { readToken } from "../account-program";
 import { OFFICE } from "./addresses";
 import { addAliases, describeChange } from "./edits";
 import { isMovedWithoutAliases } from "./expectations";
@@ -104,6 +105,7 @@ function listRemedies(
             /generation/,
             [edit("with the next generation", { generation: program.generation + 1, keepPrevious: true })],
         ],
+        [/`inUse`[^]*allowLockout/, [edit("with allowLockout", { allowLockout: readToken(output) })]],
         [/aliases/, [edit("with aliases", addAliases(program.place, earlier))]],
         [/`operator`/, program.clients.map((operator) => edit(`with operator ${operator}`, { operator }))],
         [

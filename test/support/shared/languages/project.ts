@@ -10,6 +10,7 @@ import { setConfig, type StackConfig } from "../../../../tools/pulumi/config";
 import { NO_PLUGINS, type Plugins } from "../../../../tools/pulumi/plugins";
 import { runProgram } from "../../../../tools/pulumi/processes";
 import { buildEngineEnvironment, createEngineFolders } from "../../../../tools/pulumi/workspace";
+import { BACKUP_CONFIG } from "../../outscale/backup-address";
 import { shapeOf, type AccountShape } from "../../outscale/staged-account";
 import { OUTSIDE, pluginConfigFor } from "../deployment";
 
@@ -65,8 +66,9 @@ export async function openExample(example: string, options: ProjectOptions): Pro
     };
     try {
         await run("pulumi", ["stack", "init", "test"]);
-        await setConfig({ ...pluginConfigFor(emulator), ...options.config }, (args, input) =>
-            run("pulumi", args, input),
+        await setConfig(
+            { ...pluginConfigFor(emulator), ...BACKUP_CONFIG, ...options.config },
+            (args, input) => run("pulumi", args, input),
         );
     } catch (error) {
         await close();

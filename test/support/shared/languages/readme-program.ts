@@ -14,7 +14,7 @@ interface ReadmeProgram {
     readonly run?: (operation: "preview" | "up") => Promise<string>;
     /** Adds README's rule that forgets the operator. */
     readonly forgetOperator: () => unknown;
-    /** How the language spells the argument `protect`. */
+    /** How the language spells the start of the value that the refusal offers for `protect`. */
     readonly protect?: string;
     /** How the stack's output spells a client's certificate and key. */
     readonly clientFields?: readonly [string, string];
@@ -28,7 +28,7 @@ export function testReadmeProgram({
     getProject,
     run = (operation) => getProject().run("pulumi", operation, ...(operation === "up" ? ["--yes"] : [])),
     forgetOperator,
-    protect = "protect",
+    protect = "protect: [{ client",
     clientFields = ["certificatePem", "privateKeyPem"],
 }: ReadmeProgram): void {
     let original: unknown;
@@ -41,7 +41,7 @@ export function testReadmeProgram({
         const { account, secretKey } = project.emulator;
         const printed = await run("up");
         assertShown(printed, "languages", "3. Preview it");
-        assert.match(printed, /\+ 15 created/);
+        assert.match(printed, /\+ 16 created/);
         assert.equal(account.admits({ sourceAddress: OUTSIDE }), false);
         assert.equal(account.admits({ sourceAddress: "192.0.2.10" }), true);
         for (const fields of Object.values(await readCertificates(project))) {
@@ -56,7 +56,7 @@ export function testReadmeProgram({
     });
 
     it("previews no change afterwards", async () => {
-        assert.match(await run("preview"), /Resources:\s+15 unchanged/);
+        assert.match(await run("preview"), /Resources:\s+16 unchanged/);
     });
 
     it("is refused in README's words if a rule forgets the operator", async () => {
@@ -66,14 +66,17 @@ export function testReadmeProgram({
         await forgetOperator();
         for (const operation of ["preview", "up"] as const) {
             const printed = await run(operation).then(() => `${operation} passed`, String);
-            for (const line of refusal.replace("`protect`", `\`${protect}\``).split("\n"))
+            for (const line of refusal.replace("protect: [{ client", protect).split("\n"))
                 assert.ok(printed.includes(line), `"${line}" is not in:\n${printed}`);
         }
         assert.deepEqual(getProject().readAccount(), deployed);
     });
 
     it("restores the account on destroy", async () => {
-        assert.match(await getProject().run("pulumi", "destroy", "--yes", "--skip-preview"), /- 15 deleted/);
+        const destroy = () => getProject().run("pulumi", "destroy", "--yes", "--skip-preview");
+        await assert.rejects(destroy(), /deletionProtection: false/);
+        await getProject().run("pulumi", "state", "unprotect", "--all", "--yes");
+        assert.match(await destroy(), /- 16 deleted/);
         assert.deepEqual(getProject().readAccount(), original);
     });
 }

@@ -2,6 +2,7 @@
 import Module from "node:module";
 import { readdirSync } from "node:fs";
 import { resolve } from "node:path";
+import { WITH_BACKUP_ADDRESS } from "../../outscale/backup-address";
 
 interface Declared {
     readonly type: string;
@@ -31,7 +32,11 @@ export function recordedExamples(files: string): readonly Declared[] {
     const load = loader._load;
     const before = process.cwd();
     loader._load = (request, ...others) =>
-        request.startsWith("pulumi-portcullis") ? recording : load(request, ...others);
+        request.startsWith("pulumi-portcullis")
+            ? recording
+            : request === "@pulumi/pulumi"
+              ? WITH_BACKUP_ADDRESS
+              : load(request, ...others);
     process.chdir(files);
     try {
         for (const name of readdirSync(FOLDER).filter((each) => each.endsWith(".ts"))) {

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { BACKUP_CONFIG } from "../../outscale/backup-address";
 import { writeExampleFiles } from "../languages/example-files";
 
 /** The folders of examples/ that have a program or a policy pack. */
@@ -23,7 +24,7 @@ const { deploy } = require("pulumi-portcullis/testing");
 (async () => {
     for (const name of readdirSync("examples", { recursive: true }).filter((each) => each.endsWith(".ts"))) {
         const file = resolve("examples", name);
-        if (name.startsWith("reference/")) await deploy(() => require(file));
+        if (name.startsWith("reference/")) await deploy(() => require(file), { config: ${JSON.stringify(BACKUP_CONFIG)} });
         else compile(readFileSync(file, "utf8"), file);
         console.log("passed " + name);
     }

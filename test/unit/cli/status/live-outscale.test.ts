@@ -24,7 +24,7 @@ beforeAll(async () => {
     const { error } = await stack.up(() => {
         const accessKeys = {
             dated: { lifetime: "60d", tag: "dated" },
-            off: { state: "INACTIVE", tag: "off" },
+            off: { expirationDate: "2099-01-01", state: "INACTIVE", tag: "off" },
         } as const;
         const backupIpRanges = [...(ACCOUNT.backupIpRanges as string[]), `${OUTSIDE}/32`];
         const dependsOn = new AccountMfa("account", { ...ACCOUNT, backupIpRanges, accessKeys });

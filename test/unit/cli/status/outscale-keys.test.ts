@@ -93,7 +93,8 @@ describe("an audited key", () => {
 
 describe("the keys of an AccountMfa", () => {
     const stack = new SimulatedStack({ skipPreview: true });
-    let [before, warnings, adoptId] = ["", Array<string>(), ""];
+    let [before, adoptId] = ["", ""];
+    let printed: readonly string[] = [];
     const program = (accessKeys: NonNullable<AccountMfaArgs["accessKeys"]>) => () => ({
         urn: new AccountMfa("account", { ...ACCOUNT, accessKeys }).urn,
     });
@@ -104,26 +105,28 @@ describe("the keys of an AccountMfa", () => {
     const parse = (text: string): Exported => JSON.parse(text) as Exported;
     const assess = (state: Exported): StackReport =>
         assessStack(parseStateDetails(JSON.stringify(state), "the export"), { now: NOW, until: NOW });
+    const DATED = { expirationDate: "2099-01-01" };
     const isKey =
         (label: string) =>
         ({ urn }: { urn: string }) =>
             urn.endsWith(`-key-${label}`);
 
     beforeAll(async () => {
-        await stack.up(() => ({ id: new outscale.AccessKey("hand", {}, { retainOnDelete: true }).id }));
+        await stack.up(() => ({ id: new outscale.AccessKey("hand", DATED, { retainOnDelete: true }).id }));
         adoptId = String(stack.outputs.id);
-        await stack.up(program({ kept: {}, made: {}, off: {}, adopted: { adoptId, lifetime: "90d" } }));
+        await stack.up(
+            program({ kept: DATED, made: DATED, off: DATED, adopted: { adoptId, lifetime: "90d" } }),
+        );
         before = stack.export();
-        const { printed } = await stack.up(program({ kept: {}, off: { state: "INACTIVE" } }));
-        warnings = printed.filter((text) => text.startsWith("warning: "));
+        const next = program({ kept: DATED, off: { ...DATED, state: "INACTIVE" } });
+        ({ printed } = await stack.up(next));
     });
 
-    test("stop working, unless they were adopted", () => {
-        const stopped = warnings.flatMap((text) => /"(\w+)" stops working/.exec(text)?.[1] ?? []);
-        expect(stopped.sort()).toEqual(["made", "off"]);
-        expect(warnings).toContainEqual(
-            expect.stringContaining(`"adopted" does not delete the access key ${adoptId}`),
-        );
+    test("stop working, even if they were adopted, without a warning", () => {
+        const keys = stack.state.accounts.get("")?.keys ?? [];
+        expect(keys.filter(({ State }) => State === "ACTIVE")).toHaveLength(2);
+        expect(keys.find(({ AccessKeyId }) => AccessKeyId === adoptId)?.State).toBe("INACTIVE");
+        expect(printed.join("\n")).not.toContain("warning: ");
     });
 
     test("need no attention after a finished update", () => {

@@ -32,6 +32,8 @@ const isOwn = ({ type, isCustom }: Registration): boolean => isCustom && parseTy
 export class ProviderProcess {
     readonly declared = new Declarations();
     printed = "";
+    /** Without an endpoint, a preview that has no credentials is one of a real account. */
+    readonly config = new Map([["outscale:endpoint", "https://account.invalid"]]);
 
     constructor(
         private readonly resources: readonly StoredResource[],
@@ -46,9 +48,16 @@ export class ProviderProcess {
         const print = (text: string): void => {
             this.printed += `${text}\n`;
         };
-        return createProvider(REGISTRY[token].type, this.connect, this.declared, undefined, print, () =>
-            Promise.resolve(),
+        const provider = createProvider(
+            REGISTRY[token].type,
+            this.connect,
+            this.declared,
+            undefined,
+            print,
+            () => Promise.resolve(),
         );
+        void provider.configure({ config: this.config });
+        return provider;
     }
 
     /** Returns the names of the resources to create or change. Unlike in a real preview, all inputs are known. */

@@ -63,10 +63,8 @@ describe("check", () => {
             inputs: {
                 commonName: "x",
                 keyAlgorithm: "RSA-4096",
-                validity: "365d",
-                renewBefore: "30d",
                 pathLength: 1,
-                permanent: false,
+                permanent: true,
             },
             failures: [],
         });
@@ -188,7 +186,8 @@ describe("diff", () => {
         ["another validity", { validity: "30d", renewBefore: "30d" }, ["validity"], []],
         ["another moment of renewal", { renewBefore: "10d" }, ["renewBefore"], []],
         ["a moment of renewal that has come", { renewBefore: "365d" }, ["renewBefore", "notAfter"], []],
-        ["permanence", { permanent: true }, ["permanent"], []],
+        ["permanence", { permanent: true }, [], []],
+        ["omitted durations", { validity: undefined, renewBefore: undefined }, [], []],
         ["a key file", { privateKeyFile: { path: "p", passphraseVariable: "V" } }, ["privateKeyFile"], []],
         ["an unknown name", { commonName: UNKNOWN }, ["commonName"], ["commonName"]],
         ["an unknown duration", { renewBefore: UNKNOWN }, ["renewBefore"], []],

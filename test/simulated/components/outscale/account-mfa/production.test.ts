@@ -116,7 +116,7 @@ describe("the way from the default setup", () => {
         const args = {
             authority: { ...EC, privateKeyFile: KEY_FILE },
             keepCockpitRule: true,
-            accessKeys: { ci: {} },
+            accessKeys: { ci: { lifetime: "90d" } },
         };
         await stack.deploy(account({ ...args, clients: { pulumi: EC } }));
         const program = account({ ...args, clients: { pulumi: request("pulumi") } });
@@ -239,12 +239,13 @@ describe("a preview in which the stack has no key for Pulumi", () => {
         await expect(stack.preview(cardsOnly())).rejects.toThrow("Pulumi has no certificate");
     });
 
-    test.each([{ backupIpRanges: [`${BACKUP}/32`] }, { keepDefaultRule: true }])(
-        "warns with %j",
-        async (args) => {
-            expect((await preview(cardsOnly(args))).warnings.join()).toContain("Pulumi has no certificate");
-        },
-    );
+    test.each([
+        [{ backupIpRanges: [`${BACKUP}/32`] }, true],
+        [{ keepDefaultRule: true }, false],
+    ])("with %j, warns of that: %s", async (args, warns) => {
+        const { warnings } = await preview(cardsOnly(args));
+        expect(warnings.join().includes("Pulumi has no certificate")).toBe(warns);
+    });
 
     test.each<[string, AccountMfaArgs["clients"]]>([
         ["HTTP 401", {}],

@@ -40,6 +40,7 @@ const key = (settings: object) => ({ accessKeys: { ci: settings } });
 const rule = (criteria: object) => ({
     rules: { all: { cns: ["operator"] }, ada: { cns: ["ada"], ...criteria } },
 });
+const DATED = { expirationDate: "2099-01-01" };
 const LONGER = "with a longer life";
 
 export const OUTSCALE_SWEEPS: Readonly<Record<string, Sweep>> = {
@@ -48,7 +49,7 @@ export const OUTSCALE_SWEEPS: Readonly<Record<string, Sweep>> = {
         widens: {
             onlyClients: [
                 given(),
-                given(() => ({ onlyClients: undefined })),
+                given(() => ({ onlyClients: false })),
                 'with a certificate of "company", from anywhere, no longer limited by common name',
             ],
             "authority.certificates": [
@@ -56,7 +57,7 @@ export const OUTSCALE_SWEEPS: Readonly<Record<string, Sweep>> = {
                 given(undefined, "partner"),
                 'with a certificate of "partner"',
             ],
-            "authority.validity": [{}, made({ validity: "3650d" }), "with certificates that last 3650d"],
+            "authority.validity": [{}, made({ validity: "7300d" }), "with certificates that last 7300d"],
             "authority.{generation,keepPrevious}": [
                 made({ generation: 2, keepPrevious: false, privateKeyFile: KEY_FILE }),
                 made({ generation: 2, privateKeyFile: KEY_FILE }),
@@ -104,10 +105,10 @@ export const OUTSCALE_SWEEPS: Readonly<Record<string, Sweep>> = {
             ],
             keepDefaultRule: [{}, { keepDefaultRule: true }, "everybody (0.0.0.0/0)"],
             keepCockpitRule: [{}, { keepCockpitRule: true }, "Cockpit's own address"],
-            "accessKeys.*.adoptId": [{}, key({}), "as the user that Pulumi deploys as, without expiry"],
-            "accessKeys.*.userName": [key({}), key({ userName: "admin" }), "as the EIM user admin"],
-            "accessKeys.*.state": [key({ state: "INACTIVE" }), key({}), "reactivated"],
-            "accessKeys.*.expirationDate": [key({ expirationDate: "2099-01-01" }), key({}), LONGER],
+            "accessKeys.*.adoptId": [{}, key(DATED), "as the user that Pulumi deploys as, until"],
+            "accessKeys.*.userName": [key(DATED), key({ userName: "admin" }), "as the EIM user admin"],
+            "accessKeys.*.state": [key({ ...DATED, state: "INACTIVE" }), key(DATED), "reactivated"],
+            "accessKeys.*.expirationDate": [key(DATED), key({ expirationDate: "2099-06-30" }), LONGER],
             "accessKeys.*.lifetime": [key({ lifetime: "30d" }), key({ lifetime: "90d" }), LONGER],
             "accessKeys.*.overlap": [
                 key({ lifetime: "90d", overlap: "1d" }),
@@ -135,7 +136,7 @@ export const OUTSCALE_SWEEPS: Readonly<Record<string, Sweep>> = {
             "trustedSession.remove": "It only deletes keys, and a deleted key does not return.",
             "defaultRule.**": "It finds a rule. Only `keepDefaultRule` brings a deleted one back.",
             knownRules: "It keeps rules that are on the account already.",
-            "protect.** inUse deletionProtection": "They only decide what is refused.",
+            "protect.** inUse allowLockout deletionProtection": "They only decide what is refused.",
             operator: "It chooses which admitted certificate Pulumi presents.",
             "profiles.** bundles.**": "They write credentials that exist, for whoever deploys.",
         },

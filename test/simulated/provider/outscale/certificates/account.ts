@@ -81,6 +81,18 @@ export class Account extends SimulatedStack {
         );
     }
 
+    /** Returns the value of `inUse` that confirms every client's current certificate. */
+    listSerials(): string[] {
+        return Object.keys(this.outputs.certificates as object).map((name) => readSerial(this.take(name)));
+    }
+
+    /** Asserts that the preview refuses the change, and returns the message. */
+    async refuse(change: Change): Promise<string> {
+        const refusal = await this.preview(change).then(() => "", flatten);
+        expect(refusal).not.toBe("");
+        return refusal;
+    }
+
     listExpiries(kind: string) {
         return this.status().report.expiries.filter((expiry) => expiry.kind === kind);
     }

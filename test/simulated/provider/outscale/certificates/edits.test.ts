@@ -33,7 +33,7 @@ it.each([
     const old = account.take("ci");
     const authority = { ...EC, ...key, generation: 2 };
     expect(await account.deploy({ authority })).not.toContain("brings back");
-    await account.deploy({ authority: { ...authority, keepPrevious: false } });
+    await account.deploy({ authority: { ...authority, keepPrevious: false }, inUse: account.listSerials() });
     for (const text of [(await account.preview({ authority })).printed, await account.deploy({ authority })])
         expect(text).toMatch(new RegExp(`warning: This change brings back generation 1 .*${effect}`));
     expect(account.admits(old)).toBe(isAdmitted);

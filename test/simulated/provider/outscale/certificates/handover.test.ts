@@ -1,14 +1,13 @@
 /** An update says who must get each certificate, and nothing counts as delivered until `inUse` says so. */
 import { describe, expect, it } from "@jest/globals";
 import { pki } from "../../../../../sdk";
-import { EC, OFFICE } from "../../../../support/outscale/account-program";
+import { EC, OFFICE, readToken } from "../../../../support/outscale/account-program";
 import { Account, deployAccount, flatten, readSerial, useCalendar } from "./account";
 
 const passDays = useCalendar();
 const generation = (number: number, keepPrevious = true) => ({
     authority: { ...EC, generation: number, keepPrevious },
 });
-const listSerials = (account: Account) => ["operator", "ci"].map((name) => readSerial(account.take(name)));
 
 describe("an update", () => {
     it("announces first certificates and a joiner's, and nothing if it issues none", async () => {
@@ -35,7 +34,7 @@ describe("an update", () => {
         expect([account.status(1).exitCode, account.findKey(old), (await account.preview()).changed]).toEqual(
             [20, [], []],
         );
-        expect(await account.deploy({ inUse: [...listSerials(account), "nothing"] })).not.toContain(
+        expect(await account.deploy({ inUse: [...account.listSerials(), "nothing"] })).not.toContain(
             "Hand out",
         );
         expect(account.status().exitCode).toBe(0);
@@ -81,25 +80,25 @@ describe("a change that ends an earlier certificate", () => {
         ["rotates again", generation(2), generation(3)],
         ["drops a common name", renamed, { onlyClients: true }],
         ["limits it to an address", renamed, narrowed],
-    ])("is a warning, and with `inUse` a refusal, if it %s", async (_what, first, second) => {
+    ])("is refused until the new one is confirmed, if it %s", async (_what, first, second) => {
         const account = await deployAccount();
         const old = account.take("ci");
         await account.deploy(first);
-        expect((await account.preview(second)).printed).toMatch(
-            /warning: This change might lock out .*ci.* - .*ci.* which they may still use/,
-        );
-        const { error = "" } = await account.up(account.declare({ ...second, inUse: [] }));
+        const { error = "" } = await account.up(account.declare(second));
         expect([error.includes("might lock out"), account.admits(old)]).toEqual([true, true]);
         const inUse = error.match(/(?<=")[\dA-F]{8}(?=")/g) ?? [];
         expect(await account.deploy({ ...second, inUse })).not.toContain("lock out");
         expect(account.admits(old)).toBe(false);
     });
 
-    it("passes without `inUse`, and leaves a quiet line", async () => {
+    it("passes with `allowLockout`, and leaves a quiet line", async () => {
         const account = await deployAccount();
         await account.deploy(generation(2));
         passDays(2);
-        expect(await account.deploy(generation(2, false))).toContain("might lock out");
+        const allowLockout = readToken(await account.refuse(generation(2, false)));
+        expect(await account.deploy({ ...generation(2, false), allowLockout })).toMatch(
+            /warning: A lock-out is confirmed: .*ci.* - .*ci.* which they may still use/,
+        );
         expect(account.status().exitCode).toBe(0);
         expect(account.listExpiries("handover").map(({ at }) => at.slice(0, 10))).toEqual([
             "2031-01-03",
@@ -116,7 +115,7 @@ describe("a change that ends an earlier certificate", () => {
             const next = account.take("operator");
             expect([account.admits(old), account.findKey(old)]).toEqual([true, ["account-plan"]]);
             expect(
-                await account.deploy({ ...generation(number, false), inUse: listSerials(account) }),
+                await account.deploy({ ...generation(number, false), inUse: account.listSerials() }),
             ).not.toMatch(/Hand out|still admitted/i);
             expect([account.admits(old), account.admits(next), account.findKey(old)]).toEqual([
                 false,
@@ -147,7 +146,9 @@ describe("after the expiry", () => {
         [`from a backup address: ${OFFICE}`, [OFFICE]],
         ["ask OUTSCALE Support", undefined],
     ])("of the authority, the way back is %s", async (step, backupIpRanges) => {
-        const account = await deployAccount({ backupIpRanges });
+        // The CA is as release 0.6.0 made it.
+        const account = await deployAccount({ backupIpRanges, authority: { ...EC, validity: "365d" } });
+        await account.deploy({ authority: EC });
         passDays(400);
         for (const skipPreview of [false, true]) {
             const { error } = await account.up(account.declare(), { skipPreview });
@@ -161,6 +162,8 @@ describe("after the expiry", () => {
             "now: the earlier one expired",
         );
         expect([account.admits(account.take("ci")), account.status().exitCode]).toEqual([true, 0]);
+        passDays(400);
+        await account.deploy();
     });
 });
 

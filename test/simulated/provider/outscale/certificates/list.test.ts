@@ -93,11 +93,12 @@ describe("a certificate that was replaced is ended by its step", () => {
             authority,
             clients: { operator, ci: await a.issue("ci", { authorityKeyId: null }) },
         });
+        const ci = await issuer.issue("ci");
         const ending = isMoved
-            ? { authority: { certificates: { b: b.certificatePem } } }
-            : { onlyClients: true, clients: { operator, ci2: await a.issue("ci2") } };
-        const step = isMoved ? "from `authority.certificates`" : "set `onlyClients: true`, and rename";
-        await expectEnding(account, { clients: { operator, ci: await issuer.issue("ci") } }, step, ending);
+            ? { authority: { certificates: { b: b.certificatePem } }, inUse: [readSerial(ci)] }
+            : { clients: { operator, ci2: await a.issue("ci2") } };
+        const step = isMoved ? "from `authority.certificates`" : "rename the client";
+        await expectEnding(account, { clients: { operator, ci } }, step, ending);
     });
 });
 

@@ -67,7 +67,7 @@ describe("a run with `--target`", () => {
 describe("resource options", () => {
     it("`retainOnDelete` still ends what the program takes out, and keeps the account closed in a destroy", async () => {
         const [stack, opts] = [await openDeployed(), { retainOnDelete: true }];
-        await stack.up(mfa({ accessKeys: { ci: {} } }, opts));
+        await stack.up(mfa({ accessKeys: { ci: { lifetime: "90d" } } }, opts));
         await stack.up(mfa({ ...MOVED, clients: { operator: EC } }, opts));
         expect((await openDeployed()).listAdmitted(stack.account, OFFICE)).toEqual(["operator"]);
         expect(stack.account.snapshot().keys).toHaveLength(1);
@@ -82,7 +82,9 @@ describe("resource options", () => {
         const stack = await openDeployed();
         await stack.up(mfa({}, { protect: true }));
         await stack.up(mfa({ ...MOVED, clients: { operator: EC } }, { protect: true }));
-        expect(await stack.expectRefusal(() => undefined)).toContain("account-settled: It is protected");
+        expect(await stack.expectRefusal(() => undefined)).toContain(
+            "deletionProtection: false: It is protected",
+        );
     });
 });
 
@@ -132,7 +134,7 @@ it("no key, password or secret argument is printed, or stored unencrypted", asyn
     const printed = await stack.up(
         mfa({
             backupIpRanges: [pulumi.secret(`${range}/32`)],
-            accessKeys: { ci: {} },
+            accessKeys: { ci: { lifetime: "90d" } },
             bundles: { ci: { password, iterations: 10_000 } },
         }),
     );

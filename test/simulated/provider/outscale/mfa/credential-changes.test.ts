@@ -51,8 +51,8 @@ test("a change that shortens, narrows or relabels is no gain", async () => {
 });
 
 test("a key that is removed, deactivated or moved is a loss, unless another name adopts it", async () => {
-    const account = await deployAccount(key({}));
-    for (const change of [{ accessKeys: {} }, key({ state: "INACTIVE" })])
+    const account = await deployAccount(key({ expirationDate: "2099-01-01" }));
+    for (const change of [{ accessKeys: {} }, key({ expirationDate: "2099-01-01", state: "INACTIVE" })])
         expect((await account.preview(change)).printed).toMatch(
             /: 1 loses access - key ci with the id \w{20}$/,
         );
@@ -61,9 +61,9 @@ test("a key that is removed, deactivated or moved is a loss, unless another name
         /1 loses access, 1 gains - key ci .* \+ key ci as the EIM user \[secret\], without expiry/,
     );
     const adoptId = /id (\w{20})/.exec(moved.printed)?.[1];
-    expect((await account.preview({ accessKeys: { job: { adoptId } } })).printed).not.toContain(
-        "Who gets in",
-    );
+    expect(
+        (await account.preview({ accessKeys: { job: { adoptId, expirationDate: "2099-01-01" } } })).printed,
+    ).not.toContain("Who gets in");
 });
 
 test("a date that becomes a lifetime, and settings that are not known yet, count as gains", async () => {
@@ -96,7 +96,7 @@ test("the renewal of a given CA is no gain, but another key under its name is", 
     );
     const other = (await currentAuthority("company")).certificatePem;
     expect((await account.preview(accept({ company: company.certificatePem, other }))).printed).toContain(
-        '+ anyone with a certificate of "company"',
+        '+ operator with a certificate of "company"',
     );
 });
 

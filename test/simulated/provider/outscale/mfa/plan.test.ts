@@ -134,7 +134,7 @@ describe("a first deployment", () => {
         };
         const message = await expectLockout(new AccountStack(), change, "visitor");
         expect(message).toMatch(reason);
-        expect(message).toContain("What would remain: certificates (certificate-gate) 198.");
+        expect(message).toContain("What would remain: certificate visitor (certificate-gate) 198.");
     });
 });
 

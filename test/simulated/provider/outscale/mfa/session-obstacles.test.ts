@@ -106,14 +106,12 @@ describe("is refused", () => {
         const stack = new AccountStack();
         const program = () => {
             const dependsOn = [
-                new outscale.AccessKey("job", {}),
+                new outscale.AccessKey("job", { expirationDate: "2099-01-01" }),
                 new outscale.ApiAccessRule("vpn", { ipRanges: [OFFICE] }),
             ];
             return session(stack, {}, {}, { dependsOn })();
         };
-        await expect(stack.preview(program)).rejects.toThrow(
-            /job" of the root user never[^]*vpn".* names no/,
-        );
+        await expect(stack.preview(program)).rejects.toThrow(/job" of the root user [^]*vpn".* names no/);
     });
 
     it("beside another policy", async () => {
@@ -125,11 +123,11 @@ describe("is refused", () => {
 
     it("for a key of its own that would only be deleted afterwards, or overlap its successor", async () => {
         const stack = new AccountStack();
-        await stack.up(mfa({ keepDefaultRule: true, accessKeys: { ci: {} } }));
-        expect(await stack.expectEarlyRefusal(session(stack))).toContain("never expires");
+        await stack.up(mfa({ keepDefaultRule: true, accessKeys: { ci: { expirationDate: "2099-01-01" } } }));
+        expect(await stack.expectEarlyRefusal(session(stack))).toContain("2099-01-01");
         Object.assign(stack.find("account-key-ci").outputs, { since: inDays(-100) });
         const rotated = session(stack, {}, { accessKeys: { ci: { lifetime: "60d" } } });
-        expect(await stack.expectEarlyRefusal(rotated)).toContain("never expires");
+        expect(await stack.expectEarlyRefusal(rotated)).toContain("2099-01-01");
     });
 
     it("in an update with an EIM user's key, of which a preview only warns", async () => {
@@ -149,7 +147,13 @@ describe("is refused", () => {
 describe("passes", () => {
     it("in the update that drops the address rules, and gives the component's keys an end", async () => {
         const { stack, key, call, expectTrusted } = openWithDriver();
-        await stack.up(mfa({ keepDefaultRule: true, keepCockpitRule: true, accessKeys: { ci: {} } }));
+        await stack.up(
+            mfa({
+                keepDefaultRule: true,
+                keepCockpitRule: true,
+                accessKeys: { ci: { expirationDate: "2099-01-01" } },
+            }),
+        );
         const accessKeys = {
             ci: { lifetime: "60d" },
             csi: { adoptId: key, userName: "csi", lifetime: "60d" },
@@ -198,7 +202,11 @@ describe("in a user's unit test", () => {
 
     it("passes a preview, which announces it, although the account's key never expires", async () => {
         const stack = await deploy(off);
-        expect((await stack.preview(on())).warnings).toEqual([expect.stringContaining("session on")]);
+        const { warnings, messages } = await stack.preview(on());
+        expect([warnings, messages.join()]).toEqual([
+            [],
+            expect.stringMatching(/\+ every access key +without a cert/),
+        ]);
     });
 
     it("is announced again only by the preview that turns it off", async () => {
@@ -206,7 +214,9 @@ describe("in a user's unit test", () => {
         const refusal = await stack.update(on()).then(() => "", String);
         const program = on({ [/\b[A-Z0-9]{20}\b/.exec(refusal)?.[0] ?? ""]: "80d" });
         await stack.update(program);
-        expect((await stack.preview(program)).warnings).toEqual([]);
-        expect((await stack.preview(off)).warnings).toEqual([expect.stringContaining("session off")]);
+        expect((await stack.preview(program)).messages.join()).not.toContain("every access key");
+        expect((await stack.preview(off)).messages.join()).toMatch(
+            /- every access key +without a certificate/,
+        );
     });
 });

@@ -9,6 +9,7 @@ import { deploy } from "../../../../../sdk/testing";
 import { toPublicType } from "../../../../../sdk/testing/deployment";
 import { asProperties, type Properties } from "../../../../../sdk/testing/values";
 import { runPulumiProgram } from "../../../../../tools/quickstart/program";
+import { BACKUP_CONFIG } from "../../../outscale/backup-address";
 import { withRecordedDate } from "../releases";
 import { createInputDescriber } from "./inputs";
 
@@ -44,7 +45,7 @@ export async function readDeclarations(
         return runPulumiProgram(file, from === "sources" ? importSources : undefined);
     };
     const describeInputs = await withFiles(files, async () => {
-        const { resources } = await withRecordedDate(at, () => deploy(program));
+        const { resources } = await withRecordedDate(at, () => deploy(program, { config: BACKUP_CONFIG }));
         return createInputDescriber({ ...files, "working directory": process.cwd() }, resources);
     });
     const types = basename(file) === OTHER_NODES ? NODE_TYPES : RECORDED_TYPES;

@@ -211,10 +211,10 @@ test.each<[string, () => object, string?]>([
 });
 
 test.each<[AccessPolicyOptions, string]>([
-    [{}, "advisory"],
-    [{ enforcementLevel: "mandatory" }, "advisory"],
+    [{}, "mandatory"],
+    [{ enforcementLevel: "advisory" }, "advisory"],
     [{ enforcementLevel: "disabled" }, "disabled"],
-    [{ requireOwner: "mandatory" }, "mandatory"],
+    [{ requireOwner: "advisory" }, "advisory"],
 ])("with %j the policy is %s", (options, level) => {
     expect(accessPolicies(options).find(({ name }) => name === "no-open-subject")?.enforcementLevel).toBe(
         level,

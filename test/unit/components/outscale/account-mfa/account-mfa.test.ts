@@ -24,7 +24,7 @@ const args: AccountMfaArgs = {
 let account: AccountMfa;
 let found: readonly Child[];
 beforeAll(async () => {
-    found = await children(
+    const all = await children(
         (opts) => {
             account = new AccountMfa("account", args, opts);
             return account;
@@ -37,6 +37,8 @@ beforeAll(async () => {
             otherRules: ["aar-2 [IP 0.0.0.0/0]"],
         },
     );
+    // Every component has an anchor, which has its own tests.
+    found = all.filter(({ type }) => type !== "portcullis:index:Anchor");
 });
 
 test("every resource is a child of the component, of its dynamic type, and there is no other", () => {

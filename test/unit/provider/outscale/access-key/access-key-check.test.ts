@@ -154,3 +154,15 @@ describe("a lifetime", () => {
         expect([inputs.rotateBefore, inputs.overlap]).toEqual([rotateBefore, overlap]);
     });
 });
+
+test.each([
+    [{}, {}, true],
+    [{}, { userName: "ci" }, true],
+    [{}, { state: "ACTIVE" }, false],
+    [{ userName: "ci" }, {}, false],
+    [{ lifetime: "90d" }, {}, false],
+    [{ expirationDate: "2099-01-01" }, {}, false],
+    [{ adoptId: "ABCDEFGHIJ0123456789" }, {}, false],
+])("a key with %j, last deployed with %j, must name its user or its end: %s", (given, last, isRefused) => {
+    expect(accessKey.check(given, NOW, last).failures).toHaveLength(Number(isRefused));
+});

@@ -8,9 +8,9 @@ const DAY_MS = 86_400_000;
 export const after = (days: number): Date => new Date(NOW.getTime() + days * DAY_MS);
 export const dateAfter = (days: number): string => after(days).toISOString();
 
-/** Inputs as `check` leaves them. */
+/** Inputs as `check` leaves them for a deployed key, which need not name a user or an end. */
 export function inputs(given: object = {}): AccessKeyInputs {
-    const { inputs: checked, failures } = accessKey.check({ tag: "p/s key", ...given }, NOW, {});
+    const { inputs: checked, failures } = accessKey.check({ tag: "p/s key", ...given }, NOW, { tag: "" });
     expect(failures).toEqual([]);
     return checked as AccessKeyInputs;
 }

@@ -203,7 +203,7 @@ describe("a key that is there already", () => {
             "overlap",
         ]);
         await accessKey.delete(id, state, startProcess(account).context);
-        expect(keysOf(account)).toMatchObject([{ state: "ACTIVE", tag: "by hand", end: dateAfter(90) }]);
+        expect(keysOf(account)).toMatchObject([{ state: "INACTIVE", tag: "by hand", end: dateAfter(90) }]);
     });
 
     test("has to be there", async () => {

@@ -212,23 +212,15 @@ describe("the removal of an adopted key", () => {
     }
 
     test.each([
-        [
-            "keeps the date that it was given",
-            {},
-            soon,
-            {},
-            0,
-            ["ACTIVE", dateAfter(10)],
-            /still works, and expires on/,
-        ],
+        ["keeps the date that it was given", {}, soon, {}, 0, ["INACTIVE", dateAfter(10)], /is inactive/],
         [
             "keeps an earlier date",
             { ExpirationDate: dateAfter(50) },
             soon,
             {},
             0,
-            ["ACTIVE", dateAfter(10)],
-            /expires on/,
+            ["INACTIVE", dateAfter(10)],
+            /is inactive/,
         ],
         [
             "takes back a later date",
@@ -236,8 +228,8 @@ describe("the removal of an adopted key", () => {
             late,
             {},
             0,
-            ["ACTIVE", dateAfter(10)],
-            /expires on/,
+            ["INACTIVE", dateAfter(10)],
+            /is inactive/,
         ],
         ["leaves it inactive", {}, off, {}, 0, ["INACTIVE", null], /is inactive/],
         ["leaves it expired", {}, soon, {}, 11, ["ACTIVE", dateAfter(10)], /has expired/],
@@ -256,10 +248,10 @@ describe("the removal of an adopted key", () => {
             {},
             { ExpirationDate: dateAfter(10) },
             0,
-            ["ACTIVE", dateAfter(10)],
-            /expires on/,
+            ["INACTIVE", dateAfter(10)],
+            /is inactive/,
         ],
-        ["says that it never expires", {}, {}, {}, 0, ["ACTIVE", null], /still works, and never expires/],
+        ["deactivates one that would never expire", {}, {}, {}, 0, ["INACTIVE", null], /is inactive/],
     ])("%s", async (_title, found, declared, change, day, [state, end], told) => {
         const { account, at } = accountWithClock();
         const adoptId = putKey(account, { UserName: "ci", ...found });
@@ -274,7 +266,7 @@ describe("the removal of an adopted key", () => {
         // An expired key is not touched at all, so it keeps the program's tag.
         expect(keysOf(account)).toMatchObject([{ state, end, tag: day > 0 ? "p/s key" : null }]);
         expect(printed).toMatch(told);
-        expect(printed).toMatch(/^warning: An adopted key is not deleted.*"Delete an access key"/);
+        expect(printed).toMatch(/^The access key .* not deleted/);
     });
 
     test("announces the end of Pulumi's own key", async () => {

@@ -52,7 +52,7 @@ function refusal(
     last: PreviousAccess = {},
     now = NOW,
 ): LockoutError | undefined {
-    return findPlannedLockout({ rules, protect }, last, now, "Nothing was changed.");
+    return findPlannedLockout({ rules, protect }, last, now, { assurance: "Nothing was changed." });
 }
 /** The names of those refused; the remedy tells whom it is for the certificate that they hold. */
 const refused = (...args: Parameters<typeof refusal>): string[] => {

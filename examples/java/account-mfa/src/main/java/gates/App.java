@@ -16,7 +16,7 @@ public class App {
                 // Each client gets a certificate, and is protected from lock-out.
                 .clients(Map.of("operator", defaults, "pipeline", defaults))
                 // Emergency access if certificates fail. Do not use the address that you work from.
-                .backupIpRanges("192.0.2.10/32")
+                .backupIpRanges(context.config().require("backupAddress"))
                 .build());
 
             // Certificates and private keys, encrypted in state. Java cannot export a generated class.
