@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { it } from "mocha";
 import { AccountMfa } from "../../../../sdk";
-import { certificatesOf, EC, OFFICE } from "../../../support/outscale/account-program";
+import { certificatesOf, EC, OFFICE, readToken } from "../../../support/outscale/account-program";
 import {
     childrenOf,
     describeOnBothProviders,
@@ -111,6 +111,17 @@ describeOnBothProviders("a way on", (scene) => {
             );
         await stack.up({ program: mfa(SECOND) });
         await assertClosedToAllButHolders();
+    });
+
+    it("after a refused swap of the CA is the printed `allowLockout`", async () => {
+        const { stack, emulator } = scene.deployment;
+        const authority = { ...SECOND.authority, keepPrevious: false };
+        const { message } = await failureOf(stack.preview({ program: mfa({ authority }) }));
+        const program = mfa({ authority, allowLockout: readToken(message) });
+        const { certificatePem = "", privateKeyPem = "" } =
+            certificatesOf(await stack.up({ program })).pipeline ?? {};
+        assert.equal(await getsIn(emulator, scene.holders.pipeline), false);
+        assert.equal(await getsIn(emulator, { certificatePem, privateKeyPem }), true);
     });
 
     it("after a rename without `aliases` is the old name, or `aliases`", async () => {
