@@ -18,6 +18,7 @@ const PAGES = "docs/reference";
 
 /** Filled in further on: by the provider, which also looks at other inputs, or by AWS or Kubernetes. */
 const FILLED_IN_LATER = [
+    "authority.validity",
     "clients.*.keyAlgorithm",
     "bundles.*.iterations",
     "onlyClients",

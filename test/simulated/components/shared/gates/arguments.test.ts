@@ -107,7 +107,7 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
             trustedSession.{maxAccessKeyExpiration,expire,remove}`,
         inert: `protect.*.{client,sourceIp,name,certificatePem,authorityPems} rules.*.description accessKeys.*.tag
             profiles.*.{holder,accessKey,client,path,region,endpoint,adopt}
-            bundles.*.{password,encryption,friendlyName,iterations} deletionProtection inUse`,
+            bundles.*.{password,encryption,friendlyName,iterations} deletionProtection inUse allowLockout`,
     },
 };
 

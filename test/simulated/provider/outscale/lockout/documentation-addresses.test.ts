@@ -36,6 +36,10 @@ it.each(["192.0.2.10/32", "198.51.100.0/24", "203.0.113.9", "2001:db8:1::/48"])(
     },
 );
 
+it("does not quote a secret address", async () => {
+    expect(await preview(backup(pulumi.secret("192.0.2.10")), REAL)).toContain(`[secret] ${REFUSAL}`);
+});
+
 it.each([
     ["192.0.2.10", "", REFUSAL],
     ["192.0.2.10", "https://127.0.0.1:8443", "passed"],
