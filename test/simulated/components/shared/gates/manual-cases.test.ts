@@ -13,6 +13,7 @@ useGates();
 const UNDECIDABLE: Readonly<Record<string, string>> = {
     "Finish renaming the nodes' sign-in before their certificate has the new name": "- vault.example.org",
     "Keep only the usual MFA value, which this Keycloak never sends": "mfa amr=otp",
+    "Deactivate an access key that looks unused, and is the pipeline's only one": "- key ",
 };
 /** These limit what a caller or a server may do, and only Pulumi's diff shows that. */
 const UNCHECKED = [
@@ -24,9 +25,9 @@ const UNCHECKED = [
 const WARNED = [
     "Exempt a second region from the denial of other regions",
     "Forbid the pipeline to take the account out of the organisation",
-    // Without `inUse`, nothing shows that they have switched.
-    "Drop the previous authority after everyone has switched, merged with adding a client",
 ];
+/** Without `inUse`, nothing shows that the holders have switched. */
+const UNCONFIRMED = ["Drop the previous authority after everyone has switched, merged with adding a client"];
 
 const toCases = (all: readonly PullRequest[]) =>
     all.map(([title, ...programs]) => [title, programs] as const);
@@ -47,7 +48,7 @@ test.each(toCases(HARMLESS))(
     "lets pass: %s",
     async (title, programs) => {
         expect(await tryPullRequest(...programs)).toMatchObject({
-            verdict: WARNED.includes(title) ? "warned" : "passed",
+            verdict: UNCONFIRMED.includes(title) ? "refused" : WARNED.includes(title) ? "warned" : "passed",
         });
     },
     60_000,

@@ -5,7 +5,7 @@
  */
 export const OMISSIBLE: Readonly<Record<string, string>> = {
     AccountMfa: `authority.organization authority.keyAlgorithm authority.renewBefore clients.*.keyAlgorithm
-        clients.*.renewBefore rules.*.description protect.*.name inUse operator keepDefaultRule
+        clients.*.renewBefore rules.*.description protect.*.name inUse allowLockout operator keepDefaultRule
         keepCockpitRule defaultRule defaultRule.ruleId defaultRule.description defaultRule.caIds
         defaultRule.cns defaultRule.ipRanges knownRules accessKeys accessKeys.*.rotateBefore
         accessKeys.*.overlap accessKeys.*.tag accessKeys.*.adoptId profiles profiles.*.client
