@@ -13,6 +13,9 @@ import type { ReadChildren } from "./state/find-deployment";
  */
 const PROTECTED_SUFFIX = "is-protected: to remove it, first deploy it with deletionProtection: false";
 
+/** Each child's option `dependsOn`, after the program's transformations. */
+export const declaredDependencies = new WeakMap<pulumi.Resource, unknown>();
+
 interface AnchorContext {
     readonly name: string;
     readonly parent: pulumi.Resource;
@@ -68,7 +71,19 @@ async function listAnchored(
     const isDeployed =
         skipped.includes(true) &&
         (mayGoWithoutState() || (await readChildren(true)).some(({ type }) => type === ANCHOR_TYPE));
-    return urns.flatMap((urn, index) =>
-        urn === undefined || (isDeployed && skipped[index] === true) ? [] : toDependency(urn),
-    );
+    const isAnchored = (_item: unknown, index: number) => !(isDeployed && skipped[index] === true);
+    // A refused `destroy` walks every path, so leave out the children that another one leads to (see `ResourceChain`).
+    const declared = listChildren()
+        .filter(isAnchored)
+        .map((child) => declaredDependencies.get(child));
+    const reached = new Set(await listCustomUrns(declared));
+    return urns
+        .filter(isAnchored)
+        .flatMap((urn) => (urn === undefined || reached.has(urn) ? [] : toDependency(urn)));
+}
+
+async function listCustomUrns(dependencies: unknown): Promise<readonly (string | undefined)[]> {
+    const value: unknown = await dependencies;
+    if (Array.isArray(value)) return (await Promise.all(value.map(listCustomUrns))).flat();
+    return pulumi.CustomResource.isInstance(value) ? [await inspectOutput(value.urn).promise()] : [];
 }

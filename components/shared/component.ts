@@ -4,7 +4,7 @@ import type { z } from "zod";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { readStackState } from "../../provider/engine/classes/stack-state";
 import { IDENTITY_OUTPUT, parseUrn } from "../../provider/engine/engine-names";
-import { ProtectionAnchor } from "./anchor";
+import { declaredDependencies, ProtectionAnchor } from "./anchor";
 import { waitForCheck } from "./chain";
 import { createClusterCheck } from "./cluster/existing-objects";
 import type { ComponentContext } from "./component-context";
@@ -69,7 +69,10 @@ export abstract class Component extends pulumi.ComponentResource {
         let checkChild: pulumi.ResourceTransformation | undefined = undefined;
         let checkOwner: pulumi.ResourceTransformation | undefined = undefined;
         // This one comes after the program's own, which may rename or import a child.
-        options.transformations?.push((child) => checkChild?.(child) ?? checkOwner?.(child));
+        options.transformations?.push((child) => {
+            declaredDependencies.set(child.resource, child.opts.dependsOn);
+            return checkChild?.(child) ?? checkOwner?.(child);
+        });
         super(type, name, {}, withRevocableGrants(options, retainWarning));
         const guard = createGuard(name, this);
         const { readRenamed, ...readers } = createDeploymentReader(this, opts, guard, state);

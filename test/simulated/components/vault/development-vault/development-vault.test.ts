@@ -39,9 +39,12 @@ test("deploys with its name within the domains once that is accepted", async () 
     expect(stack.outputs.url).toBe("https://vault.example.org:8200");
 });
 
-test("stays one on-demand node, even if an untyped program asks for a production cluster", async () => {
+test("is one on-demand node, and refuses an untyped program that asks for a production cluster", async () => {
     const args = { ...ARGS, mode: "ha", nodes: 5, adopt: true, onDemandBase: 0 };
-    const { resources } = await deploy(() => ({ url: new DevelopmentVault("dev", args).url }));
+    await expect(deploy(() => void new DevelopmentVault("dev", args))).rejects.toThrow(
+        "mode: Unknown argument",
+    );
+    const { resources } = await deploy(() => ({ url: new DevelopmentVault("dev", ARGS).url }));
     const findInputs = (name: string) => resources.find((resource) => resource.name === name)?.inputs;
     expect(findInputs("dev-group")).toMatchObject({
         minSize: 1,

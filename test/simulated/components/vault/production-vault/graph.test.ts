@@ -51,8 +51,9 @@ test("the example with twelve groups has few paths, and its sign-in still comes 
             reached: new Set([urn, ...below.flatMap(({ reached }) => [...reached])]),
         };
     });
-    const paths = resources.filter(({ isProtected }) => isProtected).map(({ urn }) => walk(urn).paths);
-    expect(Math.max(...paths)).toBeLessThan(750_000);
+    // The Gateway comes after all the rest, on five paths.
+    for (const { urn } of resources.filter(({ isProtected }) => isProtected))
+        expect(walk(urn).paths).toBeLessThan(urn.includes(":GatewayTls$") ? 2_500_000 : 750_000);
 
     const { reached } = walk(resources.find(({ name }) => name.endsWith("-auth-jwt-eks"))?.urn ?? "");
     const earlier = resources.filter(({ urn, isCustom }) => isCustom && /:Vault(Cluster|Pki)\$/.test(urn));

@@ -107,11 +107,11 @@ describe("the first run", () => {
     test(
         "names the files of the next step, and has empty outputs",
         async () => {
-            const { warnings, outputs } = await preview(program());
-            expect(warnings).toHaveLength(1);
+            const { warnings, messages, outputs } = await preview(program());
+            expect(warnings).toEqual([]);
             for (const text of ["--permitted-dns apps.example.org", `into ${folder}`, "ben.pem", "carol.asc"])
-                expect(warnings[0]).toContain(text);
-            expect(warnings[0]).not.toContain("signed: {");
+                expect(messages.join()).toContain(text);
+            expect(messages.join()).not.toContain("signed: {");
             expect(outputs).toMatchObject({
                 clusterStage: "requests",
                 issuerRequest: "",
@@ -259,7 +259,10 @@ describe("with signed files", () => {
             stage: "requests",
             workloads: { eks: { roles: { sign: { role: "sign" } } } },
         });
-        expect(second.warnings).toEqual([expect.stringMatching(/`issuerRequest`.*put issuer\.pem into/)]);
+        expect(second.warnings).toEqual([]);
+        expect(second.messages).toContainEqual(
+            expect.stringMatching(/`issuerRequest`.*put issuer\.pem into/),
+        );
     });
 
     test("a run of the engine without an administrator's certificate starts no node", async () => {

@@ -75,12 +75,13 @@ describe("an existing bucket", () => {
             });
         expect(JSON.stringify(readPod(stack, "save"))).not.toMatch(/KMS|amazonaws|CACERT|-ca"|PLAIN_HTTP/);
         expect((await stack.preview(program)).changes).toEqual([]);
-        await stack.update(withoutBackup);
     });
 
-    test("is only protected on request", async () => {
-        const stack = await deploy(declare({ deletionProtection: true }));
+    test("is protected, until the program gives that up", async () => {
+        const stack = await deploy(declare({}));
         await expect(stack.update(withoutBackup)).rejects.toThrow("protected");
+        await stack.update(declare({ deletionProtection: false }));
+        await stack.update(withoutBackup);
     });
 
     test.each<readonly [string, string, object]>([

@@ -334,7 +334,7 @@ test("removing `signed` names the certificates that are forgotten, and leaving t
     const leave = async (signed: { root?: string }) => {
         const args = { intermediate: { request: tiers.intermediate.request }, server: SERVER_NAMES, signed };
         const { printed, error } = await stack.up(() => ({
-            valid: new OfflineAuthority("acme", args).validCertificates,
+            valid: new OfflineAuthority("acme", { ...args, keepSigned: false }).validCertificates,
         }));
         expect(error).toBeUndefined();
         return printed.find((text) => text.includes("the stack forgets"));

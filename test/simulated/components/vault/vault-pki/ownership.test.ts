@@ -349,11 +349,11 @@ describe("a later update", () => {
         );
     });
 
-    test("without a change, lists only the mount that a destroy would delete", async () => {
+    test("without a change, lists only the mount that a destroy would delete, and the secret ids", async () => {
         const stack = await deploy(declare(signed), serve({}));
         const vault = serve(deployedBy(OWN), { getSecret: new Error("Code: 403") });
         await stack.update(declare(signed), vault);
-        expect(vault.listed).toEqual(["auth/approle/role"]);
+        expect(vault.listed).toEqual(["auth/approle/role", `${APP_ROLE}/secret-id`]);
     });
 
     test("warns of a used mount that a release adopted, and does not replace its default issuer", async () => {

@@ -25,7 +25,7 @@ describe("VaultBackup", () => {
             }),
         );
         const before = [...BEFORE_JOBS, ...OBJECTS];
-        expect(outline(found).slice(-9, -1)).toEqual([
+        expect(outline(found).slice(-8)).toEqual([
             ["backup-drill-role", "aws:iam/role:Role", []],
             ["backup-drill-policy", "aws:iam/rolePolicy:RolePolicy", []],
             ["backup-drill-seal", "kubernetes:core/v1:ConfigMap", []],
