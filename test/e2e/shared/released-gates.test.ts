@@ -67,8 +67,8 @@ async function assertRefusesLockouts(recorded: GateStack, { stack, home }: Stack
 
 /** Returns the inputs of each object that the stack owns in AWS or Vault, without SSH's code. */
 async function readObjects(stack: EngineStack): Promise<Readonly<Record<string, unknown>>> {
-    const { deployment } = await stack.exportState({ showSecrets: true });
-    const { resources } = z.object({ resources: z.array(resourceSchema) }).parse(deployment);
+    const state = await stack.exportState({ showSecrets: true });
+    const { resources } = z.object({ resources: z.array(resourceSchema) }).parse(state.deployment);
     const owned = resources.filter(({ type, external }) => /^(aws|vault):/.test(type) && external !== true);
     assert.ok(owned.length > 10);
     return Object.fromEntries(

@@ -1,5 +1,6 @@
 /** Stacks that releases made: today's code changes nothing on their accounts, and takes them down again. */
 import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
 import { before, describe, it } from "mocha";
 import type { OutputMap } from "@pulumi/pulumi/automation";
 import { findPulumi } from "../../../tools/pulumi/cli";
@@ -11,9 +12,11 @@ import {
     assertUpgrades,
     chooseStacksForCi,
     findStack,
+    listRefused,
     MOVED_IN_CI,
 } from "../../support/shared/releases/released-stacks";
 import { forceDestroy } from "../../support/shared/releases/upgrade";
+import { failureOf } from "../../support/shared/secrets";
 
 /** Where the stacks of 0.1.0 have private keys after an `up`: where they were made, and where they are needed to call. */
 const KEYS: Readonly<Record<string, readonly string[]>> = {
@@ -60,6 +63,32 @@ describe("a stack of a release", function () {
             await assertUpgrades(this, recorded);
         });
     }
+
+    it("is refused while `onlyClients` would shut out a holder of its given CA: session of 0.6.0", async () => {
+        const recorded = findStack("session of 0.6.0");
+        await withRecordedStack(recorded, async ({ stack, account, home }) => {
+            const before = account.snapshot();
+            const program = () => Promise.resolve(recorded.program(home, { onlyClients: undefined }));
+            assert.match((await failureOf(stack.up({ program }))).message, /set `onlyClients: false`/);
+            assert.deepEqual(account.snapshot(), before);
+        });
+    });
+
+    it("gets a CA for ten years at its renewal, and its old certificates still work: remote of 0.6.0", async () => {
+        await withRecordedStack({ ...findStack("remote of 0.6.0"), daysLater: 340 }, async (deployment) => {
+            const { stack, account } = deployment;
+            const before = await stack.outputs();
+            const { outputs } = await stack.up();
+            const daysLeft = account
+                .cas()
+                .map(({ CaPem }) =>
+                    Math.round((Date.parse(new X509Certificate(CaPem).validTo) - account.now()) / 86_400_000),
+                );
+            assert.deepEqual(daysLeft, [3650]);
+            assert.notDeepEqual(outputs.certificates, before.certificates);
+            for (const each of [before, outputs]) assert.deepEqual(await listRefused(deployment, each), []);
+        });
+    });
 
     for (const recorded of stacks.filter(({ isOfLastRelease }) => !isOfLastRelease)) {
         it(`stays as it is, and goes: ${recorded.title}`, async function () {

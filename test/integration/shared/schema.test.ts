@@ -8,7 +8,7 @@ import { z } from "zod";
 import { ARGUMENTS } from "../../../generated/component-arguments";
 import { REGISTRY } from "../../../provider/registry";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../../../provider/catalogue";
-import { buildServedSchema, readGeneratedSchema } from "../../../sdk/plugin/schema";
+import { buildServedSchema } from "../../../sdk/plugin/schema";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { runProgram } from "../../../tools/pulumi/processes";
 

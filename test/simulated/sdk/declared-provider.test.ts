@@ -49,8 +49,10 @@ test.each([false, true])(
             const { programs = [], options } = subjects[kind] ?? {};
             expect(programs).not.toEqual([]);
             for (const args of programs) {
-                // The cast is safe: an object stays one.
-                const program = (): void => void new (classOf(kind))("main", withOutputs(args) as Bag, {});
+                const program = (): void => {
+                    // The cast is safe: an object stays one.
+                    new (classOf(kind))("main", withOutputs(args) as Bag, {});
+                };
                 const providers = await listProviders(program, ["*"], isPlugin, options);
                 expect([kind, providers.filter((name) => name !== DECLARED)]).toEqual([kind, []]);
                 if (providers.length > 0) users.push(kind);

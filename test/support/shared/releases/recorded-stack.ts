@@ -21,6 +21,8 @@ export interface RecordedStack {
     readonly environment: Readonly<Record<string, string>>;
     /** Whether the plugin serves its resources. */
     readonly isOnPlugin: boolean;
+    /** How long after the recording it is opened. Default: 0. */
+    readonly daysLater?: number;
 }
 
 export interface Recording extends RecordedStack {
@@ -55,7 +57,7 @@ export async function withRecordedStack(
     recorded: RecordedStack,
     work: (deployment: Deployment) => Promise<void>,
 ): Promise<void> {
-    const { clock, environment: clockVariables } = readRecordedClock(recorded.folder);
+    const { clock, environment: clockVariables } = readRecordedClock(recorded.folder, recorded.daysLater);
     const environment = { ...recorded.environment, ...clockVariables };
     // The record stays as it is.
     const scratch = mkdtempSync(join(tmpdir(), "portcullis-record-"));

@@ -103,7 +103,7 @@ const certificatesSchema = z.record(
 const keysSchema = z.record(z.string(), z.object({ accessKeyId: z.string(), secretKey: z.string() }));
 
 /** Calls the account with each certificate and each access key of these outputs. Returns those that are refused. */
-async function listRefused({ emulator }: Deployment, outputs: OutputMap): Promise<readonly string[]> {
+export async function listRefused({ emulator }: Deployment, outputs: OutputMap): Promise<readonly string[]> {
     const holders = Object.entries(
         certificatesSchema.parse({ ...outputs.certificates?.value, ...outputs.others?.value }),
     );

@@ -73,9 +73,9 @@ function readRecord(folder: string): z.infer<typeof recordForm> {
     return recordForm.parse(JSON.parse(readFileSync(join(folder, "stack.json"), "utf8")));
 }
 
-/** Returns a clock that starts a minute after the recording, and the variables that give it to the engine's plugins. */
-export function readRecordedClock(folder: string) {
-    const offset = Date.parse(readRecord(folder).at) + 60_000 - Date.now();
+/** Returns a clock that starts a minute and some days after the recording, and the variables that give it to the engine's plugins. */
+export function readRecordedClock(folder: string, days = 0) {
+    const offset = Date.parse(readRecord(folder).at) + days * 86_400_000 + 60_000 - Date.now();
     return {
         clock: (): Date => new Date(Date.now() + offset),
         environment: {
