@@ -1720,19 +1720,19 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         workerTag: {
             plain: true,
-            remedy: 'Set it to { key: "TrustSSHCertificates", value: "True" }, or remove it.',
+            remedy: 'Set it to { key: "TrustSSHCertificates", value: "shop/prod" }, or remove it.',
             kind: "object",
             of: {
                 key: {
                     required: true,
                     plain: true,
-                    remedy: 'Set it to { key: "TrustSSHCertificates", value: "True" }, or remove it.',
+                    remedy: 'Set it to { key: "TrustSSHCertificates", value: "shop/prod" }, or remove it.',
                     kind: "text",
                 },
                 value: {
                     required: true,
                     plain: true,
-                    remedy: 'Set it to { key: "TrustSSHCertificates", value: "True" }, or remove it.',
+                    remedy: 'Set it to { key: "TrustSSHCertificates", value: "shop/prod" }, or remove it.',
                     kind: "text",
                 },
             },
@@ -1781,19 +1781,19 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         workerTag: {
             plain: true,
-            remedy: 'Set it to { key: "RotateSSHKeys", value: "True" }, or remove it.',
+            remedy: 'Set it to { key: "RotateSSHKeys", value: "shop/prod" }, or remove it.',
             kind: "object",
             of: {
                 key: {
                     required: true,
                     plain: true,
-                    remedy: 'Set it to { key: "RotateSSHKeys", value: "True" }, or remove it.',
+                    remedy: 'Set it to { key: "RotateSSHKeys", value: "shop/prod" }, or remove it.',
                     kind: "text",
                 },
                 value: {
                     required: true,
                     plain: true,
-                    remedy: 'Set it to { key: "RotateSSHKeys", value: "True" }, or remove it.',
+                    remedy: 'Set it to { key: "RotateSSHKeys", value: "shop/prod" }, or remove it.',
                     kind: "text",
                 },
             },

@@ -28,3 +28,4 @@ export type {
 } from "../components/ssh/ssh-key-rotation/args";
 export { SshCertificates, type VaultSigning } from "../components/ssh/ssh-certificates/ssh-certificates";
 export type { SshCertificatesArgs, SshVaultArgs } from "../components/ssh/ssh-certificates/args";
+export type { SshWorkerTag } from "../components/ssh/worker-tag";

@@ -1,5 +1,6 @@
 /** Builds the `portcullis ssh status` report on a key's rotation across workers (the machines that accept the key). */
 import { computeSshFingerprint } from "../../provider/ssh/public-key";
+import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import type { KeyRecord, WorkerRecord } from "../../workloads/ssh/workers/records";
 import { findKeyEnd } from "../../workloads/ssh/workers/worker-state";
 import { formatColumns } from "../shared/terminal/columns";
@@ -11,6 +12,8 @@ export interface StatusReport {
     readonly secret: string;
     /** Whether `keys` lists certificate authorities rather than login keys. */
     readonly hasAuthorities: boolean;
+    /** The tag that selects the workers. */
+    readonly workerTag: WorkerTag | null;
     /** Null if there is no schedule, or the caller's role may not read it. */
     readonly rotation: {
         readonly enabled: boolean;
@@ -50,6 +53,7 @@ export interface StatusInputs {
     readonly publicKey: string;
     readonly workers: readonly WorkerRecord[];
     readonly keys: readonly KeyRecord[];
+    readonly tag?: WorkerTag | undefined;
     readonly rotation: RotationState | undefined;
     readonly hasAuthorities?: boolean;
 }
@@ -122,6 +126,7 @@ export function buildStatusReport(inputs: StatusInputs, now: Date): StatusReport
     return {
         secret,
         hasAuthorities,
+        workerTag: inputs.tag ?? null,
         rotation: rotationSchedule ?? null,
         workers: workers.map(({ id, login, status, since, seen, reason }) => ({
             id,
@@ -183,7 +188,7 @@ function formatTime(time: string): string {
 
 /** Formats the report as text, with times in UTC. `width` is the terminal's width, if it is known. */
 export function formatStatusReport(report: StatusReport, width = 120): string {
-    const { rotation, workers, keys, problems } = report;
+    const { workerTag: tag, rotation, workers, keys, problems } = report;
     const formatTable = (rows: readonly (readonly string[])[]) => formatColumns(rows, 2, width);
     const rotationLines = [
         ...(rotation?.last == null ? [] : [`last rotated ${formatTime(rotation.last)}`]),
@@ -192,7 +197,7 @@ export function formatStatusReport(report: StatusReport, width = 120): string {
     const sections = [
         [`${report.secret} (times in UTC)`, ...formatTable(rotationLines.map((line) => [line]))],
         [
-            "WORKERS",
+            tag === null ? "WORKERS" : `WORKERS (tag ${tag.key}=${tag.value})`,
             ...formatTable(
                 workers.map(({ id, address, status, since, lastSeen }) => [
                     id,

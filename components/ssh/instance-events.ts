@@ -4,6 +4,7 @@ import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import * as pulumi from "@pulumi/pulumi";
 import { buildInstanceEventPattern } from "../../workloads/ssh/workers/instance-events";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
+import { listDependencies, type Children } from "../shared/chain";
 import type { ComponentContext } from "../shared/component-context";
 import { buildQueuePolicy, buildReceivePolicy } from "./function-policies";
 import { createRolePolicy, type Aws } from "./packaged-function";
@@ -11,9 +12,9 @@ import { createRolePolicy, type Aws } from "./packaged-function";
 interface Subscriber {
     readonly lambda: LambdaFunction;
     readonly role: Role;
-    readonly tag: WorkerTag;
+    readonly tag: Promise<WorkerTag>;
     /** Invocations start after these resources are created, and stop before they are deleted. */
-    readonly after: readonly pulumi.Resource[];
+    readonly after: Children;
 }
 
 /** Returns the event target and the event source mapping. Depending on them covers every resource created here. */
@@ -27,7 +28,7 @@ export function subscribeToInstances(
         name,
         {
             description: "Instances that start, become SSH workers, or are terminated",
-            eventPattern: JSON.stringify(buildInstanceEventPattern(tag)),
+            eventPattern: tag.then((known) => JSON.stringify(buildInstanceEventPattern(known))),
             tags,
         },
         { parent },
@@ -76,7 +77,7 @@ export function subscribeToInstances(
             scalingConfig: { maximumConcurrency: 2 },
             tags,
         },
-        { parent, dependsOn: [receivePermission, ...after] },
+        { parent, dependsOn: listDependencies([receivePermission, ...after]) },
     );
     return [target, mapping];
 }

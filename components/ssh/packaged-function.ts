@@ -13,6 +13,7 @@ import { PortcullisError } from "../../provider/shared/errors";
 import { isAwsVersionAtLeast, type createAwsLoader } from "../shared/aws";
 import { buildNetworkDenyPolicy, buildRuntimePolicy, buildLambdaTrustPolicy } from "./function-policies";
 import type { PolicyDocument } from "../shared/iam-policies";
+import { listDependencies, type Children } from "../shared/chain";
 import type { ComponentContext } from "../shared/component-context";
 import { createRole } from "../shared/iam-role";
 
@@ -104,7 +105,7 @@ export interface FunctionOptions {
     readonly memorySize: number;
     readonly vpc: pulumi.Output<{ subnetIds: string[]; securityGroupIds: string[] }> | undefined;
     /** The policies and other resources that must exist before the function. */
-    readonly dependsOn: readonly pulumi.Resource[];
+    readonly dependsOn: Children;
 }
 
 export interface PackagedFunction {
@@ -157,7 +158,7 @@ export function createPackagedFunction(
             ...(isInVpc && { vpcConfig: vpc }),
             tags,
         },
-        { parent, dependsOn: [runtimeAccess, ...options.dependsOn] },
+        { parent, dependsOn: listDependencies([runtimeAccess, ...options.dependsOn]) },
     );
     if (!isInVpc) return { lambda, networkPolicies: [] };
     // In a VPC, the Lambda service needs network permissions on the role. Deny them to the function's own code.
@@ -177,7 +178,7 @@ export function scheduleFunction(
         readonly everySeconds: number;
         readonly input: object;
         /** The resources that must exist before the first invocation. */
-        readonly after: readonly pulumi.Resource[];
+        readonly after: Children;
     },
 ): pulumi.Resource {
     const { description, everySeconds, input, after } = options;
@@ -208,7 +209,7 @@ export function scheduleFunction(
             // targets.
             ...(isAutoIdTooLong && { targetId: targetName }),
         },
-        { parent, ...protection, dependsOn: [permission, ...after] },
+        { parent, ...protection, dependsOn: listDependencies([permission, ...after]) },
     );
 }
 

@@ -38,8 +38,8 @@ const tagSchema = schemaFor<WorkerTag>().fields({
 });
 
 /** @param requirement completes "At least one worker must" */
-export const createWorkerFields = (defaultTagKey: string, requirement: string) => ({
-    workerTag: tagSchema.default({ key: defaultTagKey, value: "True" }),
+export const createWorkerFields = (requirement: string) => ({
+    workerTag: tagSchema,
     reconcileEvery: textField((text) => {
         const minutes = (tryParseDuration(text) ?? 0) / 60_000;
         return Number.isInteger(minutes) && minutes >= 5 && minutes <= 12 * 60;

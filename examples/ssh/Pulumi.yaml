@@ -6,7 +6,7 @@ config:
   user:
     type: string
     default: ec2-user
-    description: The user to log in as on the workers, the machines with the tag RotateSSHKeys=True
+    description: The user to log in as on the workers, the machines with the tag RotateSSHKeys=<project>/<stack>
   masterRole:
     type: string
     description: The name of the client's IAM role

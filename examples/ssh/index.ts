@@ -12,8 +12,6 @@ const keys = new SshKeyRotation("cluster", {
         subnetIds: config.requireObject<string[]>("subnetIds"),
         securityGroupIds: config.requireObject<string[]>("securityGroupIds"),
     },
-    // Lets you destroy the example. Remove this line in production.
-    deletionProtection: false,
 });
 
 /** On the client: `portcullis ssh exec <this> -- uptime`. */

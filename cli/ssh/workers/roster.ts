@@ -20,6 +20,7 @@ export interface Roster {
     /** Sorted by ID. Includes starting workers, and excludes terminated ones. */
     readonly workers: readonly WorkerRecord[];
     readonly keys: readonly KeyRecord[];
+    readonly tag: FleetRecord["tag"] | undefined;
     /** Asks EC2 whether a worker has been terminated since it was listed. False if EC2 cannot be queried. */
     readonly isTerminatedNow: (worker: WorkerRecord) => Promise<boolean>;
     /** Returns the worker's new record as soon as it is ready, or the unchanged record after `timeoutMs`. */
@@ -52,6 +53,7 @@ export async function openRoster(tableName: string, region: string | undefined):
     return {
         workers,
         keys: records.keys,
+        tag: fleet?.tag,
         isTerminatedNow: async ({ id }) => live !== undefined && (await listTerminatedIds()).includes(id),
         async waitUntilReady(worker, timeoutMs, signal) {
             const deadline = Date.now() + timeoutMs;

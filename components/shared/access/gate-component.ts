@@ -25,10 +25,10 @@ interface GateInternals {
     outputs?: pulumi.Inputs;
 }
 
-export type DeclareLater = <Plan>(
+export type DeclareLater = <Plan, Declared>(
     planned: Promise<Plan>,
-    declare: (plan: Plan) => readonly pulumi.Resource[],
-) => Promise<readonly pulumi.Resource[]>;
+    declare: (plan: Plan) => Declared,
+) => Promise<Declared>;
 
 /**
  * A constructor calls `startAccessCheck` before it declares a child that grants access, and `recordAccess` after the
@@ -80,10 +80,10 @@ export abstract class GateComponent extends Component {
      * depend on a grant. Call this in the constructor, and pass the result to `recordAccess`.
      * @internal
      */
-    protected declareLater<Plan>(
+    protected declareLater<Plan, Declared>(
         planned: Promise<Plan>,
-        declare: (plan: Plan) => readonly pulumi.Resource[],
-    ): Promise<readonly pulumi.Resource[]> {
+        declare: (plan: Plan) => Declared,
+    ): Promise<Declared> {
         const declared = planned.then((plan) => {
             this.__gate.isDeclaringLate = true;
             const children = declare(plan);

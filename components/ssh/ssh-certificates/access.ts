@@ -41,7 +41,7 @@ type PlannedLists = PlannedInputs<Pick<Issuance, "principals" | "sourceAddresses
 export function describeAccess(
     name: string,
     config: CertificatesConfig,
-    planned: Roles & PlannedLists,
+    planned: Roles & PlannedLists & { readonly tag: unknown },
 ): Access {
     const unknown: string[] = [];
     const listKnown = (argument: keyof PlannedLists): string[] => {
@@ -54,7 +54,9 @@ export function describeAccess(
         listKnown("principals"),
         listNetworks(listKnown("sourceAddresses")),
     ];
-    const { authorities, rules, mounts, tag } = config;
+    const { authorities, rules, mounts } = config;
+    // The cast is safe: the tag comes from no output, so it is always known.
+    const tag = planned.tag as WorkerTag;
     // An issuance without networks admits any, which unknown networks do not.
     const issuances =
         sourceAddresses.length === 0 && unknown.includes("sourceAddresses")

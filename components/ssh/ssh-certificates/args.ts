@@ -35,9 +35,10 @@ export interface SshCertificatesArgs extends LockoutArgs {
     principals: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * The tag that selects the workers, the machines that trust the CAs. Anyone who can tag a machine can make
-     * it a worker. Default: `{ key: "TrustSSHCertificates", value: "True" }`.
+     * it a worker, and stacks with the same tag share their workers. Default: the deployed tag, and for a new component
+     * `{ key: "TrustSSHCertificates", value: "<project>/<stack>" }`.
      *
-     * @remedy Set it to { key: "TrustSSHCertificates", value: "True" }, or remove it.
+     * @remedy Set it to { key: "TrustSSHCertificates", value: "shop/prod" }, or remove it.
      */
     workerTag?: { key: string; value: string };
     /** A certificate's maximum lifetime, from "1m" to "12h". Default: "5m". Open sessions outlive their certificate. */

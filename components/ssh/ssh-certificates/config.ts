@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import type { Settings } from "../../shared/arguments/schema";
 import { withMockFallback } from "../../shared/mock-fallback";
-import { hashWorkerTag } from "../worker-arguments";
 import type { SshCertificatesArgs } from "./args";
 import { listNetworks } from "./networks";
 import type { createCertificatesSchema } from "./schema";
@@ -14,7 +13,7 @@ export function resolveCertificatesConfig(
     name: string,
     args: Settings<SshCertificatesArgs, typeof createCertificatesSchema>,
 ) {
-    const { authorities, principals, workerTag: tag, address, logRetentionDays } = args;
+    const { authorities, principals, address, logRetentionDays } = args;
     const users = resolveList(principals);
     // An unknown second principal must not make the first one unknown.
     const leading = Array.isArray(principals) ? resolveList(principals.slice(0, 1)) : users;
@@ -27,7 +26,6 @@ export function resolveCertificatesConfig(
             command: args.command,
             sourceAddresses: resolveList(args.sourceAddresses).apply(listNetworks),
         },
-        tag,
         address,
         maxAbsent: String(args.maxAbsent),
         /** The user for test logins, which verify that a worker trusts an authority. Only mocks can leave it out. */
@@ -36,8 +34,6 @@ export function resolveCertificatesConfig(
         mounts: args.vault && (args.vault.mounts ?? `ssh-${name}`),
         reconcileSeconds: parseDuration(args.reconcileEvery) / 1_000,
         logRetentionDays,
-        /** It is part of resource names, so that a new tag gets new resources. */
-        nameSuffix: hashWorkerTag(tag),
     };
 }
 

@@ -25,9 +25,9 @@ export function createKmsSigner(
         aws,
         { name: `${name}-signer-policy`, parent },
         prerequisites.role.name,
-        // The unused `verified.urn` makes the policy wait for `verified` too.
+        // The unused URN makes the policy wait for `verified` too.
         pulumi
-            .all([authorities, verified.urn])
+            .all([authorities, pulumi.output(verified.then(({ urn }) => urn))])
             .apply(([keys]) => buildSignerPolicy(keys.map(({ keyArn }) => keyArn))),
     );
     const settings: pulumi.Output<SignerSettings> = pulumi

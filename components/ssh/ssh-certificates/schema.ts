@@ -60,7 +60,7 @@ export const createCertificatesSchema = (name: string) =>
                 'Use one line of at most 1,000 characters, for example "/usr/local/bin/backup".',
             ),
             sourceAddresses: limitList(networkField).default([]),
-            ...createWorkerFields("TrustSSHCertificates", "trust the new CA"),
+            ...createWorkerFields("trust the new CA"),
             callers: rolesField,
             protect: protectField,
         })

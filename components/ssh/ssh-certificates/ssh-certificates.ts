@@ -8,6 +8,7 @@ import { resolvePlanned } from "../../shared/access/planned-values";
 import { createInputGate } from "../../shared/guard";
 import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
+import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
 import { getArnScope } from "../arn-scope";
 import { CERTIFICATES_UNCHECKED, describeAccess, readDeployedGates } from "./access";
 import type { SshCertificatesArgs } from "./args";
@@ -57,6 +58,8 @@ export class SshCertificates extends GateComponent {
     public readonly vault: VaultSigning | undefined;
     /** Each CA's public key, by name: a line for `TrustedUserCAKeys` on machines that you manage yourself. */
     public readonly publicKeys: pulumi.Output<Record<string, string>>;
+    /** The tag that the workers must have. */
+    public readonly workerTag: pulumi.Output<SshWorkerTag>;
     /** The DynamoDB table with each worker's address, and whether it trusts the newest CA. */
     public readonly tableName: pulumi.Output<string>;
     /** The log of the function that installs the CAs on workers. It explains why an installation failed. */
@@ -74,6 +77,7 @@ export class SshCertificates extends GateComponent {
         if (vaultMountsPath !== undefined) loadPulumiVault();
         const { vpc, callers, command, principals, sourceAddresses } = parsed;
         const context = this.createChildContext(parsed);
+        const workerTag = chooseWorkerTag(context, parsed.workerTag, "TrustSSHCertificates");
         const validated = Promise.all([
             resolvePlanned({ vpc, command }),
             checkFunctionNetwork(aws, this, parsed, vaultMountsPath === undefined ? ["kms"] : []),
@@ -88,7 +92,13 @@ export class SshCertificates extends GateComponent {
         const passed = this.startAccessCheck(context, {
             args: parsed,
             // An invalid argument is reported as such, and not as a lock-out.
-            inputs: { roles: retained.then(() => callers), scope, principals, sourceAddresses },
+            inputs: {
+                roles: retained.then(() => callers),
+                scope,
+                principals,
+                sourceAddresses,
+                tag: workerTag,
+            },
             unchecked: CERTIFICATES_UNCHECKED,
             describe: (planned) => describeAccess(name, config, planned),
             readDeployed: ({ recorded, children }) => recorded ?? readDeployedGates(name, children),
@@ -106,7 +116,9 @@ export class SshCertificates extends GateComponent {
         const installOnWorkers = (authorities: pulumi.Output<TrustedAuthority[]>): TrustResources =>
             createTrustResources(context, config, scope, authorities, trustPrerequisites, {
                 vpc,
+                workerTag,
                 afterChecks,
+                declareLater: this.declareLater.bind(this),
             });
 
         let authorities: pulumi.Output<TrustedAuthority[]>;
@@ -136,7 +148,7 @@ export class SshCertificates extends GateComponent {
             );
             authorities = vaultAuthorities.authorities;
             trustResources = installOnWorkers(authorities);
-            const afterTrust = new ResourceChain(this, trustResources.verified);
+            const afterTrust = new ResourceChain(this, [trustResources.verified]);
             const roles = createVaultRoles(name, config, vaultAuthorities, afterTrust);
             finalResources.push(...roles);
             // These outputs resolve only after the roles exist, and so after the workers trust the authorities.
@@ -161,7 +173,7 @@ export class SshCertificates extends GateComponent {
         const events = subscribeToInstances(aws, context, {
             lambda: trustResources.lambda,
             role: trustPrerequisites.role,
-            tag: config.tag,
+            tag: workerTag,
             after: [trustResources.verified],
         });
         scheduleTrustReconciliation(context, config, trustResources, [...finalResources, ...events]);
@@ -170,6 +182,7 @@ export class SshCertificates extends GateComponent {
         this.publicKeys = authorities.apply((list) =>
             Object.fromEntries(list.map((authority) => [authority.name, authority.publicKey])),
         );
+        this.workerTag = pulumi.output(workerTag);
         this.tableName = trustResources.table.name;
         this.logGroupName = trustPrerequisites.logGroup.name;
         this.callPolicy = callerPolicy.apply((document) => JSON.stringify(document));
@@ -177,6 +190,7 @@ export class SshCertificates extends GateComponent {
             signer: this.signer,
             vault: this.vault,
             publicKeys: this.publicKeys,
+            workerTag: this.workerTag,
             tableName: this.tableName,
             logGroupName: this.logGroupName,
             callPolicy: this.callPolicy,

@@ -2,8 +2,8 @@
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { joinNames } from "../../../provider/shared/text/join-names";
+import type { WorkerTag } from "../../../workloads/ssh/rotation/settings";
 import { buildLoginEntry, describeRoleGate, TAG_FIX, UNCHECKED_ON_WORKERS, type Roles } from "../access";
-import type { RotationConfig } from "./config";
 import { listPermissions, parseKeyOptions } from "./key-options";
 import { readField, type ListAllowances } from "../../shared/access/gains";
 import { parseRotationSchedule } from "./schedule";
@@ -16,7 +16,9 @@ import {
 import type { Setting } from "../../../provider/shared/access/unchecked";
 
 /** Where the key is installed, and with which options of `authorized_keys`. */
-export interface Installation extends Pick<RotationConfig, "user" | "tag"> {
+export interface Installation {
+    readonly user: string;
+    readonly tag: WorkerTag;
     readonly keyOptions: string;
     readonly isSecret?: boolean;
 }
@@ -26,10 +28,13 @@ export const LOGINS_GATE = "logins";
 /** Only `expiry-time` ends the access: otherwise the key works until a newer one has replaced it. */
 export function describeAccess(
     name: string,
-    { user, tag }: RotationConfig,
-    { keyOptions, ...readers }: Roles & { readonly keyOptions: Planned<string> },
+    user: string,
+    planned: Roles & { readonly keyOptions: Planned<string>; readonly tag: unknown },
 ): Access {
-    const readerGates = describeReaders(name, readers);
+    const { keyOptions } = planned;
+    // The cast is safe: the tag comes from no output, so it is always known.
+    const tag = planned.tag as WorkerTag;
+    const readerGates = describeReaders(name, planned);
     if (keyOptions === UNKNOWN)
         return {
             gates: [...readerGates, { ...describeLogins(name, []), unknown: ["keyOptions"] }],

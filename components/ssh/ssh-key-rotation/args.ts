@@ -37,9 +37,10 @@ export interface SshKeyRotationArgs extends LockoutArgs {
     user: string;
     /**
      * The tag that selects the workers, the machines that get the key. Anyone who can tag a machine can make it a
-     * worker. Default: `{ key: "RotateSSHKeys", value: "True" }`.
+     * worker, and stacks with the same tag share their workers. Default: the deployed tag, and for a new component
+     * `{ key: "RotateSSHKeys", value: "<project>/<stack>" }`.
      *
-     * @remedy Set it to { key: "RotateSSHKeys", value: "True" }, or remove it.
+     * @remedy Set it to { key: "RotateSSHKeys", value: "shop/prod" }, or remove it.
      */
     workerTag?: { key: string; value: string };
     /**

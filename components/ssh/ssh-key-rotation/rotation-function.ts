@@ -15,7 +15,7 @@ export function createRotationFunction(
     prerequisites: FunctionPrerequisites,
     settings: pulumi.Output<RotationSettings>,
     vpc: FunctionOptions["vpc"],
-    dependsOn: readonly pulumi.Resource[],
+    dependsOn: FunctionOptions["dependsOn"],
 ): PackagedFunction {
     return createPackagedFunction(aws, context, prerequisites, {
         component: "SshKeyRotation",

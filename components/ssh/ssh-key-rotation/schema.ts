@@ -24,7 +24,7 @@ export const createRotationSchema = (name: string, given: SshKeyRotationArgs) =>
     schemaFor<SshKeyRotationArgs>()
         .fields({
             user: parsedText((user) => buildDocument({ user })),
-            ...createWorkerFields("RotateSSHKeys", "have the new key"),
+            ...createWorkerFields("have the new key"),
             schedule: textField(
                 (text) => parseRotationSchedule(text) !== undefined,
                 'Invalid schedule for Secrets Manager, or one that never occurs. Use the form "rate(30 days)", or "cron(0 3 1 * ? *)", whose fields are 0, hours, days of the month, months, weekdays and *, with ? for one of the two day fields.',

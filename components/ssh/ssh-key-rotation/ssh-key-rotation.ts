@@ -7,6 +7,7 @@ import { createInputGate } from "../../shared/guard";
 import { warn } from "../../shared/warn";
 import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
+import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
 import { getArnScope } from "../arn-scope";
 import { ROTATION_UNCHECKED, compareSchedules, describeAccess } from "./access";
 import { createRotationAlarms } from "./alarms";
@@ -40,6 +41,8 @@ export class SshKeyRotation extends GateComponent {
     public readonly secretArn: pulumi.Output<string>;
     /** The ARN of the KMS key that encrypts the secret. */
     public readonly kmsKeyArn: pulumi.Output<string>;
+    /** The tag that the workers must have. */
+    public readonly workerTag: pulumi.Output<SshWorkerTag>;
     /** The DynamoDB table with each worker's address, and whether it has the current key. */
     public readonly tableName: pulumi.Output<string>;
     /** The function that rotates the key, for its metrics. */
@@ -56,6 +59,7 @@ export class SshKeyRotation extends GateComponent {
         const { vpc, readers, kmsKeyArn, alarms, keyOptions } = parsed;
         const config = resolveRotationConfig(parsed);
         const context = this.createChildContext(parsed);
+        const tag = chooseWorkerTag(context, parsed.workerTag, "RotateSSHKeys");
         const validated = resolvePlanned({ vpc, kmsKeyArn, alarms }).then(() =>
             checkFunctionNetwork(aws, this, parsed, ["secretsmanager"]),
         );
@@ -75,10 +79,11 @@ export class SshKeyRotation extends GateComponent {
                 roles: Promise.all([validated, optionsChecked]).then(() => readers),
                 scope: arnScope,
                 keyOptions,
+                tag,
             },
             unchecked: ROTATION_UNCHECKED,
             listAllowances: compareSchedules(config.schedule),
-            describe: (planned) => describeAccess(name, config, planned),
+            describe: (planned) => describeAccess(name, config.user, planned),
             readDeployed: ({ recorded, children, planned }) =>
                 reviseDeployedGates(recorded ?? readDeployedGates(name, children), children, planned),
         });
@@ -104,23 +109,35 @@ export class SshKeyRotation extends GateComponent {
             parsed.permissionsBoundary,
         );
         const roleName = prerequisites.role.name;
-        const workerAccess = createWorkerAccess(context, config, {
-            scope: arnScope,
-            // This holds back the SSM document, and with it every change on the workers.
-            secretArn: afterChecks(secret.arn),
-            roleName,
-        });
+        const workerAccess = this.declareLater(tag, (known) =>
+            createWorkerAccess(context, config, known, {
+                scope: arnScope,
+                // This holds back the SSM document, and with it every change on the workers.
+                secretArn: afterChecks(secret.arn),
+                roleName,
+            }),
+        );
         const policyArgs = pulumi.all([arnScope, resourceArns]);
         const lambdaPolicy = policyArgs.apply((values) => buildRotationFunctionPolicy(...values));
         const policies = [
-            workerAccess.policy,
+            workerAccess.then(({ policy }) => policy),
             createRolePolicy(aws, { name: `${name}-function-policy`, parent: this }, roleName, lambdaPolicy),
         ];
-        const { user, tag, overlapSeconds, maxAbsent, keyType, address } = config;
-        const staticSettings = { user, tag, overlapSeconds, maxAbsent, keyType, address };
+        const { user, overlapSeconds, maxAbsent, keyType, address } = config;
+        const documentName = pulumi.output(workerAccess.then(({ document }) => document.name));
         const settings = pulumi
-            .all([secret.arn, table.name, workerAccess.document.name])
-            .apply(([secretArn, table, document]) => ({ secretArn, table, document, ...staticSettings }));
+            .all([secret.arn, table.name, documentName, tag])
+            .apply(([secretArn, table, document, known]) => ({
+                secretArn,
+                table,
+                document,
+                user,
+                tag: known,
+                overlapSeconds,
+                maxAbsent,
+                keyType,
+                address,
+            }));
         const { lambda, networkPolicies } = createRotationFunction(
             context,
             prerequisites,
@@ -129,7 +146,9 @@ export class SshKeyRotation extends GateComponent {
             policies,
         );
         // Invokes the function on create, to install the key, and on destroy, to remove the managed keys.
-        const lifecycle = createLifecycleInvocation(context, config, workerAccess, lambda.name, policies);
+        const lifecycle = this.declareLater(workerAccess, (access) =>
+            createLifecycleInvocation(context, config, access, lambda.name, policies),
+        );
 
         const readerPolicy = policyArgs.apply((values) => buildReaderPolicy(...values));
         const grantOrder = new GrantOrder(context);
@@ -166,6 +185,7 @@ export class SshKeyRotation extends GateComponent {
 
         this.secretArn = secret.arn;
         this.kmsKeyArn = storage.kmsKeyArn;
+        this.workerTag = pulumi.output(tag);
         this.tableName = table.name;
         this.functionName = lambda.name;
         this.logGroupName = prerequisites.logGroup.name;
@@ -173,6 +193,7 @@ export class SshKeyRotation extends GateComponent {
         this.registerOutputs({
             secretArn: this.secretArn,
             kmsKeyArn: this.kmsKeyArn,
+            workerTag: this.workerTag,
             tableName: this.tableName,
             functionName: this.functionName,
             logGroupName: this.logGroupName,

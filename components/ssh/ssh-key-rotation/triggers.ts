@@ -4,6 +4,7 @@ import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ArnScope } from "../../shared/iam-policies";
 import { scheduleFunction } from "../packaged-function";
+import { listDependencies, type Children } from "../../shared/chain";
 import type { ComponentContext } from "../../shared/component-context";
 import { aws } from "./aws";
 import type { RotationConfig } from "./config";
@@ -13,7 +14,7 @@ export function scheduleKeyReconciliation(
     { name, parent, tags }: ComponentContext,
     { reconcileSeconds }: RotationConfig,
     lambda: LambdaFunction,
-    after: readonly pulumi.Resource[],
+    after: Children,
 ): pulumi.Resource {
     return scheduleFunction(aws, { name: `${name}-reconcile`, parent, tags }, lambda, {
         description: "Brings SSH keys up to date on workers that were away, or are new",
@@ -31,7 +32,7 @@ export function scheduleRotation(
         readonly secret: Secret;
         readonly lambda: LambdaFunction;
         readonly scope: pulumi.Output<ArnScope>;
-        readonly after: readonly pulumi.Resource[];
+        readonly after: Children;
     },
 ): void {
     const permission = new (aws("lambda/permission").Permission)(
@@ -57,6 +58,6 @@ export function scheduleRotation(
             },
         },
         // Secrets Manager immediately checks that it may invoke the function.
-        { parent, ...protection, dependsOn: [permission, ...options.after] },
+        { parent, ...protection, dependsOn: listDependencies([permission, ...options.after]) },
     );
 }

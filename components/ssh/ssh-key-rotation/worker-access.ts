@@ -1,6 +1,6 @@
 /**
  * Creates the resources that install SshKeyRotation's key for one login user on the workers, which are the EC2
- * instances with a given tag. The resource names end in `nameSuffix`, which is derived from the user and the tag, so a
+ * instances with a given tag. The resource names end in the user and a digest of the tag, so a
  * change to either creates new resources. The new user or tag then gets the key before the old one loses it.
  */
 import type { Invocation } from "@pulumi/aws/lambda/invocation";
@@ -9,6 +9,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { buildAuthorizedKeysDocument } from "../../../workloads/ssh/scripts/document";
 import type { ArnScope } from "../../shared/iam-policies";
 import type { ComponentContext } from "../../shared/component-context";
+import type { WorkerTag } from "../../../workloads/ssh/rotation/settings";
+import { listDependencies, type Children } from "../../shared/chain";
+import type { DeployedContext } from "../../shared/labels";
+import { hashWorkerTag } from "../worker-arguments";
+import { warnOfUnusedTag } from "../worker-tag";
 import { createCommandDocument } from "../command-document";
 import { aws } from "./aws";
 import type { RotationConfig } from "./config";
@@ -16,6 +21,8 @@ import { buildSendCommandPolicy } from "../function-policies";
 import { createRolePolicy } from "../packaged-function";
 
 export interface WorkerAccess {
+    readonly tag: WorkerTag;
+    readonly nameSuffix: string;
     readonly document: Document;
     readonly policy: pulumi.Resource;
 }
@@ -25,13 +32,15 @@ export interface WorkerAccess {
  */
 export function createWorkerAccess(
     { name, parent, tags }: ComponentContext,
-    { user, keyOptions, tag, nameSuffix }: RotationConfig,
+    { user, keyOptions }: RotationConfig,
+    tag: WorkerTag,
     options: {
         readonly scope: pulumi.Output<ArnScope>;
         readonly secretArn: pulumi.Output<string>;
         readonly roleName: pulumi.Output<string>;
     },
 ): WorkerAccess {
+    const nameSuffix = `${user}-${hashWorkerTag(tag)}`;
     const document = createCommandDocument(
         aws,
         { name: `${name}-document-${nameSuffix}`, parent, tags },
@@ -45,7 +54,7 @@ export function createWorkerAccess(
         .all([options.scope, document.name])
         .apply(([scope, documentName]) => buildSendCommandPolicy(scope, documentName, tag));
     const context = { name: `${name}-workers-policy-${nameSuffix}`, parent };
-    return { document, policy: createRolePolicy(aws, context, options.roleName, policy) };
+    return { tag, nameSuffix, document, policy: createRolePolicy(aws, context, options.roleName, policy) };
 }
 
 /**
@@ -54,13 +63,14 @@ export function createWorkerAccess(
  * no other way to log in.
  */
 export function createLifecycleInvocation(
-    { name, parent }: ComponentContext,
-    { user, tag, nameSuffix }: RotationConfig,
-    { document }: WorkerAccess,
+    context: ComponentContext & DeployedContext,
+    { user }: RotationConfig,
+    { tag, nameSuffix, document }: WorkerAccess,
     functionName: pulumi.Output<string>,
-    dependsOn: readonly pulumi.Resource[],
+    dependsOn: Children,
 ): Invocation {
-    return new (aws("lambda/invocation").Invocation)(
+    const { name, parent } = context;
+    const invocation = new (aws("lambda/invocation").Invocation)(
         `${name}-settled-${nameSuffix}`,
         {
             functionName,
@@ -71,6 +81,8 @@ export function createLifecycleInvocation(
                 JSON.stringify({ action: "release", document: documentName, user, tag }),
             ),
         },
-        { parent, dependsOn: [...dependsOn] },
+        { parent, dependsOn: listDependencies(dependsOn) },
     );
+    warnOfUnusedTag(context, invocation);
+    return invocation;
 }

@@ -17,7 +17,7 @@ import { tryLogin } from "../../../test/support/ssh/ssh-authority";
 import { findSshCluster, startSshCluster, type SshCluster } from "../../../test/support/ssh/ssh-cluster";
 import { startLambdaApi } from "../../../test/support/ssh/ssh-signer";
 import { getKeepFolder } from "../outscale/keep-folder";
-import { runPulumiProgram, insertLine } from "../program";
+import { runPulumiProgram } from "../program";
 import { openQuickstartStack } from "../stack";
 import {
     runUp,
@@ -29,12 +29,7 @@ import {
     type SuggestedEdit,
 } from "../steps";
 
-export const readSource = (): string =>
-    // Turn off deletion protection, so that a user who keeps the stack (`--keep`) can try `pulumi destroy`.
-    insertLine(readFileSync("examples/reference/ssh-certificates.ts", "utf8"), {
-        line: "deletionProtection: false,",
-        below: "vpc:",
-    });
+export const readSource = (): string => readFileSync("examples/reference/ssh-certificates.ts", "utf8");
 
 /** The role that the program allows, and one that it does not. */
 const [ALLOWED_ROLE, OTHER_ROLE] = ["cluster-master", "web"];
@@ -51,7 +46,7 @@ export async function runSteps(context: QuickstartContext): Promise<void> {
     const { print } = context;
     const sshPrograms = await requireProgram(context, "OpenSSH and moto", "a minute", findSshCluster);
     const cluster = await runStep(context, "starting three machines (workers), each a real sshd", () =>
-        startSshCluster(sshPrograms, { count: 3, tag: { key: "TrustSSHCertificates", value: "True" } }),
+        startSshCluster(sshPrograms, { count: 3, tag: { key: "TrustSSHCertificates", value: "ssh/dev" } }),
     );
     const [key, otherKey] = [await generateKeyPair("ed25519"), await generateKeyPair("ed25519")];
     const accessBefore = await tryWorkers(cluster, key, []);

@@ -2,7 +2,7 @@
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { WorkerRecord } from "../workers/records";
 import { resolveMaxAbsent } from "../rotation/absence";
-import { refuseEmptyTag } from "../rotation/empty-tag";
+import { findUnusedTag, refuseEmptyTag, type UnusedTag } from "../rotation/empty-tag";
 import { parseInstanceEvents } from "../workers/instance-events";
 import { syncWorkers } from "../rotation/sync-workers";
 import { handleInstanceChanges } from "../rotation/new-workers";
@@ -25,7 +25,7 @@ export function handleTrustEvent(
     functionRun: FunctionRun,
     settings: TrustSettings,
     event: unknown,
-): Promise<ReleaseResult | undefined> {
+): Promise<ReleaseResult | UnusedTag | undefined> {
     return retryWhileDenied(functionRun, () => dispatchEvent(functionRun, settings, event));
 }
 
@@ -33,7 +33,7 @@ async function dispatchEvent(
     functionRun: FunctionRun,
     settings: TrustSettings,
     event: unknown,
-): Promise<ReleaseResult | undefined> {
+): Promise<ReleaseResult | UnusedTag | undefined> {
     // CAs are installed by the code that rotates SSH keys, which treats each CA as a key.
     const rotationSettings = toRotationSettings(settings);
     if (reconcileEventSchema.safeParse(event).success) {
@@ -53,7 +53,9 @@ async function dispatchEvent(
     if (pulumiEvent.success) {
         if (pulumiEvent.data.tf.action === "delete")
             return removeManagedKeys(functionRun, rotationSettings, pulumiEvent.data);
-        return rollOutAuthorities(await loadCurrentContext(functionRun, rotationSettings), settings);
+        const context = await loadCurrentContext(functionRun, rotationSettings);
+        await rollOutAuthorities(context, settings);
+        return findUnusedTag(context);
     }
     throw new PortcullisError({
         code: "InvalidInput",

@@ -5,6 +5,7 @@
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { WorkerRecord } from "../workers/records";
 import type { RotationContext } from "./context";
+import type { WorkerTag } from "./settings";
 
 /**
  * Returns the previous tag's workers if no machine has the current tag. Each tag has its own SSM document, so a worker
@@ -19,6 +20,15 @@ export function findStrandedWorkers({
     return [...workers.values()].filter(
         ({ document }) => document !== undefined && document !== settings.document,
     );
+}
+
+/** Tells Pulumi's program that no machine has the tag. */
+export interface UnusedTag {
+    readonly unusedTag: WorkerTag;
+}
+
+export function findUnusedTag({ machines, settings }: RotationContext): UnusedTag | undefined {
+    return machines.length === 0 ? { unusedTag: settings.tag } : undefined;
 }
 
 /** @throws PortcullisError `Lockout`, which stops Pulumi before it removes keys from the previous tag's workers */

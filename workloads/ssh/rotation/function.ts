@@ -19,8 +19,8 @@ import { retryWhileDenied } from "../lambda/retry-denied";
 import type { FunctionRun } from "./dependencies";
 
 /**
- * Handles one event, and retries while AWS denies access because new IAM permissions are still propagating. Only the
- * event that Pulumi sends on delete has a response, which lists the workers whose keys were removed.
+ * Handles one event, and retries while AWS denies access because new IAM permissions are still propagating. Only
+ * Pulumi's events have a response: the workers whose keys were removed, or the tag if no machine has it.
  * @throws PortcullisError if the event is unknown, or if its work cannot be completed now
  */
 export function handleRotationEvent(

@@ -5,7 +5,7 @@
 import type { z } from "zod";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { runOnWorkers } from "../workers/commands";
-import { refuseEmptyTag } from "./empty-tag";
+import { findUnusedTag, refuseEmptyTag, type UnusedTag } from "./empty-tag";
 import { loadCurrentContext } from "./reconcile";
 import type { releaseEventSchema, RotationSettings } from "./settings";
 import { distributeKey } from "./steps";
@@ -27,13 +27,13 @@ export async function handleReleaseEvent(
     functionRun: FunctionRun,
     settings: RotationSettings,
     event: ReleaseEvent,
-): Promise<ReleaseResult | undefined> {
+): Promise<ReleaseResult | UnusedTag | undefined> {
     if (event.tf.action === "delete") return removeManagedKeys(functionRun, settings, event);
     const context = await loadCurrentContext(functionRun, settings);
     refuseEmptyTag(context);
     if (context.current !== undefined && context.running.length > 0)
         await distributeKey(context, context.current);
-    return undefined;
+    return findUnusedTag(context);
 }
 
 /**

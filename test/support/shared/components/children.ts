@@ -75,9 +75,12 @@ export async function childrenWith(
     );
     const seen: pulumi.ResourceTransformationArgs[] = [];
     program({ transformations: [(args) => void seen.push(...(args.type === ANCHOR_TYPE ? [] : [args]))] });
-    const urns = await Promise.all(seen.map(({ resource }) => settled(resource.urn)));
+    const listUrns = () => Promise.all(seen.map(({ resource }) => settled(resource.urn)));
+    // Some children are only declared once a promise has resolved.
+    const urns = await listUrns().then(listUrns);
     await pulumi.runtime.disconnect();
     const names = new Map(seen.map(({ resource, name }) => [resource, name]));
+    const dependencies = await Promise.all(seen.map(({ opts }) => named(opts.dependsOn, names)));
     return seen.map(({ name, type, opts }, index): Child => {
         const given = inputs.get(name) ?? {};
         // Only custom resources have this option.
@@ -88,7 +91,7 @@ export async function childrenWith(
             urn: urns[index] ?? "",
             parent: opts.parent === undefined ? undefined : names.get(opts.parent),
             secretOutputs: additionalSecretOutputs,
-            dependsOn: named(opts.dependsOn, names),
+            dependsOn: dependencies[index] ?? [],
             isProtected: opts.protect ?? false,
             secretInputs: Object.keys(given).filter((key) => isSecret(given[key])),
             inputs: given,
@@ -96,12 +99,12 @@ export async function childrenWith(
     });
 }
 
-/** Those of the resources that are known by a name; the component gives a plain list or nothing. */
-function named(
+/** Those of the resources that are known by a name; the component gives a list or nothing. */
+async function named(
     dependsOn: pulumi.ResourceOptions["dependsOn"],
     names: ReadonlyMap<pulumi.Resource, string>,
-): string[] {
-    const listed: unknown[] = Array.isArray(dependsOn) ? dependsOn : [dependsOn];
+): Promise<string[]> {
+    const listed = await Promise.all<unknown>([dependsOn].flat());
     return listed.flatMap((one) => (pulumi.Resource.isInstance(one) ? (names.get(one) ?? []) : []));
 }
 

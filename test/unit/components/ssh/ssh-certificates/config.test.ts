@@ -37,14 +37,12 @@ test("has secure defaults", async () => {
             extensions: ["permit-pty"],
             sourceAddresses: [],
         },
-        tag: { key: "TrustSSHCertificates", value: "True" },
         address: "private",
         maxAbsent: "10%",
         user: "ec2-user",
         mounts: undefined,
         reconcileSeconds: 900,
         logRetentionDays: 365,
-        nameSuffix: expect.stringMatching(/^[0-9a-f]{6}$/),
     });
 });
 

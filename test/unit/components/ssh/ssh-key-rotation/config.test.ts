@@ -22,7 +22,6 @@ test("comes to settings that the function takes, with secure defaults", () => {
     const plan = resolveConfig(LEAST);
     expect(plan).toEqual({
         user: "ec2-user",
-        tag: { key: "RotateSSHKeys", value: "True" },
         schedule: "rate(30 days)",
         vpc: LEAST.vpc,
         readers: {},
@@ -35,11 +34,10 @@ test("comes to settings that the function takes, with secure defaults", () => {
         assumeReachable: [],
         reconcileSeconds: 900,
         logRetentionDays: 365,
-        nameSuffix: "ec2-user-9199c4",
     });
-    const { tag, overlapSeconds, maxAbsent, keyType, address } = plan;
-    const settings = { secretArn: "arn:x", table: "t", document: "d" };
-    const whole = { ...settings, tag, overlapSeconds, maxAbsent, keyType, address };
+    const { overlapSeconds, maxAbsent, keyType, address } = plan;
+    const settings = { secretArn: "arn:x", table: "t", document: "d", tag: { key: "k", value: "v" } };
+    const whole = { ...settings, overlapSeconds, maxAbsent, keyType, address };
     expect(rotationSettingsSchema.parse(whole)).toEqual(whole);
 });
 
@@ -49,14 +47,6 @@ test("keeps no key longer than until the next one, unless told to", () => {
         overlapSeconds: 7 * 86_400,
         maxAbsent: "2",
     });
-});
-
-test("another user or another tag is another target", () => {
-    const workerTag = { key: "RotateSSHKeys", value: "Yes" };
-    const targets = [LEAST, { ...LEAST, user: "admin" }, { ...LEAST, workerTag }].map(
-        (args) => resolveConfig(args).nameSuffix,
-    );
-    expect(new Set(targets).size).toBe(3);
 });
 
 describe("refused, all faults at once", () => {

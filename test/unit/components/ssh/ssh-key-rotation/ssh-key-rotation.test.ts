@@ -9,7 +9,7 @@ import { childrenWith, settled, type Child } from "../../../../support/shared/co
 import { LEAST } from "./fixture";
 
 const TOPIC = "arn:aws:sns:eu-west-3:123456789012:ops";
-const TARGET = "ec2-user-9199c4";
+const TARGET = "ec2-user-a3954e";
 
 async function declare(args: SshKeyRotationArgs, name = "cluster") {
     let made: SshKeyRotation | undefined;
@@ -42,13 +42,10 @@ test("is a secret without a value, a function, its document and table, and what 
         "cluster-role: Role",
         "cluster-log: LogGroup",
         "cluster-dead-letters: Queue",
-        `cluster-document-${TARGET}: Document`,
-        `cluster-workers-policy-${TARGET}: RolePolicy`,
         "cluster-function-policy: RolePolicy",
         "cluster-runtime-policy: RolePolicy",
         "cluster-function: Function",
         "cluster-network-policy: RolePolicy",
-        `cluster-settled-${TARGET}: Invocation`,
         "cluster-reconcile: EventRule",
         "cluster-reconcile-permission: Permission",
         "cluster-reconcile-target: EventTarget",
@@ -61,6 +58,9 @@ test("is a secret without a value, a function, its document and table, and what 
         "cluster-rotation-permission: Permission",
         "cluster-rotation: SecretRotation",
         "cluster-access: AccessRecord",
+        `cluster-document-${TARGET}: Document`,
+        `cluster-workers-policy-${TARGET}: RolePolicy`,
+        `cluster-settled-${TARGET}: Invocation`,
     ]);
     expect(found.every(({ name, parent }) => name === "cluster" || parent === "cluster")).toBe(true);
     expect(await settled(made.secretArn)).toBe("arn:cluster-secret");
@@ -130,7 +130,7 @@ test("tells the function all that it asks for, and who may call it", async () =>
         secretArn: "arn:cluster-secret",
         table: "cluster-workers-1",
         document: `cluster-document-${TARGET}-1`,
-        tag: { key: "RotateSSHKeys", value: "True" },
+        tag: { key: "RotateSSHKeys", value: "project/stack" },
         overlapSeconds: 86_400,
         maxAbsent: "10%",
         keyType: "ed25519",
@@ -156,7 +156,7 @@ test("tells the function all that it asks for, and who may call it", async () =>
     expect(child(found, `cluster-settled-${TARGET}`).inputs).toEqual({
         functionName: "cluster-function-1",
         lifecycleScope: "CRUD",
-        input: `{"action":"release","document":"cluster-document-${TARGET}-1","user":"ec2-user","tag":{"key":"RotateSSHKeys","value":"True"}}`,
+        input: `{"action":"release","document":"cluster-document-${TARGET}-1","user":"ec2-user","tag":{"key":"RotateSSHKeys","value":"project/stack"}}`,
     });
 });
 

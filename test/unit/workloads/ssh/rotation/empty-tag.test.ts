@@ -42,11 +42,11 @@ test("is taken once a machine bears it, and for a program that never had another
     hide();
     await expect(world.send(event("create"), MISSPELT)).rejects.toThrow(/No machine has the tag/);
     show();
-    await world.send(event("create"), MISSPELT);
+    await expect(world.send(event("create"), MISSPELT)).resolves.toBeUndefined();
     expect(world.workerRecord("i-1")?.document).toBe(MISSPELT.document);
 
     const fresh = new RotationWorld();
-    await expect(fresh.send(event("create"), MISSPELT)).resolves.toBeUndefined();
+    await expect(fresh.send(event("create"), MISSPELT)).resolves.toEqual({ unusedTag: MISSPELT.tag });
 });
 
 test("forgets workers that are gone where the tag is the same", async () => {
