@@ -1,11 +1,9 @@
 /** Refuses to import a KMS key or an IAM role whose policy or boundary would lose something (docs/adr/0082). */
-import * as pulumi from "@pulumi/pulumi";
 import { hasUnknown } from "../../provider/engine/inputs";
 import { reviewAccess } from "../../provider/shared/access/review";
 import { tryParseJson } from "../../provider/shared/json";
 import { resolvePlanned } from "./access/planned-values";
-import type { FindId } from "./adoption";
-import { valueIfKnown } from "./arguments/plain-values";
+import { readObject, type FindId } from "./adoption";
 import { isObject } from "./arguments/type-guards";
 import { createAwsLoader } from "./aws";
 import type { Context } from "./component";
@@ -13,11 +11,10 @@ import { listLostStatements } from "../../provider/shared/iam-statements";
 import { warn } from "./warn";
 
 const aws = createAwsLoader("This component");
-const CLASSES = {
-    "aws:kms/key:Key": () => aws("kms/key").Key,
-    "aws:kms/replicaKey:ReplicaKey": () => aws("kms/replicaKey").ReplicaKey,
-    "aws:iam/role:Role": () => aws("iam/role").Role,
-};
+const KEY_CLASSES = new Map<string, () => Parameters<typeof readObject>[0]>([
+    ["aws:kms/key:Key", () => aws("kms/key").Key],
+    ["aws:kms/replicaKey:ReplicaKey", () => aws("kms/replicaKey").ReplicaKey],
+]);
 
 /**
  * @param replacedSid a statement that the adoption is meant to replace
@@ -31,24 +28,17 @@ export function withPolicyCheck(
 ): FindId {
     return async (child) => {
         const [id, suffix] = [await findId(child), child.name.slice(name.length + 1)];
-        const getClass = new Map(Object.entries(CLASSES)).get(child.type);
-        if (!id || !getClass || (await readChildren(true)).some((each) => each.suffix === suffix)) return id;
-        const outputs = [child.type.endsWith(":Role") ? "assumeRolePolicy" : "policy", "permissionsBoundary"];
+        const getKeyClass = KEY_CLASSES.get(child.type);
+        if (!id || (!getKeyClass && child.type !== "aws:iam/role:Role")) return id;
+        if ((await readChildren(true)).some((each) => each.suffix === suffix)) return id;
+        const outputs = [getKeyClass ? "policy" : "assumeRolePolicy", "permissionsBoundary"];
         const { all: planned } = await resolvePlanned(outputs.map((key): unknown => child.props[key]));
         // The update compares what a preview does not know.
         if (!Array.isArray(planned) || hasUnknown(planned)) return id;
-        const real = getClass().get(
-            `${name}:${suffix}`,
-            id,
-            {},
-            { parent, additionalSecretOutputs: outputs },
-        );
-        const [policy = "", boundary] = await Promise.all(
-            outputs.map((key) =>
-                valueIfKnown(pulumi.output<string>(Reflect.get(real, key) as pulumi.Input<string>)),
-            ),
-        );
-        const document = tryParseJson(policy);
+        const role = getKeyClass ? undefined : await aws("iam/getRole").getRole({ name: id }, { parent });
+        const key = getKeyClass && (await readObject(getKeyClass(), { name, parent }, id, ["policy"]));
+        const boundary = role?.permissionsBoundary;
+        const document = tryParseJson(role?.assumeRolePolicy ?? String(key?.policy));
         const Statement = [isObject(document) ? document.Statement : []]
             .flat()
             .filter((each) => !isObject(each) || !replacedSid || each.Sid !== replacedSid);

@@ -1,11 +1,12 @@
 /** Lets a component import existing AWS objects as its children, after looking up their ids. */
 import { AsyncResource } from "node:async_hooks";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../provider/engine/classes/engine";
 import { replaceOptions } from "../../provider/engine/classes/internals";
+import { digestValue } from "../../provider/shared/access/confirmation";
+import { valueIfKnown } from "./arguments/plain-values";
 import { importChecks } from "./owners/check";
 import { withTransformation } from "./transformations";
-import { warn } from "./warn";
 
 /** Returns the id of the existing AWS object for a child, or undefined if the child should be created. */
 export type FindId = (child: pulumi.ResourceTransformArgs) => Promise<string | undefined>;
@@ -49,23 +50,26 @@ export async function ignoreNotFound<T>(lookup: Promise<T>): Promise<T | undefin
     }
 }
 
+/** Looks for an object that an earlier stack may have retained. If the lookup fails, AWS refuses to create it twice. */
+export async function findRetained<T>(lookUp: () => Promise<T>): Promise<Partial<T> | undefined> {
+    return canRunProviders() ? lookUp().catch(() => undefined) : undefined;
+}
+
 /**
- * Looks for an object that an earlier stack may have retained, before it is created. A failed lookup only warns,
- * because AWS itself refuses to create the object twice.
+ * Reads what no function of the AWS provider returns. A read stays in the state until the next update, so its name has
+ * nothing of the object's, and a colon that no child's has. Its outputs are secret, as the program's values may be.
  */
-export async function findRetained<T>(
-    parent: pulumi.Resource,
-    { what, permission, remedy }: Readonly<Record<"what" | "permission" | "remedy", string>>,
-    lookUp: () => Promise<T>,
-): Promise<Partial<T> | undefined> {
-    if (!canRunProviders()) return undefined;
-    return ignoreNotFound(lookUp()).catch(() => {
-        warn(
-            `Could not check whether ${what} exists already: the check needs ${permission}. If it exists, its creation will fail. ${remedy}`,
-            parent,
-        );
-        return undefined;
-    });
+export async function readObject(
+    type: { get(name: string, id: string, state: undefined, opts: pulumi.CustomResourceOptions): object },
+    { name, ...opts }: { readonly name: string } & Pick<pulumi.CustomResourceOptions, "parent" | "provider">,
+    id: string,
+    outputs: string[],
+): Promise<Readonly<Record<string, unknown>>> {
+    const readName = `${name}:lookup-${digestValue(id).slice(0, 8)}`;
+    const resource = type.get(readName, id, undefined, { ...opts, additionalSecretOutputs: outputs });
+    const readOutput = async (key: string) =>
+        [key, await valueIfKnown(pulumi.output<unknown>(Reflect.get(resource, key)))] as const;
+    return Object.fromEntries(await Promise.all(outputs.map(readOutput)));
 }
 
 /** Returns the key id in a KMS key's ARN, which is the id that the AWS provider uses. */

@@ -36,7 +36,11 @@ export interface AwsModules {
     readonly getPartition: typeof import("@pulumi/aws/getPartition");
     readonly getRegion: typeof import("@pulumi/aws/getRegion");
     readonly "iam/getInstanceProfile": typeof import("@pulumi/aws/iam/getInstanceProfile");
+    readonly "iam/getOpenIdConnectProvider": typeof import("@pulumi/aws/iam/getOpenIdConnectProvider");
     readonly "iam/getRole": typeof import("@pulumi/aws/iam/getRole");
+    readonly "iam/getRolePolicies": typeof import("@pulumi/aws/iam/getRolePolicies");
+    readonly "iam/getRolePolicyAttachments": typeof import("@pulumi/aws/iam/getRolePolicyAttachments");
+    readonly "iam/getSamlProvider": typeof import("@pulumi/aws/iam/getSamlProvider");
     readonly "iam/instanceProfile": typeof import("@pulumi/aws/iam/instanceProfile");
     readonly "iam/openIdConnectProvider": typeof import("@pulumi/aws/iam/openIdConnectProvider");
     readonly "iam/role": typeof import("@pulumi/aws/iam/role");

@@ -26,8 +26,6 @@ const federation = new FederatedCredentials("keycloak", {
     // No change may lock out the people who deploy.
     protect: ["deployer"],
     guard: { breakGlass: ["arn:aws:iam::*:role/break-glass"] },
-    // Lets you destroy the example. Remove this line in production.
-    deletionProtection: false,
 });
 
 for (const [profile, { arn }] of Object.entries(federation.roles)) {

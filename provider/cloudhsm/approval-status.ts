@@ -28,7 +28,7 @@ export function describeApprovalStatus(proposed: ProposedOperation, now: Date): 
     if (manifestText === undefined) {
         const command = formatProposeCommand(proposed);
         return {
-            level: "warn",
+            level: "info",
             text: `${prefix}: there is no manifest to approve yet. Write it once, and commit it: ${command}`,
         };
     }

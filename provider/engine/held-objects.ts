@@ -10,20 +10,24 @@ export function heldByOthersError(
     { kind, name }: Readonly<Record<"kind" | "name", string>>,
     holders: ReadonlyMap<string, Holding>,
 ): PortcullisError {
-    const sorted = [...holders].sort(([, a], [, b]) => b.position - a.position);
-    const urns = sorted.map(([urn]) => urn);
-    // `state delete` refuses a resource that has dependents, or drops those too.
-    const commands = sorted.every(([, { dependents }]) => dependents.every((urn) => holders.has(urn)))
-        ? urns.map((urn) => `pulumi state delete --force --yes ${shellQuote(urn)}`)
-        : listRetainCommands(urns);
     return new PortcullisError({
         code: "InvalidConfiguration",
         problem: `${kind} "${name}" is refused, because other resources of this stack hold its objects or their policies, and would delete them when they are removed:\n${listNames([...holders.keys()])}`,
-        remedy: `If you renamed or moved the component, give it the option \`aliases\`. If it is for another account or Vault, give it the option \`providers\`. Otherwise, remove these resources from the program, and release their objects. ${formatCommands(commands)}`,
+        remedy: `If you renamed or moved the component, give it the option \`aliases\`. If it is for another account or Vault, give it the option \`providers\`. Otherwise, remove these resources from the program, and release their objects. ${formatCommands(listReleaseCommands(holders))}`,
     });
 }
 
-/** The same for a single object, where the holder's dependents are not known. */
+/** Returns the commands after which Pulumi deletes none of these objects. */
+export function listReleaseCommands(holders: ReadonlyMap<string, Holding>): readonly string[] {
+    const sorted = [...holders].sort(([, a], [, b]) => b.position - a.position);
+    const urns = sorted.map(([urn]) => urn);
+    // `state delete` refuses a resource that has dependents, or drops those too.
+    return sorted.every(([, { dependents }]) => dependents.every((urn) => holders.has(urn)))
+        ? urns.map((urn) => `pulumi state delete --force --yes ${shellQuote(urn)}`)
+        : listRetainCommands(urns);
+}
+
+/** As `heldByOthersError`, for a single object, where the holder's dependents are not known. */
 export function heldObjectError(id: string, urns: readonly string[]): PortcullisError {
     return new PortcullisError({
         code: "InvalidConfiguration",

@@ -16,8 +16,8 @@ export interface SamlTrustArgs {
     /** The ARN of a provider to use without owning it, in place of `metadata`. No update or `destroy` changes it. */
     existingArn?: pulumi.Input<string>;
     /**
-     * The ARN of an existing provider to adopt, which `destroy` then deletes. `name` must match. The update is refused
-     * if the program lacks one of the provider's signing keys or tags.
+     * The ARN of an existing provider to adopt. `destroy` keeps it while this is set. `name` must match. The update is
+     * refused if the program lacks one of the provider's signing keys or tags.
      */
     adoptArn?: string;
     /** @deprecated It is called `adoptArn` now. */
@@ -51,8 +51,8 @@ export interface OidcTrustArgs {
      */
     existingArn?: pulumi.Input<string>;
     /**
-     * The ARN of an existing provider to adopt, which `destroy` then deletes. The update is refused if the program lacks
-     * one of the provider's client IDs or tags.
+     * The ARN of an existing provider to adopt. `destroy` keeps it while this is set. The update is refused if the
+     * program lacks one of the provider's client IDs or tags.
      */
     adoptArn?: string;
     /** @deprecated It is called `adoptArn` now. */

@@ -4,6 +4,7 @@ import { findOpenSubjects, listOpenings } from "../../../provider/aws/open-subje
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import type { Expiry } from "../../../provider/shared/access/gate";
+import type { Removal } from "../../../provider/shared/access/removals";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { warn } from "../../shared/warn";
@@ -20,7 +21,7 @@ import { readDeclared, type Declared } from "./declared";
 import { filterRoles, readProvider } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
 import { listMissingClients, readExisting, type Existing } from "./existing";
-import { listQuotaWarnings } from "./quotas";
+import type { AdoptedRoles } from "./leaving-roles";
 import {
     describeRights,
     explainDigests,
@@ -67,10 +68,8 @@ async function checkArguments(
         });
     }
     // The cast is safe: the objects are plain, so only their properties can be unknown.
-    const values = (await resolvePlanned(inputs)).all as Parameters<typeof readDeclared>[2] &
-        Pick<TrustInputs, "trust">;
+    const values = (await resolvePlanned(inputs)).all as Parameters<typeof readDeclared>[2];
     if ((await resolvePlanned(args.oidc?.issuer)).hasSecrets) warn(SECRET_ISSUER, parent);
-    for (const warning of listQuotaWarnings(name, args, values.trust)) warn(warning, parent);
     const declared = readDeclared(name, args, values);
     const existing = await guard(() =>
         readExisting(context, args, declared.provider, lookup.findAwsProvider),
@@ -119,6 +118,7 @@ export function declareSignIn(
     context: CheckContext,
     args: FederationSettings,
     lookup: RoleLookup,
+    adopted: Promise<AdoptedRoles>,
 ): AccessDeclaration<SignInInputs, Record<string, PolicyInputs>> {
     const { name } = context;
     const { saml } = args;
@@ -132,9 +132,11 @@ export function declareSignIn(
     );
     const inputs = { ...documents, trust: selectTrust(args) };
     let existing: Existing;
-    const earlierChecks = checkArguments(context, args, inputs, lookup).then(
-        (found) => void (existing = found),
-    );
+    let deletions: readonly Removal[];
+    const earlierChecks = checkArguments(context, args, inputs, lookup).then(async (found) => {
+        existing = found;
+        ({ deletions } = await adopted);
+    });
     return {
         args,
         inputs: { ...inputs, dates, earlierChecks },
@@ -175,8 +177,10 @@ export function declareSignIn(
         }),
         readDeployed: (evidence) =>
             describeDeployed(name, readDeclared(name, args, evidence.inputs), existing, evidence),
-        listRemovals: (values, policies) =>
-            listRemovals(readDeclared(name, args, values), existing, policies),
+        listRemovals: (values, policies) => [
+            ...listRemovals(readDeclared(name, args, values), existing, policies),
+            ...deletions,
+        ],
         explain: explainDigests,
         findWarning: (gate) => {
             const open = findOpenSubjects(gate);

@@ -1,8 +1,5 @@
 /** Reads the provider and the roles that FederatedCredentials takes over, before anything changes (docs/adr/0082). */
 import { isDeepStrictEqual } from "node:util";
-import type { OpenIdConnectProvider } from "@pulumi/aws/iam/openIdConnectProvider";
-import type { Role } from "@pulumi/aws/iam/role";
-import type { SamlProvider } from "@pulumi/aws/iam/samlProvider";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { readCondition, type Gate } from "../../../provider/shared/access/gate";
@@ -12,10 +9,10 @@ import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { mergeTags } from "../../shared/iam-role";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { listCredentials, SHARED_PROVIDER, type TrustedProvider } from "./access";
-import { aws } from "./aws";
 import type { CheckContext } from "./context";
 import { filterRoles, readProvider, type Properties } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
+import { lookUpProvider, lookUpRole } from "./look-up";
 import { TRUST_STATEMENT_ID } from "./policies";
 import { readInlinePolicies } from "./rights";
 import { listRoles, type FederationSettings, type RoleSettings } from "./schema";
@@ -46,11 +43,6 @@ export interface Existing {
     readonly roles: ReadonlyMap<string, ExistingRole>;
 }
 
-const PROVIDER_OUTPUTS = "url clientIdLists name samlMetadataDocument tags";
-const ROLE_OUTPUTS =
-    "arn assumeRolePolicy description inlinePolicies managedPolicyArns maxSessionDuration path permissionsBoundary tags tagsAll";
-
-/** Unlike the provider's functions, `get` returns a role's policies too, and needs only the rights of an import. */
 export async function readExisting(
     { name, parent, readChildren, readResources }: CheckContext,
     args: FederationSettings,
@@ -80,14 +72,7 @@ export async function readExisting(
     const [before, after] = [readProvider(deployed) ?? planned, planned].map(listCredentials);
     const heldArn = adoptsProvider || !isDeepStrictEqual(before, after) ? providerArn : undefined;
     const provider = (readsRoles || readsProvider) && !isShared ? await findAwsProvider(heldArn) : undefined;
-    const read = async (type: Readable, label: string, id: string, outputs: string): Promise<Properties> => {
-        // The program may declare the same values as secrets. The colon keeps the name apart from those of the children.
-        const opts = { parent, provider, additionalSecretOutputs: outputs.split(" ") };
-        const resource = type.get(`${name}:${label}`, id, undefined, opts);
-        const readOutput = async (key: string) =>
-            [key, await valueIfKnown(pulumi.output<unknown>(Reflect.get(resource, key)))] as const;
-        return Object.fromEntries(await Promise.all(outputs.split(" ").map(readOutput)));
-    };
+    const options = { name, parent, provider };
     const found = roles.map(async ({ name: role, mustRead, settings, ...others }) => {
         const { all: tags } = await resolvePlanned(mergeTags(args.tags ?? {}, settings.tags));
         const stored = {
@@ -95,14 +80,15 @@ export async function readExisting(
             tags,
             isSecret: (await resolvePlanned(selectConditions(settings))).hasSecrets,
         };
-        const live = mustRead ? await read(aws("iam/role").Role, role, role, ROLE_OUTPUTS) : {};
+        const live = mustRead ? await lookUpRole(options, role, others.newPolicies) : {};
         return [
             role,
             live.assumeRolePolicy === undefined ? stored : { ...stored, properties: live },
         ] as const;
     });
+    const existingRoles = new Map(await Promise.all(found));
     const properties = readsProvider
-        ? await read(getProviderClass(args), "provider", providerArn, PROVIDER_OUTPUTS)
+        ? await lookUpProvider(options, providerArn, args.oidc !== undefined)
         : deployed;
     const ownRoles = new Set([
         ...filterRoles(children).map(({ suffix }) => suffix),
@@ -123,18 +109,8 @@ export async function readExisting(
         adoptsProvider:
             adoptsProvider && (readProvider(properties) !== undefined || !pulumi.runtime.isDryRun()),
         tags: adoptsProvider ? (await resolvePlanned(args.tags ?? {})).all : {},
-        roles: new Map(await Promise.all(found)),
+        roles: existingRoles,
     };
-}
-
-type Readable = ReturnType<typeof getProviderClass> | typeof Role;
-
-export function getProviderClass({
-    oidc,
-}: FederationSettings): typeof OpenIdConnectProvider | typeof SamlProvider {
-    return oidc
-        ? aws("iam/openIdConnectProvider").OpenIdConnectProvider
-        : aws("iam/samlProvider").SamlProvider;
 }
 
 /** Lists the program's client IDs that a provider is known to lack. */
@@ -161,6 +137,15 @@ type SelectedRole = Pick<ExistingRole, "properties" | "isAdopted" | "newPolicies
     readonly settings: RoleSettings;
 };
 
+/** Returns whether a deployed role still has the trust policy of its former owner. */
+export function isUnmanaged(role: string, { assumeRolePolicy }: Properties, gate: Gate | undefined): boolean {
+    if (gate?.unmanaged?.includes(role) === true) return true;
+    const recorded = gate?.entries.findLast(({ conditions }) => readCondition(conditions.role) === role);
+    // Releases up to 0.5.0 recorded no path for an adopted role.
+    if (recorded !== undefined) return recorded.conditions.rolePath === undefined;
+    return !String(assumeRolePolicy).includes(TRUST_STATEMENT_ID);
+}
+
 /** Selects the roles that have something of a former owner's. The state will do while the update leaves that alone. */
 function selectRoles(
     args: FederationSettings,
@@ -169,19 +154,10 @@ function selectRoles(
 ): SelectedRole[] {
     const deployed = new Map(filterRoles(children).map(({ suffix, outputs }) => [suffix, outputs]));
     const suffixes = new Set(children.map(({ suffix }) => suffix));
-    const recorded = new Map(
-        gate?.entries.map(({ conditions }) => [readCondition(conditions.role), conditions]),
-    );
-    const wasAdopted = (role: string, { assumeRolePolicy }: Properties): boolean => {
-        if (gate?.unmanaged?.includes(role) === true) return true;
-        // Releases up to 0.5.0 recorded no path for an adopted role.
-        if (recorded.has(role)) return recorded.get(role)?.rolePath === undefined;
-        return !String(assumeRolePolicy).includes(TRUST_STATEMENT_ID);
-    };
     return listRoles(args.roles).flatMap((settings) => {
         const { name, adopt, inlinePolicies } = settings;
         const stored = deployed.get(name);
-        const isAdopted = adopt || (stored !== undefined && wasAdopted(name, stored));
+        const isAdopted = adopt || (stored !== undefined && isUnmanaged(name, stored, gate));
         const newPolicies = Object.keys(inlinePolicies).filter(
             (policy) =>
                 !suffixes.has(`${name}-${policy}-policy`) &&

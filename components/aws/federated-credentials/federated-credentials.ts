@@ -10,7 +10,7 @@ import { aws } from "./aws";
 import { declareSignIn } from "./changes";
 import type { FederationContext } from "./context";
 import { createRoleLookup } from "./deployer";
-import { getProviderClass } from "./existing";
+import { findAdoptedRoles } from "./leaving-roles";
 import { createFederationSchema, type FederationSettings } from "./schema";
 import { listKnownTexts } from "./trust";
 import { buildGuardPolicy } from "./policies";
@@ -64,9 +64,10 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         const checkContext = this.createChildContext(settings);
         const guard = explainProtocolSwitch(checkContext, settings.oidc === undefined ? "saml" : "oidc");
         const deployer = createRoleLookup(checkContext, () => provider, this);
+        const adopted = checkContext.guard(() => findAdoptedRoles(checkContext, settings));
         const passed = this.startAccessCheck(
             { ...checkContext, guard },
-            { ...declareSignIn(checkContext, settings, deployer), deployer },
+            { ...declareSignIn(checkContext, settings, deployer, adopted), deployer },
         );
         const context: FederationContext = {
             ...checkContext,
@@ -103,7 +104,11 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         // The cast is safe: there is an entry for each name in `args.roles`.
         this.roles = Object.fromEntries(roles) as Record<RoleName, FederatedRole>;
         this.guardPolicy = pulumi.output(settings.guard && guardPolicy);
-        this.registerOutputs({ providerArn, roles: this.roles, guardPolicy: this.guardPolicy });
+        // Only a change that has passed may forget an adopted role.
+        const adoptedRoles = Promise.all([adopted, passed]).then(([{ names }]) =>
+            names.length > 0 ? names : undefined,
+        );
+        this.registerOutputs({ adoptedRoles, providerArn, roles: this.roles, guardPolicy: this.guardPolicy });
     }
 }
 
@@ -115,9 +120,15 @@ function createIamProvider(
     const { saml, oidc } = settings;
     const { adoptArn, existingArn } = saml ?? oidc ?? {};
     // Under this name, a read also makes Pulumi let go of a provider that the component has owned so far.
-    if (existingArn !== undefined)
-        return getProviderClass(settings).get(`${name}-provider`, gate(existingArn), undefined, { parent });
-    const opts = { parent, ...protection, ...(adoptArn !== undefined && { import: adoptArn }) };
+    if (existingArn !== undefined) {
+        const type = oidc
+            ? aws("iam/openIdConnectProvider").OpenIdConnectProvider
+            : aws("iam/samlProvider").SamlProvider;
+        return type.get(`${name}-provider`, gate(existingArn), undefined, { parent });
+    }
+    // Other roles may trust an adopted provider, and it admits nobody by itself.
+    const adoption = adoptArn !== undefined && { import: adoptArn, retainOnDelete: true };
+    const opts = { parent, ...protection, ...adoption };
     if (oidc !== undefined) {
         return new (aws("iam/openIdConnectProvider").OpenIdConnectProvider)(
             `${name}-provider`,

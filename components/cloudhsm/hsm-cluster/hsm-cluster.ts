@@ -18,7 +18,7 @@ import { checkClusterInputs } from "./inputs";
 import { planCluster, type ClusterStage, type ClusterPlan } from "./plan";
 import { createClusterSchema } from "./schema";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { warn } from "../../shared/warn";
+import { inform, warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { GateComponent } from "../../shared/access/gate-component";
 
@@ -118,7 +118,7 @@ export class HsmCluster extends GateComponent {
         this.certificateRequest = liveCluster.apply((live) => live.clusterCertificates[0]?.clusterCsr ?? "");
         this.nextStep = pulumi.all([clusterState, firstHsm.ipAddress]).apply(([awsState, address]) => {
             const step = describeNextStep({ state: awsState, stage, address });
-            if (step !== undefined) warn(step, this);
+            if (step !== undefined) inform(step, this);
             return step ?? "";
         });
         const location = pulumi.output({ clusterId, region });

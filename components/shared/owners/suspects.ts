@@ -53,9 +53,10 @@ export async function listSuspects(scope: Scope, child: Child): Promise<readonly
     const isRead = child.opts.id !== undefined;
     const own = isRead ? undefined : found.find(({ urn }) => ownNames.get(urn) === child.name);
     // The names with a colon are the component's own reads of what it adopts.
-    const others = found.filter((each) => each !== own && !each.name.startsWith(`${context.name}:`));
+    const isLookup = ({ name }: DeployedResource): boolean => name.startsWith(`${context.name}:`);
+    const others = found.filter((each) => each !== own && !isLookup(each));
     const ofRole = child.type === ROLE_TYPE ? await listRolePolicies(names[0]) : [];
-    const policies = ofRole.filter(({ urn }) => !ownNames.has(urn));
+    const policies = ofRole.filter((each) => !ownNames.has(each.urn) && !isLookup(each));
     if (own !== undefined) {
         if (others.length === 0) return [];
         keepRunning(() => context.guard(() => checkSecondHolders(scope, child, own, others, policies)));

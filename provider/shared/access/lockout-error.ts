@@ -112,6 +112,7 @@ export function lockoutError({
     ];
     const remedy = [
         ...formatField("To fix it:", fixes),
+        ...new Set(removals.flatMap(({ commands = [] }) => commands.map((command) => `    ${command}`))),
         ...formatField("If you mean it:", [overrides.join(", and ")]),
         formatManualLine(),
     ];

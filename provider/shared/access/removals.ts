@@ -14,6 +14,8 @@ export interface Removal {
     readonly identity?: unknown;
     /** Completes "To fix it:". */
     readonly fix: string | readonly string[];
+    /** The commands that `fix` refers to. Default: none. */
+    readonly commands?: readonly string[];
 }
 
 const PROBLEMS = {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { useAccount } from "../../support/aws/existing-account/account";
 import { followAdoption } from "../../support/aws/existing-account/adoption";
+import { followBackOut } from "../../support/aws/existing-account/back-out";
 import { GITHUB, IAM, POWER_USER, readIam, toProviderArn } from "../../support/aws/existing-account/iam";
 import { readArgs, readBlock } from "../../support/aws/existing-account/page";
 import { ONE_WORKFLOW } from "../../support/aws/existing-account/policies";
@@ -30,4 +31,6 @@ describe("the first AWS page", function () {
 
     it("takes over a role that admits one workflow", () =>
         followAdoption(account, { trust: ONE_WORKFLOW, origin: "the console", provider: "existingArn" }));
+
+    it("backs out of an adoption, and keeps the role", () => followBackOut(account, "finished"));
 });

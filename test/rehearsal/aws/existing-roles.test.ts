@@ -14,6 +14,7 @@ import {
     followAdoption,
     runPrintedCommands,
 } from "../../support/aws/existing-account/adoption";
+import { followBackOut } from "../../support/aws/existing-account/back-out";
 import {
     createProvider,
     createRole,
@@ -52,11 +53,13 @@ describe("a role that exists already", function () {
             const { stack, final } = await followAdoption(account, { trust, origin, provider });
             await stack.assertSettled(final);
             const { providers } = await readIam(account.aws);
-            const kept = Object.entries(providers).filter(([arn]) => arn !== final.oidc.adoptArn);
             await stack.destroy(final);
-            assert.deepEqual(await readIam(account.aws), { providers: Object.fromEntries(kept), roles: {} });
+            assert.deepEqual(await readIam(account.aws), { providers, roles: {} });
         });
     }
+
+    for (const stage of ["failed", "adopting"] as const)
+        it(`is kept by backing out of an adoption that is ${stage}`, () => followBackOut(account, stage));
 
     it("keeps its boundary, session length, path, description and tag", async () => {
         const { aws } = account;

@@ -1,4 +1,5 @@
 /** Follows docs/start/cloudhsm.md word for word, on the real engine, and holds the page's output samples. */
+import assert from "node:assert/strict";
 import { before, describe, it } from "mocha";
 import { hsmGround } from "../../support/cloudhsm/hsm-cluster";
 import { OPENING } from "../../support/shared/deployment";
@@ -25,11 +26,9 @@ describe("the first CloudHSM page", function () {
     });
 
     it("previews the command that proposes the operation", async () => {
-        assertShown(
-            await workstation.run(readCommands("2. Declare the user")),
-            "cloudhsm",
-            "2. Declare the user",
-        );
+        const printed = await workstation.run(readCommands("2. Declare the user"));
+        assertShown(printed, "cloudhsm", "2. Declare the user");
+        assert.doesNotMatch(printed, /warning: (?!using pulumi-)/);
         await workstation.run(readCommands("3. Propose it"));
     });
 

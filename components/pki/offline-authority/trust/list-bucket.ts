@@ -59,10 +59,7 @@ async function assertPolicyKept(
 async function assertBucketIsNew(place: BucketPlace, parent: pulumi.Resource): Promise<void> {
     const remedy =
         "If no other stack publishes there, set `revocation.adopt: true` for one update, and `revocation.region` if the bucket is in another region.";
-    const search = { what: `the bucket ${place.bucket}`, permission: "s3:GetBucketPolicy", remedy };
-    const found = await findRetained(parent, search, () =>
-        aws("s3/getBucketPolicy").getBucketPolicy(place, { parent }),
-    );
+    const found = await findRetained(() => aws("s3/getBucketPolicy").getBucketPolicy(place, { parent }));
     if (found?.policy === undefined) return;
     throw invalidInput(
         "revocation.bucketName",

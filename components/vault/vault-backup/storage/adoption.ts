@@ -47,8 +47,7 @@ export async function refuseRetainedCopy(
     if (bucket === undefined || (await hasBucket(readChildren, "copy-bucket", bucket))) return;
     const remedy =
         "If no other stack manages it, set adopt: true for one update; its snapshots are then pruned as new ones arrive. Otherwise give another copyTo.bucketName.";
-    const search = { what: "the bucket of copyTo", permission: "s3:GetBucketPolicy", remedy };
-    const found = await findRetained(parent, search, () =>
+    const found = await findRetained(() =>
         aws("s3/getBucketPolicy").getBucketPolicy({ bucket, region: copy.region }, { parent }),
     );
     if (found?.policy === undefined) return;

@@ -59,10 +59,7 @@ export async function checkNewReplica(
 ): Promise<readonly CheckFailure[]> {
     const keyId = parseKmsKeyId(primaryArn);
     const remedy = `To import the replica, set adoptKeyArn: "${primaryArn}" for one update.`;
-    const search = { what: `a replica of the seal key in ${region}`, permission: "kms:DescribeKey", remedy };
-    const replica = await findRetained(parent, search, () =>
-        aws("kms/getKey").getKey({ keyId, region }, { parent }),
-    );
+    const replica = await findRetained(() => aws("kms/getKey").getKey({ keyId, region }, { parent }));
     if (replica?.keyState === undefined) return [];
     const cancel =
         replica.keyState === "PendingDeletion"

@@ -40,7 +40,11 @@ async function adopt(
         };
     };
     return String(
-        (await deploy(program, { mocks: { newResource: () => ({ id: "id", state: real }) } })).outputs.result,
+        (
+            await deploy(program, {
+                mocks: { newResource: () => ({ id: "id", state: real }), call: () => real },
+            })
+        ).outputs.result,
     );
 }
 

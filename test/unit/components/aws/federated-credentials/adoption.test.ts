@@ -30,10 +30,13 @@ function trust(conditions = {}, ...others: object[]): string {
     return JSON.stringify({ Statement: [own, ...others] });
 }
 
-let account: Record<"provider" | "role", Record<string, unknown>>;
+let account: Record<"provider" | "role" | "defaultTags", Record<string, unknown>>;
+let hasPolicyFunctions: boolean;
 
 beforeEach(() => {
+    hasPolicyFunctions = true;
     account = {
+        defaultTags: {},
         provider: { arn: ARN, url: HOST, clientIdLists: ["sts"] },
         role: {
             name: "deploy",
@@ -48,6 +51,24 @@ afterEach(() => {
     jest.restoreAllMocks();
     setWarningFormatter((message) => message);
 });
+
+// The cast is safe: the tests set such a list.
+const listInline = () => (account.role.inlinePolicies ?? []) as readonly { name: string }[];
+
+function answerLookups() {
+    const { role, provider, defaultTags } = account;
+    const attachedPolicies = [role.managedPolicyArns ?? []].flat().map((policyArn) => ({ policyArn }));
+    return {
+        "aws:iam/getOpenIdConnectProvider:getOpenIdConnectProvider": provider,
+        "aws:iam/getSamlProvider:getSamlProvider": provider,
+        "aws:iam/getRole:getRole": { ...role, managedPolicyArns: undefined, inlinePolicies: undefined },
+        "aws:index/getDefaultTags:getDefaultTags": { tags: defaultTags },
+        ...(hasPolicyFunctions && {
+            "aws:iam/getRolePolicyAttachments:getRolePolicyAttachments": { attachedPolicies },
+            "aws:iam/getRolePolicies:getRolePolicies": { policyNames: listInline().map(({ name }) => name) },
+        }),
+    };
+}
 
 /** Runs as the role `deploy`, and returns all that was printed on one line. */
 async function up(
@@ -79,11 +100,13 @@ async function up(
             "aws:index/getCallerIdentity:getCallerIdentity": {
                 arn: "arn:aws:sts::123456789012:assumed-role/deploy/ci",
             },
+            ...answerLookups(),
         },
         outputs: (resource) => {
             if (resource.type.endsWith(":Role"))
                 return Reflect.get(resource, "existingId") ? account.role : {};
-            return Reflect.get(resource, "isRead") ? account.provider : {};
+            if (!Reflect.get(resource, "isRead")) return {};
+            return resource.type.endsWith(":RolePolicy") ? { ...listInline()[0] } : account.provider;
         },
     });
     const printed = [run.refusal ?? "", ...messages]
@@ -115,13 +138,22 @@ describe("an adopted role", () => {
         const ended = await up(again.state, role);
         const later = await up(ended.state, role);
         expect([first, again, ended, later].map(({ printed }) => printed)).toEqual(["", "", "", ""]);
-        expect([again.steps, again.reads, ended.reads, later.steps, later.reads]).toEqual([
-            [],
-            [],
-            ["ci:deploy"],
-            [],
-            [],
-        ]);
+        expect([again.steps, later.steps]).toEqual([[], []]);
+        expect([first, again, ended, later].flatMap(({ reads }) => reads)).toEqual([]);
+    });
+
+    test("is read under a name that is not its own, if the AWS provider cannot list its policies", async () => {
+        hasPolicyFunctions = false;
+        const { printed, reads } = await up(NONE, { adopt: true });
+        expect([printed, reads]).toEqual(["", [expect.stringMatching(/^ci:lookup-[\da-f]{8}$/)]]);
+    });
+
+    test("loses no tag that the AWS provider sets by default", async () => {
+        const state = await adopt();
+        account.role.tags = { team: "a" };
+        expect((await up(state)).refusal).toContain("team");
+        account.defaultTags = { team: "a" };
+        expect((await up(state)).refusal).toBeUndefined();
     });
 
     test.each([

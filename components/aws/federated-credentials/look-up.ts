@@ -1,0 +1,71 @@
+/** Looks up an identity provider or a role with the AWS provider's functions, which add nothing to the state. */
+import type * as pulumi from "@pulumi/pulumi";
+import { readObject } from "../../shared/adoption";
+import { aws } from "./aws";
+import type { Properties } from "./deployed-access";
+
+export interface LookupOptions {
+    /** The component's name. */
+    readonly name: string;
+    readonly parent: pulumi.Resource;
+    readonly provider: pulumi.ProviderResource | undefined;
+}
+
+const ROLE_OUTPUTS =
+    "arn assumeRolePolicy description inlinePolicies managedPolicyArns maxSessionDuration path permissionsBoundary tags tagsAll";
+
+export async function lookUpProvider(
+    { name: _name, ...opts }: LookupOptions,
+    arn: string,
+    isOidc: boolean,
+): Promise<Properties> {
+    const found = isOidc
+        ? await aws("iam/getOpenIdConnectProvider").getOpenIdConnectProvider({ arn }, opts)
+        : await aws("iam/getSamlProvider").getSamlProvider({ arn }, opts);
+    return { ...found, ...(await splitTags(found.tags, opts)) };
+}
+
+/** @param policyNames the inline policies whose documents are needed, if the role has them */
+export async function lookUpRole(
+    { name, ...opts }: LookupOptions,
+    roleName: string,
+    policyNames: readonly string[],
+): Promise<Properties> {
+    const role = await aws("iam/getRole").getRole({ name: roleName }, opts);
+    // A preview gets no answer while it lacks the provider's settings.
+    if (!role.assumeRolePolicy) return {};
+    const listed = await listPolicies(roleName, opts).catch(() => undefined);
+    // Older versions of @pulumi/aws have no functions that list a role's policies.
+    if (listed === undefined)
+        return readObject(aws("iam/role").Role, { name, ...opts }, roleName, ROLE_OUTPUTS.split(" "));
+    const inlinePolicies = policyNames
+        .filter((policy) => listed.inline.includes(policy))
+        .map((policy) => `${roleName}:${policy}`)
+        .map((id) => readObject(aws("iam/rolePolicy").RolePolicy, { name, ...opts }, id, ["name", "policy"]));
+    return {
+        ...role,
+        ...(await splitTags(role.tags, opts)),
+        managedPolicyArns: listed.managed,
+        inlinePolicies: await Promise.all(inlinePolicies),
+    };
+}
+
+/** The provider leaves out a list that is empty. */
+async function listPolicies(roleName: string, opts: pulumi.InvokeOptions) {
+    const [attached, inline] = await Promise.all([
+        aws("iam/getRolePolicyAttachments").getRolePolicyAttachments({ roleName }, opts),
+        aws("iam/getRolePolicies").getRolePolicies({ roleName }, opts),
+    ]);
+    const { attachedPolicies = [], policyNames = [] }: Partial<typeof attached & typeof inline> = {
+        ...attached,
+        ...inline,
+    };
+    return { managed: attachedPolicies.map(({ policyArn }) => policyArn), inline: policyNames };
+}
+
+/** As in a resource's outputs, `tags` leaves out the AWS provider's default tags, which no update removes. */
+async function splitTags(tagsAll: Record<string, string> | undefined, opts: pulumi.InvokeOptions) {
+    const entries = Object.entries(tagsAll ?? {});
+    const { tags = {} } = entries.length === 0 ? {} : await aws("getDefaultTags").getDefaultTags({}, opts);
+    return { tagsAll, tags: Object.fromEntries(entries.filter(([key, value]) => tags[key] !== value)) };
+}
