@@ -97,7 +97,9 @@ export class VaultCluster extends GateComponent {
             plan,
             this.declareLater.bind(this),
         );
-        const tls = { ...parsed.tls, certificate: createInputGate(passed)(parsed.tls.certificate) };
+        // The nodes get no new files before the check has passed. `tls` may be an output, which cannot be spread.
+        const { certificate, privateKey, authorities } = parsed.tls;
+        const tls = { certificate: createInputGate(passed)(certificate), privateKey, authorities };
         const support = createNodeSupport(context, { ...parsed, tls }, plan, site);
         const { role, sealKey, tlsSecret, tlsSecretArn, evidence } = support;
         const lookUpId = createIdFinder(context, parsed, site.inspection, role);

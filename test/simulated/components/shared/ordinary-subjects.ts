@@ -110,6 +110,8 @@ export const DECIDED: Readonly<Record<string, string>> = {
         "They decide whose tokens are accepted, so another value is refused as a lock-out.",
     "^FederatedCredentials\\..*(Policies\\.\\*|permissionsBoundary): update example-access attempt$":
         "An attempt cannot wait for a policy that is an output, and so counts it as another.",
+    "^FederatedCredentials\\.guard\\.breakGlass\\b.*guard\\.content":
+        "The policy names them, but replacing the only one is refused as a lock-out.",
     "^SshCertificates\\.principals\\b.*(content|environment|input|access\\.access)":
         "The functions sign for them and log in as the first, but another one is refused as a lock-out.",
     "^SshKeyRotation\\.keyOptions: example-access\\.access":
@@ -118,7 +120,7 @@ export const DECIDED: Readonly<Record<string, string>> = {
         "The nodes, their role and their secrets name the key, but another key is refused.",
     "^VaultBackup\\.drill\\.auth\\.jwt\\.discoveryUrl: .*drill-network\\.spec": "The policy allows its port.",
     "^VaultBackup\\.drill\\.seal\\.kmsKeyArn: .*drill-role\\.tags": "A multi-region key's id is one of them.",
-    "^VaultAccess\\.(oidc\\.(issuer|clientId)|workloads\\.\\*\\.publicKeys\\.\\*): .*(config-|boundAudiences|example-access)":
+    "^VaultAccess\\.(oidc\\.(issuer|clientId|clientSecret)|workloads\\.\\*\\.(issuer|publicKeys\\.\\*)): .*(config-|boundAudiences|example-access)":
         "They decide whose tokens are accepted, so another value is refused as a lock-out.",
     "^VaultAccess\\.(address|.*\\.caBundle): example-access":
         "The record is only written once all settings are validated.",

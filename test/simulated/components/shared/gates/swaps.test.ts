@@ -203,6 +203,12 @@ const SWAPS: Case[] = [
         () => trustBoth(files.tls),
     ],
     [
+        "the root of files that are one output",
+        "VaultCluster",
+        () => ({}),
+        () => ({ tls: pulumi.output(files.otherRootTls) }),
+    ],
+    [
         "the server's name",
         "VaultCluster",
         () => ({}),
