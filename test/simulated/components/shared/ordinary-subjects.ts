@@ -112,6 +112,8 @@ export const DECIDED: Readonly<Record<string, string>> = {
         "An attempt cannot wait for a policy that is an output, and so counts it as another.",
     "^FederatedCredentials\\.guard\\.breakGlass\\b.*guard\\.content":
         "The policy names them, but replacing the only one is refused as a lock-out.",
+    "^VaultCluster\\.tls\\b.*example-tls-(check|version)\\b":
+        "The secret holds the files, but those of another root are refused as a lock-out.",
     "^SshCertificates\\.principals\\b.*(content|environment|input|access\\.access)":
         "The functions sign for them and log in as the first, but another one is refused as a lock-out.",
     "^SshKeyRotation\\.keyOptions: example-access\\.access":
