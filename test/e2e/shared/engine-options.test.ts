@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { Policy } from "@pulumi/aws/iam/policy";
 import { Provider } from "@pulumi/aws/provider";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { after, afterEach, before, describe, it } from "mocha";
 import { toExportedState } from "../../../provider/engine/exported-state";
 import { FederatedCredentials } from "../../../sdk/aws";
@@ -248,6 +248,13 @@ describe("Pulumi's commands and options", function () {
 
     it("Removing a component is refused", async () => {
         await assertRefused(stack.up({ program: () => Promise.resolve() }), /protect/);
+    });
+
+    it("A component inside `apply` stays if the callback does not run", async () => {
+        // The output of a resource that has failed is unknown.
+        const program = () => Promise.resolve(void pulumi.output(pulumi.unknown).apply(declare()));
+        await assertRefused(stack.up({ program }), /first deploy it with deletionProtection: false/);
+        assert.deepEqual(await listLockedOut(), []);
     });
 
     it("`--refresh` restores what `--skip-preview` has let a replacement remove, which `status --live` finds", async () => {
