@@ -6,7 +6,12 @@ import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
-import { listGateStacks, recordGateStack, withGateStack } from "../../support/shared/releases/gate-stacks";
+import {
+    listGateStacks,
+    recordGateStack,
+    withGateStack,
+    type GateStack,
+} from "../../support/shared/releases/gate-stacks";
 import { recordStack, withRecordedStack } from "../../support/shared/releases/recorded-stack";
 import {
     assertMovesToPlugin,
@@ -59,7 +64,11 @@ describe("a stack of a release that CI leaves out", function () {
 
     for (const known of releasesWith("gates.ts").slice(-1).flatMap(listGateStacks)) {
         it(`can be recorded, with its gates: ${known.name}`, async function () {
-            const recorded = { ...known, folder: join(directory, known.name) };
+            // The last deployment of 0.6.0 adds an open subject, which a new stack must confirm.
+            const { FederatedCredentials = {} } = known.earlier?.[0] ?? {};
+            const program: GateStack["program"] = (home, changes) =>
+                known.program(home, { ...changes, FederatedCredentials });
+            const recorded = { ...known, program, folder: join(directory, known.name) };
             await recordGateStack(recorded);
             await withGateStack(this, recorded, async ({ stack }) => {
                 const { changes, stdout } = await stack.preview({ diff: true });

@@ -148,7 +148,11 @@ describe("a Vault stack of a release", function () {
         const signed = await signBoth(request);
         const { outputs } = await old.up({ program: program(released, { signed }) });
         const stack = await upgrade(old, program(current, { signed }), { awsMock });
-        assert.deepEqual(changesOf(await stack.up()), { create: 1 }, "only the record of its root is new");
+        assert.deepEqual(
+            changesOf(await stack.up()),
+            { create: 2 },
+            "only its root's record and its anchor are new",
+        );
 
         const lists: Record<string, string> = {};
         for (const name of ["root", "intermediate"]) {

@@ -222,6 +222,7 @@ describe("a stack of a release that recorded no account", function () {
                     (await failureOf(stack.up())).message,
                     new RegExp(`account ${ownId}, but .* ${otherId}`),
                 );
+                await stack.command(["state", "unprotect", "--all", "--yes"]);
                 await failureOf(stack.destroy());
                 assert.deepEqual(account.snapshot(), before);
             }));
