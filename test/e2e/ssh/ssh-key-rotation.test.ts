@@ -87,7 +87,10 @@ describe("the example of rotated SSH keys on the real engine", function () {
         ends.push(() => {
             rmSync(directory, { recursive: true, force: true });
         });
-        cluster = await startSshCluster(parts, { count: 3 });
+        cluster = await startSshCluster(parts, {
+            count: 3,
+            tag: { key: "RotateSSHKeys", value: "ssh-keys/test" },
+        });
         ends.push(() => cluster.end());
         client = new SshClient(parts.openSsh);
         ends.push(() => {
@@ -149,7 +152,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
 
     it("previews from nothing", async () => {
         const { changes, diagnostics } = await stack.preview();
-        assert.deepEqual(changes, { create: 29 });
+        assert.deepEqual(changes, { create: 30 });
         assert.deepEqual(
             diagnostics.map(({ severity }) => severity),
             ["info", "info"],
@@ -162,7 +165,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
         await secrets.manager.settled();
         assert.deepEqual(failures(), []);
         assert.deepEqual(await logins(await readKey()), ALL);
-        assert.deepEqual((await stack.preview()).changes, { same: 29 });
+        assert.deepEqual((await stack.preview()).changes, { same: 30 });
         assert.match(
             (await readStatus(stack)).screen,
             /allowed master: as the IAM role master .* allowed ec2-user: with the key/,
@@ -185,12 +188,12 @@ describe("the example of rotated SSH keys on the real engine", function () {
 
     it("is called for no other state, tag or kind of resource", async () => {
         const id = "i-0123456789abcdef0";
-        const tagged = tagChange(id, ["RotateSSHKeys"], { RotateSSHKeys: "True" });
+        const tagged = tagChange(id, ["RotateSSHKeys"], { RotateSSHKeys: "ssh-keys/test" });
         const delivered = await bus.publish(
             stateChange(id, "pending"),
             stateChange(id, "stopped"),
-            tagChange(id, ["Name"], { Name: "a", RotateSSHKeys: "True" }),
-            tagChange(id, ["RotateSSHKeys"], { RotateSSHKeys: "False" }),
+            tagChange(id, ["Name"], { Name: "a", RotateSSHKeys: "ssh-keys/test" }),
+            tagChange(id, ["RotateSSHKeys"], { RotateSSHKeys: "ssh-keys/prod" }),
             { ...tagged, detail: { ...tagged.detail, "resource-type": "volume" } },
         );
         assert.equal(delivered, 0);
@@ -286,7 +289,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
         });
         // The document, the right to send it and the call that takes the keys away are new. The function and the
         // access record are updated.
-        assert.deepEqual(changes, { create: 3, delete: 3, update: 2, same: 24 });
+        assert.deepEqual(changes, { create: 3, delete: 3, update: 2, same: 25 });
         assert.deepEqual(await logins(key, "admin"), ALL);
         // Where the old user has no other way in, the key stays.
         assert.deepEqual(await logins(key), [false, false, true]);
@@ -295,6 +298,9 @@ describe("the example of rotated SSH keys on the real engine", function () {
 
     it("goes, and leaves every file as it was, but where the key is the only way in", async () => {
         const key = await readKey();
+        const unprotect = (text: string) =>
+            insertLine(text, { line: "deletionProtection: false,", below: "readers:" });
+        await stack.up({ program: () => Promise.resolve(runPulumiProgram(EXAMPLE, unprotect)) });
         await stack.destroy();
         assert.deepEqual(filesOf("admin").slice(0, 2), found.slice(0, 2));
         assert.deepEqual(await logins(key, "admin"), [false, false, true]);

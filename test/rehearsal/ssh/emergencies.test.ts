@@ -65,7 +65,10 @@ describe("a rotated SSH key on a bad day", function () {
     before(async function () {
         const parts = foundOrSkip(this, await findSshCluster());
         await putAwsCli(this, join(directory, "programs"));
-        cluster = await startSshCluster(parts, { count: 2 });
+        cluster = await startSshCluster(parts, {
+            count: 2,
+            tag: { key: "RotateSSHKeys", value: "example/prod" },
+        });
         client = new SshClient(parts.openSsh);
         ends.push(() => cluster.end(), client.end.bind(client));
         secrets = await startSecretsManager({ invoke: (arn, event) => lambda.invoke(arn, event) });

@@ -113,7 +113,7 @@ describe("SSH certificates by OpenBao on the real engine", function () {
             auth: { client_token: string };
         };
 
-        const tag = { key: "TrustSSHCertificates", value: "True" };
+        const tag = { key: "TrustSSHCertificates", value: "ssh-vault/test" };
         cluster = await startSshCluster(parts, { count: 3, tag });
         ends.push(() => cluster.end());
         ends.push(takeEnvironment(cluster.environment));

@@ -70,7 +70,7 @@ describe("SSH certificates on the real engine", function () {
         skipWherePlain(this);
         this.timeout(OPENING);
         const parts = foundOrSkip(this, await findSshCluster());
-        const tag = { key: "TrustSSHCertificates", value: "True" };
+        const tag = { key: "TrustSSHCertificates", value: "ssh-certificates/test" };
         cluster = await startSshCluster(parts, { count: 3, tag });
         ends.push(() => cluster.end());
         lambda = new Lambda(directory, cluster.environment);
@@ -138,7 +138,9 @@ describe("SSH certificates on the real engine", function () {
     it("is trusted by a machine as soon as that has the tag", async () => {
         const { id } = await cluster.launch();
         assert.equal(
-            await bus.publish(tagChange(id, ["TrustSSHCertificates"], { TrustSSHCertificates: "True" })),
+            await bus.publish(
+                tagChange(id, ["TrustSSHCertificates"], { TrustSSHCertificates: "ssh-certificates/test" }),
+            ),
             1,
         );
         assert.deepEqual(await logins(), ["in", "in", "in", "in"]);

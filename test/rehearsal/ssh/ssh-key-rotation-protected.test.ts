@@ -58,7 +58,7 @@ describe("rotated SSH keys that are protected, on the real engine", function () 
         const { changes } = await stack.up();
         assert.match(
             (await failureOf(stack.destroy())).message,
-            /c-(rotation|access)" cannot be deleted\s+because it is protected/,
+            /c-is-protected: .*" cannot be deleted\s+because it is protected/,
         );
         assert.deepEqual(new Set(recordedIn(record).map(({ operation }) => operation)), new Set(["create"]));
         assert.deepEqual((await stack.preview()).changes, { same: changes.create });

@@ -71,16 +71,17 @@ describe("SshCertificates", () => {
         const children: pulumi.ResourceTransformationArgs[] = [];
         await deploy(declare({}, "ssh", { transformations: [(child) => void children.push(child)] }));
         const find = (prefix: string) => children.find(({ name }) => name.startsWith(`ssh-${prefix}`));
-        const listDependencies = (prefix: string) => {
-            const dependencies: unknown[] = [find(prefix)?.opts.dependsOn].flat();
+        const listDependencies = async (prefix: string) => {
+            const dependencies = await Promise.all<unknown>([find(prefix)?.opts.dependsOn].flat());
             return children
                 .filter(({ resource }) => dependencies.includes(resource))
                 .map(({ name }) => name)
+                .sort()
                 .join();
         };
-        expect(listDependencies("settled")).toMatch(/ssh-workers-policy.*ssh-trust-policy/);
-        expect(listDependencies("verified")).toMatch("ssh-settled");
-        expect(listDependencies("signer-function")).toMatch(/ssh-verified.*ssh-signer-policy/);
+        expect(await listDependencies("settled")).toMatch(/ssh-trust-policy.*ssh-workers-policy/);
+        expect(await listDependencies("verified")).toMatch("ssh-settled");
+        expect(await listDependencies("signer-function")).toMatch(/ssh-signer-policy.*ssh-verified/);
         expect(find("settled")?.props.lifecycleScope).toBe("CRUD");
         expect(find("authority-2026")?.props.deletionWindowInDays).toBe(30);
     });
