@@ -41,7 +41,7 @@ test("deploys with its name within the domains once that is accepted", async () 
 
 test("is one on-demand node, and refuses an untyped program that asks for a production cluster", async () => {
     const args = { ...ARGS, mode: "ha", nodes: 5, adopt: true, onDemandBase: 0 };
-    await expect(deploy(() => void new DevelopmentVault("dev", args))).rejects.toThrow(
+    await expect(deploy(() => ({ url: new DevelopmentVault("dev", args).url }))).rejects.toThrow(
         "mode: Unknown argument",
     );
     const { resources } = await deploy(() => ({ url: new DevelopmentVault("dev", ARGS).url }));

@@ -97,7 +97,14 @@ async function deployPki({ hasLists = false, hasCluster = false } = {}) {
             const names = { address: "https://vault.example.org:8200", domains: ["apps.example.org"] };
             new VaultPki(
                 "apps",
-                { ...subject, ...names, workloads: {}, generation, signed: { root, intermediate, issuer } },
+                {
+                    ...subject,
+                    ...names,
+                    workloads: {},
+                    generation,
+                    signed: { root, intermediate, issuer },
+                    deletionProtection: false,
+                },
                 { dependsOn: client },
             );
             return { valid: authority.validCertificates };
