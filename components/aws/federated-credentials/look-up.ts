@@ -56,10 +56,8 @@ async function listPolicies(roleName: string, opts: pulumi.InvokeOptions) {
         aws("iam/getRolePolicyAttachments").getRolePolicyAttachments({ roleName }, opts),
         aws("iam/getRolePolicies").getRolePolicies({ roleName }, opts),
     ]);
-    const { attachedPolicies = [], policyNames = [] }: Partial<typeof attached & typeof inline> = {
-        ...attached,
-        ...inline,
-    };
+    const found: Partial<typeof attached & typeof inline> = { ...attached, ...inline };
+    const { attachedPolicies = [], policyNames = [] } = found;
     return { managed: attachedPolicies.map(({ policyArn }) => policyArn), inline: policyNames };
 }
 

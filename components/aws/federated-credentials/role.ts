@@ -56,6 +56,8 @@ export function declareRole(
         .apply(({ arn, role, clientIds = [], ...pages }) =>
             oidc === undefined ? buildSamlTrust(arn, role, pages) : buildOidcTrust(arn, role, clientIds),
         );
+    // A failed first update leaves the component unprotected. Its removal then spares an adopted role and its policies.
+    const kept = context.protection.protect === true && { deletedWith: context.parent };
     const role = createRole(
         aws,
         { ...context, tags: mergeTags(context.tags, args.tags) },
@@ -69,7 +71,7 @@ export function declareRole(
             ...(path !== undefined && { path }),
             permissionsBoundary: selectBoundary(args, common),
         },
-        args.adopt ? { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING } : {},
+        args.adopt ? { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING, ...kept } : {},
     );
     // An output may turn out to be a denial, which leaves the role without rights.
     const hasOutputs = !isPlain([args.managedPolicies, args.inlinePolicies]);

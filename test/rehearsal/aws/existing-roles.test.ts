@@ -13,6 +13,7 @@ import {
     createByHand,
     followAdoption,
     runPrintedCommands,
+    withProvider,
 } from "../../support/aws/existing-account/adoption";
 import { followBackOut } from "../../support/aws/existing-account/back-out";
 import {
@@ -60,6 +61,21 @@ describe("a role that exists already", function () {
 
     for (const stage of ["failed", "adopting"] as const)
         it(`is kept by backing out of an adoption that is ${stage}`, () => followBackOut(account, stage));
+
+    it("is kept, with its provider, if the program is reverted after a failed first update", async () => {
+        await createByHand(account, policies.IMMUTABLE_SUBJECT);
+        const original = await readIam(account.aws);
+        const stack = await account.openStack();
+        const managedPolicies = {
+            powerUser: POWER_USER,
+            missing: "arn:aws:iam::123456789012:policy/missing",
+        };
+        const args = withProvider(withRole(readArgs("adopt"), { managedPolicies }), "adoptArn");
+        await assert.rejects(stack.upWithoutPreview(args), /policy\/missing/);
+        await stack.runShell("pulumi state unprotect --all --yes");
+        await stack.upWithoutPreview(() => undefined);
+        assert.deepEqual(await readIam(account.aws), original);
+    });
 
     it("keeps its boundary, session length, path, description and tag", async () => {
         const { aws } = account;

@@ -72,7 +72,9 @@ describe("SshCertificates", () => {
         await deploy(declare({}, "ssh", { transformations: [(child) => void children.push(child)] }));
         const find = (prefix: string) => children.find(({ name }) => name.startsWith(`ssh-${prefix}`));
         const listDependencies = async (prefix: string) => {
-            const dependencies = await Promise.all<unknown>([find(prefix)?.opts.dependsOn].flat());
+            const dependencies = await Promise.all<unknown>(
+                [find(prefix)?.opts.dependsOn].flat().map((each) => Promise.resolve(each)),
+            );
             return children
                 .filter(({ resource }) => dependencies.includes(resource))
                 .map(({ name }) => name)

@@ -104,7 +104,7 @@ async function named(
     dependsOn: pulumi.ResourceOptions["dependsOn"],
     names: ReadonlyMap<pulumi.Resource, string>,
 ): Promise<string[]> {
-    const listed = await Promise.all<unknown>([dependsOn].flat());
+    const listed = await Promise.all<unknown>([dependsOn].flat().map((each) => Promise.resolve(each)));
     return listed.flatMap((one) => (pulumi.Resource.isInstance(one) ? (names.get(one) ?? []) : []));
 }
 

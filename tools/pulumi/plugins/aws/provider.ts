@@ -180,6 +180,9 @@ export function invoke(token: string, inputs: unknown, region: string) {
         case "aws:autoscaling/getGroup:getGroup":
         case "aws:ec2/getLaunchTemplate:getLaunchTemplate":
         case "aws:ec2/getVpcEndpoint:getVpcEndpoint":
+        case "aws:iam/getOpenIdConnectProvider:getOpenIdConnectProvider":
+        case "aws:iam/getRole:getRole":
+        case "aws:iam/getSamlProvider:getSamlProvider":
         case "aws:kms/getKey:getKey":
         case "aws:lb/getLoadBalancer:getLoadBalancer":
         case "aws:lb/getTargetGroup:getTargetGroup":

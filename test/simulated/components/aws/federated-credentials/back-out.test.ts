@@ -113,3 +113,14 @@ test("an adopted provider outlives the component, and one that it created does n
             ?.isRetained === true;
     expect([await isRetained({ oidc: { ...oidc, adoptArn } }), await isRetained({})]).toEqual([true, false]);
 });
+
+test("a role with `adopt` outlives a component that a failed first update has left unprotected", async () => {
+    const listSpared = async (args: object) =>
+        [...(await adopt(args)).values()]
+            .filter(({ type, deletedWith }) => type.endsWith(":Role") && deletedWith?.endsWith("::ci"))
+            .map(({ name }) => name);
+    expect([await listSpared({}), await listSpared({ deletionProtection: false })]).toEqual([
+        ["ci-deploy"],
+        [],
+    ]);
+});
