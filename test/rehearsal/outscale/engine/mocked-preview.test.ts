@@ -7,7 +7,11 @@ import type { RunResult } from "../../../../tools/pulumi/engine";
 import { openDeployment, OPENING, type Deployment } from "../../../support/shared/deployment";
 
 const createProgram = (version: string) => () => {
-    const root = new pki.CertificateAuthority("root", { commonName: version, keyAlgorithm: "EC-P256" });
+    const root = new pki.CertificateAuthority("root", {
+        commonName: version,
+        keyAlgorithm: "EC-P256",
+        permanent: false,
+    });
     new outscale.Ca("ca", { caPem: root.certificatePem });
     const office = new outscale.ApiAccessRule("office", { ipRanges: ["192.0.2.1/32"], description: version });
     // Whether these two change shows which outputs of an updated resource are known.

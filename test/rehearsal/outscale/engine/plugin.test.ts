@@ -72,7 +72,7 @@ describe("the plugin", function () {
 
             // And back: each state gets what Pulumi's own process for dynamic resources needs.
             const back = await stack.up();
-            assert.deepEqual(back.changes, { delete: 1, same: 2, update: 13 }, back.stdout);
+            assert.deepEqual(back.changes, { delete: 1, same: 3, update: 13 }, back.stdout);
             assert.deepEqual(account.snapshot(), before);
             assert.deepEqual(changesOf(await stack.preview()), {});
             await stack.destroy();

@@ -150,8 +150,11 @@ describe("without AccountMfa", () => {
     it("a CA is not replaced, unless it is not `permanent`", async () => {
         const stack = new Account();
         const up = async (commonName: string, more = {}) =>
-            (await stack.up(() => void new pki.CertificateAuthority("ca", { ...EC, commonName, ...more })))
-                .error;
+            (
+                await stack.up(() => ({
+                    id: new pki.CertificateAuthority("ca", { ...EC, commonName, ...more }).id,
+                }))
+            ).error;
         expect([await up("First"), await up("Second"), await up("Second", { permanent: false })]).toEqual([
             undefined,
             expect.stringContaining("set `permanent: false`"),
