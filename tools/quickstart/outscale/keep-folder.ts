@@ -13,7 +13,7 @@ import type { PulumiCli } from "../../pulumi/cli";
 import { buildEngineEnvironment } from "../../pulumi/workspace";
 import type { Connection } from "./emulator";
 import { LOCKOUT_EDIT } from "../program";
-import { PROJECT, STACK } from "./deployment";
+import { BACKUP_ADDRESS, PROJECT, STACK } from "./deployment";
 import type { QuickstartName } from "../quickstarts";
 
 /** The OUTSCALE quickstart's folder, relative to the repository. */
@@ -102,6 +102,8 @@ runtime:
     typescript: false
     nodeargs: "--import tsx"
 main: index.ts
+config:
+  backupAddress: ${BACKUP_ADDRESS}/32
 `;
 
 /** The suggestions that are printed after `--keep`. The commands work unchanged from the repository's root. */
