@@ -211,12 +211,11 @@ describe("VaultPki on the real engine", function () {
     });
 
     it("ends the secret id before last with a new one, but not while the last is still wrapped", async () => {
-        const hold = () =>
-            holdSecretId(
-                api,
-                outputOf(up.outputs, "certManagerRoleId"),
-                outputOf(up.outputs, "certManagerToken"),
-            );
+        // The refused sign-ins above have made Vault lock the role id.
+        const { accessor } = await api.ok("GET", "sys/mounts/auth/approle");
+        const roleId = outputOf(up.outputs, "certManagerRoleId");
+        await api.ok("POST", `sys/locked-users/${String(accessor)}/unlock/${roleId}`);
+        const hold = () => holdSecretId(api, roleId, outputOf(up.outputs, "certManagerToken"));
         const second = await hold();
         again.secretIdGeneration = 3;
         up = await stack.up(signed(issuer, { certManager: again }));
