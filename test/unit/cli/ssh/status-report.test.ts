@@ -106,3 +106,8 @@ describe("buildStatusReport", () => {
         );
     });
 });
+
+it("names the workers' tag, also if no machine has it", () => {
+    const report = buildStatusReport({ ...well, workers: [], tag: { key: "Ssh", value: "shop/prod" } }, NOW);
+    expect(formatStatusReport(report)).toContain("WORKERS (tag Ssh=shop/prod)");
+});

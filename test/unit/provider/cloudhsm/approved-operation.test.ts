@@ -156,7 +156,7 @@ describe("a preview says", () => {
         [{ action: "setQuorumValue", service: "user", value: 3 }, "--set-quorum user=3"],
     ])("which command writes the manifest: %j", (own, words) => {
         const said = describeApprovalStatus({ ...proposed, operation: own, manifest: undefined }, NOW);
-        expect(said?.level).toBe("warn");
+        expect(said?.level).toBe("info");
         expect(said?.text).toMatch(
             `portcullis propose operations/payments.json ${words} --policy quorum.json --cluster ${cluster} --requester admin1`,
         );

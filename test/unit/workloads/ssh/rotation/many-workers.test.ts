@@ -83,6 +83,6 @@ describe("a user or a tag", () => {
         const world = worldOf(1);
         await world.rotate("v1");
         world.workers.clear();
-        expect(await world.send(event("create"))).toBeUndefined();
+        expect(await world.send(event("create"))).toHaveProperty("unusedTag.key", "RotateSSHKeys");
     });
 });
