@@ -151,7 +151,7 @@ describe("a program in another language", function () {
             JSON.stringify(await stack.exportState()).match(/"urn":"[^"]*::account.*?"/g);
         const before = await listUrns();
         const message = toldBy(await failureOf(stack.up()));
-        const refused = message.match(/urn:[^"]*(?=" cannot be deleted)/g)?.map(parseResourceName);
+        const refused = message.match(/urn:[^"\\]*(?=" cannot be deleted)/g)?.map(parseResourceName);
         assert.deepEqual(new Set(refused), new Set([getAnchorName("account")]));
         assert.deepEqual(await listUrns(), before);
         assert.equal(deployment?.emulator.account.admits({ sourceAddress: OUTSIDE }), false);
