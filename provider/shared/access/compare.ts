@@ -1,6 +1,6 @@
 /** Compares a gate with its last finished deployment, to find who gains and who loses access. */
 import { canonicalJson } from "../canonical-json";
-import { createCoverageCheck } from "./coverage";
+import { conditionsOverlap, createCoverageCheck } from "./coverage";
 import { listValidEntries, type Entry, type Gate } from "./gate";
 import {
     findGainedRights,
@@ -102,9 +102,19 @@ export function losesEverybody({ before, lost }: GateChange): boolean {
 export type ListPeople = (entry: Entry) => readonly string[];
 
 /** Lists the people who stay in the program but lose every way in, and those with all rights if none of them keeps one. */
-export function listLockedOutPeople({ gate, before, lost }: GateChange, list: ListPeople): readonly string[] {
+export function listLockedOutPeople(
+    { gate, before, after, lost }: GateChange,
+    list: ListPeople,
+): readonly string[] {
     const kept = before.filter((entry) => !lost.includes(entry) && list(entry).length > 0);
-    const [admitted, declared] = [new Set(kept.flatMap(list)), new Set(gate.entries.flatMap(list))];
+    // A name also stays in use if somebody who gets in today moves under it.
+    const moved = excludeEqual(kept, after).flatMap((entry) =>
+        after.filter(({ conditions }) => conditionsOverlap(conditions, entry.conditions)),
+    );
+    const [admitted, declared] = [
+        new Set([...kept, ...moved].flatMap(list)),
+        new Set(gate.entries.flatMap(list)),
+    ];
     const keepsAllRights = kept.some(({ hasAllRights }) => hasAllRights === true);
     return lost.flatMap((entry) => {
         const isLast = entry.hasAllRights === true && !keepsAllRights;

@@ -259,6 +259,12 @@ test.each<Case>([
         }),
     ],
     [
+        "an administrator's move into the entry of one who leaves",
+        "VaultInitialization",
+        oncall(() => files.root),
+        () => ({ administrators: [{ name: "oncall", authorityPem: files.root, commonNames: ["platform"] }] }),
+    ],
+    [
         "correcting a next certificate",
         "VaultInitialization",
         administrators({ platform: 0, "platform-next": 2 }),
