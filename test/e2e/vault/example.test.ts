@@ -11,6 +11,7 @@ import type { RunResult, UpResult } from "../../../tools/pulumi/engine";
 import type { ObjectName } from "../../../tools/pulumi/plugins/kubernetes/client";
 import { callVaultApi } from "../../../tools/services/vault/vault-calls";
 import type { RunningCertManager } from "../../../tools/services/kubernetes/cert-manager";
+import { getAnchorName } from "../../support/shared/components/anchor";
 import { issued, openCertManager } from "../../support/kubernetes/cert-manager";
 import { openTunnel, type Tunnel } from "../../support/kubernetes/tunnel";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
@@ -342,7 +343,7 @@ describe("the Vault example on the real engine", function () {
             "vault-backup-bucket",
             "example-vault-record",
             "example-vault-sign-in-access",
-            "vault-backup-anchor",
+            ...["vault-backup", "example-vault-pki", "example-vault-authority"].map(getAnchorName),
         ])
             assert.ok(names.includes(name), `${name} is protected`);
     });

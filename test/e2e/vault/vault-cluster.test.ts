@@ -13,6 +13,7 @@ import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack, type RunResult, type UpResult } from "../../../tools/pulumi/engine";
 import type { LoggedOperation } from "../../../tools/pulumi/plugins/aws/provider";
 import { choosePlugins, describeSubstitutes } from "../../../tools/pulumi/plugins";
+import { getAnchorName } from "../../support/shared/components/anchor";
 import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
 import {
     assertHidden,
@@ -33,10 +34,10 @@ import {
 } from "../../support/vault/cluster/cluster-arguments";
 
 const workDir = resolve(__dirname, "..", "..", "..");
-/** The component, its 30 resources, and the stack. */
-const WHOLE = 32;
-/** Those of them that are not AWS's: the component, its three records, the stack, the check of the TLS files, and the release. */
-const OURS = 7;
+/** The component, its 31 resources, and the stack. */
+const WHOLE = 33;
+/** Those of them that are not AWS's: the component, its anchor and three records, the stack, the check of the TLS files, and the release. */
+const OURS = 8;
 
 /** As much of an exported state as is read here. */
 interface Exported {
@@ -300,19 +301,21 @@ describe("VaultCluster on the real engine", function () {
         it("refuses to destroy them, says why and how to, and has touched nothing", async () => {
             const before = record().length;
             const { message } = await failureOf(stack.destroy());
-            // The engine names the last of the chain; all that they depend on stays with them.
-            for (const last of ["leave", "join", "access"]) {
-                const refusal = new RegExp(
-                    `example-vault-${last}" cannot be deleted\\s+because it is protected`,
-                );
-                assert.match(message, refusal);
-            }
+            // The engine names only the anchor: all that it depends on stays with it.
+            assert.ok(message.includes(`${getAnchorName(CLUSTER)}" cannot be deleted`), message);
             const { resources } = (await stack.exportState()).deployment as Exported;
             const kept = resources.filter(({ protect }) => protect === true).map(({ urn }) => urn);
-            assert.deepEqual(
-                kept.map((urn) => urn.slice(urn.lastIndexOf("::") + 2 + CLUSTER.length + 1)).sort(),
-                ["access", "group", "join", "key", "lb", "leave", "listener", "record"],
-            );
+            assert.deepEqual(kept.map((urn) => /::example-vault-([\w-]+)/.exec(urn)?.[1]).sort(), [
+                "access",
+                "group",
+                "is-protected",
+                "join",
+                "key",
+                "lb",
+                "leave",
+                "listener",
+                "record",
+            ]);
             assert.equal(record().length, before);
             assert.deepEqual((await stack.preview()).changes, { same: WHOLE });
         });
