@@ -27,11 +27,10 @@ const GAIN = /\d gains?\b/;
 
 /** The row has only the condition's digest, which a line below it spells out. */
 const TOLD_BELOW = /IfExists/;
-/** These harmless changes are not quiet. A new key is a new way in, and each warning names a way to fail. */
+/** These harmless changes are not quiet. A new key is a new way in. */
 const NOT_QUIET: readonly (readonly [title: RegExp, said: RegExp])[] = [
     [/SAML provider's signing key/, /1 gains access/],
     [/next year's SSH CA/, /1 gains access/],
-    [/Rotate cert-manager's secret id/, /the old secret id still signs in/],
 ];
 
 for (const { title, before, after, telling } of WIDENING)
