@@ -53,6 +53,8 @@ describe("the components of a release", function () {
 
             const { steps, refusal, errors } = await simulate(deployed.state, loadProgram(folder), {
                 ...options,
+                // An SSH component keeps the tag that it finds in the state.
+                isMocked: false,
                 isPreview: true,
             });
             assert.deepEqual([refusal, errors], [undefined, []]);
