@@ -1,11 +1,10 @@
 /** Protects a whole component from deletion, but still lets the program remove single children (docs/adr/0030). */
 import * as pulumi from "@pulumi/pulumi";
-import { canRunProviders } from "../../provider/engine/classes/engine";
 import { inspectOutput, toDependency } from "../../provider/engine/classes/internals";
 import { ANCHOR_TYPE, mayGoWithoutState } from "../../provider/engine/engine-names";
-import { wasSkipped } from "./access/completion";
+import { stopIfIncomplete } from "./access/completion";
 import { listDependencies } from "./chain";
-import type { ReadChildren } from "./state/find-deployment";
+import type { DeployedContext } from "./labels";
 
 /**
  * Once a component has left the program, none of its code runs, and Pulumi's refusal only quotes the protected
@@ -16,11 +15,9 @@ const PROTECTED_SUFFIX = "is-protected: to remove it, first deploy it with delet
 /** Each child's option `dependsOn`, after the program's transformations. */
 export const declaredDependencies = new WeakMap<pulumi.Resource, unknown>();
 
-interface AnchorContext {
-    readonly name: string;
+interface AnchorContext extends DeployedContext {
     readonly parent: pulumi.Resource;
     readonly deletionProtection: boolean | undefined;
-    readonly readChildren: ReadChildren;
 }
 
 /**
@@ -36,7 +33,7 @@ export class ProtectionAnchor extends pulumi.ComponentResource {
         const [off, on] = [`${name}-anchor`, `${name}-${PROTECTED_SUFFIX}`];
         // By the time that this runs, the anchor is among the children itself.
         const listOthers = () => children.filter((child) => child !== this);
-        const anchored = Promise.resolve().then(() => (isProtected ? listAnchored(context, listOthers) : []));
+        const anchored = Promise.resolve().then(() => (isProtected ? listAnchored(listOthers) : []));
         // `fleet destroy` only lifts a protection that the program has not asked for.
         const inputs = deletionProtection === undefined ? { isDefault: true } : {};
         super(ANCHOR_TYPE, isProtected ? on : off, inputs, {
@@ -44,6 +41,12 @@ export class ProtectionAnchor extends pulumi.ComponentResource {
             ...(isProtected && { protect: true }),
             aliases: [{ name: isProtected ? off : on }],
             dependsOn: listDependencies([anchored]),
+        });
+        // A deployed anchor that Pulumi skips keeps its dependencies, so deleting one would corrupt the state.
+        stopIfIncomplete(context, this, async () => {
+            const [deployed, urns] = await Promise.all([context.readChildren(true), listUrns(children)]);
+            const isDeployed = deployed.some(({ type }) => type === ANCHOR_TYPE);
+            return mayGoWithoutState() || (isDeployed && deployed.some(({ urn }) => !urns.includes(urn)));
         });
     }
 
@@ -53,37 +56,23 @@ export class ProtectionAnchor extends pulumi.ComponentResource {
     }
 }
 
-/**
- * Waits for the children. With `--continue-on-error`, Pulumi skips what depends on a failed one. That leaves a new
- * anchor out, so that a failed first deployment can be destroyed. A deployed anchor must not be skipped: it would still
- * depend on children that the update deletes, which corrupts the state.
- */
+/** Leaves out the children that another one leads to, because a refused `destroy` walks every path. */
 async function listAnchored(
-    { readChildren }: AnchorContext,
     listChildren: () => readonly pulumi.Resource[],
 ): Promise<readonly pulumi.Resource[]> {
     let urns: readonly (string | undefined)[] = [];
-    while (urns.length < listChildren().length)
-        urns = await Promise.all(listChildren().map(({ urn }) => inspectOutput(urn).promise()));
-    const mayFail = canRunProviders() && !pulumi.runtime.isDryRun();
-    const skipped = mayFail ? await Promise.all(listChildren().map(wasSkipped)) : [];
-    // Without the state, a deployed anchor would look new.
-    const isDeployed =
-        skipped.includes(true) &&
-        (mayGoWithoutState() || (await readChildren(true)).some(({ type }) => type === ANCHOR_TYPE));
-    const isAnchored = (_item: unknown, index: number) => !(isDeployed && skipped[index] === true);
-    // A refused `destroy` walks every path, so leave out the children that another one leads to (see `ResourceChain`).
-    const declared = listChildren()
-        .filter(isAnchored)
-        .map((child) => declaredDependencies.get(child));
+    while (urns.length < listChildren().length) urns = await listUrns(listChildren());
+    const declared = listChildren().map((child) => declaredDependencies.get(child));
     const reached = new Set(await listCustomUrns(declared));
-    return urns
-        .filter(isAnchored)
-        .flatMap((urn) => (urn === undefined || reached.has(urn) ? [] : toDependency(urn)));
+    return urns.flatMap((urn) => (urn === undefined || reached.has(urn) ? [] : toDependency(urn)));
+}
+
+function listUrns(resources: readonly pulumi.Resource[]): Promise<readonly (string | undefined)[]> {
+    return Promise.all(resources.map(({ urn }) => inspectOutput(urn).promise()));
 }
 
 async function listCustomUrns(dependencies: unknown): Promise<readonly (string | undefined)[]> {
     const value: unknown = await dependencies;
     if (Array.isArray(value)) return (await Promise.all(value.map(listCustomUrns))).flat();
-    return pulumi.CustomResource.isInstance(value) ? [await inspectOutput(value.urn).promise()] : [];
+    return pulumi.CustomResource.isInstance(value) ? listUrns([value]) : [];
 }

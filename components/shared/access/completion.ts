@@ -8,6 +8,9 @@ import { listDependencies } from "../chain";
 import type { DeployedContext } from "../labels";
 import { resolveUrn } from "../state/read-state";
 
+/** A gate's record, or a component's anchor, which has no id. */
+type Registered = pulumi.Resource & Partial<pulumi.CustomResource>;
+
 /**
  * With `--continue-on-error`, Pulumi skips what depends on a failed resource, and then deletes all that the program no
  * longer declares. The record depends on every grant, so the run is ended here if the record was skipped.
@@ -15,7 +18,7 @@ import { resolveUrn } from "../state/read-state";
  */
 export function stopIfIncomplete(
     { name, guard }: DeployedContext,
-    record: pulumi.CustomResource,
+    record: Registered,
     mayDelete: () => Promise<boolean>,
 ): void {
     if (!canRunProviders()) return;
@@ -24,7 +27,7 @@ export function stopIfIncomplete(
         await guard(() => {
             throw new PortcullisError({
                 code: "Lockout",
-                problem: `A resource that "${name}" needs has failed, so the update stops before it deletes the old access.`,
+                problem: `A resource that "${name}" needs has failed, so the update stops before it deletes anything.`,
                 remedy: "Fix the other error, and run `pulumi up` again. Or deploy the previous program.",
             });
         });
@@ -35,7 +38,7 @@ export function stopIfIncomplete(
  * A new record also has no id in a preview, in a refresh, and if `--target` leaves it out. But the engine then knows it.
  * An existing record that `--target` leaves out keeps the grants that it depends on from being deleted.
  */
-export async function wasSkipped(record: pulumi.Resource & Partial<pulumi.CustomResource>): Promise<boolean> {
+export async function wasSkipped(record: Registered): Promise<boolean> {
     if ((record.id && (await valueIfKnown(record.id))) !== undefined || !canRunProviders()) return false;
     return fetchResource(await resolveUrn(record.urn)).then(
         () => false,

@@ -79,7 +79,7 @@ const QUICK_KEYS: Readonly<Record<string, Bag>> = { AccountMfa: { authority: EC,
 
 const REFUSAL = getAnchorName("example");
 const PAGE = readFileSync("docs/operate/stacks.md", "utf8");
-const NAME_INPUTS = ["name", "bucket", "path", "roleName", "functionName", "customKeyStoreName", "metadata"];
+const NAME_INPUTS = ["name", "bucket", "path", "roleName", "customKeyStoreName", "metadata"];
 
 let all: Readonly<Record<string, readonly Bag[]>>;
 let subjects: Readonly<Record<string, Subject>>;

@@ -157,16 +157,16 @@ test.each([GRANT, "aws:iam/role:Role", "aws:lambda/invocation:Invocation"])(
 
 describe("a record that comes back without an id", () => {
     /** @param isKnown whether the engine has taken a step for the record, as it does if `--target` leaves it out */
-    function dropRecordId(isKnown: boolean): void {
+    function dropRecordId(isKnown: boolean, name = "example-access"): void {
         const monitor = pulumi.runtime.getMonitor() as unknown as Record<string, Method>;
         const { registerResource, invoke } = monitor;
         monitor.registerResource = (request, reply) => {
             registerResource?.(request, (error, response) => {
-                reply(error, request.getName() === "example-access" ? response?.setId("") : response);
+                reply(error, request.getName() === name ? response?.setId("") : response);
             });
         };
         monitor.invoke = (request, reply) => {
-            const isRecord = JSON.stringify(request.getArgs().toJavaScript()).includes("::example-access");
+            const isRecord = JSON.stringify(request.getArgs().toJavaScript()).includes(`::${name}`);
             if (isRecord && !isKnown) reply(new Error("unknown resource"));
             else invoke?.(request, reply);
         };
@@ -179,7 +179,7 @@ describe("a record that comes back without an id", () => {
         };
         return (await run(program, await deployFirst(before))).error;
     }
-    const stopped = expect.stringContaining("stops before it deletes the old access");
+    const stopped = expect.stringContaining("stops before it deletes anything");
 
     test("stops a run that would delete a grant", async () => {
         expect(await skipRecord({ late: Promise.resolve("old") }, {})).toEqual(stopped);
@@ -191,23 +191,27 @@ describe("a record that comes back without an id", () => {
         expect(await skipRecord({}, { who: "eve", allowLockout })).toEqual(stopped);
     });
 
-    test("has the engine skip a new anchor too, but not a deployed one", async () => {
-        const declare = declareGate("FederatedCredentials", {}, "example");
-        const listAwaited = async (isKnown: boolean, before = EMPTY_STATE) => {
-            const program = () => {
-                dropRecordId(isKnown);
-                declare();
+    test("stops a run that would delete what a skipped anchor depends on, and no other", async () => {
+        const declare = (targets: Record<string, string>) =>
+            declareGate(
+                "FederatedCredentials",
+                { guard: { breakGlass: ["arn:aws:iam::*:role/rescue"], targets } },
+                "example",
+            );
+        const [guarded, unguarded] = [declare({ all: "111111111111" }), declare({})];
+        const skipAnchor = async (program: () => unknown, before = EMPTY_STATE) => {
+            const skipping = () => {
+                dropRecordId(false, getAnchorName("example"));
+                program();
             };
-            return (await run(program, { before })).listDependencies(getAnchorName("example"));
+            return (await run(skipping, { before })).error;
         };
-        const deployed = (await run(declare)).state;
-        expect(await listAwaited(false)).toContain("example-access");
-        expect(await listAwaited(true, deployed)).toContain("example-access");
-        expect(await listAwaited(false, deployed)).not.toContain("example-access");
-        expect(await listAwaited(false, deployed)).toContain("example-provider");
+        expect(await skipAnchor(unguarded, (await run(guarded)).state)).toEqual(stopped);
+        expect(await skipAnchor(guarded, (await run(unguarded)).state)).toBe("");
+        expect(await skipAnchor(guarded)).toBe("");
         process.env.PORTCULLIS_WITHOUT_STATE = "1";
-        const withoutState = listAwaited(false).finally(() => delete process.env.PORTCULLIS_WITHOUT_STATE);
-        expect(await withoutState).not.toContain("example-access");
+        const withoutState = skipAnchor(guarded).finally(() => delete process.env.PORTCULLIS_WITHOUT_STATE);
+        expect(await withoutState).toEqual(stopped);
     });
 
     test("lets a run go on that only adds, or that has only left the record out", async () => {
