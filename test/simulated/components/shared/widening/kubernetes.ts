@@ -178,6 +178,7 @@ const CertIssuers: Sweep = {
         "vault.*.auth.jwt.vaultNamespace": [login(), login("team"), "to team"],
     },
     cannot: {
+        deletionProtection: "It only decides what is refused.",
         allowLockout: "It only decides what is refused.",
         ...ALERTS,
         "vault.*.auth.** vault.*.createServiceAccount letsEncrypt.createServiceAccount":
@@ -229,6 +230,7 @@ const GatewayTls: Sweep = {
         ],
     },
     cannot: {
+        deletionProtection: "It only decides what is refused.",
         ...ALERTS,
         "namespace gatewayName listeners.** routes.** redirectHttp secretPerListener":
             "They are an application's ordinary changes: what it serves, and under which name.",
@@ -249,6 +251,7 @@ const TrustBundle: Sweep = {
         namespaceLabels: [{ namespaceLabels: { team: "shop" } }, {}, "drops team=shop"],
     },
     cannot: {
+        deletionProtection: "It only decides what is refused.",
         allowLockout: "It only decides what is refused.",
         "configMapName key pkcs12Key": "The same roots reach the same namespaces.",
     },
@@ -271,7 +274,11 @@ const OfflineAuthority: Sweep = {
     widens: {
         "signed.root": [{}, () => ({ signed: { root: offline.otherRoot } }), "may issue certificates"],
         trustedRoots: [{}, () => ({ trustedRoots: [offline.otherRoot] }), "may issue certificates"],
-        mode: [{}, { mode: "development", intermediate: {}, signed: undefined }, "may use the root's key"],
+        mode: [
+            {},
+            { mode: "development", intermediate: {}, signed: undefined, keepSigned: false },
+            "may use the root's key",
+        ],
         "intermediate.permittedDnsDomains": [
             ownKey({}),
             ownKey({ permittedDnsDomains: undefined }),
@@ -294,6 +301,7 @@ const OfflineAuthority: Sweep = {
         ],
     },
     cannot: {
+        deletionProtection: "It only decides what is refused.",
         "intermediate.** server.** organization country": "They only change a CSR, or where its key is.",
         "signed.{intermediate,server}":
             "A certificate is valid once it is signed, whether or not the stack has it.",
@@ -306,6 +314,7 @@ const VaultMonitoring: Sweep = {
     base: () => ({}),
     widens: {},
     cannot: {
+        deletionProtection: "It only decides what is refused.",
         ...ALERTS,
         "namespace clusterName selector nodes certificates revocationLists secretIds dashboardLabels":
             "The component only declares alerts and a dashboard.",
