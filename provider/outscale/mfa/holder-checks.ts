@@ -137,13 +137,22 @@ function findPreviousLockouts(facts: PlanFacts): RefusedChange | undefined {
     const remaining = listRemainingRules(planned, hints);
     const ruleStillExists = (id: string | undefined): boolean =>
         live?.rules.some((rule) => rule.ApiAccessRuleId === id) ?? true;
+    // One client may leave as another comes. If all do, nobody is left whose certificate is known to be in use.
+    const isTotal =
+        facts.removedHolders.length > 0 &&
+        facts.removedHolders.length === parseHolders(oldInputs.holders).length;
     let lockedOut: readonly Lockout[] = [];
     if (savedOutputs.lastDeployment !== undefined) {
         const before = savedOutputs.lastDeployment.rules
             .filter(({ ruleId, authorityPems }) => authorityPems.length > 0 && ruleStillExists(ruleId))
             .map(parsePlannedRule);
-        const atRisk = findLockouts(before, remaining, listPreviousIdentities(planned, savedOutputs), now);
-        lockedOut = atRisk.filter(({ after }) => after.verdict === "refused");
+        const identities = isTotal
+            ? savedOutputs.lastDeployment.protect.filter(({ certificatePem }) => certificatePem !== undefined)
+            : listPreviousIdentities(planned, savedOutputs);
+        lockedOut = findLockouts(before, remaining, identities, now).filter(
+            ({ after }) => after.verdict === "refused",
+        );
+        if (isTotal && lockedOut.length < identities.length) return undefined;
     } else if (
         Object.values(savedOutputs.ruleIds).some(ruleStillExists) &&
         !mayAcceptIssuer(remaining, savedOutputs)
@@ -159,7 +168,9 @@ function findPreviousLockouts(facts: PlanFacts): RefusedChange | undefined {
     const authorityArgument = hints.isMade
         ? "`keepPrevious: true` and one generation at a time"
         : "the old CA in `authority.certificates`";
-    const nameArgument = "`onlyClients: false`, or their old common names in `cns`";
+    const nameArgument = isTotal
+        ? "one of today's `clients` beside the new ones"
+        : "`onlyClients: false`, or their old common names in `cns`";
     const overlapArgument = lockedOut.every(isRefusedByCommonName) ? nameArgument : authorityArgument;
     const assurance = "Their access has not changed.";
     return { lockouts: lockedOut, previousLockouts: lockedOut, remaining, assurance, overlapArgument };

@@ -1,6 +1,6 @@
 /** Defines how an existing access rule is saved in the state, and the criteria for finding it on the account. */
 import { z } from "zod";
-import type { ApiRule } from "../lockout/account-access";
+import type { ApiAccessRule } from "../api/objects";
 import { hasSameRanges, isSameSet } from "./rule-equality";
 import { ipRangeSchema } from "../schemas";
 
@@ -36,12 +36,12 @@ export const searchCriteriaSchema = z.object({
 });
 export type SearchCriteria = z.output<typeof searchCriteriaSchema>;
 
-export function toRecordedRule(rule: ApiRule): RecordedRule {
+export function toRecordedRule(rule: ApiAccessRule): RecordedRule {
     const { ApiAccessRuleId, Description, CaIds, Cns, IpRanges } = rule;
     return { ruleId: ApiAccessRuleId, description: Description, caIds: CaIds, cns: Cns, ipRanges: IpRanges };
 }
 
-export function matchesCriteria(rule: ApiRule, criteria: SearchCriteria): boolean {
+export function matchesCriteria(rule: ApiAccessRule, criteria: SearchCriteria): boolean {
     return (
         (criteria.ruleId === undefined || rule.ApiAccessRuleId === criteria.ruleId) &&
         (criteria.description === undefined || rule.Description === criteria.description) &&
@@ -51,6 +51,6 @@ export function matchesCriteria(rule: ApiRule, criteria: SearchCriteria): boolea
     );
 }
 
-export function toApiRule({ ruleId, description, caIds, cns, ipRanges }: RecordedRule): ApiRule {
+export function toApiRule({ ruleId, description, caIds, cns, ipRanges }: RecordedRule): ApiAccessRule {
     return { ApiAccessRuleId: ruleId, Description: description, CaIds: caIds, Cns: cns, IpRanges: ipRanges };
 }

@@ -23,7 +23,7 @@ import { openCliProject } from "../../../tools/pulumi/cli-project";
 import type { StackConfig } from "../../../tools/pulumi/config";
 import { openStack } from "../../../tools/pulumi/engine";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
-import { BACKUP_CONFIG } from "../../support/outscale/backup-address";
+import { BACKUP_CONFIG } from "../../support/shared/backup-address";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { installIn } from "../../support/shared/installed-project";
 import { writeExampleFiles } from "../../support/shared/languages/example-files";

@@ -10,7 +10,7 @@ import { startOutscaleEmulator } from "../../../emulators/outscale";
 import { createOutscaleApi } from "../../../provider/outscale/api/client";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { PACKAGE_MANAGERS } from "../../../tools/services/shared/npm-package";
-import { BACKUP_CONFIG } from "../../support/outscale/backup-address";
+import { BACKUP_CONFIG } from "../../support/shared/backup-address";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { bringUp, installCommand, installIn } from "../../support/shared/installed-project";
 import { foundOrSkip } from "../../support/shared/skip";

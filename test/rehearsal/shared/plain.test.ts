@@ -11,7 +11,7 @@ import {
     findNodeProjectSkipReason,
     type CliProject,
 } from "../../../tools/pulumi/cli-project";
-import { BACKUP_CONFIG } from "../../support/outscale/backup-address";
+import { BACKUP_CONFIG } from "../../support/shared/backup-address";
 import { configFor, OPENING, OUTSIDE } from "../../support/shared/deployment";
 import { filesBelow, assertHidden } from "../../support/shared/secrets";
 import { shapeOf, type AccountShape } from "../../support/outscale/staged-account";

@@ -91,7 +91,7 @@ afterAll(removeMaterial);
 afterAll(() => void jest.restoreAllMocks());
 
 /** What is left of a program after a bad merge. */
-const rest = (): void => void new pulumi.ComponentResource("team:index:Other", "other");
+const rest = () => new pulumi.ComponentResource("team:index:Other", "other");
 
 /** Lists what a service knows each child by, with the child's type. */
 function listNames({ resources }: TestStack): readonly (readonly [string, string])[] {
@@ -133,11 +133,7 @@ describe.each([...COMPONENTS.keys()])("%s", (kind) => {
             ARGUMENTS[kind]?.[name]?.required ?? answer().needs?.split(" ").includes(name);
         const args = Object.entries(all[kind]?.[0] ?? {}).filter(([name]) => isNeeded(name));
         return () =>
-            void new (classOf(kind))(
-                "example",
-                { ...Object.fromEntries(args), ...QUICK_KEYS[kind], ...more },
-                {},
-            );
+            new (classOf(kind))("example", { ...Object.fromEntries(args), ...QUICK_KEYS[kind], ...more }, {});
     };
 
     test("as two stacks shares no machine and no object, and is only removed on purpose", async () => {
@@ -167,7 +163,7 @@ describe.each([...COMPONENTS.keys()])("%s", (kind) => {
         test("keeps every child if the removal has no preview, whatever its arguments", async () => {
             const { programs: larger = [], options } = subjects[kind] ?? {};
             for (const args of larger) {
-                const declare = () => void new (classOf(kind))("example", withOutputs(args) as Bag, {});
+                const declare = () => new (classOf(kind))("example", withOutputs(args) as Bag, {});
                 const { state, refusal } = await simulate(new Map(), declare, options);
                 expect(refusal).toBeUndefined();
                 expect([...state.values()].map(({ type }) => type)).toContain(ANCHOR_TYPE);

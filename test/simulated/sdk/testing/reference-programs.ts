@@ -8,7 +8,7 @@ import * as cloudhsm from "../../../../sdk/cloudhsm";
 import * as kubernetes from "../../../../sdk/kubernetes";
 import * as vault from "../../../../sdk/vault";
 import { metadataOf } from "../../../support/aws/sign-in/saml-metadata";
-import { WITH_BACKUP_ADDRESS } from "../../../support/outscale/backup-address";
+import { WITH_BACKUP_ADDRESS } from "../../../support/shared/backup-address";
 import { alternativeNames } from "../../../support/pki/certificates";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 

@@ -10,7 +10,7 @@ import { setConfig, type StackConfig } from "../../../../tools/pulumi/config";
 import { NO_PLUGINS, type Plugins } from "../../../../tools/pulumi/plugins";
 import { runProgram } from "../../../../tools/pulumi/processes";
 import { buildEngineEnvironment, createEngineFolders } from "../../../../tools/pulumi/workspace";
-import { BACKUP_CONFIG } from "../../outscale/backup-address";
+import { BACKUP_CONFIG } from "../backup-address";
 import { shapeOf, type AccountShape } from "../../outscale/staged-account";
 import { OUTSIDE, pluginConfigFor } from "../deployment";
 

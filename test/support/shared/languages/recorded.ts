@@ -2,7 +2,7 @@
 import Module from "node:module";
 import { readdirSync } from "node:fs";
 import { resolve } from "node:path";
-import { WITH_BACKUP_ADDRESS } from "../../outscale/backup-address";
+import { WITH_BACKUP_ADDRESS } from "../backup-address";
 
 interface Declared {
     readonly type: string;

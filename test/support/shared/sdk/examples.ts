@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { BACKUP_CONFIG } from "../../outscale/backup-address";
+import { BACKUP_CONFIG } from "../backup-address";
 import { writeExampleFiles } from "../languages/example-files";
 
 /** The folders of examples/ that have a program or a policy pack. */

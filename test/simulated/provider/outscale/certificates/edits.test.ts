@@ -20,6 +20,18 @@ it("asks for a hand-over when a client is renamed and keeps its common name", as
     expect(account.status().exitCode).toBe(0);
 });
 
+it("refuses to replace every client at once, until that is confirmed", async () => {
+    const account = await deployAccount();
+    const old = account.take("ci");
+    const clients = { ada: EC, build: EC };
+    const refusal = await account.preview({ clients }).then(() => "", String);
+    expect(refusal).toMatch(/would lock out operator and ci[^]*one of\s+today.s `clients`/);
+    for (const kept of [{ operator: EC }, { pipeline: { ...EC, commonName: "ci" } }])
+        expect((await account.preview({ clients: { ...clients, ...kept } })).printed).toContain("ada");
+    await account.deploy({ clients, allowLockout: /allowLockout: "(.+?)"/.exec(refusal)?.[1] });
+    expect([account.admits(old), account.admits(account.take("build"))]).toEqual([false, true]);
+});
+
 it.each([
     ["the state", {}, "earlier certificates stay refused", false],
     [

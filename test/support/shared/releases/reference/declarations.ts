@@ -9,7 +9,7 @@ import { deploy } from "../../../../../sdk/testing";
 import { toPublicType } from "../../../../../sdk/testing/deployment";
 import { asProperties, type Properties } from "../../../../../sdk/testing/values";
 import { runPulumiProgram } from "../../../../../tools/quickstart/program";
-import { BACKUP_CONFIG } from "../../../outscale/backup-address";
+import { BACKUP_CONFIG } from "../../backup-address";
 import { withRecordedDate } from "../releases";
 import { createInputDescriber } from "./inputs";
 
