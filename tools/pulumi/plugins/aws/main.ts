@@ -56,6 +56,10 @@ servePlugin(() => ({
         takenNames.release(parseUrnType(urn), state);
     },
     async invoke(token, inputs) {
-        return { ...provider.invoke(token, inputs, region), ...(await callHook("call", token, "", inputs)) };
+        return {
+            ...provider.invoke(token, inputs, region),
+            ...provider.lookUpExisting(token, inputs, existingFile),
+            ...(await callHook("call", token, "", inputs)),
+        };
     },
 }));

@@ -102,12 +102,23 @@ function simulateCreate(urn: string, inputs: Properties, region: string) {
     return getResourceType(urn).create({ urn, region, inputs: asProperties(unwrapSecrets(inputs)) });
 }
 
-/** Finds an object to import or read in `file`, a JSON object that has each one's outputs under its id. */
-export function findExisting(urn: string, id: string, file: string | undefined) {
+/** Finds an object in `file`, a JSON object that has each one's outputs under its id. */
+function readExisting(id: unknown, file: string | undefined): Properties | undefined {
     if (file === undefined || !existsSync(file)) return undefined;
-    const found = asProperties(JSON.parse(readFileSync(file, "utf8")))[id];
-    if (found === undefined) return undefined;
-    const outs = asProperties(found);
+    const found = asProperties(JSON.parse(readFileSync(file, "utf8")))[String(id)];
+    return found === undefined ? undefined : asProperties(found);
+}
+
+/** Answers one of IAM's functions from `file`. */
+export function lookUpExisting(token: string, inputs: unknown, file: string | undefined) {
+    const { name, arn } = asProperties(unwrapSecrets(inputs));
+    return token.startsWith("aws:iam/") ? readExisting(name ?? arn, file) : undefined;
+}
+
+/** Finds an object to import or read in `file`. */
+export function findExisting(urn: string, id: string, file: string | undefined) {
+    const outs = readExisting(id, file);
+    if (outs === undefined) return undefined;
     const { inputs } = getResourceType(urn);
     return {
         outs,
