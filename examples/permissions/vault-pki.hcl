@@ -25,5 +25,5 @@ path "sys/mounts/auth/approle"      { capabilities = ["read"] }
 path "sys/mounts/auth/approle/tune" { capabilities = ["read", "update"] }
 path "auth/approle/*"               { capabilities = ["create", "read", "update", "delete", "list"] }
 
-# To see whether a secret id is still wrapped, before the one that it replaces is destroyed.
-path "sys/leases/lookup/auth/approle/role/*" { capabilities = ["list", "sudo"] }
+# To see which secret id signed in last, before an older one is destroyed. It changes nothing.
+path "identity/lookup/entity" { capabilities = ["update"] }

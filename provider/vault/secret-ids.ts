@@ -4,8 +4,10 @@ import { z } from "zod";
 const secretIdsSchema = z.object({
     /** The role's API path. */
     path: z.string(),
-    /** `end` is when a former one expires, if that is known. */
-    ids: z.array(z.object({ accessor: z.string(), end: z.string().optional() })),
+    /** `end` is when a former one expires, and `generation` is in its metadata. Either may be unknown. */
+    ids: z.array(
+        z.object({ accessor: z.string(), end: z.string().optional(), generation: z.string().optional() }),
+    ),
 });
 export type SecretIds = z.output<typeof secretIdsSchema>;
 

@@ -7,7 +7,7 @@ import { loadVault } from "../vault-pki/vault";
 import { readOwner, type Found } from "./decision";
 
 /** The provider reports errors only as text. These two patterns show that Vault was reachable and responded. */
-const NOT_FOUND = /no (secrets?|Identity Group) found/;
+const NOT_FOUND = /no (secrets?|Identity (Group|Entity)) found/;
 const CLIENT_ERROR = /Code: 4\d\d/;
 
 const mountsSchema = z.record(

@@ -28,8 +28,8 @@ export interface AppRoleArgs {
     /** How long the token that unwraps the secret id is valid, "1m" to "32d", with a warning above "7d". Default: "24h". */
     wrappingTtl?: string;
     /**
-     * A whole-number counter. Raise it by one to get a new wrapped secret id. That destroys all earlier ones but the
-     * last, so if the last has expired before it was unwrapped, destroy that one first. Default: 1.
+     * A whole-number counter. Raise it by one to get a new wrapped secret id. That destroys the one before last, or is
+     * refused if the clients may still use that one. Default: 1.
      */
     secretIdGeneration?: number;
 }

@@ -1,4 +1,4 @@
-/** Reads the keys and issuers of a PKI mount for VaultPki, through the program's Vault provider. */
+/** Reads a PKI mount's keys and issuers, and an AppRole's last sign-in, for VaultPki, through the program's Vault provider. */
 import { z } from "zod";
 import { tryParseJson } from "../../../provider/shared/json";
 import { VaultReader } from "../ownership/reader";
@@ -17,6 +17,8 @@ const issuerSchema = z.object({
 const defaultSchema = z.object({ default: z.string() }).optional();
 /** The results of the provider's functions. Every field is absent under mocks or an unknown provider config. */
 const resultSchema = z.object({ keyInfoJson: z.string().nullish(), keys: z.array(z.string()).optional() });
+const aliasSchema = z.object({ name: z.string(), metadata: z.record(z.string(), z.string()).catch({}) });
+const entitySchema = z.object({ aliases: z.array(aliasSchema).default([]) });
 
 type ExistingIssuer = z.output<typeof issuerSchema>;
 
@@ -52,6 +54,21 @@ export class VaultLookups extends VaultReader {
             if (issuer !== undefined) issuers.push(issuer);
         }
         return issuers;
+    }
+
+    /**
+     * Returns the metadata of the secret id that last signed in as an AppRole, which Vault copies to the role's alias.
+     * @param paths where the auth method may be, if this update moves it
+     */
+    async readLastSignIn(
+        paths: readonly string[],
+        aliasName: string,
+    ): Promise<Record<string, string> | undefined> {
+        const mounts = await Promise.all(paths.map((path) => this.findMount("sys/auth", path, "approle")));
+        const aliasMountAccessor = mounts.find((mount) => mount?.accessor)?.accessor;
+        const find = () => loadVault().identity.getEntity({ aliasMountAccessor, aliasName }, this.options);
+        const { aliases } = entitySchema.parse((await this.call(find)) ?? {});
+        return aliases.find(({ name }) => name === aliasName)?.metadata;
     }
 
     async #readIssuer(backend: string, id: string): Promise<ExistingIssuer> {

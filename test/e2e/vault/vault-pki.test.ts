@@ -210,20 +210,21 @@ describe("VaultPki on the real engine", function () {
         assert.doesNotMatch(await readDetails(stack), /A former secret id/);
     });
 
-    it("ends the secret id before last with a new one, but not while the last is still wrapped", async () => {
+    it("ends the secret id before last with a new one, but only once the last has signed in", async () => {
         // The refused sign-ins above have made Vault lock the role id.
         const { accessor } = await api.ok("GET", "sys/mounts/auth/approle");
         const roleId = outputOf(up.outputs, "certManagerRoleId");
         await api.ok("POST", `sys/locked-users/${String(accessor)}/unlock/${roleId}`);
         const hold = () => holdSecretId(api, roleId, outputOf(up.outputs, "certManagerToken"));
         const second = await hold();
+        assert.ok(await second.signsIn());
         again.secretIdGeneration = 3;
         up = await stack.up(signed(issuer, { certManager: again }));
         again.secretIdGeneration = 7;
-        const { message } = await failureOf(stack.up(signed(issuer, { certManager: again })));
-        assert.match(message, /a secret id has not been unwrapped/);
-        assert.ok(await second.signsIn());
         const third = await hold();
+        const { message } = await failureOf(stack.up(signed(issuer, { certManager: again })));
+        assert.match(message, /no sign-in with the newest/);
+        assert.deepEqual([await second.signsIn(), await third.signsIn()], [true, true]);
         up = await stack.up(signed(issuer, { certManager: again }));
         assert.deepEqual([await second.signsIn(), await third.signsIn()], [false, true]);
     });

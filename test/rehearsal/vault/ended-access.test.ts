@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, describe, it } from "mocha";
-import type { UpResult } from "../../../tools/pulumi/engine";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { pollUntil } from "../../../tools/services/shared/poll";
 import { assertAccessEnds } from "../../support/ended-access/suite";
@@ -11,7 +10,7 @@ import { readLiveStatus, runBao, saveSnapshot } from "../../support/ended-access
 import { EC, openOperator } from "../../support/pki/signing";
 import { shellBlocks } from "../../support/shared/pages";
 import { BOUND_CIDRS, deployPki, MOUNT } from "../../support/vault/pki/deployed-pki";
-import { DOMAIN, outputOf, readLockoutToken } from "../../support/vault/vault-pki-program";
+import { DOMAIN, readLockoutToken } from "../../support/vault/vault-pki-program";
 
 const LEAKS = "docs/emergency/leaked.md";
 const TOKEN_TTL_SECONDS = 60;
@@ -151,13 +150,10 @@ describe("access through VaultPki ends", function () {
         assert.equal(await holder.signIn("moved"), undefined);
 
         const replace = { ...pki.withArgs(), replace: ["**::pki-cert-manager-secret-id"] };
-        const unwrap = ({ outputs }: UpResult) =>
-            holdSecretId(pki.api, pki.readOutput("certManagerRoleId"), outputOf(outputs, "certManagerToken"));
-        const beforeLast = await hold();
-        const last = await unwrap(await pki.stack.up(replace));
-        assert.ok(await beforeLast.signIn("moved"));
-        assert.equal(listDestroyCommands(await pki.stack.up(replace)).length, 1);
-        assert.equal(await beforeLast.signIn("moved"), undefined);
-        assert.ok(await last.signIn("moved"));
+        const former = await hold();
+        const printed = listDestroyCommands(await pki.stack.up(replace));
+        assert.ok(await former.signIn("moved"));
+        await runBao(printed.join("\n"), environment());
+        assert.equal(await former.signIn("moved"), undefined);
     });
 });

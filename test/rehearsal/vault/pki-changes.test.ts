@@ -67,7 +67,6 @@ describe("VaultPki through ordinary changes", function () {
         );
         assert.match(message, /snapshot\.name: Another AppRole of this component has that name/);
 
-        await pki.endWrappingTokens();
         await confirm({});
         assert.deepEqual(await readVault(), first);
         await assertClean();

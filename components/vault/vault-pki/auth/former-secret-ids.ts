@@ -1,7 +1,9 @@
 /** Ends an AppRole's secret id before last when it gets a new one, and records those that still sign in. */
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
+import { z } from "zod";
 import { invalidInput } from "../../../../provider/shared/errors";
+import { tryParseJson } from "../../../../provider/shared/json";
 import { formatDestroyCommand, type SecretIds } from "../../../../provider/vault/secret-ids";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { ResourceChain } from "../../../shared/chain";
@@ -33,8 +35,8 @@ interface Survey extends SecretIds {
     readonly ended: readonly string[];
     /** Why Vault's list could not be read. `ids` is then what was recorded. */
     readonly failure: Error | undefined;
-    /** Whether no secret id is still wrapped, or why that is unknown. */
-    readonly areUnwrapped: boolean | Error;
+    /** The metadata of the secret id that signed in last. Undefined if none ever has. */
+    readonly lastSignIn: Readonly<Record<string, string>> | Error | undefined;
 }
 
 /**
@@ -81,14 +83,22 @@ export function declareSecretId(
                 takeover.component,
             );
         if (failure !== undefined && (await lastUpdate).secretIds?.[property] === undefined) return undefined;
-        return { path, ids: [...former, ...(newest === undefined ? [] : [{ accessor: newest }])] };
+        return {
+            path,
+            ids: [
+                ...former,
+                ...(newest === undefined
+                    ? []
+                    : [{ accessor: newest, generation: readGeneration(plan.fields.metadata) }]),
+            ],
+        };
     });
     return { secretId, record };
 }
 
 /** @throws PortcullisError `InvalidInput` if a client may have no other secret id than one of those to destroy */
 function selectOlder(property: string, survey: Survey): readonly string[] {
-    const { ids, last, failure, areUnwrapped } = survey;
+    const { ids, last, failure, lastSignIn } = survey;
     // A stack that takes an AppRole over cannot tell which came last.
     if (last === undefined) return [];
     if (failure !== undefined && !pulumi.runtime.isDryRun())
@@ -98,14 +108,14 @@ function selectOlder(property: string, survey: Survey): readonly string[] {
             `Make sure that Vault is reachable, and that the provider's token may list ${survey.path}/secret-id.`,
         );
     if (failure !== undefined || ids.length < 2) return [];
-    const older = ids.map(({ accessor }) => accessor).filter((accessor) => accessor !== last);
-    if (areUnwrapped === true && older.length < ids.length) return older;
-    const doubt =
-        older.length === ids.length
-            ? "the newest is gone"
-            : areUnwrapped === false
-              ? "a secret id has not been unwrapped"
-              : `the provider's token may not list sys/leases/lookup/${survey.path}/secret-id with "sudo", which shows whether the newest was unwrapped`;
+    const older = ids.filter(({ accessor }) => accessor !== last);
+    const doubt = findDoubt(
+        property,
+        ids.find(({ accessor }) => accessor === last),
+        older,
+        lastSignIn,
+    );
+    if (doubt === undefined) return older.map(({ accessor }) => accessor);
     const commands = ids.map(
         ({ accessor }) =>
             `\n    ${accessor === last ? "newest" : "former"}: ${formatDestroyCommand(survey, accessor)}`,
@@ -115,6 +125,26 @@ function selectOlder(property: string, survey: Survey): readonly string[] {
         `A new secret id would end a former one that clients may still need: ${doubt}.`,
         `Destroy all but the one that they have, and run \`pulumi up\` again:${commands.join("")}`,
     );
+}
+
+/** Returns why the clients may not have the newest secret id. A wrapping token that expired unused leaves no trace. */
+function findDoubt(
+    property: string,
+    newest: SecretIds["ids"][number] | undefined,
+    older: SecretIds["ids"],
+    lastSignIn: Survey["lastSignIn"],
+): string | undefined {
+    if (newest === undefined) return "the newest is gone";
+    if (lastSignIn instanceof Error)
+        return "the provider's token may not update identity/lookup/entity, which shows the last sign-in";
+    // A drill signs in to a restored server only.
+    if (lastSignIn === undefined && property !== "drill") return undefined;
+    const isDistinct = older.every(
+        ({ generation }) => generation !== undefined && generation !== newest.generation,
+    );
+    return isDistinct && lastSignIn?.generation === newest.generation
+        ? undefined
+        : "Vault shows no sign-in with the newest";
 }
 
 async function surveySecretIds(
@@ -137,19 +167,20 @@ async function surveySecretIds(
     const listed = await lookups.list(`${path}/secret-id`).catch(toError);
     // What others add is theirs. Without a record, nothing tells those from the component's own.
     const accessors = listed instanceof Error ? own : listed.filter((id) => !recorded || own.includes(id));
-    // Each wrapping token has a lease below the path that issued it, until it is used or expires.
-    const leases =
-        accessors.length > 1 ? await lookups.list(`sys/leases/lookup/${path}/secret-id`).catch(toError) : [];
+    const mounts = [stored?.backend, fields.backend].map(String);
+    const lastSignIn =
+        accessors.length > 1
+            ? await lookups.readLastSignIn(mounts, previous?.roleId ?? roleId ?? "").catch(toError)
+            : undefined;
     const prefix = `${suffix}-ended-`;
     return {
         namespace: await namespace.path,
         path,
         ids: accessors.toSorted().map((accessor) => {
-            const isPrevious = accessor === previous?.secretIdAccessor;
-            const end = isPrevious
-                ? previous.secretIdEnd
-                : recorded?.find((id) => id.accessor === accessor)?.end;
-            return { accessor, ...(typeof end === "string" && { end }) };
+            const known = recorded?.find((id) => id.accessor === accessor);
+            const end = accessor === previous?.secretIdAccessor ? previous.secretIdEnd : known?.end;
+            const generation = accessor === newest ? readGeneration(stored?.metadata) : known?.generation;
+            return { accessor, ...(typeof end === "string" && { end }), ...(generation && { generation }) };
         }),
         last: isSameRole ? newest : undefined,
         isRenewed:
@@ -158,6 +189,10 @@ async function surveySecretIds(
             child.suffix.startsWith(prefix) ? child.suffix.slice(prefix.length) : [],
         ),
         failure: listed instanceof Error ? listed : undefined,
-        areUnwrapped: leases instanceof Error ? leases : leases.length === 0,
+        lastSignIn,
     };
+}
+
+function readGeneration(metadata: unknown): string | undefined {
+    return z.object({ generation: z.string() }).safeParse(tryParseJson(String(metadata))).data?.generation;
 }

@@ -87,12 +87,6 @@ export function deployPki() {
         deploy,
         readOutput,
         signRequest,
-        /** Ends the wrapping tokens that no test has used, which would hold up the next secret id. */
-        endWrappingTokens: () =>
-            new VaultApi(vault.server.url, vault.token).ok(
-                "POST",
-                "sys/leases/revoke-prefix/auth/approle/role",
-            ),
         /** Deploys without reading the outputs, which would start the CLI again. */
         update: (changes?: Changes, options?: ProgramOptions) =>
             stack.up({ ...withArgs(changes, options), outputs: false }),

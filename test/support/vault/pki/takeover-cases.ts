@@ -68,7 +68,6 @@ export function addTakeoverCases(pki: DeployedPki): void {
     });
 
     it("goes on from an update that created an AppRole and could not record it", async () => {
-        await pki.endWrappingTokens();
         await forgetAllBut((urn) => !/::pki-(snapshot|snapshot-secret-id|access)$/.test(urn));
         const roleId = readOutput("snapshotRoleId");
         await deploy();

@@ -13,7 +13,7 @@ import { LEAST } from "../../../../unit/components/vault/vault-pki/fixture";
 useQuietConsole();
 
 const ROLE = "auth/approle/role/cert-manager";
-const [SECRET_IDS, LEASES] = [`${ROLE}/secret-id`, `sys/leases/lookup/${ROLE}/secret-id`];
+const SECRET_IDS = `${ROLE}/secret-id`;
 const destroyedSchema = z.object({ secret_id_accessor: z.string() });
 
 function exportState({ resources }: TestStack): string {
@@ -26,18 +26,23 @@ function exportState({ resources }: TestStack): string {
     return JSON.stringify({ deployment: { resources: entries } });
 }
 
-/** Deploys on a Vault that numbers its secret ids. `failing` is a path, or the end of a resource's type. */
+/** Deploys on a Vault that numbers its secret ids, whose client signs in with each. `failing` is a path, or the end of a resource's type. */
 async function open(earlier: readonly string[] = []) {
-    const vault = { ids: [...earlier], wrapped: [] as string[], failing: "", count: 0 };
+    const vault = { ids: [...earlier], failing: "", count: 0, isDelivering: true, signedIn: "" };
     const { mocks: scripted } = scriptProviders({
         getSecretsList({ path }) {
             if (path === vault.failing) return new Error("Code: 403. permission denied");
-            return { names: { [SECRET_IDS]: [...vault.ids], [LEASES]: vault.wrapped }[String(path)] ?? [] };
+            return { names: path === SECRET_IDS ? [...vault.ids] : [] };
+        },
+        getEntity({ aliasName: name }) {
+            if (vault.failing === "getEntity") return new Error("Code: 403. permission denied");
+            if (vault.signedIn === "") return new Error("no Identity Entity found");
+            return { aliases: [{ name, metadata: JSON.parse(vault.signedIn) as object }] };
         },
     });
     const newResource: OwnMocks["newResource"] = ({ type, inputs }) => {
         if (type.endsWith(`:${vault.failing}`)) throw new Error("Vault is sealed");
-        const { path, dataJson } = revealSecrets(asProperties(inputs));
+        const { path, dataJson, metadata } = revealSecrets(asProperties(inputs));
         if (path === `${ROLE}/secret-id-accessor/lookup`)
             return { state: { writeData: { expiration_time: "2099-01-01T00:00:00Z" } } };
         if (path === `${ROLE}/secret-id-accessor/destroy`) {
@@ -47,6 +52,7 @@ async function open(earlier: readonly string[] = []) {
         }
         if (!type.endsWith(":AuthBackendRoleSecretId")) return undefined;
         vault.ids.push(`id-${++vault.count}`);
+        if (vault.isDelivering) vault.signedIn = String(metadata);
         return { state: { wrappingAccessor: vault.ids.at(-1) } };
     };
     const options = { mocks: { ...scripted, newResource } };
@@ -90,13 +96,22 @@ test("the next preview changes nothing", async () => {
     expect((await preview(3)).changes).toEqual([]);
 });
 
-test("earlier secret ids are shown until the next generation ends them all, but not one added since", async () => {
+test("earlier secret ids are shown, and must end before the next, but not one added since", async () => {
     const { vault, update, listShown } = await open(["a", "b"]);
     vault.ids.push("theirs");
     await update(1, { tokenTtl: "5m" });
     expect(listShown()).toEqual(["a", "b"]);
+    await expect(update(2)).rejects.toThrow(/former: .*=a\n.*former: .*=b\n.*newest: .*=id-1$/m);
+    vault.ids.splice(0, 2);
     await update(2);
     expect(vault.ids).toEqual(["id-1", "theirs", "id-2"]);
+});
+
+test("the secret id before last ends if nobody has ever signed in", async () => {
+    const { vault, update } = await open();
+    Object.assign(vault, { isDelivering: false, signedIn: "" });
+    for (const generation of [2, 3]) await update(generation);
+    expect(vault.ids).toEqual(["id-2", "id-3"]);
 });
 
 test.each(["Endpoint", "AuthBackendRoleSecretId", SECRET_IDS])(
@@ -115,8 +130,8 @@ test.each(["Endpoint", "AuthBackendRoleSecretId", SECRET_IDS])(
 
 describe("a former secret id that clients may still need", () => {
     test.each([
-        ["has not been unwrapped", { wrapped: ["lease"] }],
-        [`may not list ${LEASES}`, { failing: LEASES }],
+        ["no sign-in with the newest", { isDelivering: false }],
+        ["may not update identity/lookup/entity", { failing: "getEntity" }],
     ])("stays, with the refusal %s, until the newest is destroyed", async (reason, change) => {
         const { vault, update, preview } = await open();
         Object.assign(vault, change);
@@ -128,6 +143,12 @@ describe("a former secret id that clients may still need", () => {
         vault.ids.pop();
         await update(3);
         expect(vault.ids).toEqual(["id-1", "id-3"]);
+    });
+
+    test("stays if the newest has its generation, so that a sign-in shows nothing", async () => {
+        const { update } = await open();
+        await update(1, { wrappingTtl: "1h" });
+        await expect(update(2)).rejects.toThrow("no sign-in with the newest");
     });
 
     test("stays if it is one of several, and the newest is gone", async () => {
