@@ -13,7 +13,11 @@ const listChanges = ({ changes }: Preview): string[] =>
     changes.map(({ operation, name }) => `${operation} ${name}`).sort();
 
 const authority = (commonName: string, opts?: pulumi.CustomResourceOptions) => () => {
-    const { certificatePem } = new pki.CertificateAuthority("root", { commonName, ...EC }, opts);
+    const { certificatePem } = new pki.CertificateAuthority(
+        "root",
+        { permanent: false, commonName, ...EC },
+        opts,
+    );
     return { certificatePem, id: new outscale.Ca("ca", { caPem: certificatePem }).id };
 };
 

@@ -255,15 +255,17 @@ describe("a preview in which the stack has no key for Pulumi", () => {
         async (message, clients) => {
             const backupIpRanges = [`${BACKUP}/32`];
             const stack = new ProductionStack();
-            const program = (args: AccountMfaArgs["clients"]) => () => {
-                const { certificates } = cardsOnly({ backupIpRanges, clients: args })();
+            const program = (args: AccountMfaArgs["clients"], allowLockout?: string) => () => {
+                const { certificates } = cardsOnly({ backupIpRanges, clients: args, allowLockout })();
                 return { certificates };
             };
             await stack.deploy(program({ ci: EC }));
             const certificate = stack.readCertificate("ci");
-            expect(String((await stack.up(program(clients))).error)).toContain(message);
+            const [, token] =
+                /allowLockout: "(.+?)"/.exec(String((await stack.up(program(clients))).error)) ?? [];
+            expect(String((await stack.up(program(clients, token))).error)).toContain(message);
             expect(stack.admits(certificate)).toBe(true);
-            await stack.deploy(program({ bob: EC }));
+            await stack.deploy(program({ bob: EC }, token));
             expect([certificate, stack.readCertificate("bob")].map((pem) => stack.admits(pem))).toEqual([
                 false,
                 true,
