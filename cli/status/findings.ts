@@ -181,5 +181,7 @@ function checkGate({ type, name, unread }: ComponentAccess, gate: Gate, now: Dat
     }
     if (!hasRegular(gate.entries) || hasRegular(listValidEntries(gate, now))) return [];
     const text = `Nobody has access to ${gate.title}: no credential is valid.`;
-    return [{ ...base, state: "attention", text, remedy }];
+    // One update may renew them all, where a recovery, which starts by asking the service, would be refused.
+    const renewal = `Take the steps that are listed with what has expired. Only if those fail: ${remedy}`;
+    return [{ ...base, state: "attention", text, remedy: renewal }];
 }

@@ -1,13 +1,13 @@
 /** Defines the TrustBundle component, which distributes root certificates in Kubernetes through trust-manager. */
 import * as pulumi from "@pulumi/pulumi";
 import { reportGains } from "../../shared/access/gains";
-import { refuseSwaps, relyOnAuthorities } from "../../shared/access/swaps";
+import { refuseSwaps } from "../../shared/access/swaps";
 import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
 import { noteUnverified } from "../unverified";
 import type { TrustBundleArgs } from "./args";
-import { compareBundle } from "./gains";
+import { compareBundle, listBundleReliances } from "./gains";
 import { buildSources, buildTarget } from "./manifest";
 import { parseRoots } from "./roots";
 import { createBundleSchema } from "./schema";
@@ -43,9 +43,9 @@ export class TrustBundle extends Component {
             return parsed.pem;
         });
         const context = this.createChildContext(settings);
-        const swaps = refuseSwaps(context, settings.allowLockout, (read) => [
-            relyOnAuthorities("roots", read("bundle", "spec.sources.0.inLine"), pem),
-        ]);
+        const swaps = refuseSwaps(context, settings.allowLockout, (read) =>
+            listBundleReliances({ ...settings, roots: pem }, read),
+        );
         const gate = createInputGate(Promise.all([rejectBundleRename(context, settings), swaps]));
         const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-bundle`,

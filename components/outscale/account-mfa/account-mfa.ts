@@ -84,7 +84,7 @@ export class AccountMfa extends Component {
         const plan = createPlan(setup, hints, context.readChildren);
         const { caIds, rules } = createAccessRules(setup, plan);
         const sessionBaseline = prepareTrustedSession(setup, plan);
-        const accessKeys = createAccessKeys(setup, plan, sessionBaseline);
+        const accessKeys = createAccessKeys(setup, plan, sessionBaseline, context);
         const firstProof = createFirstProof(setup, plan, rules);
         const retiredRules = retireDefaultRules(setup, plan, firstProof, accessKeys);
         const finalProof = createFinalProof(setup, plan, rules, firstProof, retiredRules);

@@ -115,7 +115,7 @@ export interface GivenClientArgs {
 
 /** A rule that admits holders of a certificate. All its criteria must match. */
 export interface CertificateRuleArgs {
-    /** Subject common names, compared exactly. Default: any. */
+    /** Subject common names, compared exactly. Default: those of `clients`, or any with `onlyClients: false`. */
     cns?: pulumi.Input<pulumi.Input<string>[]>;
     /** Addresses or CIDR ranges. Default: any. */
     ipRanges?: pulumi.Input<pulumi.Input<string>[]>;
@@ -197,7 +197,7 @@ export interface AccountMfaArgs extends LockoutArgs {
     clients: Record<string, IssuedClientArgs | GivenClientArgs>;
     /**
      * Rules for holders of certificates, by name. Each is created once for each accepted CA (`certificate-1`).
-     * Default: one rule, `certificate`, for any holder.
+     * Default: one rule, `certificate`, for every client.
      */
     rules?: Record<string, CertificateRuleArgs>;
     /**

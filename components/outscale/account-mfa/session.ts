@@ -6,6 +6,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { AccessKey } from "../../../provider/outscale/classes/access-key";
 import { ApiAccessPolicy } from "../../../provider/outscale/classes/api-access-policy";
 import { KeyAudit, type AccountRecord } from "../../../provider/outscale/classes/key-audit";
+import { createLabelAliases, type DeployedContext } from "../../shared/labels";
 import { withHints } from "./hints";
 import type { Plan } from "./plan";
 import type { Setup } from "./setup";
@@ -38,14 +39,25 @@ export function createAccessKeys(
     { name, args }: Setup,
     { childOpts }: Plan,
     baseline: SessionBaseline | undefined,
+    context: DeployedContext,
 ): ReadonlyMap<string, AccessKey> {
+    // An adopted key whose label is renamed would otherwise be deactivated under the old one.
+    const findAliases = createLabelAliases(context, {
+        property: "accessKeys",
+        values: Object.fromEntries(
+            Object.entries(args.accessKeys).flatMap(([label, { adoptId }]) =>
+                adoptId ? [[`key-${label}`, adoptId]] : [],
+            ),
+        ),
+        readValue: ({ outputs }) => outputs.found && outputs.accessKeyId,
+    });
     const dependsOn = [...childOpts.dependsOn, ...(baseline === undefined ? [] : [baseline.relaxed])];
     const keys = Object.entries(args.accessKeys).map(([keyName, accessKeyArgs]): [string, AccessKey] => [
         keyName,
         new AccessKey(
             `${name}-key-${keyName}`,
             { ...accessKeyArgs, ...(args.inUse !== undefined && { inUse: args.inUse }), plan: name },
-            { ...childOpts, dependsOn },
+            { ...childOpts, dependsOn, aliases: findAliases(`key-${keyName}`) },
         ),
     ]);
     return new Map(keys);

@@ -154,7 +154,8 @@ function findSchemaFailures(
             const { path } = issue.path.reduce(enterPosition, root);
             const rest = issue.code === "custom" ? String(issue.params?.property ?? "") : "";
             return { property: joinPath(path, rest) || "args", reason: issue.message };
-        });
+        })
+        .filter(({ property }) => !refused.has(property));
 }
 
 function applyDefault(value: unknown, { defaultValue }: Position): unknown {

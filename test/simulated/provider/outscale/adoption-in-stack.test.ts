@@ -94,6 +94,20 @@ describe("an object of OUTSCALE's own provider", () => {
         );
     });
 
+    test("stays one key if AccountMfa adopts it, and its label is renamed", async () => {
+        const { stack, id } = await openHeld("AccessKey", () => ({ retainOnDelete: true }));
+        const ec = { keyAlgorithm: "EC-P256" } as const;
+        const declare = (label: string) => () =>
+            new AccountMfa("account", {
+                authority: ec,
+                clients: { operator: ec },
+                accessKeys: { [label]: { adoptId: id, expirationDate } },
+            }).urn;
+        await stack.update(declare("old"));
+        const { changes } = await stack.preview(declare("legacy"));
+        expect(changes.filter(({ operation }) => operation !== "update")).toEqual([]);
+    });
+
     test.each([
         ["retained", () => ({ retainOnDelete: true })],
         ["only read", (id: string) => ({ id })],

@@ -152,6 +152,7 @@ describe("an OUTSCALE account", () => {
         expect(listWho(assess(state, "2027-04-01"))).toEqual(["own", "pipeline"]);
         const text = formatReport(assess(state, "2028-01-01"));
         expect(text).toContain('Nobody has access to the OUTSCALE account "account"');
+        expect(text.replaceAll(/\s+/g, " ")).toContain("with what has expired. Only if those fail: Deploy");
         expect(text).toContain("docs/emergency/locked-out.md");
         expect(text).toMatch(/^ {2}310 days ago +2027-02-24 account: the access key "pipeline"/m);
     });

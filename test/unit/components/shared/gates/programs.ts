@@ -45,9 +45,9 @@ export interface Outcome {
     readonly text: string;
 }
 
-/** The warnings that these programs always get, whatever changes. */
+/** The notes and warnings that these programs always get, whatever changes. */
 const STANDING_WARNINGS =
-    /not signed|is active|certificate request|Register at least|maintained|the audit log stays/;
+    /no certificate for Vault|not signed|is active|certificate request|Register at least|maintained|the audit log stays/;
 
 export async function tryChange(stack: TestStack, program: Program): Promise<Outcome> {
     try {
@@ -55,7 +55,9 @@ export async function tryChange(stack: TestStack, program: Program): Promise<Out
         const warnings = preview.warnings.filter((warning) => !STANDING_WARNINGS.test(warning));
         return {
             verdict: warnings.length > 0 ? "warned" : "passed",
-            text: [...preview.messages, ...warnings].join("\n"),
+            text: [...preview.messages.filter((note) => !STANDING_WARNINGS.test(note)), ...warnings].join(
+                "\n",
+            ),
         };
     } catch (error) {
         return { verdict: "refused", text: String(error) };
