@@ -146,9 +146,10 @@ function checkVariants(
     if (variants.length === 0 || matching.some((variant) => listForeign(variant).length === 0)) return;
     const chosen = matching.at(-1);
     if (chosen !== undefined) {
-        const own = listRequired(chosen).at(-1);
         for (const name of listForeign(chosen)) {
-            const [needed] = listRequired(variants.find((variant) => name in variant) ?? {});
+            const other = variants.find((variant) => name in variant) ?? {};
+            const [needed] = listRequired(other);
+            const own = listRequired(chosen).find((each) => !(each in other)) ?? listRequired(chosen)[0];
             const reason =
                 own === undefined
                     ? `Only valid with \`${needed}\`. Set that too, or remove \`${name}\`.`

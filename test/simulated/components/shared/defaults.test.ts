@@ -81,7 +81,12 @@ function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof progr
     const issuer = { name: "vault", kind: "ClusterIssuer", limits: { domains: ["example.org"] } };
     return {
         GatewayTls: [{ ...all.GatewayTls?.[1], issuer, certificates: { "gateway-tls": { issuer } } }],
-        CertIssuers: [{ vault: { vault: { ...vault, limits: { domains: ["example.org"] } } } }],
+        CertIssuers: [
+            {
+                certManager: { existingVersion: "v1.21.3" },
+                vault: { vault: { ...vault, limits: { domains: ["example.org"] } } },
+            },
+        ],
         DevelopmentVault: [{ ...all.DevelopmentVault?.[0], image: { owner: "self", name: "own-*" } }],
         OfflineAuthority: [
             {
@@ -115,7 +120,12 @@ test.each(pages)("the defaults on %s are those of the component", async (page) =
             if (given === undefined) continue;
             const found = await declared(name, given as Bag).catch((error: unknown) => {
                 // It belongs to another form of its object, which another program has.
-                if (!/argument has no effect with|With existingBucket,/.test(String(error))) throw error;
+                if (
+                    !/Only valid with|Cannot be combined with|argument has no effect with|With existingBucket,/.test(
+                        String(error),
+                    )
+                )
+                    throw error;
             });
             if (found === undefined) continue;
             untried.delete(path);

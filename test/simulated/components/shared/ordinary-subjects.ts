@@ -172,6 +172,20 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
                         },
                     },
                 },
+                { ...all.CertIssuers?.[0], certManager: { existingVersion: "v1.21.3" } },
+                ...[
+                    {
+                        type: "irsa",
+                        oidcProviderArn: "arn:aws:iam::123456789012:oidc-provider/oidc.example.org/id/ABC",
+                    },
+                    { type: "podIdentity", clusterName: "blue" },
+                ].map((identity) => ({
+                    letsEncrypt: {
+                        ...(all.CertIssuers?.at(-1)?.letsEncrypt as Bag),
+                        serviceAccount: "route53",
+                        identity,
+                    },
+                })),
             ],
         },
         DevelopmentVault: {
@@ -300,6 +314,14 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
                     binary: {
                         url: "https://example.org/bao_2.6.2_Linux_x86_64.tar.gz",
                         sha256: "a1".repeat(32),
+                    },
+                },
+                {
+                    ...all.VaultCluster?.[0],
+                    image: { id: "ami-0123456789abcdef0" },
+                    binary: {
+                        path: "/usr/bin/bao",
+                        sealPlugin: { url: "https://example.org/kms-aws", sha256: "b2".repeat(32) },
                     },
                 },
             ],

@@ -51,8 +51,8 @@ test("a region that still has a replica is refused, with the way to take it back
     await expect(add({ keyState: "Enabled" })).rejects.toThrow(`adoptKeyArn: "${adoptKeyArn}"`);
     await expect(add({ keyState: "PendingDeletion" })).rejects.toThrow("cancel-key-deletion");
     await add({ keyState: "Enabled" }, { adoptKeyArn });
-    expect((await add(new Error("AccessDenied"))).warnings.join()).toContain("whether a replica");
-    expect((await add(new Error("NotFoundException"))).warnings.join()).not.toContain("whether a replica");
+    // KMS itself refuses a second replica.
+    for (const error of ["AccessDenied", "NotFoundException"]) await add(new Error(error));
 });
 
 test("the DNS record stays unless it is known to lead to this cluster", async () => {

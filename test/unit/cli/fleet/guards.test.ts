@@ -29,7 +29,7 @@ let duringOperation: (options: UpOptions) => void;
 let sendToWorker: (message: string) => void;
 
 /** A stack without a state, and without environments. */
-const answer = (args: readonly string[]): string => (args.includes("env") ? "[]" : "{}");
+const answer = (args: readonly string[]): string => (args.includes("env") ? "[]" : '{"deployment":{}}');
 
 function createStack(name: string): Promise<Stack> {
     const record = (operation: string) => (options: UpOptions) => {

@@ -22,7 +22,7 @@ export const pkiSubjects = (
             privateKeyFile: { path: "key.pem", passphraseVariable: "PASSPHRASE" },
         }),
         outputs: () => ({ certificatePem: "", notBefore: "", notAfter: NEVER, fingerprintSha1: "" }),
-        ignored: [],
+        ignored: ["permanent"],
         replacing: ["commonName", "organization", "keyAlgorithm", "pathLength"],
     },
     "pki:ClientCertificate": {

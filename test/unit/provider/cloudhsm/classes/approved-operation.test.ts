@@ -12,7 +12,8 @@ import { policyDigest } from "../../../../../provider/cloudhsm/quorum/policy";
 import { children } from "../../../../support/shared/components/children";
 import { makeApprovers, policyOf } from "../../../../support/cloudhsm/quorum";
 
-const told = jest.spyOn(pulumi.log, "warn").mockResolvedValue();
+const told = jest.fn(() => Promise.resolve());
+for (const level of ["info", "warn"] as const) jest.spyOn(pulumi.log, level).mockImplementation(told);
 afterAll(() => void jest.restoreAllMocks());
 
 const policy = policyOf(makeApprovers(2));
