@@ -17,9 +17,7 @@ describe("an OUTSCALE account after a long absence", function () {
         await recoverFromAbsence(calendar, { firstDay: 15, hasPipeline: false });
     });
 
-    it("comes back after 400 days in which the pipeline missed the renewal, and then kept failing", async () => {
-        const errors = await recoverFromAbsence(calendar, { firstDay: 1, hasPipeline: true });
-        assert.ok(errors.length > 0);
-        for (const error of errors) assert.match(error, /its CA expired on .* from a backup address: 192/s);
+    it("comes back after 400 days in which only the pipeline ran, and never failed although it missed a renewal", async () => {
+        assert.deepEqual(await recoverFromAbsence(calendar, { firstDay: 1, hasPipeline: true }), []);
     });
 });
