@@ -131,15 +131,10 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
             boundCidrs: boundCidrsField,
             canaryMount: mountField,
         }),
-        drill: schemaFor<DrillRoleArgs>()
-            .fields({ ...lifetimeFields, name: appRoleNameField.default("drill") })
-            .check(
-                refuseIf(
-                    (drill) => "boundCidrs" in drill,
-                    "boundCidrs",
-                    "A drill (test restore) only signs in to its own server, from 127.0.0.1. Leave this argument out.",
-                ),
-            ),
+        drill: schemaFor<DrillRoleArgs>().fields({
+            ...lifetimeFields,
+            name: appRoleNameField.default("drill"),
+        }),
         keepOnDestroy: z.boolean().default(true),
         protect: protectField,
     })

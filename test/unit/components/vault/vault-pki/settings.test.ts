@@ -151,7 +151,7 @@ describe("refused, with what to do", () => {
             "a drill from elsewhere",
             // As a program without types might write it.
             { snapshot: certManager, drill: { ...certManager } },
-            "drill.boundCidrs: A drill (test restore) only signs in to its own server, from 127.0.0.1. Leave this argument out.",
+            "drill.boundCidrs: Unknown argument.",
         ],
         [
             "half a secret id of a drill",
