@@ -3,6 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { mergeGates } from "../../../provider/shared/access/attempt";
 import { resolvePlanned } from "../../shared/access/planned-values";
+import { createChildReader, type Deployed } from "../../shared/access/gains";
+import { relyOnAuthorities, type Reliance } from "../../shared/access/swaps";
 import { readText } from "../../shared/access/unchecked-arguments";
 import type { VaultObjects } from "../ownership/reader";
 import { listPkiRemovals } from "./existing/overwritten";
@@ -35,10 +37,11 @@ interface CheckContext {
     readonly lastUpdate: Promise<LastUpdate>;
     readonly role: object;
     readonly found: Promise<VaultObjects>;
+    readonly hasUntrustedRoot: Promise<boolean> | undefined;
 }
 
 export function declareAppRoleAccess(
-    { name, namespace, lastUpdate, role, found }: CheckContext,
+    { name, namespace, lastUpdate, role, found, hasUntrustedRoot }: CheckContext,
     args: VaultPkiArgs,
     settings: VaultPkiSettings,
     issuer: ValidatedIssuer | undefined,
@@ -55,7 +58,12 @@ export function declareAppRoleAccess(
             isSecret: resolvePlanned([args.certManager, args.snapshot]).then((all) => all.hasSecrets),
         },
         unchecked: PKI_UNCHECKED,
-        listReliances: ({ settings: { role: last }, record }) => [
+        listReliances: ({ settings: { role: last }, record, children }) => [
+            relyOnRoot(
+                createChildReader(children)("certificates", "certificates.root"),
+                issuer,
+                hasUntrustedRoot,
+            ),
             {
                 argument: "role",
                 // Without an issuer, which has an expiry, no client has used the role.
@@ -81,6 +89,23 @@ export function declareAppRoleAccess(
         // The cast is safe: a promise is never unknown.
         listRemovals: ({ found: objects, ...cidrs }) =>
             listPkiRemovals(settings, objects as VaultObjects, { ...cidrs, drill, role }),
+    };
+}
+
+/** An issuer has one root, so nothing here can overlap with the old one. */
+function relyOnRoot(
+    last: Deployed | undefined,
+    issuer: ValidatedIssuer | undefined,
+    isUntrusted: Promise<boolean> | undefined,
+): Reliance {
+    const planned = isUntrusted?.then((isSwapped) => (isSwapped ? issuer?.parents.root : last?.deployed));
+    return {
+        ...relyOnAuthorities(
+            "signed.root",
+            issuer && last?.deployed !== undefined ? last : undefined,
+            planned,
+        ),
+        fix: "have every client trust the new root beside today's, and then confirm the change. Clients refuse new leaf certificates until they trust it",
     };
 }
 

@@ -124,7 +124,14 @@ export class VaultPki extends GateComponent {
             ),
         );
         const [roleArgs, found] = [buildRoleArgs(settings), plan.then(() => ({ ...lookups.objects }))];
-        const facts = { name, namespace: namespace.path, lastUpdate, role: roleArgs, found };
+        const facts = {
+            name,
+            namespace: namespace.path,
+            lastUpdate,
+            role: roleArgs,
+            found,
+            hasUntrustedRoot: chainCheck,
+        };
         const passed = this.startAccessCheck(deployed, declareAppRoleAccess(facts, parsed, settings, issuer));
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
         const chain = new ResourceChain(this, waitForCheck(passed, opts?.dependsOn));

@@ -10,7 +10,7 @@ import { requireProviders } from "../../support/shared/providers";
 import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
 import { VaultApi } from "../../support/vault/vault-api";
-import { DOMAIN, outputOf, vaultPkiProgram } from "../../support/vault/vault-pki-program";
+import { DOMAIN, outputOf, readLockoutToken, vaultPkiProgram } from "../../support/vault/vault-pki-program";
 import { openVault, openVaultStack, type RunningSingle } from "../../support/vault/vault-stack";
 
 describe("VaultPki beside a team's objects", function () {
@@ -112,7 +112,7 @@ describe("VaultPki beside a team's objects", function () {
             /is "(issuer-\w+)"\. It also signs for the role "guest"/.exec(message)?.[1] ??
             assert.fail(message);
         await api.ok("POST", "Own/roles/guest", { allow_any_name: true, issuer_ref: issuer });
-        await stack.up(withArgs());
+        await stack.up(withArgs({ allowLockout: await readLockoutToken(stack.preview(withArgs())) }));
     });
 
     it("does not take the default back from the team's issuer after a refresh", async () => {

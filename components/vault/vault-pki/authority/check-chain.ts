@@ -21,14 +21,15 @@ import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { isPluginProcess } from "../../../../provider/engine/classes/plugin";
 import { listRegisteredTrust } from "../../../pki/stack-trust";
 import type { DeployedContext } from "../../../shared/labels";
-import { inform, warn } from "../../../shared/warn";
+import { inform } from "../../../shared/warn";
 import type { ValidatedIssuer } from "./issuer";
 
+/** Resolves to whether the root is a new one that no OfflineAuthority vouches for, which the lock-out check refuses. */
 export function checkNewChain(
     component: pulumi.Resource,
     { kind, name, guard, readChildren, readResources }: DeployedContext,
     { certificate, parents }: ValidatedIssuer,
-): Promise<void> {
+): Promise<boolean> {
     return guard(async () => {
         const records = (await readResources("pki:TrustRecord")).flatMap(({ urn, outputs }) => {
             const record = trustRecordSchema.safeParse(outputs).data;
@@ -46,18 +47,14 @@ export function checkNewChain(
         if (note !== undefined) inform(`${name}: ${note}`, component);
 
         const [oldRoot, root] = [deployed.at(-1), parseCertificate(parents.root)];
-        if (oldRoot === undefined || isSameAuthority(oldRoot, root)) return;
+        if (oldRoot === undefined || isSameAuthority(oldRoot, root)) return false;
         const wasTrusted = records.some(({ owner }) =>
             includesAuthority(summarizeTrust(records.filter((record) => record.owner === owner)).roots, root),
         );
         // Below an expired root, there is nothing left to break.
         if (oldRoot.notAfter > new Date())
             throwIfFailures(kind, name, findUntrusted(oldRoot, root, wasTrusted));
-        if (!wasTrusted)
-            warn(
-                `${name}: signed.root is a new root. Clients refuse new leaf certificates until they trust it.`,
-                component,
-            );
+        return !wasTrusted && !listRegisteredTrust().some(({ roots }) => includesAuthority(roots, oldRoot));
     });
 }
 

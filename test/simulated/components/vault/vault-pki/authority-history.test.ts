@@ -233,6 +233,32 @@ test("each step to a new root counts once its deployment has finished", async ()
     }
 }, 60_000);
 
+test("a VaultPki without an OfflineAuthority moves to a new root only when that is confirmed", async () => {
+    const [tiers, next] = [await makeTiers(), await makeTiers()];
+    const stack = new SimulatedStack({ skipPreview: true });
+    const up = async ({ root, intermediate }: typeof tiers, allowLockout?: string) => {
+        const issuer = await certified("issuer", tiers.issuer.request, intermediate);
+        const { error, printed } = await stack.up(() => {
+            new VaultPki("apps", {
+                commonName: "Example Issuer",
+                organization: "Example",
+                country: "FR",
+                address: "https://vault.example.org:8200",
+                domains: ["apps.example.org"],
+                workloads: {},
+                signed: { root: root.pem, intermediate: intermediate.pem, issuer },
+                ...(allowLockout !== undefined && { allowLockout }),
+            });
+        });
+        return error && [error, ...printed].join("\n");
+    };
+    expect([await up(tiers), await up(tiers)]).toEqual([undefined, undefined]);
+    const refusal = (await up(next)) ?? "";
+    expect(refusal).toMatch(/`signed.root`.+have every client trust the new root/s);
+    expect(await up(next, /allowLockout: "(.+?)"/.exec(refusal)?.[1])).toBeUndefined();
+    expect(await up(next)).toBeUndefined();
+});
+
 test("a stack without a record needs one more deployment, if it changes its roots at once", async () => {
     const { next, stack, up, readState } = await deployPki();
     stack.state = {
