@@ -63,7 +63,7 @@ export function findUnboundedKeyFailures(inputs: PlannedKey, lastInputs: unknown
     const isDeployedSo = Object.keys(last).length > 0 && isUnbounded(last);
     if (!isUnbounded(inputs) || inputs.adoptId !== undefined || isDeployedSo) return [];
     const reason =
-        'This access key would never expire, and would have all rights of the user that Pulumi deploys as. Set its `userName`, its `lifetime` (such as "90d") or its `expirationDate`.';
+        'This access key would never expire, and would have all rights of the user that Pulumi deploys as. Set at least one of `userName`, `lifetime` (such as "90d") and `expirationDate`.';
     return [{ property: "userName", reason }];
 }
 

@@ -12,6 +12,7 @@ const mocks = {
 
 async function main(): Promise<void> {
     await runtime.setMocks(mocks, "project", "stack", true);
+    runtime.setConfig("project:backupAddress", "198.51.100.7/32");
     for (const program of process.argv.slice(2)) {
         await runtime.runInPulumiStack(async () => (await import(program)) as Record<string, unknown>);
         console.log(program);

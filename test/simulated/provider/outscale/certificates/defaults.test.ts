@@ -196,7 +196,9 @@ describe("an access key", () => {
     it("that is new names its user or its end", async () => {
         const account = await deployAccount({ accessKeys: { ci: { lifetime: "90d" } } });
         for (const accessKeys of [{ ci: {} }, { job: {} }] as Change["accessKeys"][])
-            expect(await account.refuse({ accessKeys })).toContain("Set its `userName`, its `lifetime`");
+            expect(await account.refuse({ accessKeys })).toContain(
+                "Set at least one of `userName`, `lifetime`",
+            );
         await account.preview({ accessKeys: { job: { userName: "job" } } });
     });
 
