@@ -130,7 +130,8 @@ export class VaultPki extends GateComponent {
             lastUpdate,
             role: roleArgs,
             found,
-            hasUntrustedRoot: chainCheck,
+            // `checks` reports a failure.
+            hasUntrustedRoot: chainCheck?.catch(() => false),
         };
         const passed = this.startAccessCheck(deployed, declareAppRoleAccess(facts, parsed, settings, issuer));
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
