@@ -48,9 +48,8 @@ describe("GatewayTls without", () => {
                 'certificates["a"]',
                 'certificates["b"].issuer.name',
                 'certificates["b"].issuer.kind',
-                // The listener uses neither of the two.
+                // The listener uses neither of the two, and the first is already refused.
                 "listeners[0].tls.certificateRefs",
-                'certificates["a"]',
                 'certificates["b"]',
             ],
         ],
