@@ -182,7 +182,7 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
                 ].map((identity) => ({
                     letsEncrypt: {
                         ...(all.CertIssuers?.at(-1)?.letsEncrypt as Bag),
-                        serviceAccount: "route53",
+                        ...(identity.type === "irsa" && { serviceAccount: "route53" }),
                         identity,
                     },
                 })),

@@ -82,8 +82,10 @@ export async function recoverFromAbsence(
     await calendar.live(RECOVERY_DAYS, () => team.workForDay());
     assertEverybodyServed(team);
     team.mayBeRefused = false;
-    assert.equal(team.check(), 0, team.stack.status().screen);
+    // The pipeline may just have rotated the key, so `status` need not be quiet on this very day.
+    const { quietDays } = team;
     await calendar.live(31, () => team.workForDay());
+    assert.ok(team.quietDays > quietDays + RECOVERY_DAYS, team.stack.status().screen);
     return errors;
 }
 
