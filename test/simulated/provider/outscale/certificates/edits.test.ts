@@ -26,8 +26,8 @@ it("refuses to replace every client at once, until that is confirmed", async () 
     const clients = { ada: EC, build: EC };
     const refusal = await account.preview({ clients }).then(() => "", String);
     expect(refusal).toMatch(/would lock out operator and ci[^]*one of\s+today.s `clients`/);
-    for (const kept of [{ operator: EC }, { pipeline: { ...EC, commonName: "ci" } }])
-        expect((await account.preview({ clients: { ...clients, ...kept } })).printed).toContain("ada");
+    for (const [label, kept] of Object.entries({ operator: EC, pipeline: { ...EC, commonName: "ci" } }))
+        expect((await account.preview({ clients: { ...clients, [label]: kept } })).printed).toContain("ada");
     await account.deploy({ clients, allowLockout: /allowLockout: "(.+?)"/.exec(refusal)?.[1] });
     expect([account.admits(old), account.admits(account.take("build"))]).toEqual([false, true]);
 });
