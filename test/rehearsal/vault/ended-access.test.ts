@@ -142,6 +142,7 @@ describe("access through VaultPki ends", function () {
         raiseGeneration();
         await pki.deploy();
         const holder = await hold();
+        assert.ok(await holder.signIn());
         pki.edit({ authMount: "moved" });
         const allowLockout = await readLockoutToken(pki.stack.preview(pki.withArgs()));
         const commands = listDestroyCommands(await pki.deploy({ allowLockout }));
