@@ -141,7 +141,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const [rights, settings, swaps] = await Promise.all([
         resolvePlanned<object>(declaration.rights ?? {}),
         readSettings(declaration.unchecked, declaration.args, unwrapped),
-        findSwaps(declaration.listReliances?.(stored) ?? [], parent),
+        findSwaps((await declaration.listReliances?.(stored)) ?? [], parent),
     ]);
     const description = describe(rights);
     const planned = (description.secretAccess ?? description.access).gates;

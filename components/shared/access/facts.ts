@@ -44,7 +44,9 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     /** Completes "To fix it:" if some of them are locked out. Default: the gate's own advice. */
     readonly peopleFix?: string;
     /** Lists the arguments that must keep one of their deployed values. Default: none. */
-    readonly listReliances?: (stored: StoredAccess & Baseline) => readonly Reliance[];
+    readonly listReliances?: (
+        stored: StoredAccess & Baseline,
+    ) => readonly Reliance[] | Promise<readonly Reliance[]>;
     /** Lists what the change opens to strangers. Default: nothing. */
     readonly listOpenings?: (change: AccessChange) => readonly Removal[];
     /** Pairs further arguments that can give more, such as lifetimes, with the deployed children. Default: none. */
@@ -159,7 +161,7 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             allowLockout: args.allowLockout,
             now: new Date(),
         };
-        const early = (declaration.listReliances?.(baseline) ?? []).filter(
+        const early = ((await declaration.listReliances?.(baseline)) ?? []).filter(
             ({ isLate = false, planned: value }) => !isLate || isPlain(value),
         );
         const swaps = await findSwaps(early, context.parent);

@@ -3,9 +3,10 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { mergeGates } from "../../../provider/shared/access/attempt";
 import { resolvePlanned } from "../../shared/access/planned-values";
-import { createChildReader, type Deployed } from "../../shared/access/gains";
+import { createChildReader } from "../../shared/access/gains";
 import { relyOnAuthorities, type Reliance } from "../../shared/access/swaps";
 import { readText } from "../../shared/access/unchecked-arguments";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { VaultObjects } from "../ownership/reader";
 import { listPkiRemovals } from "./existing/overwritten";
 import {
@@ -58,12 +59,8 @@ export function declareAppRoleAccess(
             isSecret: resolvePlanned([args.certManager, args.snapshot]).then((all) => all.hasSecrets),
         },
         unchecked: PKI_UNCHECKED,
-        listReliances: ({ settings: { role: last }, record, children }) => [
-            relyOnRoot(
-                createChildReader(children)("certificates", "certificates.root"),
-                issuer,
-                hasUntrustedRoot,
-            ),
+        listReliances: async ({ settings: { role: last }, record, children }) => [
+            ...(issuer && (await hasUntrustedRoot) ? [relyOnRoot(children, issuer)] : []),
             {
                 argument: "role",
                 // Without an issuer, which has an expiry, no client has used the role.
@@ -93,18 +90,10 @@ export function declareAppRoleAccess(
 }
 
 /** An issuer has one root, so nothing here can overlap with the old one. */
-function relyOnRoot(
-    last: Deployed | undefined,
-    issuer: ValidatedIssuer | undefined,
-    isUntrusted: Promise<boolean> | undefined,
-): Reliance {
-    const planned = isUntrusted?.then((isSwapped) => (isSwapped ? issuer?.parents.root : last?.deployed));
+function relyOnRoot(children: readonly DeployedChild[], { parents }: ValidatedIssuer): Reliance {
+    const last = createChildReader(children)("certificates", "certificates.root");
     return {
-        ...relyOnAuthorities(
-            "signed.root",
-            issuer && last?.deployed !== undefined ? last : undefined,
-            planned,
-        ),
+        ...relyOnAuthorities("signed.root", last, parents.root),
         fix: "have every client trust the new root beside today's, and then confirm the change. Clients refuse new leaf certificates until they trust it",
     };
 }
