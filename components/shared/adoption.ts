@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../provider/engine/classes/engine";
 import { replaceOptions } from "../../provider/engine/classes/internals";
 import { digestValue } from "../../provider/shared/access/confirmation";
+import { PortcullisError } from "../../provider/shared/errors";
 import { valueIfKnown } from "./arguments/plain-values";
 import { importChecks } from "./owners/check";
 import { withTransformation } from "./transformations";
@@ -43,16 +44,39 @@ export async function ignoreNotFound<T>(lookup: Promise<T>): Promise<T | undefin
     try {
         return await lookup;
     } catch (error) {
-        // The provider reports errors only as text.
-        if (/no matching|no results|couldn't find|NotFound|NoSuch|empty result/i.test(String(error)))
+        // The provider reports errors only as text. Codes are matched by case, because a bucket's name may contain one.
+        if (/[Nn]o matching|[Nn]o results|couldn't find|NotFound|NoSuch|empty result/.test(String(error)))
             return undefined;
         throw error;
     }
 }
 
-/** Looks for an object that an earlier stack may have retained. If the lookup fails, AWS refuses to create it twice. */
-export async function findRetained<T>(lookUp: () => Promise<T>): Promise<Partial<T> | undefined> {
-    return canRunProviders() ? lookUp().catch(() => undefined) : undefined;
+/**
+ * Returns a handler that says which lookup failed.
+ * @param question what stays unknown, such as "whether the bucket exists"
+ * @param remedy what to do unless AWS throttled the call
+ */
+export function failLookup(question: string, remedy: string): (cause: unknown) => never {
+    return (cause) => {
+        throw new PortcullisError({
+            code: "ServiceError",
+            problem: `Could not find out ${question}: ${cause instanceof Error ? cause.message : String(cause)}\n`,
+            remedy: `If AWS throttled the call, try again. Otherwise ${remedy}`,
+            cause,
+        });
+    };
+}
+
+/** Returns the policy of a bucket that an earlier stack may have retained. In us-east-1, S3 would create it twice. */
+export async function findRetainedPolicy(
+    bucket: string,
+    lookUp: () => Promise<{ readonly policy?: string }>,
+): Promise<string | undefined> {
+    if (!canRunProviders()) return undefined;
+    const remedy =
+        "grant s3:GetBucketPolicy on it. If the name is taken in another account or region, give another `bucketName`.";
+    const question = `whether the bucket ${bucket} exists already`;
+    return (await ignoreNotFound(lookUp()).catch(failLookup(question, remedy)))?.policy;
 }
 
 /**

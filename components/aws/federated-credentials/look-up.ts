@@ -1,6 +1,7 @@
 /** Looks up an identity provider or a role with the AWS provider's functions, which add nothing to the state. */
 import type * as pulumi from "@pulumi/pulumi";
-import { readObject } from "../../shared/adoption";
+import { failLookup, readObject } from "../../shared/adoption";
+import { isAwsVersionAtLeast } from "../../shared/aws";
 import { aws } from "./aws";
 import type { Properties } from "./deployed-access";
 
@@ -34,10 +35,15 @@ export async function lookUpRole(
     const role = await aws("iam/getRole").getRole({ name: roleName }, opts);
     // A preview gets no answer while it lacks the provider's settings.
     if (!role.assumeRolePolicy) return {};
-    const listed = await listPolicies(roleName, opts).catch(() => undefined);
-    // Older versions of @pulumi/aws have no functions that list a role's policies.
-    if (listed === undefined)
+    // Before 7.25, @pulumi/aws has no functions that list a role's policies.
+    if (!isAwsVersionAtLeast(25, "FederatedCredentials"))
         return readObject(aws("iam/role").Role, { name, ...opts }, roleName, ROLE_OUTPUTS.split(" "));
+    const listed = await listPolicies(roleName, opts).catch(
+        failLookup(
+            `which policies the role ${roleName} has`,
+            "grant iam:ListAttachedRolePolicies and iam:ListRolePolicies on it. An explicit AWS provider must be of version 7.25 or later.",
+        ),
+    );
     const inlinePolicies = policyNames
         .filter((policy) => listed.inline.includes(policy))
         .map((policy) => `${roleName}:${policy}`)

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PublishedList } from "../../../../provider/pki/trust-record";
 import { invalidInput } from "../../../../provider/shared/errors";
-import { findRetained, ignoreNotFound } from "../../../shared/adoption";
+import { findRetainedPolicy, ignoreNotFound } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { createAwsLoader } from "../../../shared/aws";
 import { policyDocument } from "../../../shared/iam-policies";
@@ -59,12 +59,14 @@ async function assertPolicyKept(
 async function assertBucketIsNew(place: BucketPlace, parent: pulumi.Resource): Promise<void> {
     const remedy =
         "If no other stack publishes there, set `revocation.adopt: true` for one update, and `revocation.region` if the bucket is in another region.";
-    const found = await findRetained(() => aws("s3/getBucketPolicy").getBucketPolicy(place, { parent }));
-    if (found?.policy === undefined) return;
+    const policy = await findRetainedPolicy(place.bucket, () =>
+        aws("s3/getBucketPolicy").getBucketPolicy(place, { parent }),
+    );
+    if (policy === undefined) return;
     throw invalidInput(
         "revocation.bucketName",
         `The bucket ${place.bucket} exists already, and is not in this stack's state.`,
-        found.policy.includes(`"${STATEMENT_ID}"`)
+        policy.includes(`"${STATEMENT_ID}"`)
             ? `\`pulumi destroy\` keeps the bucket, because certificates point to its CRLs. ${remedy}`
             : OTHER_BUCKET,
     );

@@ -1,7 +1,7 @@
 /** Finds the ids with which VaultBackup's `adopt` option imports the existing buckets, KMS keys and test-restore role. */
 import * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError } from "../../../../provider/shared/invalid-args";
-import { findRetained, parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/adoption";
+import { findRetainedPolicy, parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import type { Context } from "../../../shared/component";
 import { listLostStatements } from "../../../../provider/shared/iam-statements";
@@ -47,12 +47,12 @@ export async function refuseRetainedCopy(
     if (bucket === undefined || (await hasBucket(readChildren, "copy-bucket", bucket))) return;
     const remedy =
         "If no other stack manages it, set adopt: true for one update; its snapshots are then pruned as new ones arrive. Otherwise give another copyTo.bucketName.";
-    const found = await findRetained(() =>
+    const policy = await findRetainedPolicy(bucket, () =>
         aws("s3/getBucketPolicy").getBucketPolicy({ bucket, region: copy.region }, { parent }),
     );
-    if (found?.policy === undefined) return;
+    if (policy === undefined) return;
     const reason =
-        findForeignPolicyProblem(bucket, found.policy) === undefined
+        findForeignPolicyProblem(bucket, policy) === undefined
             ? `The bucket ${bucket} exists already, perhaps left by a destroy. ${remedy}`
             : `The bucket ${bucket} exists already, and its policy has statements that VaultBackup did not write. Give another copyTo.bucketName. To copy into this bucket without managing it, give its key in copyTo.kmsKeyArn.`;
     throw invalidArgsError("VaultBackup", name, [{ property: "copyTo", reason }]);

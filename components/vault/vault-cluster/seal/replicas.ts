@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Key } from "@pulumi/aws/kms/key";
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import { findRetained, ignoreNotFound, parseKmsKeyId } from "../../../shared/adoption";
+import { failLookup, ignoreNotFound, parseKmsKeyId } from "../../../shared/adoption";
 import type { ArnScope } from "../../../shared/iam-policies";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import type { ClusterSettings } from "../schema";
@@ -59,7 +59,12 @@ export async function checkNewReplica(
 ): Promise<readonly CheckFailure[]> {
     const keyId = parseKmsKeyId(primaryArn);
     const remedy = `To import the replica, set adoptKeyArn: "${primaryArn}" for one update.`;
-    const replica = await findRetained(() => aws("kms/getKey").getKey({ keyId, region }, { parent }));
+    const replica = await ignoreNotFound(aws("kms/getKey").getKey({ keyId, region }, { parent })).catch(
+        failLookup(
+            `whether the seal key has a replica in ${region}`,
+            "grant kms:DescribeKey on the key there.",
+        ),
+    );
     if (replica?.keyState === undefined) return [];
     const cancel =
         replica.keyState === "PendingDeletion"

@@ -51,8 +51,9 @@ test("a region that still has a replica is refused, with the way to take it back
     await expect(add({ keyState: "Enabled" })).rejects.toThrow(`adoptKeyArn: "${adoptKeyArn}"`);
     await expect(add({ keyState: "PendingDeletion" })).rejects.toThrow("cancel-key-deletion");
     await add({ keyState: "Enabled" }, { adoptKeyArn });
-    // KMS itself refuses a second replica.
-    for (const error of ["AccessDenied", "NotFoundException"]) await add(new Error(error));
+    await add(new Error("NotFoundException"));
+    for (const error of ["AccessDenied", "ThrottlingException"])
+        await expect(add(new Error(error))).rejects.toThrow(`has a replica in eu-central-1: ${error}`);
 });
 
 test("the DNS record stays unless it is known to lead to this cluster", async () => {
@@ -114,6 +115,15 @@ test("the copy stays whole, and a new stack must adopt it before it gets a key",
     expect(aws.changed).toEqual([]);
     await deploy(declareBackup({ adopt: true }), aws);
     expect((await stack.preview(declareBackup({}), aws)).changes).toEqual([]);
+});
+
+test("nothing is created while it is unknown whether the copy's bucket exists", async () => {
+    for (const error of ["AccessDenied on the bucket nosuch-corp", "SlowDown"]) {
+        const aws = scriptProviders({ getBucketPolicy: new Error(error) });
+        await expect(deploy(declareBackup({}), aws)).rejects.toThrow(`exists already: ${error}`);
+        expect(aws.changed).toEqual([]);
+    }
+    await deploy(declareBackup({}), scriptProviders({ getBucketPolicy: new Error("NoSuchBucket") }));
 });
 
 test("a bucket with a policy of its own is refused as the copy, until its key is given", async () => {

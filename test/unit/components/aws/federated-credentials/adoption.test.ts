@@ -1,4 +1,5 @@
 /** FederatedCredentials in an account that has a provider and a role already, on the simulated engine. */
+import { createRequire } from "node:module";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { FederatedCredentials } from "../../../../../components/aws/federated-credentials/federated-credentials";
@@ -142,10 +143,23 @@ describe("an adopted role", () => {
         expect([first, again, ended, later].flatMap(({ reads }) => reads)).toEqual([]);
     });
 
-    test("is read under a name that is not its own, if the AWS provider cannot list its policies", async () => {
+    test("is read under a name that is not its own, by an @pulumi/aws that cannot list its policies", async () => {
         hasPolicyFunctions = false;
-        const { printed, reads } = await up(NONE, { adopt: true });
+        // The cast is safe: every package has a version.
+        const installed = createRequire(__filename)("@pulumi/aws/package.json") as { version: string };
+        const { version } = installed;
+        installed.version = "7.24.0";
+        const { printed, reads } = await up(NONE, { adopt: true }).finally(() => {
+            installed.version = version;
+        });
         expect([printed, reads]).toEqual(["", [expect.stringMatching(/^ci:lookup-[\da-f]{8}$/)]]);
+    });
+
+    test("is neither read nor imported if listing its policies fails", async () => {
+        hasPolicyFunctions = false;
+        const { refusal, reads, steps } = await up(NONE, { adopt: true });
+        expect(refusal).toMatch(/which policies the role deploy has.*grant iam:ListAttachedRolePolicies/s);
+        expect([reads, steps]).toEqual([[], []]);
     });
 
     test("loses no tag that the AWS provider sets by default", async () => {

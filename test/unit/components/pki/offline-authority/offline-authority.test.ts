@@ -230,6 +230,10 @@ test("adopts the lists' bucket unless others have written its policy", async () 
     await expect(adopt(limited)).rejects.toThrow(/would lose.*vpce-0123abcd/);
     await adopt(limited, { vpcEndpointIds: ["vpce-0123abcd"] });
     await expect(adopt(new Error("AccessDenied"))).rejects.toThrow("AccessDenied");
+    await expect(adopt(new Error("AccessDenied"), { adopt: false })).rejects.toThrow(
+        /whether the bucket lists exists already: AccessDenied.*grant s3:GetBucketPolicy/s,
+    );
+    await adopt(new Error("NoSuchBucket"), { adopt: false });
     await adopt(new Error("NoSuchBucketPolicy"));
     expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("lists has no policy"));
 });
