@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { StateDetails } from "../../provider/engine/exported-state";
 import { parseComponentUrn } from "../../provider/engine/stored-resources";
-import { formatDestroyCommand, secretIdsOutputSchema } from "../../provider/vault/secret-ids";
+import { formatDestroyCommand, readGeneration, secretIdsOutputSchema } from "../../provider/vault/secret-ids";
 import type { ListChildren } from "./gates";
 import type { Finding } from "./report";
 
@@ -36,7 +36,7 @@ export function findFormerSecretIds(
                 records.find((each) => each?.path === path)?.ids ??
                 listed?.map((accessor) => ({ accessor, end: undefined }));
             if (ids === undefined) {
-                if (newest.metadata === JSON.stringify({ generation: "1" })) return [];
+                if (readGeneration(newest.metadata) === "1") return [];
                 const text = `The state does not say which former secret ids of the AppRole ${newest.roleName} still sign in.`;
                 return [{ ...base, state: "unknown", text, remedy: "Run `pulumi up`, which records them." }];
             }

@@ -1,5 +1,6 @@
 /** Declares resources so that Pulumi creates them one at a time. */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
+import { valueIfKnown } from "./arguments/plain-values";
 
 /**
  * Makes each resource depend on the previous one, because concurrent configuration writes can deadlock OpenBao 2.6.
@@ -28,6 +29,13 @@ export class ResourceChain {
         const resource = declare({ ...opts, parent: this.parent, ...dependency });
         this.last = resource;
         return resource;
+    }
+
+    /** Waits until Pulumi has finished the resources, including those that are added meanwhile. */
+    async waitForAll(): Promise<void> {
+        const { last } = this;
+        if (pulumi.Resource.isInstance(last)) await valueIfKnown(last.urn);
+        if (this.last !== last) await this.waitForAll();
     }
 }
 

@@ -9,6 +9,7 @@ import { cutOff, holdSecretId, listDestroyCommands, readDetails } from "../../su
 import { readLiveStatus, runBao, saveSnapshot } from "../../support/ended-access/vault";
 import { EC, openOperator } from "../../support/pki/signing";
 import { shellBlocks } from "../../support/shared/pages";
+import { failureOf } from "../../support/shared/secrets";
 import { BOUND_CIDRS, deployPki, MOUNT } from "../../support/vault/pki/deployed-pki";
 import { DOMAIN, readLockoutToken } from "../../support/vault/vault-pki-program";
 
@@ -156,5 +157,19 @@ describe("access through VaultPki ends", function () {
         assert.ok(await former.signIn("moved"));
         await runBao(printed.join("\n"), environment());
         assert.equal(await former.signIn("moved"), undefined);
+    });
+
+    it("for the secret id that a second `--replace` creates, which is refused", async () => {
+        const replace = { ...pki.withArgs(), replace: ["**::pki-cert-manager-secret-id"] };
+        const list = async () => (await pki.api.ok("LIST", "auth/moved/role/cert-manager/secret-id")).keys;
+        const printed = listDestroyCommands(await pki.stack.up(replace));
+        const before = await list();
+        for (const run of ["preview", "up"] as const) {
+            assert.match((await failureOf(pki.stack[run](replace))).message, /no sign-in with the newest/);
+            assert.deepEqual(await list(), before);
+        }
+        await runBao(printed.join("\n"), environment());
+        await pki.stack.up(replace);
+        assert.equal([await list()].flat().length, 2);
     });
 });

@@ -1,10 +1,8 @@
 /** Ends an AppRole's secret id before last when it gets a new one, and records those that still sign in. */
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
-import { z } from "zod";
 import { invalidInput } from "../../../../provider/shared/errors";
-import { tryParseJson } from "../../../../provider/shared/json";
-import { formatDestroyCommand, type SecretIds } from "../../../../provider/vault/secret-ids";
+import { formatDestroyCommand, readGeneration, type SecretIds } from "../../../../provider/vault/secret-ids";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { ResourceChain } from "../../../shared/chain";
 import { inform } from "../../../shared/warn";
@@ -51,9 +49,9 @@ export function declareSecretId(
 ): { secretId: Vault.approle.AuthBackendRoleSecretId; record: Promise<SecretIds | undefined> } {
     const { guard, takeover, lastUpdate } = context;
     const { property, suffix, role, path } = plan;
-    const destroy = (accessors: readonly string[], after: pulumi.Resource): pulumi.Resource[] => {
-        const chain = new ResourceChain(takeover.component, after);
-        return accessors.map((accessor) => {
+    const startAfter = (first: pulumi.Resource) => new ResourceChain(takeover.component, first);
+    const destroy = (accessors: readonly string[], chain: ResourceChain): pulumi.Resource[] =>
+        accessors.map((accessor) => {
             const args = {
                 path: `${path}/secret-id-accessor/destroy`,
                 dataJson: JSON.stringify({ secret_id_accessor: accessor }),
@@ -63,19 +61,37 @@ export function declareSecretId(
             const { Endpoint } = loadVault().generic;
             return chain.add((opts) => new Endpoint(`${name}-${suffix}-ended-${accessor}`, args, opts));
         });
-    };
     const surveyed = guard(() => surveySecretIds(plan, context));
     const before = surveyed.then((survey) =>
-        guard(() => destroy(survey.isRenewed ? selectOlder(property, survey) : survey.ended, role)),
+        guard(() =>
+            destroy(survey.isRenewed ? selectOlder(property, survey) : survey.ended, startAfter(role)),
+        ),
     );
     const secretId = declare(before);
     const record = before.then(async () => {
-        const [survey, newest] = await Promise.all([surveyed, valueIfKnown(secretId.wrappingAccessor)]);
+        const [survey, newest, roleId] = await Promise.all([
+            surveyed,
+            valueIfKnown(secretId.wrappingAccessor),
+            valueIfKnown(role.roleId),
+        ]);
         const { last, isRenewed, failure } = survey;
-        const isNew = isRenewed || (newest !== undefined && newest !== last);
-        const older = isNew ? await guard(() => selectOlder(property, survey)) : [];
-        // Nothing announces `pulumi up --replace`.
-        if (!isRenewed) await Promise.all(destroy(older, secretId).map(({ urn }) => valueIfKnown(urn)));
+        // Nothing announces `pulumi up --replace`. Its preview has a known role, and an unknown accessor.
+        const isReplaced = !isRenewed && roleId !== undefined && newest !== last;
+        const isNew = isRenewed || isReplaced;
+        const end = (accessors: readonly string[], chain: ResourceChain): Promise<void> => {
+            destroy(accessors, chain);
+            return chain.waitForAll();
+        };
+        const older = await guard(async () => {
+            try {
+                return isNew ? selectOlder(property, survey) : [];
+            } catch (refusal) {
+                // Without a preview, the secret id exists already, but nobody has it. Its expiry is looked up first.
+                if (newest !== undefined) await end([newest], context.chain);
+                throw refusal;
+            }
+        });
+        if (isReplaced) await end(older, startAfter(secretId));
         const former = survey.ids.filter(({ accessor }) => accessor !== newest && !older.includes(accessor));
         for (const { accessor } of isNew ? former : [])
             inform(
@@ -104,7 +120,7 @@ function selectOlder(property: string, survey: Survey): readonly string[] {
     if (failure !== undefined && !pulumi.runtime.isDryRun())
         throw invalidInput(
             property,
-            `The former secret ids cannot be listed, so no new one is created: ${failure.message}`,
+            `The former secret ids cannot be listed, so the AppRole gets no new one: ${failure.message}`,
             `Make sure that Vault is reachable, and that the provider's token may list ${survey.path}/secret-id.`,
         );
     if (failure !== undefined || ids.length < 2) return [];
@@ -123,7 +139,7 @@ function selectOlder(property: string, survey: Survey): readonly string[] {
     throw invalidInput(
         property,
         `A new secret id would end a former one that clients may still need: ${doubt}.`,
-        `Destroy all but the one that they have, and run \`pulumi up\` again:${commands.join("")}`,
+        `Destroy all but the one that they have, and repeat the command:${commands.join("")}`,
     );
 }
 
@@ -191,8 +207,4 @@ async function surveySecretIds(
         failure: listed instanceof Error ? listed : undefined,
         lastSignIn,
     };
-}
-
-function readGeneration(metadata: unknown): string | undefined {
-    return z.object({ generation: z.string() }).safeParse(tryParseJson(String(metadata))).data?.generation;
 }

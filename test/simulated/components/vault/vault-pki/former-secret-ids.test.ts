@@ -1,5 +1,6 @@
 /** Tests on the simulated engine which secret ids an update of VaultPki destroys, and which `status` then shows. */
 import { describe, expect, test } from "@jest/globals";
+import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { assessStack } from "../../../../../cli/status/assess";
 import type { Finding } from "../../../../../cli/status/report";
@@ -56,8 +57,17 @@ async function open(earlier: readonly string[] = []) {
         return { state: { wrappingAccessor: vault.ids.at(-1) } };
     };
     const options = { mocks: { ...scripted, newResource } };
+    let replacements = 0;
+    // Imitates `--replace`: the secret id changes in a way that the component cannot see.
+    const transformations: pulumi.ResourceTransformation[] = [
+        ({ type, props, opts }) =>
+            type.endsWith(":AuthBackendRoleSecretId")
+                ? { props: { ...props, numUses: replacements }, opts: { ...opts, replaceOnChanges: ["*"] } }
+                : undefined,
+    ];
     const declare = (change: Partial<AppRoleArgs>) => () => {
-        new VaultPki("pki", { ...LEAST, certManager: { ...LEAST.certManager, ...change } });
+        const certManager = { ...LEAST.certManager, ...change };
+        new VaultPki("pki", { ...LEAST, certManager }, { transformations });
     };
     const stack = await deploy(declare({}), options);
     const update = (secretIdGeneration: number, change: Partial<AppRoleArgs> = {}) =>
@@ -70,7 +80,7 @@ async function open(earlier: readonly string[] = []) {
         assessStack(parseStateDetails(edit(exportState(stack)), "it"), { now, until: now }, live)
             .findings.filter(({ topic }) => topic === "secret-ids")
             .map(({ state, remedy = "" }) => /secret_id_accessor=([\w-]+)/.exec(remedy)?.[1] ?? state);
-    return { vault, update, preview, listShown };
+    return { vault, update, preview, listShown, askToReplace: () => ++replacements };
 }
 
 test.each<[string, number, Partial<AppRoleArgs>]>([
@@ -158,6 +168,32 @@ describe("a former secret id that clients may still need", () => {
     });
 });
 
+describe("`--replace` of a secret id", () => {
+    test("ends the one before last, once the last has signed in", async () => {
+        const { vault, update, preview, askToReplace } = await open();
+        await update(2);
+        askToReplace();
+        await preview(2);
+        await update(2);
+        expect(vault.ids).toEqual(["id-2", "id-3"]);
+    });
+
+    test("is refused the second time by the preview, and leaves no third without one", async () => {
+        const { vault, update, preview, askToReplace } = await open();
+        askToReplace();
+        await update(1);
+        await preview(1);
+        askToReplace();
+        await expect(preview(1)).rejects.toThrow("no sign-in with the newest");
+        await expect(update(1)).rejects.toThrow("no sign-in with the newest");
+        expect(vault.ids).toEqual(["id-1", "id-2"]);
+        vault.ids.shift();
+        askToReplace();
+        await update(1);
+        expect(vault.ids).toEqual(["id-2", "id-4"]);
+    });
+});
+
 describe("status shows a former secret id", () => {
     const listing = (...accessors: string[]): Finding[] => [
         { component: "pki", topic: "drift", state: "ok", text: "", secretIds: { [ROLE]: accessors } },
@@ -188,6 +224,8 @@ describe("status shows a former secret id", () => {
         const { update, listShown } = await open();
         const edit = (state: string) => state.replace('"secretIds":', '"other":');
         expect(listShown({ edit })).toEqual([]);
+        const respace = (state: string) => edit(state).replaceAll('generation\\":', "$& ");
+        expect(listShown({ edit: respace })).toEqual([]);
         await update(2);
         expect(listShown({ edit })).toEqual(["unknown"]);
         expect(listShown({ edit, live: listing("id-1", "id-2") })).toEqual(["id-1"]);
