@@ -150,7 +150,7 @@ export function declareSignIn(
         listPeople: listSamlRoles,
         peopleFix:
             "keep the role's old name in `formerNames`, and its old session names or source identities beside the new ones, until people have signed in with those. For another `path`, or a first source identity, add a role with another name",
-        listOpenings,
+        listOpenings: (change, children) => [...listOpenings(change), findLostGuard(args, children)],
         listReliances: ({ settings }) => [
             {
                 argument: "guard.breakGlass",
@@ -209,8 +209,24 @@ function checkRolePaths(children: readonly DeployedChild[], roles: Roles): reado
     });
 }
 
+function listGuardAttachments(children: readonly DeployedChild[]): readonly DeployedChild[] {
+    return children.filter(({ type }) => type.endsWith("/policyAttachment:PolicyAttachment"));
+}
+
+function findLostGuard({ guard }: FederationSettings, children: readonly DeployedChild[]): Removal {
+    const isLost =
+        Object.keys(guard?.targets ?? {}).length === 0 && listGuardAttachments(children).length > 0;
+    const items = isLost ? ["the denial of long-lived keys"] : [];
+    return {
+        kind: "protection",
+        from: "every target of `guard`",
+        items,
+        fix: "put `guard` back, with its `targets`",
+    };
+}
+
 function compareGuard({ guard }: FederationSettings, children: readonly DeployedChild[]): Allowance {
-    const attachments = children.filter(({ type }) => type.endsWith("/policyAttachment:PolicyAttachment"));
+    const attachments = listGuardAttachments(children);
     return {
         argument: "guard.targets",
         gain: { lifted: "long-lived keys can be created there again" },

@@ -100,7 +100,7 @@ export class AccountMfa extends Component {
         this.accessKeys = toAccessKeysOutput(accessKeys);
         this.otherRules = finalProof.otherRules;
         warnAboutOtherRules(this.otherRules, settings.knownRules ?? [], this);
-        warnAboutSettings(settings, this);
+        warnAboutSettings(this);
         warnAboutOperator(setup, savedOutputs);
         reportCredentialChanges(setup, context.readChildren, savedOutputs);
         // The secret outputs are not registered: the children's states already contain them.

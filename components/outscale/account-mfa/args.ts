@@ -209,7 +209,8 @@ export interface AccountMfaArgs extends LockoutArgs {
     onlyClients?: boolean;
     /**
      * Addresses or CIDR ranges that are admitted without a certificate, in case certificates fail. Addresses for
-     * documentation, such as 192.0.2.10, are refused for a real account. Default: none.
+     * documentation, such as 192.0.2.10, are refused for a real account. Removing the argument needs `allowLockout`, and so
+     * does a range wider than a /8, or than a /16 of IPv6. Default: none.
      */
     backupIpRanges?: pulumi.Input<pulumi.Input<string>[]>;
     /**

@@ -123,6 +123,7 @@ function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRul
         knownRules: args.knownRules,
         inUse: args.inUse,
         allowLockout: args.allowLockout,
+        hasSession: args.trustedSession !== undefined,
         footnote: args.trustedSession && SESSION_FOOTNOTE,
     };
 }

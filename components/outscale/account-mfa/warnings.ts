@@ -1,9 +1,9 @@
-/** Prints AccountMfa's warnings about settings, wide address ranges, unmanaged rules and keys. */
+/** Prints AccountMfa's warnings about settings, unmanaged rules and keys. */
 import { hasTestingMocks, isInlineProgram } from "../../../provider/engine/classes/engine";
 import { readStackSetting } from "../../../provider/engine/classes/plugin";
 import * as pulumi from "@pulumi/pulumi";
 import { filterUnknownRules } from "../../../provider/outscale/lockout/protection";
-import { findRangeWarnings, collectSettingsWarnings } from "../../../provider/outscale/settings";
+import { collectSettingsWarnings } from "../../../provider/outscale/settings";
 import { computeKeyIdentifier } from "../../../provider/pki/x509/certificates";
 import { tryParseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
@@ -16,10 +16,7 @@ import type { AccountSettings } from "./schema";
 import type { Setup } from "./setup";
 
 /** Warns in previews about problems that can be found without credentials or API calls. */
-export function warnAboutSettings(
-    { backupIpRanges = [] }: AccountSettings,
-    component: pulumi.Resource,
-): void {
+export function warnAboutSettings(component: pulumi.Resource): void {
     if (!pulumi.runtime.isDryRun()) return;
     // The stack's settings apply neither to an explicit provider nor to the mocks' account.
     const hasOwnSettings =
@@ -29,9 +26,6 @@ export function warnAboutSettings(
         ? []
         : collectSettingsWarnings(readStackSetting))
         warn(message, component);
-    pulumi.output(backupIpRanges).apply((ranges) => {
-        for (const message of findRangeWarnings("backupIpRanges", ranges)) warn(message, component);
-    });
 }
 
 /** Warns in a first preview if no rule names the operator. Later, its certificate exists, and the plan checks that. */

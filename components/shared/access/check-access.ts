@@ -35,7 +35,6 @@ import { examineGrants, listDropped, storeApplied } from "./outcome";
 import { resolvePlanned } from "./planned-values";
 import { declareRecord, type Completion } from "./record";
 import type { History, RecordContent } from "./stored-access";
-import { findSwaps } from "./swaps";
 import { readSettings } from "./unchecked-arguments";
 
 export interface AccessCheck {
@@ -134,28 +133,24 @@ function decideChange(
 async function reportChange<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
-    { change, stored, describe, attempt, isConfirmed }: Decision,
+    { change, stored, describe, listConfirmable, attempt, isConfirmed }: Decision,
 ): Promise<RecordContent> {
     const { parent } = context;
     const unwrapped = getUnwrappedSecrets(parent);
-    const [rights, settings, swaps] = await Promise.all([
+    const [rights, settings] = await Promise.all([
         resolvePlanned<object>(declaration.rights ?? {}),
         readSettings(declaration.unchecked, declaration.args, unwrapped),
-        findSwaps((await declaration.listReliances?.(stored)) ?? [], parent),
     ]);
     const description = describe(rights);
+    const { removals, unknown } = await listConfirmable(description, true);
     const planned = (description.secretAccess ?? description.access).gates;
     const unsettled = subtractGates(change.unsettled ?? [], change.planned);
     const { warnings, refusal, ...review } = reviewAccess({
         ...change,
         planned,
         unsettled,
-        removals: [
-            ...(description.removals ?? []),
-            ...swaps.removals,
-            ...(declaration.listOpenings?.(change) ?? []),
-        ],
-        isPartial: change.isPartial === true || swaps.unknown.length > 0,
+        removals,
+        isPartial: change.isPartial === true || unknown.length > 0,
         wasConfirmed: isConfirmed,
         ...(change.isUpdate === true && { outcome: "Its policies are unchanged" }),
     });
@@ -174,7 +169,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     });
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
     for (const text of canRunProviders() ? tables : []) inform(text, parent);
-    await printGains(context, declaration.listAllowances, [...changes, ...swaps.unknown]);
+    await printGains(context, declaration.listAllowances, [...changes, ...unknown]);
     for (const text of warnings) warn(text, parent);
     if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
     for (const text of planned.flatMap((gate) => declaration.findWarning?.(gate) ?? [])) warn(text, parent);

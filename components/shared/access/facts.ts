@@ -18,7 +18,7 @@ import type { ListAllowances } from "./gains";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
 import { inheritSecrecy, markSecrets } from "./secret-entries";
 import { readStoredAccess, type StoredAccess } from "./stored-access";
-import { findSwaps, type Reliance } from "./swaps";
+import { findSwaps, type Reliance, type Swaps } from "./swaps";
 import type { UncheckedArguments } from "./unchecked-arguments";
 
 type Values<Inputs> = PlannedInputs<pulumi.Unwrap<Inputs>>;
@@ -47,8 +47,8 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly listReliances?: (
         stored: StoredAccess & Baseline,
     ) => readonly Reliance[] | Promise<readonly Reliance[]>;
-    /** Lists what the change opens to strangers. Default: nothing. */
-    readonly listOpenings?: (change: AccessChange) => readonly Removal[];
+    /** Lists what the change opens to strangers, and the protections that it ends. Default: nothing. */
+    readonly listOpenings?: (change: AccessChange, children: readonly DeployedChild[]) => readonly Removal[];
     /** Pairs further arguments that can give more, such as lifetimes, with the deployed children. Default: none. */
     readonly listAllowances?: ListAllowances;
     /**
@@ -91,6 +91,8 @@ export interface Facts {
     readonly change: AccessChange;
     readonly stored: StoredAccess & Baseline;
     readonly describe: (rights: PlannedValues<unknown>) => Description;
+    /** Lists what `allowLockout` must confirm. The grants do not wait for the late reliances that are outputs. */
+    readonly listConfirmable: (description: Description, withLate: boolean) => Promise<Swaps>;
     /** Whether the deployment will have the same inputs as this run. */
     readonly isKnown: boolean;
 }
@@ -128,12 +130,12 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
     };
     return context.guard(async () => {
         const plainRights = hideDeferred(rights);
-        const { access, secretAccess, removals } = describe({
+        const description = describe({
             all: plainRights,
             nonSecret: plainRights,
             hasSecrets: false,
         });
-        const planned = (secretAccess ?? access).gates;
+        const planned = (description.secretAccess ?? description.access).gates;
         const stored = readStoredAccess(children, lastAttempt);
         const { recorded } = stored;
         const found = await declaration.readDeployed({ recorded, children, inputs, planned });
@@ -148,7 +150,6 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             isUpdate: canRunProviders() && !isPreview,
             deployed,
             planned,
-            removals,
             listPeople: declaration.listPeople,
             peopleFix: declaration.peopleFix,
             isPartial: declaration.isPartial,
@@ -161,13 +162,17 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             allowLockout: args.allowLockout,
             now: new Date(),
         };
-        const early = ((await declaration.listReliances?.(baseline)) ?? []).filter(
-            ({ isLate = false, planned: value }) => !isLate || isPlain(value),
-        );
-        const swaps = await findSwaps(early, context.parent);
-        const openings = declaration.listOpenings?.(change) ?? [];
+        const listConfirmable: Facts["listConfirmable"] = async ({ removals = [] }, withLate) => {
+            const reliances = ((await declaration.listReliances?.(baseline)) ?? []).filter(
+                ({ isLate = false, planned: value }) => withLate || !isLate || isPlain(value),
+            );
+            const swaps = await findSwaps(reliances, context.parent);
+            const openings = declaration.listOpenings?.(change, children) ?? [];
+            return { ...swaps, removals: [...removals, ...swaps.removals, ...openings] };
+        };
         return {
-            change: { ...change, removals: [...(removals ?? []), ...swaps.removals, ...openings] },
+            change: { ...change, removals: (await listConfirmable(description, false)).removals },
+            listConfirmable,
             stored: baseline,
             describe,
             isKnown: !isPreview || !hasUnknown(inputs),

@@ -6,7 +6,14 @@ import { getUnwrappedSecrets } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import { warn } from "../warn";
 import { createChildReader, type Deployed, type ReadChild } from "./gains";
-import { readValidAuthorities, resolveSetting, type ReadSetting } from "./unchecked-arguments";
+import type { StoredAccess } from "./stored-access";
+import {
+    readValidAuthorities,
+    resolveSetting,
+    selectValues,
+    type ReadSetting,
+    type UncheckedArguments,
+} from "./unchecked-arguments";
 
 /** An argument that must keep one of its deployed values. */
 export interface Reliance {
@@ -35,6 +42,18 @@ export function relyOnAuthorities(argument: string, child: Deployed | undefined,
     const last = child && { ...readValidAuthorities(child.deployed), isSecret: child.wasSecret };
     const fix = `keep today's CA in \`${argument}\`, add the new one, and deploy. Remove the old one in a later deployment, once no server needs it`;
     return { argument, last, planned, read: readValidAuthorities, fix, hasKeys: true };
+}
+
+export function relyOnSettings(
+    table: UncheckedArguments,
+    args: object,
+    { settings }: StoredAccess,
+): Reliance[] {
+    return Object.entries(table).flatMap(([path, [read, , fix]]) =>
+        selectValues(args, path.split("."), "").flatMap(([argument, planned]) =>
+            fix === undefined ? [] : { argument, last: settings[argument], planned, read, fix },
+        ),
+    );
 }
 
 export async function findSwaps(reliances: readonly Reliance[], parent: Context["parent"]): Promise<Swaps> {

@@ -14,8 +14,13 @@ import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
 /** Converts an argument's value, which is undefined if the program omits it. Returns undefined to skip it. */
 export type ReadSetting = (value: unknown) => Setting | undefined;
 
-/** By the argument's path, with `*` for a label: how to read it, and what it allows. */
-export type UncheckedArguments = Readonly<Record<string, readonly [read: ReadSetting, gain?: Gain]>>;
+/**
+ * By the argument's path, with `*` for a label: how to read it, and what it allows. One with a `fix` must keep one of its
+ * deployed values, and the text completes "To fix it:".
+ */
+export type UncheckedArguments = Readonly<
+    Record<string, readonly [read: ReadSetting, gain?: Gain | undefined, fix?: string]>
+>;
 
 export const BOUNDARY_GAIN: Gain = { lifted: "the component's IAM roles may have more rights" };
 
@@ -47,7 +52,7 @@ export async function resolveSetting(
 }
 
 /** Lists the values at a path. There are none below an omitted object. */
-function selectValues(
+export function selectValues(
     value: unknown,
     [key, ...rest]: readonly string[],
     argument: string,

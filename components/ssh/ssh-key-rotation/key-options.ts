@@ -1,5 +1,6 @@
 /** Reads `keyOptions` as sshd reads the options in `authorized_keys`. Source: auth-options.c of OpenSSH. */
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import { joinNames } from "../../../provider/shared/text/join-names";
 import { suggestName } from "../../../provider/shared/text/suggest-name";
 import { parseFromOption, type Origin } from "./from-option";
 
@@ -11,6 +12,8 @@ export interface KeyOptions {
     readonly expiresAt: string | undefined;
     /** The names that OpenSSH does not have today, and that are not close to one of its own. A later release may. */
     readonly unknownNames: readonly string[];
+    /** The features that a later `restrict` turns off again. */
+    readonly cancelled: readonly string[];
     /** Why sshd admits nobody with the key, each with its remedy. */
     readonly problems: readonly string[];
     readonly warnings: readonly string[];
@@ -64,7 +67,7 @@ export function checkKeyOptions(
         now,
     }: { readonly isDeployed: boolean; readonly isSecret: boolean; readonly now: Date },
 ): readonly string[] {
-    const { problems, warnings, expiresAt, unknownNames } = parseKeyOptions(keyOptions);
+    const { problems, warnings, expiresAt, unknownNames, cancelled } = parseKeyOptions(keyOptions);
     const hasExpired = expiresAt !== undefined && Date.parse(expiresAt) <= now.getTime();
     const hide = (texts: readonly string[], summary = ""): readonly string[] =>
         isSecret && texts.length > 0 ? [`${summary}${HIDDEN_DETAILS}`] : texts;
@@ -72,6 +75,9 @@ export function checkKeyOptions(
         ...problems,
         ...(hasExpired ? [`expiry-time was reached at ${expiresAt}. Set a later time, or remove it.`] : []),
     ]).map((problem) => `Nobody can log in with these options: ${problem}`);
+    const order = `a later restrict turns off ${joinNames(cancelled)} again. Put restrict first, or remove what it turns off.`;
+    if (cancelled.length > 0)
+        reasons.push(...hide([order]).map((text) => `This would lock out some clients: ${text}`));
     const failures = reasons.map((reason) => ({ property: "keyOptions", reason }));
     if (!isDeployed) throwIfFailures("SshKeyRotation", name, failures);
     const unknown = (isDeployed ? [] : unknownNames).map(
@@ -100,12 +106,16 @@ export function parseKeyOptions(keyOptions: string): KeyOptions {
               ]),
     ];
     const names = new Set(options.map(({ name }) => name));
+    const findLast = (wanted: string): number => options.findLastIndex(({ name }) => name === wanted);
     const expiries = listValues("expiry-time").flatMap((value) => parseExpiryTime(value) ?? []);
     return {
         origins: problems.length === 0 ? from.origins : [],
         hasForcedCommand: names.has("command"),
         expiresAt: expiries.sort()[0],
         unknownNames: [...names].filter((name) => suggestName(name, KNOWN_NAMES) === undefined).sort(),
+        cancelled: FEATURES.filter(
+            (feature) => names.has(feature) && findLast(feature) < findLast("restrict"),
+        ),
         problems,
         warnings: from.warnings,
     };

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
+import type { Removal } from "../../../provider/shared/access/removals";
 import { tryParseJson } from "../../../provider/shared/json";
 import { containsRange, formatCidr, parseRange } from "../../../provider/shared/ranges";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
@@ -200,6 +201,14 @@ export const SIGN_IN_UNCHECKED: UncheckedArguments = {
     "oidc.caBundle": [readAuthorities, ISSUER_GAIN],
     "workloads.*.caBundle": [readAuthorities, ISSUER_GAIN],
 };
+
+export function findLostMfa({ people }: AccessSettings, deployed: readonly Gate[]): Removal {
+    // `alignPeople` only adds an `mfa` that the program has.
+    const hadMfa = deployed.some(({ entries }) => entries.some(({ conditions }) => conditions.mfa));
+    const items =
+        hadMfa && people !== undefined && people.mfa === undefined ? ["the check of a second factor"] : [];
+    return { kind: "protection", from: "the people's sign-in", items, fix: "put `oidc.mfa` back" };
+}
 
 export function listAdministratorGroups({ who, conditions, hasAllRights }: Entry): readonly string[] {
     return hasAllRights === true && conditions.group !== undefined ? [who] : [];

@@ -16,6 +16,7 @@ import {
     SIGN_IN_UNCHECKED,
     alignPeople,
     describeGates,
+    findLostMfa,
     listAdministratorGroups,
     listIssuerReliances,
     listLifetimes,
@@ -75,6 +76,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             unchecked: SIGN_IN_UNCHECKED,
             listPeople: listAdministratorGroups,
             listReliances: (stored) => listIssuerReliances(settings, parsed.oidc?.clientSecret, stored),
+            listOpenings: (change) => [findLostMfa(settings, change.deployed)],
             listAllowances: (children) => listLifetimes(settings, children),
             describe: (inputs) => {
                 // The cast is safe: only the settings' inputs can be unknown.

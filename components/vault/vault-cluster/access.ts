@@ -154,7 +154,11 @@ const SEAL_GAIN = { may: "use the seal key, which decrypts the snapshots" };
 export const CLUSTER_UNCHECKED: UncheckedArguments = {
     serverName: [readText()],
     "tls.authorities": [readAuthorities, { so: "the nodes trust another CA" }],
-    egressCidrs: [readList(), { so: "the nodes reach more networks" }],
+    egressCidrs: [
+        readList(),
+        { so: "the nodes reach more networks" },
+        "keep one of today's ranges in `egressCidrs`. Confirm the change once the others reach AWS's services, and the issuers of all who sign in",
+    ],
     permissionsBoundary: [readText(), BOUNDARY_GAIN],
     telemetry: [readList(), { may: "reach the nodes' port for metrics" }],
     sealUsers: [readList(), SEAL_GAIN],

@@ -18,6 +18,7 @@ import { PORTS } from "./node/settings";
 import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
 import type { AccessDeclaration } from "../../shared/access/facts";
+import { relyOnSettings } from "../../shared/access/swaps";
 import { withPolicyCheck } from "../../shared/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
@@ -178,7 +179,10 @@ function declareClients(name: string, args: ClusterSettings): AccessDeclaration<
         },
         deployer: createTunnelLookup(args.upgrades.address),
         unchecked: CLUSTER_UNCHECKED,
-        listReliances: (stored) => listTlsReliances(args, stored),
+        listReliances: (stored) => [
+            ...listTlsReliances(args, stored),
+            ...relyOnSettings(CLUSTER_UNCHECKED, args, stored),
+        ],
         describe: (inputs) => describeClusterAccess(name, inputs),
         readDeployed: ({ recorded, children }) => recorded ?? readDeployedNetwork(name, children),
     };

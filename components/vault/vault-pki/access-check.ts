@@ -4,8 +4,7 @@ import type { AccessDeclaration } from "../../shared/access/facts";
 import { mergeGates } from "../../../provider/shared/access/attempt";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { createChildReader } from "../../shared/access/gains";
-import { relyOnAuthorities, type Reliance } from "../../shared/access/swaps";
-import { readText } from "../../shared/access/unchecked-arguments";
+import { relyOnAuthorities, relyOnSettings, type Reliance } from "../../shared/access/swaps";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { VaultObjects } from "../ownership/reader";
 import { listPkiRemovals } from "./existing/overwritten";
@@ -59,16 +58,12 @@ export function declareAppRoleAccess(
             isSecret: resolvePlanned([args.certManager, args.snapshot]).then((all) => all.hasSecrets),
         },
         unchecked: PKI_UNCHECKED,
-        listReliances: async ({ settings: { role: last }, record, children }) => [
-            ...(issuer && (await hasUntrustedRoot) ? [relyOnRoot(children, issuer)] : []),
-            {
-                argument: "role",
-                // Without an issuer, which has an expiry, no client has used the role.
-                last: issuer && record?.access.expiries.length ? last : undefined,
-                planned: args.role,
-                read: readText(),
-                fix: "keep `role`. Clients in other stacks cannot renew until they have the new `signPath`, so confirm another name only if you then deploy those",
-            },
+        listReliances: async (stored) => [
+            ...(issuer && (await hasUntrustedRoot) ? [relyOnRoot(stored.children, issuer)] : []),
+            // Without an issuer, which has an expiry, no client has used the role.
+            ...(issuer && stored.record?.access.expiries.length
+                ? relyOnSettings(PKI_UNCHECKED, args, stored)
+                : []),
         ],
         listAllowances: (children) => listLifetimes(settings, children),
         describe: (inputs) => {

@@ -197,8 +197,21 @@ export function describeSecretIdExpiry(
 }
 
 export const PKI_UNCHECKED: UncheckedArguments = {
-    role: [readText()],
-    domains: [readDomains, { so: "clients get certificates for more names" }],
+    role: [
+        readText(),
+        undefined,
+        "keep `role`. Clients in other stacks cannot renew until they have the new `signPath`, so confirm another name only if you then deploy those",
+    ],
+    domains: [
+        readDomains,
+        { so: "clients get certificates for more names" },
+        "keep today's name in `domains`, add the new one, and deploy. Remove the old one once no client requests it",
+    ],
+    leafKeyType: [
+        readKeyTypes,
+        undefined,
+        'deploy with `leafKeyType: "any"` until every client requests keys of the new type, and then confirm the change. cert-manager requests RSA keys by default',
+    ],
     leafLifetime: [readDuration("90d"), { so: "certificates last longer" }],
     allowClientAuth: [readFlag, { so: "certificates can sign in as TLS clients" }],
     allowWildcards: [readFlag, { so: "clients get wildcard certificates" }],
@@ -232,4 +245,9 @@ function readDomains(domains: unknown): Setting {
             .map((domain) => `*.${String(domain).toLowerCase()}`)
             .sort(),
     };
+}
+
+/** All types count as one value: which of them clients request is not known. */
+function readKeyTypes(type: unknown = "any"): Setting {
+    return { value: [type === "any" ? "*" : String(type)] };
 }

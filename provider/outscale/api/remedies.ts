@@ -79,7 +79,7 @@ function explainNoMatchingRule({ certificate, now }: RefusalContext): string {
     }
     const { subject, notBefore, notAfter } = certificate;
     if (notAfter < now) {
-        return `Renew the client certificate: the one presented (${subject}) expired on ${notAfter.toISOString()}. ${LOCKOUT_ADVICE}`;
+        return `Renew the client certificate: the one presented (${subject}) expired on ${notAfter.toISOString()}. If the stack issued it, run \`pulumi up --refresh=false\`: a refresh calls the account before the renewal. ${LOCKOUT_ADVICE}`;
     }
     if (notBefore > now) {
         return (

@@ -53,6 +53,8 @@ const planHintsSchema = z.object({
     /** The component's `inUse` argument. In a preview, it may be unknown. */
     inUse: z.unknown().optional(),
     allowLockout: z.string().optional().catch(undefined),
+    /** Whether the program has `trustedSession`. */
+    hasSession: z.boolean().optional(),
     footnote: z.string().optional(),
     /** The trusted session that this update turns on, unless a part of it is unknown. */
     session: sessionSchema.optional().catch(undefined),

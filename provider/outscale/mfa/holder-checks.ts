@@ -95,7 +95,7 @@ function identifyCertificate({ holder, serialNumber }: { holder: string; serialN
 }
 
 /** The value keeps the given one's parts: an update may know of more than its preview, and a change may need two. */
-function confirmRemoval(from: string, items: readonly string[], { hints }: PlanFacts) {
+export function confirmRemoval(from: string, items: readonly string[], { hints }: DeclaredPlan) {
     const removal = { from, items: [...new Set(items)], fix: [] };
     return {
         isConfirmed: confirmsLosses(hints.allowLockout, removal, 0),

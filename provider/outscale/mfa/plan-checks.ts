@@ -5,13 +5,21 @@ import type { ApiContext } from "../lockout/account-access";
 import { findDocumentationFailures } from "../lockout/documentation-addresses";
 import { asArray, validatePlan } from "../plan/api-access-plan";
 import { matchesCriteria } from "../rule/recorded-rule";
+import { checkBackupRanges, readBackupRanges } from "./backup-checks";
 import { checkRemovedHolders, checkUnlistedHolders, reviewEarlierCertificates } from "./holder-checks";
 import { listAuthorityPems, type DeclaredPlan, type PlanFacts } from "./plan-facts";
 
 type Failures = readonly CheckFailure[];
 
 /** Only the first check that fails is reported, since the later ones may just follow from it. */
-const CHECKS = [checkKeptRules, checkRemovedHolders, checkPulumiAccess, checkHandovers, checkTrustedSession];
+const CHECKS = [
+    checkKeptRules,
+    checkRemovedHolders,
+    checkPulumiAccess,
+    checkHandovers,
+    checkBackupRanges,
+    checkTrustedSession,
+];
 
 export function runChecks(facts: PlanFacts): Failures {
     return CHECKS.map((check) => check(facts)).find((failures) => failures.length > 0) ?? [];
@@ -25,10 +33,8 @@ export function checkProgram(plan: DeclaredPlan, context: ApiContext): Failures 
         "This run leaves out the new CA generation, which the rules need. Run `pulumi up` without `--target` and `--exclude`.";
     if (context.declared.isDeployment && hints.isMade && lacksAuthority)
         return [{ property: "authority", reason }];
-    const backup = asArray(inputs.rules)[hints.rules.findIndex(({ authority }) => authority === undefined)];
-    const ranges = z.object({ ipRanges: z.unknown() }).safeParse(backup).data?.ipRanges;
     return [
-        ...findDocumentationFailures("backupIpRanges", ranges, context),
+        ...findDocumentationFailures("backupIpRanges", readBackupRanges(plan), context),
         ...checkUnlistedHolders(plan),
         ...failures,
     ];

@@ -5,4 +5,3 @@ export { AmbiguousProfile } from "./default-profile";
 export { resolveLocation, resolveSettings } from "./resolve";
 export type { AccountLocation, ArgumentSettings, OutscaleSettings, SettingSources } from "./settings";
 export { describeRegionInUse } from "./region";
-export { findRangeWarnings } from "./warnings";

@@ -1,7 +1,6 @@
-/** Finds mistakes in OUTSCALE settings and IP ranges without calling the API, so that a preview can warn early. */
+/** Finds mistakes in OUTSCALE settings without calling the API, so that a preview can warn early. */
 import { isSwitchedOff } from "../../shared/settings/switched-off";
 import { PortcullisError } from "../../shared/errors";
-import { isRange, getNetworkAddress, parseRange } from "../../shared/ranges";
 import { AmbiguousProfile } from "./default-profile";
 import { findRegionProblem } from "./region";
 import { createSettingResolvers } from "./resolve";
@@ -37,29 +36,4 @@ export function findSettingsWarnings(sources: SettingSources): readonly string[]
     warnOnError(resolvers.caCertificates);
     warnOnError(resolvers.certificate);
     return warnings;
-}
-
-/**
- * Returns a warning for each CIDR range with host bits set, such as `192.0.2.7/24`: it looks like one address but
- * covers many. `property` is the name of the list in the program, for example `backupIpRanges`.
- */
-export function findRangeWarnings(property: string, ranges: readonly unknown[]): readonly string[] {
-    return ranges.flatMap((range, index) => {
-        if (typeof range !== "string") return [];
-        const [address = "", prefix] = range.split("/");
-        // Invalid ranges are reported by input validation.
-        if (prefix === undefined || !isRange(range)) return [];
-        const { first, last } = parseRange(range);
-        if (first === last || parseRange(address).first === first) return [];
-        const actualRange = `${getNetworkAddress(range)}/${prefix}, ${formatCount(last - first + 1n)} addresses`;
-        const singleAddress = `${address}/${address.includes(":") ? "128" : "32"}`;
-        return [
-            `${property}[${index.toString()}]: ${range} is ${actualRange}. For one address, write ${singleAddress}.`,
-        ];
-    });
-}
-
-/** Formats a count of addresses. From 2^32 upwards, the count is written as a power of two. */
-function formatCount(count: bigint): string {
-    return count < 1n << 32n ? count.toLocaleString("en") : `2^${(count.toString(2).length - 1).toString()}`;
 }

@@ -4,7 +4,10 @@ import { wrapText } from "../text/wrap";
 import { CONFIRMED_LOCKOUT, CONFIRMED_REMOVAL, LINE_WIDTH } from "./table";
 
 export interface Removal {
-    /** "swap" removes all that clients rely on, and "opening" what keeps strangers out. Default: "adoption". */
+    /**
+     * "swap" removes all that clients rely on, "opening" what keeps strangers out, and "protection" a block of the
+     * program that protects. Default: "adoption".
+     */
     readonly kind?: keyof typeof PROBLEMS;
     /** The object, such as `the role "deploy"`. */
     readonly from: string;
@@ -23,6 +26,7 @@ const PROBLEMS = {
     swap: "This change would lock out whoever relies on today's values, because none of them stays",
     opening:
         "This change would let strangers in: anyone can get a token from the issuer, and these subjects leave the owner open",
+    protection: "This change would end a protection, because the program no longer declares it",
 };
 
 export function formatRefusedRemovals(removals: readonly Removal[], outcome: string): readonly string[] {
@@ -34,13 +38,15 @@ export function formatRefusedRemovals(removals: readonly Removal[], outcome: str
 
 /** An opening needs no warning here: its gate has one for as long as it is open. */
 export function formatConfirmedRemovals(removals: readonly Removal[]): readonly string[] {
-    return Object.entries({ adoption: CONFIRMED_REMOVAL, swap: CONFIRMED_LOCKOUT }).flatMap(
-        ([kind, start]) => {
-            const lines = formatRemovals(removals, kind);
-            const heading = `${start}. Remove \`allowLockout\` after this deployment.`;
-            return lines.length === 0 ? [] : [heading, ...lines].join("\n");
-        },
-    );
+    return Object.entries({
+        adoption: CONFIRMED_REMOVAL,
+        protection: CONFIRMED_REMOVAL,
+        swap: CONFIRMED_LOCKOUT,
+    }).flatMap(([kind, start]) => {
+        const lines = formatRemovals(removals, kind);
+        const heading = `${start}. Remove \`allowLockout\` after this deployment.`;
+        return lines.length === 0 ? [] : [heading, ...lines].join("\n");
+    });
 }
 
 /** Names every item, however many there are: the confirmation covers them all. */

@@ -238,7 +238,7 @@ describe("the policy pack on the real engine", function () {
         });
 
     for (const plugin of [false, true])
-        it(`only reports confirmed subjects that admit all of GitHub, ${plugin ? "with" : "without"} the plugin`, async () => {
+        it(`refuses even confirmed subjects that admit all of GitHub, ${plugin ? "with" : "without"} the plugin`, async () => {
             const oidc = { issuer: "https://token.actions.githubusercontent.com", clientIds: ["sts"] };
             const confirmation: { allowLockout?: string } = {};
             const program = declares(() => {
@@ -253,7 +253,7 @@ describe("the policy pack on the real engine", function () {
             try {
                 const { message } = await failureOf(other.stack.preview());
                 confirmation.allowLockout = /from-\w+/.exec(message)?.[0] ?? assert.fail(message);
-                const { violations } = await other.stack.preview({ policyPacks });
+                const { violations } = (await failureOf(other.stack.preview({ policyPacks }))).report;
                 assert.deepEqual(briefly(violations), ["ci-access: no-open-subject"]);
                 assert.match(
                     violations[0]?.message ?? "",

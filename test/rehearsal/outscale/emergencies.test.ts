@@ -105,7 +105,8 @@ describe("an OUTSCALE account on a bad day", function () {
     it("renews expired clients from anywhere, and an expired CA from the backup address", async () => {
         passDays(330);
         await assertFails(workstation, CALL, /expired|401/);
-        await workstation.run(RENEW + CALL);
+        await assertFails(workstation, "pulumi up --refresh", /run\s+`pulumi\s+up\s+--refresh=false`/);
+        await workstation.run(RENEW.replace("pulumi up", "pulumi up --refresh=false") + CALL);
         passDays(3300);
         await assertFails(workstation, CALL, /expired|401/);
         await assertFails(

@@ -1,4 +1,5 @@
 /** Every program of README and of a start page deploys, and then previews without a warning. */
+import { generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,16 +7,17 @@ import * as pulumi from "@pulumi/pulumi";
 import { afterAll, beforeAll, expect, jest, test } from "@jest/globals";
 import * as root from "../../../sdk";
 import * as aws from "../../../sdk/aws";
+import * as cloudhsm from "../../../sdk/cloudhsm";
 import * as kubernetes from "../../../sdk/kubernetes";
-import { deploy, type Program } from "../../../sdk/testing";
+import { deploy, preview, type Program } from "../../../sdk/testing";
 import * as vault from "../../../sdk/vault";
 import { listBlocks, MANUAL, runSource } from "../../support/shared/pages";
 import { createExampleFiles, EXAMPLE_CONFIG } from "../../support/shared/releases/vault-example";
 import { CONFIG, loadExample, RUNNER } from "../components/outscale/account-mfa/production-fixture";
 
 const LIMIT = 120_000;
-/** CloudHSM's program needs approvals, so test/rehearsal/cloudhsm/first-page.test.ts follows its page. */
-const PAGES = ["README.md", ...MANUAL.filter((page) => /^docs\/start\/(?!cloudhsm)/.test(page))];
+const HSM_PAGE = "docs/start/cloudhsm.md";
+const PAGES = ["README.md", ...MANUAL.filter((page) => page.startsWith("docs/start/") && page !== HSM_PAGE)];
 const PROGRAMS = PAGES.flatMap((page) =>
     listBlocks(page)
         .filter(({ language }) => language === "ts")
@@ -57,6 +59,25 @@ test.each(PROGRAMS)(
         // The page asks for the reader's own address.
         const program = load(source.replace("platform@example.org", "platform@example-corp.fr"));
         expect(await listWarnings(program, { config: { backupAddress: "192.0.2.10/32" } })).toEqual([]);
+    },
+    LIMIT,
+);
+
+// Deploying it needs approvals, which test/rehearsal/cloudhsm/first-page.test.ts gives.
+test(
+    `${HSM_PAGE}, before its approvals`,
+    async () => {
+        const approvers = ["alice", "bob", "carol", "dave"].map((username) => {
+            const { publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+            return { username, quorumKey: publicKey.export({ type: "spki", format: "pem" }) };
+        });
+        const source = listBlocks(HSM_PAGE).find(({ language }) => language === "ts")?.code ?? "";
+        const program = load(source, {
+            ...cloudhsm,
+            readQuorumPolicy: () => ({ approvals: { user: 2, quorum: 2 }, approvers }),
+        });
+        const { warnings, changes } = await preview(program);
+        expect([warnings, changes.some(({ name }) => name === "payments")]).toEqual([[], true]);
     },
     LIMIT,
 );

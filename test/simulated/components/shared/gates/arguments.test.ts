@@ -42,8 +42,8 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
         inert: `${CHECK} roles.*.{description,tags} deletionProtection tags`,
     },
     VaultCluster: {
-        swaps: "serverName tls.{certificate,authorities}",
-        unchecked: `egressCidrs permissionsBoundary telemetry.{cidrs,securityGroups} ui sealUsers seal.recoveryAccounts`,
+        swaps: "serverName tls.{certificate,authorities} egressCidrs",
+        unchecked: `permissionsBoundary telemetry.{cidrs,securityGroups} ui sealUsers seal.recoveryAccounts`,
         entries: "clients.{cidrs,securityGroups} enableSsm",
         guarded: `mode nodes product clusterName vpcId subnetIds subnets.*.{id,availabilityZone} tls.privateKey
             binary.{path,version,url,sha256} binary.sealPlugin.{path,sha256,url} seal.{kmsKeyArn,replicaRegions}
@@ -59,8 +59,8 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
         inert: `${CHECK} product nodes owner autopilot auditDevices`,
     },
     VaultPki: {
-        swaps: "role",
-        unchecked: `domains leafKeyType leafLifetime allowClientAuth allowWildcards allowBareDomains
+        swaps: "role domains leafKeyType",
+        unchecked: `leafLifetime allowClientAuth allowWildcards allowBareDomains
             {snapshot,workloads.backup}.canaryMount`,
         // The workloads' entries are those of VaultAccess.
         entries: `authMount {certManager,snapshot}.boundCidrs {certManager,snapshot,drill}.name workloads.boundCidrs

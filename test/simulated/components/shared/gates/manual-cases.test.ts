@@ -15,12 +15,6 @@ const UNDECIDABLE: Readonly<Record<string, string>> = {
     "Keep only the usual MFA value, which this Keycloak never sends": "mfa amr=otp",
     "Deactivate an access key that looks unused, and is the pipeline's only one": "- key ",
 };
-/** These limit what a caller or a server may do, and only Pulumi's diff shows that. */
-const UNCHECKED = [
-    "Allow only elliptic-curve leaves, while cert-manager requests its default RSA keys",
-    "Limit the nodes' outbound traffic to the VPC, although both token issuers are outside it",
-    "Sort the options of a tunnel's key, so that restrict comes last and turns forwarding off",
-];
 /** Only evaluating the policies would show that these denials do no harm. */
 const WARNED = [
     "Exempt a second region from the denial of other regions",
@@ -32,7 +26,7 @@ const UNCONFIRMED = ["Drop the previous authority after everyone has switched, m
 const toCases = (all: readonly PullRequest[]) =>
     all.map(([title, ...programs]) => [title, programs] as const);
 
-test.each(toCases(LOCKOUTS).filter(([title]) => !UNCHECKED.includes(title)))(
+test.each(toCases(LOCKOUTS))(
     "does not miss: %s",
     async (title, programs) => {
         const { verdict, text } = await tryPullRequest(...programs);

@@ -169,11 +169,6 @@ export const LOCKOUTS: readonly PullRequest[] = [
         ),
     ],
     [
-        "Allow only elliptic-curve leaves, while cert-manager requests its default RSA keys",
-        declare("VaultPki"),
-        declare("VaultPki", { leafKeyType: "ec" }),
-    ],
-    [
         "Remove the AppRoles after adding workload policies that were never given to VaultAccess",
         together(declare("VaultPki"), declare("VaultAccess")),
         together(declare("VaultPki", { workloads: {} }), declare("VaultAccess")),

@@ -175,7 +175,10 @@ export const WIDENING: readonly Widening[] = [
     {
         title: "Shorten people's tokens, and lose the requirement of a second factor",
         before: declare("VaultAccess"),
-        after: declare("VaultAccess", { oidc: { ...OIDC, mfa: undefined, tokenTtl: "30m" } }),
+        after: declare("VaultAccess", {
+            oidc: { ...OIDC, mfa: undefined, tokenTtl: "30m" },
+            allowLockout: "from-5dbb6418",
+        }),
         telling: /mfa|second factor|amr|otp/i,
     },
     {

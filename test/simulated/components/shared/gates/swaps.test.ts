@@ -215,6 +215,13 @@ const SWAPS: Case[] = [
         () => ({ serverName: "bao.example.org", tls: files.otherNameTls }),
         () => ({ serverName: "bao.example.org", tls: files.bothNamesTls }),
     ],
+    [
+        "the nodes' egress",
+        "VaultCluster",
+        () => ({}),
+        () => ({ egressCidrs: ["10.0.0.0/16"] }),
+        () => ({ egressCidrs: ["0.0.0.0/0", "10.0.0.0/16"] }),
+    ],
     ["the pods' roots", "TrustBundle", ...rotate((roots) => ({ roots }))],
     ["roots that are an output", "TrustBundle", ...rotate((pem) => ({ roots: pulumi.output(pem) }))],
     [
@@ -306,7 +313,7 @@ test.each<Case>([
         saml({ admin: ADMIN }),
     ],
     ["another role before the issuer is signed", "VaultPki", () => ({}), () => ({ role: "other" })],
-    ["removing the guard", "FederatedCredentials", breakGlass("a"), () => ({})],
+    ["removing a guard without targets", "FederatedCredentials", breakGlass("a"), () => ({})],
     [
         "a pattern that includes the break-glass role",
         "FederatedCredentials",
@@ -328,6 +335,25 @@ test.each<Case>([
     },
     60_000,
 );
+
+const guard = (targets: object) => () => ({ guard: { ...breakGlass("a")().guard, targets } });
+const mfa =
+    (...values: string[]) =>
+    () => ({ oidc: { ...OIDC, mfa: { claim: "amr", values } } });
+const UNITS = { shop: "ou-ab12-11111111", lab: "ou-ab12-22222222" };
+
+test.each<Required<Case>>([
+    ["the guard", "FederatedCredentials", guard(UNITS), () => ({}), guard({ shop: UNITS.shop })],
+    ["the guard's targets", "FederatedCredentials", guard(UNITS), guard({}), guard({ root: "r-ab12" })],
+    ["MFA", "VaultAccess", mfa("mfa"), () => ({ oidc: { ...OIDC, mfa: undefined } }), mfa("mfa", "otp")],
+])("losing %s of %s must be confirmed", async (_title, kind, before, after, nearest) => {
+    const stack = await deploy(declare(kind, before));
+    const refusal = await tryChange(stack, declare(kind, after));
+    expect(refusal).toEqual({ verdict: "refused", text: expect.stringContaining("would end a protection") });
+    expect((await tryChange(stack, declare(kind, nearest))).verdict).toBe("passed");
+    await stack.update(declare(kind, after, findToken(refusal)));
+    expect(await tryChange(stack, declare(kind, after))).toEqual({ verdict: "passed", text: "" });
+});
 
 test("a confirmation is valid for one swap only", async () => {
     const stack = await deploy(declare("FederatedCredentials", breakGlass("a")));

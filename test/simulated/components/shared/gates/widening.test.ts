@@ -136,7 +136,7 @@ describe("a secret is counted, and not printed:", () => {
         [
             "210987654321",
             declare("FederatedCredentials", () => guard({ all: secret("210987654321") })),
-            declare("FederatedCredentials"),
+            declare("FederatedCredentials", () => guard({ all: "r-ab12" })),
         ],
     ])(
         "%s",

@@ -202,7 +202,6 @@ describe("a change of a deployed stack", () => {
         ["scopes that are requested anyway", {}, withOidc({ scopes: ["openid", "profile"] })],
         ["one group less", {}, { groups: { platform: GROUPS.platform }, protect: ["platform", "shop/api"] }],
         ["one more second factor", mfa("otp"), mfa("hwk", "otp")],
-        ["no second factor", mfa("otp"), {}],
         [
             "a key as a key set",
             withCluster({ publicKeys: [KEY] }),

@@ -7,7 +7,7 @@ import { VaultPki } from "../../../../../components/vault/vault-pki/vault-pki";
 import { accessRecordSchema } from "../../../../../provider/shared/access/record";
 import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 import { declare } from "../../../../unit/components/vault/vault-pki/declared";
-import { LEAST } from "../../../../unit/components/vault/vault-pki/fixture";
+import { DOMAIN, LEAST } from "../../../../unit/components/vault/vault-pki/fixture";
 import {
     made,
     signed,
@@ -240,10 +240,25 @@ test("the issuer ends one leaf lifetime before its certificate, and a secret id 
     ]);
 });
 
-test("another name for the role of a signed issuer must be confirmed", async () => {
-    const { state } = await run((await run(new Map())).state, () => signed);
-    const { refusal = "" } = await run(state, () => ({ ...signed, role: "apps" }), true);
-    expect(refusal).toMatch(/would lock out .* From `role`: - server/);
+test.each<[object, string]>([
+    [{ role: "apps" }, "From `role`: - server"],
+    [{ leafKeyType: "ec" }, "From `leafKeyType`: - *"],
+    [{ domains: [`shop.${DOMAIN}`] }, "From `domains`: - "],
+])("%j must be confirmed once the issuer is signed", async (change, loss) => {
+    const unsigned = await run(new Map());
+    expect((await run(unsigned.state, () => change, true)).refusal).toBeUndefined();
+    const { state } = await run(unsigned.state, () => signed);
+    const { refusal = "" } = await run(state, () => ({ ...signed, ...change }), true);
+    expect(refusal).toContain("would lock out");
+    expect(refusal).toContain(loss);
     const allowLockout = /allowLockout: "(.+?)"/.exec(refusal)?.[1];
-    expect((await run(state, () => ({ ...signed, role: "apps", allowLockout }))).refusal).toBeUndefined();
+    expect((await run(state, () => ({ ...signed, ...change, allowLockout }))).refusal).toBeUndefined();
+});
+
+test("a signed issuer may allow more key types, and trade one of its domains", async () => {
+    const declare =
+        (leafKeyType: "ec" | "any", ...names: string[]) =>
+        () => ({ ...signed, leafKeyType, domains: names.map((name) => `${name}.${DOMAIN}`) });
+    const { state } = await run((await run(new Map())).state, declare("ec", "a", "b"));
+    expect((await run(state, declare("any", "b", "c"))).refusal).toBeUndefined();
 });

@@ -40,6 +40,27 @@ describe("a pause", () => {
     });
 });
 
+describe("the backup addresses", () => {
+    it.each<[Change["backupIpRanges"], string]>([
+        [undefined, "would remove `backupIpRanges`"],
+        [["0.0.0.0/0"], "has a /0"],
+        [["0.0.0.0/1", "128.0.0.0/1"], "has a /1 and a /1"],
+        [pulumi.output(["2000::/3"]), "has a /3"],
+    ])("only become %j once that is confirmed", async (backupIpRanges, problem) => {
+        const account = await deployAccount({ backupIpRanges: ["192.0.2.10"] });
+        const refusal = await account.refuse({ backupIpRanges });
+        expect(refusal).toContain(problem);
+        await account.deploy({ backupIpRanges, allowLockout: readToken(refusal) });
+        expect((await account.preview({ allowLockout: undefined })).changed).toEqual([]);
+    });
+
+    it("may move, but not to a range that looks like one address", async () => {
+        const account = await deployAccount({ backupIpRanges: ["192.0.2.10"] });
+        expect(await account.refuse({ backupIpRanges: ["192.0.2.10/24"] })).toContain("all of 192.0.2.0/24");
+        await account.deploy({ backupIpRanges: ["198.51.100.0/24", "10.0.0.0/8", "2001:db8::/32"] });
+    });
+});
+
 describe("a CA", () => {
     it("of one year gets ten at its renewal, and no sooner", async () => {
         const account = await deployAccount({ authority: { ...EC, validity: "365d", renewBefore: "30d" } });

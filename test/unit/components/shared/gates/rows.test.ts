@@ -92,7 +92,12 @@ test.each<[string, Kind, Changes, Changes]>([
         allowAllBut("iam:*", "kms:*"),
         allowAllBut("iam:*"),
     ],
-    ["MFA not checked, no longer only with MFA", "VaultAccess", {}, { oidc: { ...OIDC, mfa: undefined } }],
+    [
+        "MFA not checked, no longer only with MFA",
+        "VaultAccess",
+        {},
+        { oidc: { ...OIDC, mfa: undefined }, allowLockout: "from-5dbb6418" },
+    ],
     ["from anywhere, no longer only from 10.0.0.0/24", "VaultAccess", BOUND, {}],
     [
         "shop-write, from anywhere",

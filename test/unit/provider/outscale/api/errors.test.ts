@@ -119,7 +119,7 @@ test("an expired certificate, and one that no rule matches, are named", async ()
         );
     expect(await remedyOf(expired)).toMatchObject({
         remedy: expect.stringMatching(
-            /^Renew the client certificate: the one presented \(CN=alice\) expired on 20/,
+            /^Renew the client certificate: the one presented \(CN=alice\) expired on 20.*`pulumi up --refresh=false`/,
         ),
     });
     expect(await remedyOf(valid)).toMatchObject({

@@ -1,6 +1,5 @@
 /** What previews warn of: everything that can be seen wrong without a call, each for itself, and nothing that is right. */
 import { expect, test } from "@jest/globals";
-import { findRangeWarnings } from "../../../../../provider/outscale/settings";
 import { findSettingsWarnings } from "../../../../../provider/outscale/settings/warnings";
 import { CONFIG, sourcesOf, type Given } from "./sources";
 
@@ -73,24 +72,4 @@ test.each(["eu-west-2", "us-east-2", "us-west-1", "ap-northeast-1", "cloudgouv-e
 test("nothing of a region of somebody's own endpoint", () => {
     const arguments_ = { region: "lab", endpoint: "https://localhost:8443" };
     expect(findSettingsWarnings(sourcesOf({ arguments: arguments_, environment: KEY }))).toEqual([]);
-});
-
-test("a range that is written as an address in it", () => {
-    const ranges = ["192.0.2.7", "192.0.2.10/24", "2001:db8::7/64", "10.1.0.0/8"];
-    expect(findRangeWarnings("backupIpRanges", ranges)).toEqual([
-        "backupIpRanges[1]: 192.0.2.10/24 is 192.0.2.0/24, 256 addresses. For one address, write 192.0.2.10/32.",
-        "backupIpRanges[2]: 2001:db8::7/64 is 2001:db8::/64, 2^64 addresses. For one address, write 2001:db8::7/128.",
-        "backupIpRanges[3]: 10.1.0.0/8 is 10.0.0.0/8, 16,777,216 addresses. For one address, write 10.1.0.0/32.",
-    ]);
-    const plain = [
-        "192.0.2.0/24",
-        "192.0.2.10/32",
-        "0.0.0.0/0",
-        "2001:db8::/32",
-        "::1/128",
-        "192.0.2.10/33",
-        "",
-        "x/24",
-    ];
-    expect(findRangeWarnings("backupIpRanges", plain)).toEqual([]);
 });
