@@ -165,7 +165,7 @@ export interface VaultInitializationArgs {
  * The root token is revoked, and checked to be gone, once an administrator has signed in and that administrator's
  * permissions are verified. So the certificate and key of one of `administrators` must be available: set their files in
  * VAULT_CLIENT_CERT and VAULT_CLIENT_KEY, or in `portcullis:vaultClientCert` and `portcullis:vaultClientKey` of the
- * stack's configuration. Without these files, nothing is initialised.
+ * stack's configuration. Without these files, nothing is initialised. Tokens that were made under a root token outlive it.
  *
  * After an interruption, the next run continues, or says what to do. If the response of `sys/init` was lost, nobody has
  * the shares, so the still empty cluster must be created again. Until the initialisation is finished, the state holds

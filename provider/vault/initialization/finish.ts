@@ -306,8 +306,9 @@ async function revokeLeftoverRootTokens(
     const { session, recoveryToken } = options;
     if (rootAccessor === undefined && recoveryToken === undefined) return;
     await verifyPermissions(session);
-    if (rootAccessor !== undefined) await revokeByAccessor(session, rootAccessor);
+    // The two may be one token, which only the first call can revoke alone.
     await revokeRecoveryToken(session.server, options);
+    if (rootAccessor !== undefined) await revokeByAccessor(session, rootAccessor);
 }
 
 async function verifyLoginOrRollBack(options: UpdateOptions, currentAdmin: Administrator): Promise<void> {

@@ -35,7 +35,7 @@ import {
 } from "./inputs";
 import type { VaultInitializationState } from "./state";
 import { pickShareDelivery } from "./record";
-import { openRecoverySession } from "./recovery-token";
+import { ADOPTION_NOTE, openRecoverySession } from "./recovery-token";
 import {
     requireCurrentAdministrator,
     isLoginRejected,
@@ -87,6 +87,7 @@ export const vaultInitialization: ResourceType<
         const lines = [
             ...(expiryWarning === undefined ? [] : [expiryWarning]),
             ...tables,
+            ...(isFirst && checked.inputs.adopt === true ? [ADOPTION_NOTE] : []),
             ...markWarnings(warnings),
         ];
         const note = lines.length === 0 ? undefined : lines.join("\n");

@@ -12,6 +12,8 @@ import { openRootSession, type RootSession } from "./root-token";
 const PRINTABLE = /^[\x21-\x7e]+$/;
 const TOKEN_PREFIX = /^(hv)?[sbr]\./;
 
+export const ADOPTION_NOTE = `The adoption revokes the root token in ${RECOVERY_TOKEN_VARIABLE}, if you set one. Tokens that were made under it keep working, except batch tokens. Those end, as do the leases of secrets that it read itself. To keep them too, give a new root token instead: \`bao token create -orphan -policy=root -ttl=8h\`.`;
+
 /** Returns undefined if there is no token, or the cluster does not accept it as a root token. */
 export async function openRecoverySession(
     server: VaultServer,

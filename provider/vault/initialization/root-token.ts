@@ -1,9 +1,11 @@
-/** Looks up and revokes Vault root tokens, and confirms each revocation. */
+/** Looks up and revokes Vault root tokens, and confirms each revocation. Tokens made under one keep working. */
 import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
-import { anySchema, type CallOptions, type VaultServer } from "../client/client";
+import { anySchema, type VaultServer } from "../client/client";
+import { RECOVERY_TOKEN_VARIABLE } from "../client/connect";
 import { VaultRefusal } from "../client/errors";
 import { REPLICATION_TIMEOUT_MS, type Session } from "../client/session";
+import { keyListSchema, listTokens, lookUpToken, revokeTokenTree, type TokenFacts } from "./role-tokens";
 
 const lookupSchema = z.object({
     data: z.object({ accessor: z.string(), policies: z.array(z.string()) }),
@@ -36,22 +38,46 @@ export async function openRootSession(
     }
 }
 
-/** Revokes the session's root token, and waits until the server rejects it. */
+/**
+ * Revokes the session's root token alone, and waits until the server rejects it. Its children become orphans, and keep
+ * their leases. Vault has no way to keep the token's own leases, or the batch tokens that it is the parent of.
+ */
 export async function revokeRootToken({ server, token }: Session): Promise<void> {
     // A 403 means that an earlier attempt, whose response was lost, already revoked the token.
-    await server.call("POST", "auth/token/revoke-self", anySchema, { token, acceptStatuses: [403] });
+    const options = { token, body: { token }, acceptStatuses: [403] };
+    await server.call("POST", "auth/token/revoke-orphan", anySchema, options);
     await waitUntilRevoked(async () => (await openRootSession(server, token)) === undefined);
 }
 
-/** Revokes another root token by its accessor. An interrupted run leaves its token's accessor, but not the token. */
-export async function revokeByAccessor({ server, token }: Session, accessor: string): Promise<void> {
-    const tokenGoneStatuses = [400, 403, 404];
-    const options: CallOptions = { token, body: { accessor }, acceptStatuses: tokenGoneStatuses };
-    await server.call("POST", "auth/token/revoke-accessor", anySchema, options);
-    await waitUntilRevoked(async () => {
-        const { status } = await server.call("POST", "auth/token/lookup-accessor", anySchema, options);
-        return tokenGoneStatuses.includes(status);
+/**
+ * Revokes the root token of an interrupted run, which leaves only the accessor. That would end its children too.
+ * @throws PortcullisError `Lockout` if it may have any
+ */
+export async function revokeByAccessor(session: Session, accessor: string): Promise<void> {
+    const root = await lookUpToken(session, accessor);
+    if (root === undefined) return;
+    if (await mayHaveChildren(session, root))
+        throw new PortcullisError({
+            code: "Lockout",
+            property: RECOVERY_TOKEN_VARIABLE,
+            problem:
+                "The root token of an interrupted run still works. Without that token, it can only be revoked together with the tokens that were made under it, and there may be some.",
+            remedy: `Set ${RECOVERY_TOKEN_VARIABLE} to that token, and run again. If it is lost, give new tokens to those who got theirs from it, run \`bao token revoke -accessor ${accessor}\` as an administrator, and run again.`,
+        });
+    await revokeTokenTree(session, accessor);
+    await waitUntilRevoked(async () => (await lookUpToken(session, accessor)) === undefined);
+}
+
+/** A lookup does not name a token's parent. A child is no orphan and no older, and may be in any namespace. */
+async function mayHaveChildren(session: Session, root: TokenFacts): Promise<boolean> {
+    const { data: namespaces } = await session.server.call("GET", "sys/namespaces?list=true", keyListSchema, {
+        token: session.token,
+        acceptStatuses: [404],
     });
+    if (namespaces.data?.keys?.length) return true;
+    for await (const { accessor, orphan, creation_time: time } of listTokens(session))
+        if (!orphan && time >= root.creation_time && accessor !== root.accessor) return true;
+    return false;
 }
 
 async function waitUntilRevoked(isRevoked: () => Promise<boolean>): Promise<void> {
@@ -61,7 +87,7 @@ async function waitUntilRevoked(isRevoked: () => Promise<boolean>): Promise<void
             throw new PortcullisError({
                 code: "ProofFailed",
                 problem: "The root token still works after it was revoked.",
-                remedy: "Run again. If that does not help, an administrator can find it with `bao list auth/token/accessors` and revoke it with `bao token revoke -accessor`.",
+                remedy: "Run again. If that does not help, revoke it as an administrator with `bao token revoke -mode=orphan`, which keeps the tokens that were made under it.",
             });
         }
         await new Promise((resolve) => setTimeout(resolve, 250));

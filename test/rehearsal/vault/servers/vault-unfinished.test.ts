@@ -1,16 +1,20 @@
-/** An initialisation that is not finished, on the real OpenBao: it is finished where it was begun, and leaves no root token. */
+/** An initialisation that is not finished, on real servers: it is finished where it was begun, and ends each root token alone. */
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { PartialFailure } from "../../../../provider/engine/resource";
 import { vaultInitialization } from "../../../../provider/vault/initialization/initialization";
-import { callVaultApi, getHealthStatus } from "../../../../tools/services/vault/vault-calls";
+import { pollUntil } from "../../../../tools/services/shared/poll";
+import { findOpenBao, findVault } from "../../../../tools/services/vault/programs";
+import { callVaultApi, getHealthStatus, initialiseVault } from "../../../../tools/services/vault/vault-calls";
+import { foundOrSkip } from "../../../support/shared/skip";
+import { VaultApi } from "../../../support/vault/vault-api";
 import { checkedInputs, contextOf, type State } from "../../../support/vault/initialization-context";
 import type { VaultGate } from "../../../support/vault/vault-gate";
 import { rootFromShares, signedIn } from "../../../support/vault/vault-root";
 import { useVaultScene, type EmptyNode, type VaultScene } from "../../../support/vault/vault-scene";
 
-const REVOKE = "/v1/auth/token/revoke-self";
+const REVOKE = "/v1/auth/token/revoke-orphan";
 
 describe("an initialisation that is not finished", function () {
     this.timeout(180_000);
@@ -183,3 +187,110 @@ describe("an initialisation that is not finished", function () {
         assert.ok(await isRevoked(node.server.url, spare));
     });
 });
+
+for (const [product, findProgram] of Object.entries({ openbao: findOpenBao, vault: findVault }))
+    describe(`the adoption of ${product} with a root token that others have tokens from`, function () {
+        this.timeout(180_000);
+        let scene: VaultScene;
+        useVaultScene(3, (set) => (scene = set));
+
+        /** Sets up a server by hand. Another one holds its seal key, which suits both products. */
+        async function setUp(test: Mocha.Context) {
+            const { url: sealUrl } = (await scene.emptyNode({ tls: undefined })).server;
+            const { token: sealToken } = await initialiseVault(sealUrl);
+            await new VaultApi(sealUrl, sealToken).ok("POST", "sys/mounts/transit", { type: "transit" });
+            const seal = `seal "transit" {\n address = "${sealUrl}"\n token = "${sealToken}"\n key_name = "seal"\n mount_path = "transit/"\n}`;
+            const program = foundOrSkip(test, await findProgram());
+            const { url } = (await scene.emptyNode({ program, seal, extraConfig: "" })).server;
+            const { token: recoveryToken } = await initialiseVault(url);
+            const root = new VaultApi(url, recoveryToken);
+            await root.ok("POST", "sys/mounts/pki", { type: "pki" });
+            await root.ok("POST", "pki/root/generate/internal", { common_name: "CA", key_type: "ec" });
+            const role = { allow_any_name: true, generate_lease: true, ttl: "1h", key_type: "ec" };
+            await root.ok("POST", "pki/roles/shop", role);
+            const policy = 'path "*" { capabilities = ["read", "update", "list", "sudo"] }';
+            await root.ok("POST", "sys/policies/acl/shop", { policy });
+            const create = async (parent: VaultApi, more: object = {}) =>
+                parent.as(
+                    (await parent.call("POST", "auth/token/create", { policies: ["shop"], ...more })).token ??
+                        "",
+                );
+            const child = await create(root, { period: "720h" });
+            const holders = {
+                root,
+                child,
+                grandchild: await create(child),
+                batch: await create(root, { type: "batch" }),
+            };
+            const serials = new Map<string, unknown>();
+            for (const [name, holder] of Object.entries(holders))
+                serials.set(
+                    name,
+                    (await holder.ok("POST", "pki/issue/shop", { common_name: name })).serial_number,
+                );
+            const gate = await scene.gate(url);
+            const auditDevices = [{ path: "file", type: "file", options: { file_path: "discard" } }];
+            const more = { product, nodes: 1, adopt: true, ...(product === "vault" && { auditDevices }) };
+            const adopt = (token?: string) =>
+                vaultInitialization.create(
+                    checkedInputs(scene.given(gate.url, more)),
+                    contextOf(scene.alice, { patienceMs: 1_000, recoveryToken: token }),
+                );
+            const listWorking = async () => {
+                const names = [];
+                for (const [name, holder] of Object.entries(holders))
+                    if ((await holder.call("GET", "auth/token/lookup-self")).status === 200) names.push(name);
+                return names;
+            };
+            /** Lists the holders whose certificate has gone with its lease. */
+            const listRevoked = async () => {
+                const { keys = [] } = (await child.call("LIST", "pki/certs/revoked")).data;
+                return [...serials].flatMap(([name, serial]) => ([keys].flat().includes(serial) ? name : []));
+            };
+            const assertEndedAlone = async () => {
+                assert.deepEqual(await listWorking(), ["child", "grandchild"]);
+                await pollUntil(
+                    "the leases have ended",
+                    30_000,
+                    async () => (await listRevoked()).length >= 2,
+                );
+                assert.deepEqual(await listRevoked(), ["root", "batch"]);
+            };
+            return { root, recoveryToken, gate, adopt, listWorking, listRevoked, assertEndedAlone };
+        }
+
+        it("keeps their tokens and leases", async function () {
+            const { recoveryToken, adopt, assertEndedAlone } = await setUp(this);
+            await adopt(recoveryToken);
+            await assertEndedAlone();
+            await adopt(recoveryToken);
+        });
+
+        it("keeps them after a crash, by asking for the token again", async function () {
+            const { recoveryToken, gate, adopt, listWorking, assertEndedAlone } = await setUp(this);
+            gate.shutBefore = REVOKE;
+            await assert.rejects(adopt(recoveryToken), { code: "Unreachable" });
+            gate.shutBefore = undefined;
+            gate.reset();
+            await assert.rejects(adopt(), /Set PORTCULLIS_VAULT_RECOVERY_TOKEN to that token/);
+            assert.equal((await listWorking()).length, 4);
+            await adopt(recoveryToken);
+            await assertEndedAlone();
+        });
+
+        it("ends nothing of theirs if it gets a new root token, even after a crash", async function () {
+            const { root, gate, adopt, listWorking, listRevoked } = await setUp(this);
+            // Tokens of the same second may be its children.
+            const second = Math.floor(Date.now() / 1_000);
+            await pollUntil("the next second", 30_000, () => Date.now() / 1_000 >= second + 1);
+            const fresh = { policies: ["root"], no_parent: true, ttl: "8h" };
+            const { token = "" } = await root.call("POST", "auth/token/create", fresh);
+            gate.shutBefore = REVOKE;
+            await assert.rejects(adopt(token), { code: "Unreachable" });
+            gate.shutBefore = undefined;
+            gate.reset();
+            await adopt();
+            assert.equal((await root.as(token).call("GET", "auth/token/lookup-self")).status, 403);
+            assert.deepEqual([(await listWorking()).length, await listRevoked()], [4, []]);
+        });
+    });

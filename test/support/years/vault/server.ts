@@ -158,10 +158,16 @@ export class ModelCluster {
         switch (path) {
             case "auth/token/lookup-self":
             case "auth/token/lookup-accessor": {
-                const origin = { path: "auth/cert/login", meta: { cert_name: role } };
+                const origin = {
+                    path: "auth/cert/login",
+                    meta: { cert_name: role },
+                    orphan: true,
+                    creation_time: 0,
+                };
                 return [200, { data: { accessor, policies: [role], ...origin } }];
             }
             case "auth/token/revoke-self":
+            case "auth/token/revoke-orphan":
             case "auth/token/revoke-accessor":
                 this.#tokens.delete(accessor);
                 return [200, {}];

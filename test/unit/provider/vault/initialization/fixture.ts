@@ -27,7 +27,9 @@ export function useCluster() {
     const vault = useScriptedServer();
     let people: Record<Name, Pair>;
     const isRevoked = (token: unknown) =>
-        vault.calls.some((call) => call.line === "POST auth/token/revoke-self" && call.token === token);
+        String(token).startsWith("s.root")
+            ? vault.listBodies("POST auth/token/revoke-orphan").some((body) => body.token === token)
+            : vault.calls.some((call) => call.line === "POST auth/token/revoke-self" && call.token === token);
     const listRevokedAccessors = () =>
         vault.listBodies("POST auth/token/revoke-accessor").map(({ accessor }) => accessor);
     beforeAll(async () => {
@@ -58,7 +60,8 @@ export function useCluster() {
             "POST auth/token/lookup-accessor": ({ body: { accessor } }) => {
                 if (listRevokedAccessors().includes(accessor)) return refuse(403);
                 const name = accessor === "own" ? "alice" : String(accessor);
-                return { data: { path: "auth/cert/login", meta: { cert_name: `administrator-${name}` } } };
+                const meta = { cert_name: `administrator-${name}` };
+                return { data: { path: "auth/cert/login", meta, orphan: true, creation_time: 1 } };
             },
         });
     });

@@ -122,6 +122,44 @@ test("a leftover root token is revoked only once the administrator has all permi
     expect(listRevokedAccessors()).toEqual(["left"]);
 });
 
+describe("a leftover root token, of which the record has only the accessor", () => {
+    const leaveBeside = (other: object) => {
+        vault.answer({
+            [READ_RECORD]: { data: { owner: OWNER, complete: false, rootAccessor: "left" } },
+            "GET auth/token/accessors": { data: { keys: ["left", "other"] } },
+            "POST auth/token/lookup-accessor": ({ body: { accessor } }) => {
+                const token = { path: "auth/token/create", orphan: false, creation_time: 5 };
+                if (accessor === "other") return { data: { ...token, ...other } };
+                return isRevoked("s.root") || listRevokedAccessors().length > 0
+                    ? refuse(403)
+                    : { data: token };
+            },
+        });
+    };
+
+    test.each([{ orphan: true }, { creation_time: 4 }])(
+        "is revoked beside a token with %j",
+        async (other) => {
+            leaveBeside(other);
+            await update();
+            expect(listRevokedAccessors()).toEqual(["left"]);
+        },
+    );
+
+    test.each<[string, object, Script]>([
+        ["a token that may be its child", {}, {}],
+        ["a namespace", { orphan: true }, { "GET sys/namespaces": { data: { keys: ["team/"] } } }],
+    ])("stays beside %s, until the token itself is given", async (_title, other, script) => {
+        leaveBeside(other);
+        vault.answer(script);
+        await expect(update()).rejects.toThrow(/made under it.*bao token revoke -accessor left/s);
+        expect(vault.listBodies("POST portcullis/initialization")).toEqual([]);
+        // Pulumi signs in as Alice, who leaves, so this is no recovery.
+        await update(admit("alice", "bob"), admit("bob"), { recoveryToken: "s.root" });
+        expect([isRevoked("s.root"), listRevokedAccessors()]).toEqual([true, []]);
+    });
+});
+
 describe("an unfinished initialisation", () => {
     const unfinished = { rootToken: "s.root" };
 
