@@ -27,6 +27,8 @@ HEARTBEAT = 60
 STOP_TIMEOUT = 60
 # The share of the disk that unsent entries must leave free for Raft's data.
 DISK_RESERVE = 0.2
+# The same while sending works, but the server writes faster. It is lower, so that catching up after an outage loses nothing.
+LAGGING_RESERVE = 0.1
 
 
 class Stream:
@@ -90,25 +92,29 @@ class Shipper:
             self.backlog.save()
             self.write_problem, self.reported_at = problem, now
 
-    def send_backlog(self) -> None:
-        """Sends the losses and the entries, and then, having caught up, a heartbeat if one is due."""
-        self.report_write_problem()
+    def send_losses(self) -> None:
         while self.backlog.losses:
             self.stream.append([format_note("loss", **self.backlog.losses[0])])
             del self.backlog.losses[0]
             self.backlog.save()
+
+    def send_backlog(self) -> None:
+        """Sends the losses and the entries, and then, having caught up, a heartbeat if one is due."""
+        self.report_write_problem()
+        self.send_losses()
         while self.send_chunk():
-            pass
+            self.free_disk(LAGGING_RESERVE)
+            self.send_losses()
         interval = int(time.time() * PACE // HEARTBEAT)
         if interval != self.last_heartbeat:
             self.stream.append([format_note("heartbeat")])
             self.last_heartbeat = interval
 
-    def free_disk(self) -> None:
+    def free_disk(self, reserve: float = DISK_RESERVE) -> None:
         """Gives up the oldest unsent entries while the disk is nearly full. A full disk would stop the server."""
         while True:
             disk = shutil.disk_usage(os.path.dirname(self.backlog.log_path))
-            if disk.free >= disk.total * DISK_RESERVE or not self.backlog.discard_oldest():
+            if disk.free >= disk.total * reserve or not self.backlog.discard_oldest():
                 return
             self.batches = []
 

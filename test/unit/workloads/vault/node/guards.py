@@ -278,6 +278,15 @@ class AuditLog(Isolated):
         self.assertEqual((self.rotated.exists(), self.log.exists()), (False, True))
         self.assertEqual([loss["bytes"] for loss in self.shipper.backlog.losses], [13])
 
+    def test_keeps_the_disk_from_filling_while_the_server_writes_faster_than_it_sends(self):
+        patch("audit.CHUNK_BYTES", 1).start()
+        patch("audit_backlog.CHUNK_BYTES", 1).start()
+        for free, losses in ((10, []), (9, ["the disk was nearly full"])):
+            patch("shutil.disk_usage", return_value=Mock(total=100, free=free)).start()
+            self.rotated.write_text('{"entry": 0}\n{"entry": 1}\n')
+            self.shipper.backlog.advance(audit.Position())
+            self.assertEqual(self.send_losses(), losses)
+
     def test_reports_a_log_that_another_program_emptied(self):
         self.shipper.send_chunk()
         self.rotated.write_text("")
